@@ -92,12 +92,16 @@ def starved(stack: Checkout, old: set[str]) -> Iterator[None]:
     """The limit of the made pods falls below what a server needs to start."""
     made_servers(stack, old)
     for pod in made_pods(stack, "primary", old):
-        assert pod.metadata and pod.metadata.name and pod.spec
-        memory = {"requests": {"memory": TINY}, "limits": {"memory": TINY}}
-        containers = [{"name": each.name, "resources": memory} for each in pod.spec.containers]
-        change = {"spec": {"containers": containers}}
-        stack.kube().patch(Pod.Resize, pod.metadata.name, change, namespace=NAMESPACE)
+        starve(stack, pod)
     yield
+
+
+def starve(stack: Checkout, pod: Pod) -> None:
+    assert pod.metadata and pod.metadata.name and pod.spec
+    memory = {"requests": {"memory": TINY}, "limits": {"memory": TINY}}
+    containers = [{"name": each.name, "resources": memory} for each in pod.spec.containers]
+    change = {"spec": {"containers": containers}}
+    stack.kube().patch(Pod.Resize, pod.metadata.name, change, namespace=NAMESPACE)
 
 
 @contextmanager

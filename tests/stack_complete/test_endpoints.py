@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import asyncio
-import json
 import socket
 import ssl
 
 import httpx
-import psutil
 import pytest
 from lightkube.generic_resource import create_namespaced_resource
 from lightkube.resources.core_v1 import Event
@@ -16,6 +14,7 @@ from lightkube.types import PatchType
 
 from tests.stack.checkout import Checkout
 from tests.stack.clients import HTTPS_PORT, Caller, resolved
+from tests.stack_complete.faults import hanging_server
 from tests.stack_complete.parts import ADD_ONS, SCRAPE_TOKEN, visitor
 from tests.waiting import wait_for
 
@@ -67,12 +66,8 @@ def test_both_protocols_answer_by_name_with_verification(stack: Checkout, host: 
 def test_names_resolve_while_the_emulated_aws_hangs(stack: Checkout) -> None:
     """The authority fails the whole order if one DNS query times out."""
     caller = visitor(stack, "primary")
-    aws = psutil.Process(json.loads((stack.state_dir / "run" / "aws.json").read_text())["pid"])
-    aws.suspend()
-    try:
+    with hanging_server(stack, "aws"):
         assert resolved(caller.name, stack.instance.internet_address) == caller.address
-    finally:
-        aws.resume()
 
 
 def test_a_scraper_outside_the_cluster_needs_its_token(stack: Checkout) -> None:
