@@ -75,6 +75,8 @@ class LogManager:
         elif not table.is_kept_for(found["definition"], self.retention_days):
             self.sql.run(operator, ADDRESS, table.keep_for(self.retention_days))
             log.info("changed the retention", days=self.retention_days)
+        if table.lacks_packed_parts(found["definition"] or "", found["version"]):
+            self.sql.run(operator, ADDRESS, table.PACK_PARTS)
 
     def ensure_agent(self, operator: Login) -> None:
         """The grant is checked separately. It fails if it reaches a replica that does not know

@@ -14,6 +14,11 @@ from control.warehouses.server.statements import literal
 TEXT_INDEX_SINCE = (26, 2)
 """Older servers do not have text indexes, or only as an experiment."""
 
+PACKED_PARTS_SINCE = (26, 9)
+PACKED_PARTS = "min_bytes_for_full_part_storage = 10485760"
+"""A small part then has 4 objects in the bucket instead of 16, each a paid request."""
+PACK_PARTS = f"ALTER TABLE {TABLE} MODIFY SETTING {PACKED_PARTS}"
+
 COLUMNS = f"""
     time DateTime64(9, 'UTC') DEFAULT Timestamp CODEC(Delta, ZSTD(1)),
     source LowCardinality(String) DEFAULT '{CONTAINER}',
@@ -75,8 +80,15 @@ def columns() -> str:
 
 
 def has_text_index(version: str) -> bool:
-    numbers = tuple(int(part) for part in re.findall(r"\d+", version)[:2])
-    return numbers >= TEXT_INDEX_SINCE
+    return release_of(version) >= TEXT_INDEX_SINCE
+
+
+def lacks_packed_parts(definition: str, version: str) -> bool:
+    return release_of(version) >= PACKED_PARTS_SINCE and PACKED_PARTS not in definition
+
+
+def release_of(version: str) -> tuple[int, ...]:
+    return tuple(int(part) for part in re.findall(r"\d+", version)[:2])
 
 
 def expiry(retention_days: int) -> str:

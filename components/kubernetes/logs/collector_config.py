@@ -156,7 +156,7 @@ def log_store() -> dict[str, Any]:
             "num_consumers": 1,
             "batch": {
                 "sizer": "items",
-                "flush_timeout": "2s",
+                "flush_timeout": "10s",  # each insert costs requests to the bucket
                 "min_size": 5_000,
                 "max_size": 10_000,
             },

@@ -124,6 +124,8 @@ def test_the_manager_sets_up_the_table_and_adds_each_record_once(server: Server)
         f"event\twarning\tPod/{REPLICA}: BackOff: restarting, token=[hidden] (4 times)",
     ]
     assert "toIntervalDay(30)" in server.query("SHOW CREATE TABLE logs")
+    kinds = "SELECT DISTINCT part_storage_type FROM system.parts WHERE table = 'logs'"
+    assert server.query(kinds) == "Packed"
     for statement in ("SELECT text FROM logs", "TRUNCATE TABLE logs", "SELECT * FROM system.users"):
         with pytest.raises(QueryError, match="ACCESS_DENIED"):
             server.query(statement, user="log_agent", password=AGENT_PASSWORD)
