@@ -1,6 +1,7 @@
 """The objects of a workload: service account, pods and disruption budget."""
 
 from collections.abc import Mapping
+from datetime import timedelta
 from typing import Any
 
 import pulumi
@@ -56,8 +57,14 @@ def create_deployment(
             "selector": {"match_labels": selector(workload.name)},
             "template": pod_template(workload, revision_label="pod-template-hash"),
         },
-        opts=children.options(*after),
+        opts=children.options(*after).merge(deletion_timeout(workload)),
     )
+
+
+def deletion_timeout(workload: Workload) -> pulumi.ResourceOptions:
+    """The provider waits 10 minutes by default, and the pods of the ingress may drain as long."""
+    seconds = (workload.grace + timedelta(minutes=10)).total_seconds()
+    return pulumi.ResourceOptions(custom_timeouts=pulumi.CustomTimeouts(delete=f"{seconds:.0f}s"))
 
 
 def create_stateful_set(

@@ -197,6 +197,13 @@ def test_running_queries_have_time_to_finish_before_the_pod_is_killed():
     assert NOTICED_AFTER + LONGEST_DRAIN < timedelta(seconds=grace_s) < timedelta(minutes=15)
 
 
+def test_destroy_waits_longer_than_the_pods_may_drain():
+    deployments = everything().all("kubernetes:apps/v1:Deployment")
+    [ingress] = [each for each in deployments if each.inputs["metadata"]["name"] == "ingress"]
+    grace_s = pod_spec(ingress.inputs)["terminationGracePeriodSeconds"]
+    assert int(ingress.timeouts["delete"].removesuffix("s")) > grace_s + 60
+
+
 def test_changes_of_the_configuration_replace_the_pods():
     def digest(**changes) -> str:
         template = found(platform(with_ingress(**changes)), "Deployment", "ingress")["spec"][
