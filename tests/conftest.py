@@ -3,6 +3,7 @@ a test process."""
 
 from __future__ import annotations
 
+import gc
 import os
 import shutil
 import signal
@@ -14,6 +15,7 @@ from typing import Any
 import pytest
 from hypothesis import settings
 
+from control.garbage_collection import collect_rarely
 from local.cache import cache_dir
 from local.genuine_node.requirements import missing_parts
 from local.go_tools import KUBERNETES, PULUMI, ensure_built
@@ -27,6 +29,7 @@ settings.load_profile("no clock")
 def pytest_configure() -> None:
     """A job that a script started with `&` ignores SIGINT, and so would every program that a test
     starts to interrupt it."""
+    collect_rarely()
     os.environ.setdefault("GOGC", "300")  # the Pulumi CLI spends much of its time on garbage
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -34,6 +37,10 @@ def pytest_configure() -> None:
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     items.sort(key=lambda item: place(item.nodeid))
+
+
+def pytest_collection_finish() -> None:
+    gc.freeze()  # modules and test items live to the end
 
 
 @pytest.hookimpl(optionalhook=True)

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import sys
 
+from control.garbage_collection import collect_rarely
+
 
 def main() -> None:
+    collect_rarely()
     if sys.argv[1:2] == ["kube-token"]:  # kubectl runs it often: skip the slow imports
         if "--google" in sys.argv:
             from control.cli.gcp.kube_token import main as google_token

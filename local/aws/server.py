@@ -11,6 +11,8 @@ import threading
 from dataclasses import replace
 from pathlib import Path
 
+from control.garbage_collection import collect_rarely
+
 MOTO_ENVIRONMENT = {
     "MOTO_IAM_LOAD_MANAGED_POLICIES": "true",
     "MOTO_ACM_VALIDATION_WAIT": "0",
@@ -76,4 +78,5 @@ def serve(args: argparse.Namespace) -> None:
 
 
 if __name__ == "__main__":
+    collect_rarely()
     main()

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from aiohttp import web
 
+from control.garbage_collection import collect_rarely
 from local.gcp.access.identity import member_of
 from local.gcp.application import make_application
 from local.gcp.cloud import Cloud
@@ -62,4 +63,5 @@ def arguments() -> argparse.ArgumentParser:
 
 
 if __name__ == "__main__":
+    collect_rarely()
     main()

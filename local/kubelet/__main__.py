@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from ipaddress import IPv4Network
 from pathlib import Path
 
+from control.garbage_collection import collect_rarely
 from local.kubelet.errors import KubeletError
 from local.kubelet.kubelet import run_kubelet
 from local.kubelet.pods.backoff import BackoffLimits
@@ -141,4 +142,5 @@ def main(argv: Sequence[str]) -> int:
 
 
 if __name__ == "__main__":
+    collect_rarely()
     sys.exit(main(sys.argv[1:]))

@@ -1,4 +1,8 @@
-from local.plugins.aws.provider import AwsProvider
-from local.plugins.provider import run_provider
+from control.garbage_collection import collect_rarely
 
-run_provider(AwsProvider())
+if __name__ == "__main__":
+    collect_rarely()
+    from local.plugins.aws.provider import AwsProvider
+    from local.plugins.provider import run_provider
+
+    run_provider(AwsProvider())

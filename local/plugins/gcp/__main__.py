@@ -1,4 +1,8 @@
-from local.plugins.gcp.provider import GcpProvider
-from local.plugins.provider import run_provider
+from control.garbage_collection import collect_rarely
 
-run_provider(GcpProvider())
+if __name__ == "__main__":
+    collect_rarely()
+    from local.plugins.gcp.provider import GcpProvider
+    from local.plugins.provider import run_provider
+
+    run_provider(GcpProvider())

@@ -1,0 +1,13 @@
+"""Python's default collector takes a quarter of the time of a program that imports large SDKs."""
+
+import atexit
+import gc
+
+NEW_OBJECTS = 50_000
+"""Between two collections; Python's default is 700."""
+
+
+def collect_rarely() -> None:
+    """Call it before the imports. It also skips the last collection, when the process ends."""
+    gc.set_threshold(NEW_OBJECTS)
+    atexit.register(gc.freeze)
