@@ -7,6 +7,7 @@ import logging
 import re
 import threading
 from collections.abc import Callable, Iterable, Mapping
+from functools import lru_cache
 from typing import Any
 from urllib.parse import parse_qs
 
@@ -34,7 +35,10 @@ SIGNED_FOR = re.compile(r"Credential=[^/]+/\d+/[^/]+/([^/]+)/aws4_request")
 
 def make_application(eks: EksSettings) -> LocalApplication:
     routes = extend_moto(eks)
-    return LocalApplication(DomainDispatcherApplication(create_backend_app), routes)
+    moto: Any = DomainDispatcherApplication(create_backend_app)
+    # It lists moto's folders and tries all URL patterns: a fifth of the time of a request.
+    moto.get_backend_for_host = lru_cache(moto.get_backend_for_host)
+    return LocalApplication(moto, routes)
 
 
 class LocalApplication:

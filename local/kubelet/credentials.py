@@ -40,14 +40,15 @@ class Issued:
 class CredentialServer:
     """Plays the pod identity agent of an EKS node.
 
-    The emulated EKS cannot check a token's signature, so the API server reviews it first.
+    The emulated EKS cannot check a token's signature, so the API server reviews it first. Like the
+    real agent, it caches credentials: ClickHouse only waits a second for them.
     """
 
     def __init__(self, client: Client, aws: AwsView, listen: Endpoint) -> None:
         self._client = client
         self._aws = aws
         self._listen = listen
-        self._issued: dict[tuple[Caller, Association], Issued] = {}
+        self._issued: dict[Caller, Issued] = {}
         app = web.Application()
         app.router.add_get(CREDENTIALS_PATH, self.serve)
         self._runner = web.AppRunner(app, access_log=None, handle_signals=False)
@@ -68,6 +69,9 @@ class CredentialServer:
         if caller is None:
             text = f"The token is not a valid one for the audience {TOKEN_AUDIENCE}."
             return refused(401, "InvalidTokenException", text)
+        issued = self._issued.get(caller)
+        if issued and time.time() < issued.renew_at_s:
+            return web.json_response(issued.document)
         association = await self._aws.association(caller.namespace, caller.service_account)
         if association is None:
             text = (
@@ -98,13 +102,10 @@ class CredentialServer:
         return read_caller(status.get("user") or {})
 
     async def _credentials(self, caller: Caller, association: Association, token: str) -> Json:
-        key = (caller, association)
-        issued = self._issued.get(key)
-        if issued is None or time.time() > issued.renew_at_s:
-            issued = await asyncio.to_thread(self._assume, association, token)
-            now_s = time.time()
-            self._issued = {k: one for k, one in self._issued.items() if now_s < one.renew_at_s}
-            self._issued[key] = issued
+        issued = await asyncio.to_thread(self._assume, association, token)
+        now_s = time.time()
+        self._issued = {k: one for k, one in self._issued.items() if now_s < one.renew_at_s}
+        self._issued[caller] = issued
         return issued.document
 
     def _assume(self, association: Association, token: str) -> Issued:

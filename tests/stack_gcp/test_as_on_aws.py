@@ -6,6 +6,7 @@ from tests.stack.test_engine_truth import (
     test_a_second_up_changes_nothing,
 )
 from tests.stack.test_ingress import *  # noqa: F403
+from tests.stack.test_node_upgrade import *  # noqa: F403
 from tests.stack.test_services import *  # noqa: F403
 
 __all__ = ["test_a_refresh_finds_nothing", "test_a_second_up_changes_nothing"]
