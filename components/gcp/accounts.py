@@ -63,7 +63,7 @@ class Accounts(pulumi.ComponentResource):
             f"{self._name}-{account.suffix}",
             account_id=self._scope.account_id(account.suffix),
             project=self._scope.project,
-            display_name=f"{self._scope.name}: {account.purpose}",
+            display_name=account.display_name(self._scope.name),
             opts=self._child,
         )
         granted = [

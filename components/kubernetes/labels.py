@@ -7,8 +7,8 @@ import pulumi
 
 from components.kubernetes.deployment import Deployment
 from components.kubernetes.names import API_GROUP, PART_OF
+from control.contract.names import APP_LABEL
 
-NAME_LABEL = "app.kubernetes.io/name"
 COMPONENT_LABEL = "app.kubernetes.io/component"
 PART_OF_LABEL = "app.kubernetes.io/part-of"
 NAMESPACE_NAME_LABEL = "kubernetes.io/metadata.name"
@@ -21,7 +21,7 @@ controller expands claims to this size."""
 
 def selector(name: str) -> dict[str, str]:
     """Immutable selector labels of a workload."""
-    return {NAME_LABEL: name, PART_OF_LABEL: PART_OF}
+    return {APP_LABEL: name, PART_OF_LABEL: PART_OF}
 
 
 def labels(deployment: Deployment, name: str, component: str) -> dict[str, str]:

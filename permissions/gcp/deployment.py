@@ -43,6 +43,9 @@ class DeploymentAccount:
     """The buckets whose objects it reads, writes and deletes."""
     needs: Needs | None = None
 
+    def display_name(self, deployment: str) -> str:
+        return f"{deployment}: {self.purpose}"
+
 
 NODE_ROLE = "roles/container.defaultNodeServiceAccount"
 USE_ROLE = "roles/iam.serviceAccountUser"

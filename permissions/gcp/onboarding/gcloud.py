@@ -48,7 +48,7 @@ def deployment_account(
     account: DeploymentAccount, creators: tuple[str, ...], scope: Scope
 ) -> Iterator[Command]:
     id_ = scope.account_id(account.suffix)
-    yield create_account(id_, f"{scope.name}: {account.purpose}", scope)
+    yield create_account(id_, account.display_name(scope.name), scope)
     for role in account.project_roles:
         yield ("projects", BIND, scope.project, *grant(id_, role, scope))
     for creator in creators if account.suffix == NODE else ():

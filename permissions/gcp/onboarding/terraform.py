@@ -71,7 +71,7 @@ def account_resources(
 ) -> Resources:
     """An account of nodes or pods. The deployment grants its roles on buckets and keys."""
     id_, project = scope.account_id(account.suffix), {"project": scope.project}
-    name, title = key(id_), f"{scope.name}: {account.purpose}"
+    name, title = key(id_), account.display_name(scope.name)
     return {
         "google_service_account": {name: {**project, "account_id": id_, "display_name": title}},
         "google_project_iam_member": {
