@@ -29,7 +29,7 @@ from local.go_tools import (
     ensure_built_sometime,
 )
 from local.instance import Instance, Nodes, write_atomically
-from local.internet.acme import cert_manager_image
+from local.internet.acme import CERT_MANAGER_IMAGE, cert_manager_image
 from local.internet.tailnet import router_image
 from local.process import Launch
 
@@ -69,7 +69,7 @@ BUILDS = (
     ),
     Build(
         tool=CERT_MANAGER,
-        image="eks/cert-manager",
+        image=CERT_MANAGER_IMAGE,
         command="/app/cmd/controller/controller",
         on_internet=cert_manager_image,
     ),

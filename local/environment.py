@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from local.instance import Instance
+from local.internet.acme import ADDRESS_VARIABLE
 
 
 def stack_environment(
@@ -26,6 +27,7 @@ def stack_environment(
         "AWS_EC2_METADATA_DISABLED": "true",
         "KUBECONFIG": str(instance.admin_kubeconfig),
         "BYOC_STACK": instance.stack,
+        ADDRESS_VARIABLE: instance.internet_address,
         **access,
     }
 

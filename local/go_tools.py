@@ -122,13 +122,14 @@ KUBE_STATE_METRICS = GoTool(
     link_flags=version_flags("github.com/prometheus/common/version", Version="v2.20.0"),
     expected_s=60,
 )
+CERT_MANAGER_MODULE = "github.com/cert-manager/cert-manager"
 CERT_MANAGER = GoTool(
     name="cert-manager",
     version="1.21.3",
     folder="addons",
     inlines=False,
     package="./cert-manager",
-    companions=("github.com/letsencrypt/pebble/v2/cmd/pebble", "./route53-dns"),
+    companions=("github.com/letsencrypt/pebble/v2/cmd/pebble", "./name-server"),
     link_flags="-s -w",
     expected_s=120,
 )
@@ -141,7 +142,10 @@ EXTERNAL_DNS = GoTool(
     link_flags="-s -w",
     expected_s=60,
 )
-"""These three share a module, so that the Kubernetes libraries are compiled once."""
+HELM_TEMPLATE = replace(
+    EXTERNAL_DNS, name="helm-template", version="3.21.4", package="./helm-template"
+)
+"""These four share a module, so that the Kubernetes libraries are compiled once."""
 NOT_IN_TAILSCALE = (
     "aws", "captiveportal", "clientupdate", "cloud", "drive", "identityfederation", "portmapper",
     "ssh", "systray", "taildrop", "tpm", "webclient",

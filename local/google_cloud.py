@@ -9,6 +9,7 @@ import ssl
 import urllib.request
 from collections.abc import Mapping
 from pathlib import Path
+from typing import Any
 
 from local.errors import LocalError
 from local.gcp.access.identity import OWNER, new_token
@@ -20,6 +21,7 @@ from permissions.gcp.onboarding.plan import APIS
 REGION = "us-central1"
 TRUSTED = "SSL_CERT_FILE"
 METADATA_PORT = 80
+OWNER_TOKEN = new_token(OWNER, float("inf"))
 
 
 def require_google_cloud(checkout: Path, nodes: Nodes | None) -> None:
@@ -47,14 +49,13 @@ def require_google_cloud(checkout: Path, nodes: Nodes | None) -> None:
 
 def google_access(instance: Instance, env: Mapping[str, str]) -> dict[str, str]:
     """Variables of the engineer who owns the project."""
-    token = new_token(OWNER, float("inf"))
-    enable_services(instance, token)
+    enable_services(instance)
     return {
         **environment(
             instance.gcp_url,
             DEFAULT_PROJECT,
             REGION,
-            credential=token,
+            credential=OWNER_TOKEN,
             storage_url=instance.gcp_storage_url,
         ),
         "NO_GCE_CHECK": "true",  # else Google's libraries look for a metadata server
@@ -62,15 +63,21 @@ def google_access(instance: Instance, env: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def enable_services(instance: Instance, token: str) -> None:
+def enable_services(instance: Instance) -> None:
     """As the project's owner does before the first deployment."""
+    path = f"serviceusage/v1/projects/{DEFAULT_PROJECT}/services:batchEnable"
+    as_owner(instance, "POST", path, {"serviceIds": list(APIS)})
+
+
+def as_owner(instance: Instance, method: str, path: str, body: object = None) -> Any:
     request = urllib.request.Request(  # noqa: S310 - a loopback address of ours
-        f"{instance.gcp_url}/serviceusage/v1/projects/{DEFAULT_PROJECT}/services:batchEnable",
-        data=json.dumps({"serviceIds": list(APIS)}).encode(),
-        headers={"Authorization": f"Bearer {token}", "Content-Type": "application/json"},
+        f"{instance.gcp_url}/{path}",
+        method=method,
+        data=None if body is None else json.dumps(body).encode(),
+        headers={"Authorization": f"Bearer {OWNER_TOKEN}", "Content-Type": "application/json"},
     )
-    with urllib.request.urlopen(request, timeout=30):  # noqa: S310 - as above
-        return
+    with urllib.request.urlopen(request, timeout=30) as answer:  # noqa: S310 - as above
+        return json.load(answer)
 
 
 def trust_control_plane(instance: Instance, env: Mapping[str, str]) -> Path:

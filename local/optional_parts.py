@@ -7,6 +7,8 @@ from collections.abc import Mapping
 
 from local.accounts import in_account
 from local.errors import LocalError
+from local.gcp.settings import DEFAULT_PROJECT
+from local.google_cloud import as_owner
 from local.instance import CUSTOMER_ACCOUNT, Cloud, Instance
 from local.internet import acme
 from local.pki import INGRESS_DOMAIN
@@ -14,24 +16,39 @@ from local.pki import INGRESS_DOMAIN
 
 def enable_all(instance: Instance, env: Mapping[str, str]) -> None:
     """Changes the stack file. `env` points Pulumi to the local cloud."""
-    values = {"monitoring.longTerm": "true", "monitoring.logs.enabled": "true"}
-    if instance.cloud is Cloud.AWS:
-        values |= {
-            "endpoints.hostedZoneId": ensure_zone(instance),
-            "endpoints.certificateEmail": f"admin@{INGRESS_DOMAIN}",
-            "endpoints.acmeServer": acme.DIRECTORY,
-        }
-        configure(instance, env, "rm", "byoc:endpoints.tlsSecret")
+    zone_key, ensure_zone = ZONES[instance.cloud]
+    values = {
+        "monitoring.longTerm": "true",
+        "monitoring.logs.enabled": "true",
+        f"endpoints.{zone_key}": ensure_zone(instance),
+        "endpoints.certificateEmail": f"admin@{INGRESS_DOMAIN}",
+        "endpoints.acmeServer": acme.DIRECTORY,
+    }
+    configure(instance, env, "rm", "byoc:endpoints.tlsSecret")
     pairs = (f"--plaintext=byoc:{key}={value}" for key, value in values.items())
     configure(instance, env, "set-all", *pairs)
 
 
-def ensure_zone(instance: Instance) -> str:
+def ensure_hosted_zone(instance: Instance) -> str:
     route53, name = in_account("route53", instance, CUSTOMER_ACCOUNT), f"{INGRESS_DOMAIN}."
     existing = [zone for zone in route53.list_hosted_zones()["HostedZones"] if zone["Name"] == name]
     if not existing:
         existing.append(route53.create_hosted_zone(Name=name, CallerReference=name)["HostedZone"])
     return str(existing[0]["Id"].rpartition("/")[2])
+
+
+def ensure_managed_zone(instance: Instance) -> str:
+    path, name = f"dns/v1/projects/{DEFAULT_PROJECT}/managedZones", INGRESS_DOMAIN.replace(".", "-")
+    if all(zone["name"] != name for zone in as_owner(instance, "GET", path)["managedZones"]):
+        zone = {"name": name, "dnsName": f"{INGRESS_DOMAIN}.", "description": "Local endpoints"}
+        as_owner(instance, "POST", path, zone)
+    return name
+
+
+ZONES = {
+    Cloud.AWS: ("hostedZoneId", ensure_hosted_zone),
+    Cloud.GCP: ("dnsZone", ensure_managed_zone),
+}
 
 
 def configure(instance: Instance, env: Mapping[str, str], *words: str) -> None:

@@ -8,7 +8,7 @@ from pulumi_kubernetes.helm.v3 import Release
 from components.gcp.cloud import IDENTITY_ANNOTATION
 
 NAMESPACE = "cert-manager"
-VERSION = "v1.20.2"
+VERSION = "v1.21.3"
 REPOSITORY = "https://charts.jetstack.io"
 
 

@@ -20,6 +20,7 @@ DOCUMENTS = {
     "dns": "dns.v1",
     "iam": "iam.v1",
     "iamcredentials": "iamcredentials.v1",
+    "pubsub": "pubsub.v1",
     "serviceusage": "serviceusage.v1",
     "storage": "storage.v1",
 }

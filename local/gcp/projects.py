@@ -27,6 +27,7 @@ TITLES = {
     "dns": "Cloud DNS API",
     "iam": "Identity and Access Management (IAM) API",
     "iamcredentials": "IAM Service Account Credentials API",
+    "pubsub": "Cloud Pub/Sub API",
 }
 PROJECT_FREE = frozenset({"cloudresourcemanager", "serviceusage"})
 

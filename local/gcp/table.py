@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from local.gcp import pubsub
 from local.gcp.access import table as access
 from local.gcp.buckets import buckets, objects
 from local.gcp.call import Handler
@@ -19,6 +20,7 @@ HANDLERS: dict[str, Handler] = {
     **container.HANDLERS,
     **keys.HANDLERS,
     **objects.HANDLERS,
+    **pubsub.HANDLERS,
     **records.HANDLERS,
     **resource_manager.HANDLERS,
     **roles.HANDLERS,

@@ -15,6 +15,9 @@ PORT, MANAGEMENT_PORT, NAME_SERVER_PORT = 14000, 15000, 10053
 DIRECTORY = f"https://{HOST}:{PORT}/dir"
 ENVIRONMENT = {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_AUTHZREUSE": "100", "PEBBLE_WFE_NONCEREJECT": "0"}
 """Without the delays and refusals that Pebble adds at random."""
+ADDRESS_VARIABLE = "BYOC_LOCAL_ACME_ADDRESS"
+"""Tells the local Kubernetes plugin where the authority and its name server listen."""
+CERT_MANAGER_IMAGE = "quay.io/jetstack/cert-manager-controller"
 VALIDITY_S = 90 * 24 * 3600
 
 
@@ -40,6 +43,14 @@ def root_certificate(instance: Instance) -> str:
     trust = ssl.create_default_context(cafile=instance.internet_authority)
     with urllib.request.urlopen(url, timeout=30, context=trust) as answer:
         return str(answer.read().decode())
+
+
+def host_aliases(address: str) -> list[dict[str, Any]]:
+    return [{"ip": address, "hostnames": [HOST]}]
+
+
+def name_server_flag(address: str) -> str:
+    return f"--dns01-recursive-nameservers={address}:{NAME_SERVER_PORT}"
 
 
 def cert_manager_image(instance: Instance, _programs: Path) -> dict[str, Any]:

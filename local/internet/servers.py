@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 
 from local import process
 from local.cache import cache_dir
+from local.gcp.settings import DEFAULT_PROJECT
 from local.go_tools import CERT_MANAGER, TAILSCALE, GoTool
 from local.instance import CUSTOMER_ACCOUNT, Cloud, Instance, Nodes, write_atomically
 from local.internet import acme, tailnet
@@ -29,7 +30,19 @@ class InternetServer:
     port: int
     arguments: Callable[[Instance], list[str]]
     env: Mapping[str, str] = field(default_factory=dict)
-    clouds: tuple[Cloud, ...] = (Cloud.AWS,)
+
+
+def name_server_arguments(instance: Instance) -> list[str]:
+    endpoint, account = {
+        Cloud.AWS: (instance.aws_url, CUSTOMER_ACCOUNT),
+        Cloud.GCP: (instance.gcp_url, DEFAULT_PROJECT),
+    }[instance.cloud]
+    return [
+        f"--listen={instance.internet_address}:{acme.NAME_SERVER_PORT}",
+        f"--cloud={instance.cloud}",
+        f"--endpoint={endpoint}",
+        f"--account={account}",
+    ]
 
 
 INTERNET_SERVERS = (
@@ -47,7 +60,6 @@ INTERNET_SERVERS = (
             f"--key={instance.internet_dir / 'server.key'}",
             f"--policy={tailnet.policy_file(instance)}",
         ],
-        clouds=tuple(Cloud),
     ),
     InternetServer(
         name="acme",
@@ -63,26 +75,20 @@ INTERNET_SERVERS = (
         env=acme.ENVIRONMENT,
     ),
     InternetServer(
-        name="route53-dns",
+        name="name-server",
         kind=Kind.STAND_IN,
-        origin="name server of the emulated Route 53",
+        origin="answers from the emulated DNS zones",
         tool=CERT_MANAGER,
-        program="route53-dns",
+        program="name-server",
         port=acme.NAME_SERVER_PORT,
-        arguments=lambda instance: [
-            f"--listen={instance.internet_address}:{acme.NAME_SERVER_PORT}",
-            f"--aws-endpoint={instance.aws_url}",
-            f"--account={CUSTOMER_ACCOUNT}",
-        ],
+        arguments=name_server_arguments,
     ),
 )
 
 
 def internet_servers(instance: Instance) -> list[InternetServer]:
     """Pods on genuine nodes cannot reach any."""
-    if instance.nodes is Nodes.GENUINE:
-        return []
-    return [server for server in INTERNET_SERVERS if instance.cloud in server.clouds]
+    return [] if instance.nodes is Nodes.GENUINE else list(INTERNET_SERVERS)
 
 
 def prepare_internet(instance: Instance) -> None:

@@ -58,7 +58,7 @@ def servers_of(checkout: Checkout) -> dict[str, dict[str, str]]:
 def test_it_has_addresses_of_its_own(second: Checkout) -> None:
     servers = servers_of(second)
     block = json.loads((second.state_dir / "instance.json").read_text())["block"]
-    assert set(servers) == STARTED_AT_ONCE | {"tailnet", "acme", "route53-dns"}
+    assert set(servers) == STARTED_AT_ONCE | {"tailnet", "acme", "name-server"}
     assert all(row["address"].startswith(f"127.{block}.") for row in servers.values())
 
 

@@ -3,14 +3,20 @@
 from __future__ import annotations
 
 import json
+import os
 import ssl
 
 from lightkube.resources.core_v1 import Service
 
+from local.builds import BUILDS
+from local.cache import cache_dir
+from local.go_tools import ensure_built
+from local.instance import Cloud
 from local.internet.acme import root_certificate
 from local.pki import INGRESS_DOMAIN
 from tests.stack.checkout import Checkout
 from tests.stack.clients import Caller, resolved
+from tests.stack.deployed import ONE_CHECKPOINT
 from tests.stack.sql import password
 from tests.waiting import wait_for
 
@@ -18,9 +24,30 @@ ADD_ONS = ("cert-manager", "external-dns")
 SCRAPE_TOKEN = "a-token-for-the-scrapers-of-the-stack-tests"
 
 
+def build_programs() -> None:
+    for build in BUILDS:
+        ensure_built(build.tool, cache_dir(os.environ), os.environ, print)
+
+
+def enable_all(stack: Checkout, *settings: str) -> None:
+    """Also applies the stack. As on a real account, that waits for all workloads."""
+    stack.env.update(ONE_CHECKPOINT)
+    stack.byoc("local", "enable-all").ok()
+    stack.pulumi(
+        *("config", "set-all", "--path"),
+        *(f"--plaintext=byoc:{each}" for each in ("platform.awaitWorkloads=true", *settings)),
+        f"--secret=byoc:monitoring.scrapeTokens={SCRAPE_TOKEN}",
+    ).ok()
+    stack.byoc("up", "--stack", stack.stack_name, "--yes").ok()
+
+
 def visitor(stack: Checkout, host: str) -> Caller:
-    """Finds the name in Route 53, and trusts only the ACME authority."""
-    name, name_server = f"{host}.{INGRESS_DOMAIN}", stack.instance.internet_address
+    """Trusts only the ACME authority. Nothing listens on the reserved addresses in Cloud DNS, so
+    there it asks the cluster for the name."""
+    name, instance = f"{host}.{INGRESS_DOMAIN}", stack.instance
+    name_server = (
+        instance.internet_address if stack.cloud is Cloud.AWS else instance.kubelet_address
+    )
     return Caller(
         address=wait_for(lambda: resolved(name, name_server), within_s=30, what=f"{name} in DNS"),
         password=password(stack),

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import uuid
+from pathlib import Path
 
+import httpx
 import pytest
 from clickhouse_connect.driver.exceptions import DatabaseError
 from lightkube.resources.core_v1 import Pod
 
 from control.prometheus import Prometheus
+from tests.components.kubernetes.test_thanos_runs import LAST_YEAR, PAST, write_past
 from tests.stack.breaking import kill_servers, uid_of
 from tests.stack.checkout import Checkout
 from tests.stack.sql import cell, connect, service_address
@@ -72,6 +75,32 @@ def test_other_sources_are_stored(stack: Checkout, condition: str) -> None:
 def test_thanos_answers(stack: Checkout, query: str) -> None:
     thanos = Prometheus(f"http://{monitoring_address(stack, 'thanos-query')}:10902")
     wait_for(lambda: any(thanos.now(query)), within_s=60, what=query)
+
+
+def test_old_samples_get_through_the_bucket_to_a_query(stack: Checkout, tmp_path: Path) -> None:
+    def is_answered() -> bool:
+        asked = {
+            "query": PAST.name,
+            "time": (LAST_YEAR + 10) * 60,
+            "storeMatch[]": f'{{__address__="{store.status.podIP}:10901"}}',
+        }
+        found = httpx.get(url, params=asked, timeout=60).json().get("data", {}).get("result", ())
+        return [each["value"][1] for each in found] == ["10"]
+
+    url = f"http://{monitoring_address(stack, 'thanos-query')}:10902/api/v1/query"
+    store = stack.kube().get(Pod, "thanos-store-0", namespace="byoc-monitoring")
+    [shipped] = wait_for(
+        lambda: list(stack.state_dir.glob("kubelet/volumes/*/thanos.shipper.json")),
+        within_s=60,
+        what="the sidecar's list of uploads",
+    )
+    write_past(tmp_path)
+    blocks = [each.rename(shipped.with_name(each.name)).name for each in tmp_path.glob("data/0*")]
+    wait_for(
+        lambda: all(each in shipped.read_text() for each in blocks), within_s=60, what="the upload"
+    )
+    kill_servers(uid_of(store))  # otherwise it looks for new blocks after 15 minutes
+    wait_for(is_answered, within_s=60, what="an answer from the store gateway")
 
 
 def test_killed_parts_come_back_and_queries_do_not_notice(stack: Checkout) -> None:

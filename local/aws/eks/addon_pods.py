@@ -16,10 +16,11 @@ from lightkube.resources.rbac_authorization_v1 import ClusterRoleBinding
 
 from local.aws.eks.errors import invalid
 from local.aws.eks.updates import Document
-from local.go_tools import CERT_MANAGER, EXTERNAL_DNS, module_source
+from local.go_tools import CERT_MANAGER, CERT_MANAGER_MODULE, EXTERNAL_DNS, module_source
 from local.internet import acme
 
-RUNNING = (CERT_MANAGER.name, EXTERNAL_DNS.name)
+RUNNING = {CERT_MANAGER.name: acme.CERT_MANAGER_IMAGE, EXTERNAL_DNS.name: "eks/external-dns"}
+"""With their images."""
 EXTERNAL_DNS_FLAGS = {
     "domainFilters": "--domain-filter",
     "policy": "--policy",
@@ -65,10 +66,14 @@ class AddonPods:
     def workload(self, name: str, values: Document) -> list[Document]:
         """Namespace and service account have the add-on's name, as on EKS."""
         named, labels = {"name": name, "namespace": name}, {"app.kubernetes.io/name": name}
-        container = {"name": name, "image": f"eks/{name}:local", "args": self.flags(name, values)}
+        container = {
+            "name": name,
+            "image": f"{RUNNING[name]}:local",
+            "args": self.flags(name, values),
+        }
         pod = {
             "serviceAccountName": name,
-            "hostAliases": [{"ip": self.internet_address, "hostnames": [acme.HOST]}],
+            "hostAliases": acme.host_aliases(self.internet_address),
             "containers": [container],
         }
         rbac = "rbac.authorization.k8s.io"
@@ -100,7 +105,7 @@ class AddonPods:
         if name == CERT_MANAGER.name:
             return [
                 f"--cluster-resource-namespace={name}",
-                f"--dns01-recursive-nameservers={self.internet_address}:{acme.NAME_SERVER_PORT}",
+                acme.name_server_flag(self.internet_address),
             ]
         given = [
             f"{known[key]}={each}"
@@ -112,6 +117,6 @@ class AddonPods:
 
 def definitions(name: str) -> Iterator[Document]:
     if name == CERT_MANAGER.name:
-        source = module_source(CERT_MANAGER, "github.com/cert-manager/cert-manager", os.environ)
+        source = module_source(CERT_MANAGER, CERT_MANAGER_MODULE, os.environ)
         for file in sorted((source / "deploy" / "crds").glob("*.yaml")):
             yield yaml.safe_load(file.read_text())

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
@@ -15,8 +16,9 @@ from local.gcp.store import Store
 
 BASIC = {f"project{name}": f"roles/{name.lower()}" for name in ("Editor", "Owner", "Viewer")}
 """Members of bucket policies that stand for all who have a role on the project."""
-
-
+KUBERNETES_ACCOUNT = re.compile(
+    r"^principal://.*/([^/]+\.svc\.id\.goog)/subject/ns/([^/]+)/sa/([^/]+)$"
+)
 WITHOUT_ATTRIBUTES = frozenset({"iam", "iamcredentials", "serviceusage"})
 """Services whose resources conditions cannot tell apart.
 https://cloud.google.com/iam/docs/conditions-resource-attributes"""
@@ -60,6 +62,8 @@ def holders(store: Store, resource: str) -> Iterator[str]:
         if found:
             yield project_of_number(store, found.document["projectNumber"])
             return
+    if service == "iamcredentials":  # its service accounts are those of IAM
+        service = "iam"
     parts = path.split("/")
     while len(parts) > 2:
         yield f"{service}/{'/'.join(parts)}"
@@ -85,7 +89,7 @@ def permissions_of(store: Store, role: str) -> frozenset[str]:
 
 
 def is_meant(store: Store, held: str, member: str) -> bool:
-    if held in (member, "allUsers", "allAuthenticatedUsers"):
+    if held in (member, short_name(member), "allUsers", "allAuthenticatedUsers"):
         return True
     kind, _, project = held.partition(":")
     if kind in BASIC:
@@ -93,6 +97,12 @@ def is_meant(store: Store, held: str, member: str) -> bool:
         return any(b["role"] == BASIC[kind] and member in b["members"] for b in bindings)
     prefix = held.removesuffix("*").replace("principalSet://", "principal://")
     return held.endswith("/*") and member.startswith(prefix)
+
+
+def short_name(member: str) -> str:
+    """IAM knows a Kubernetes service account by two names.
+    https://cloud.google.com/iam/docs/principal-identifiers"""
+    return KUBERNETES_ACCOUNT.sub(r"serviceAccount:\1[\2/\3]", member)
 
 
 def described(resource: str) -> Document:

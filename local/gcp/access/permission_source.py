@@ -18,11 +18,11 @@ from local.gcp.access.permissions import FILE
 
 SERVICES = (
     *("cloudkms", "cloudresourcemanager", "compute", "container", "dns", "iam"),
-    *("iamcredentials", "serviceusage", "storage"),
+    *("iamcredentials", "pubsub", "serviceusage", "storage"),
 )
 PERMISSIONS = (
     *("artifactregistry", "cloudkms", "compute", "container", "dns", "iam", "logging"),
-    *("monitoring", "resourcemanager", "serviceusage", "storage"),
+    *("monitoring", "pubsub", "resourcemanager", "serviceusage", "storage"),
 )
 """Services whose permissions a deployment's roles may have."""
 

@@ -21,8 +21,8 @@ from local.kubelet.settings import GoogleSettings
 
 ANNOTATION = "iam.gke.io/gcp-service-account"
 CLOUD = "gcp"
-SERVICES = ("cloudkms", "iamcredentials")
-"""Those that our programs call, besides Cloud Storage."""
+SERVICES = ("cloudkms", "dns", "iamcredentials", "pubsub")
+"""Those that pods call, besides Cloud Storage."""
 
 
 class Kubernetes(Protocol):

@@ -53,7 +53,9 @@ class JsonApi:
         raise RefusedError(NOT_HERE, f"{request.method} {request.path}")
 
     def listed(self, request: Request, bucket: str) -> dict[str, Any]:
-        asked = request.args
+        asked = {
+            name: value for name, value in request.args.items() if value
+        }  # Go sends empty ones
         if unknown := [name for name in NEITHER if asked.get(name, "false") != "false"]:
             raise RefusedError(NOT_HERE, f"the parameter {unknown[0]} of a list")
         query = {"list-type": "2", "prefix": asked.get("prefix", "")}

@@ -9,5 +9,6 @@ conflicts (`enablePatchForce`), annotations under `pulumi.com/`, waiting for rol
   for by itself. `pulumi.com/waitFor` takes `condition=<type>[=<status>]` only.
 - Only kinds that own others, and custom resources, are deleted in the foreground.
 - `kubeClientSettings` and the switches that suppress Helm's warnings have no effect.
-- No Patch resources, Helm, YAML or Kustomize components, no client-side apply, no rendering.
+- A Helm release can only install cert-manager.
+- No Patch resources, YAML or Kustomize components, no client-side apply, no rendering.
 """

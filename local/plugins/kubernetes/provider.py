@@ -1,4 +1,4 @@
-"""The provider: its settings, and the one resource type that serves all kinds."""
+"""The provider: its settings, the resource type that serves all kinds, and Helm releases."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import ClassVar
 
+from local.plugins.kubernetes import helm_release
 from local.plugins.kubernetes.client import Client
 from local.plugins.kubernetes.cluster import Cluster, Settings
 from local.plugins.kubernetes.identity import kind_of_type
@@ -28,7 +29,7 @@ SWITCH = ConfigKey(json=True)
 UNSUPPORTED = {
     "renderYamlToDirectory": "rendering to a directory",
     "alwaysRender": "rendering to a directory",
-    "helmReleaseSettings": "Helm releases",
+    "helmReleaseSettings": "settings of Helm",
     "skipUpdateUnreachable": "updates that skip an unreachable cluster",
 }
 
@@ -87,6 +88,8 @@ class KubernetesProvider(Provider):
         self._given = config
 
     def resource(self, type_: str) -> Resource:
+        if type_ == helm_release.TYPE:
+            return helm_release.HelmRelease(self.cluster)
         kind_of_type(type_)
         return self._object
 

@@ -40,11 +40,16 @@ PARTS = {
 }
 
 
-def upload_past(thanos: str, config: Path, env: dict[str, str], folder: Path) -> None:
-    """As two replicas of Prometheus, which measured the same."""
+def write_past(folder: Path) -> None:
+    """Writes blocks into the subfolder `data`."""
     (folder / "past.txt").write_text(open_metrics([PAST]))
     make = [program("promtool"), "tsdb", "create-blocks-from", "openmetrics", "past.txt", "data"]
     subprocess.run(make, cwd=folder, check=True, capture_output=True)
+
+
+def upload_past(thanos: str, config: Path, env: dict[str, str], folder: Path) -> None:
+    """As two replicas of Prometheus, which measured the same."""
+    write_past(folder)
     for replica in ("prometheus-0", "prometheus-1"):
         upload = [thanos, "tools", "bucket", "upload-blocks", "--path=data"]
         upload += [f"--objstore.config-file={config}", f'--label=prometheus_replica="{replica}"']

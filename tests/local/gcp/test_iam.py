@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from local.gcp.cloud import Cloud
+from local.gcp.metadata.identity import PodAccount, Project, member_of
 from tests.local.gcp.clients import PROJECT, client, refusal
 
 PARENT = f"projects/{PROJECT}"
@@ -144,3 +145,24 @@ def test_impersonation(cloud: Cloud) -> None:
     tokens = client(cloud, "iamcredentials").projects().serviceAccounts()
     body = {"scope": ["https://www.googleapis.com/auth/cloud-platform"]}
     assert tokens.generateAccessToken(name=name, body=body).execute()["accessToken"]
+
+
+def test_a_pod_gets_a_token_by_a_grant_to_its_short_name(cloud):
+    accounts = client(cloud, "iam").projects().serviceAccounts()
+    name = accounts.create(name=f"projects/{PROJECT}", body={"accountId": "writer"}).execute()[
+        "name"
+    ]
+    granted = f"serviceAccount:{PROJECT}.svc.id.goog[system/exporter]"
+    policy = {"bindings": [{"role": "roles/iam.workloadIdentityUser", "members": [granted]}]}
+    cloud.store.add(f"iam/{name}:policy", "policies", policy)  # the API needs a cluster first
+    cloud.gate.principals = ("principal:*",)
+
+    def token_for(pod):
+        member = member_of(
+            PodAccount(namespace="system", name=pod), Project(id=PROJECT, number="1"), {}
+        )
+        tokens = client(cloud, "iamcredentials", member).projects().serviceAccounts()
+        return tokens.generateAccessToken(name=name, body={"scope": ["cloud-platform"]})
+
+    assert token_for("exporter").execute()["accessToken"]
+    assert refusal(token_for("other"))[0] == 403

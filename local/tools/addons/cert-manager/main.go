@@ -28,10 +28,17 @@ import (
 
 const workers = 5
 
+// The Helm chart passes them.
+var ignoredFlags = []string{"acme-http01-solver-image", "leader-election-namespace", "max-concurrent-challenges", "v"}
+
 func main() {
 	namespace := flag.String("cluster-resource-namespace", "", "where ACME accounts are kept")
 	nameServer := flag.String("dns01-recursive-nameservers", "", "ADDRESS:PORT of the name server")
+	for _, name := range ignoredFlags {
+		flag.String(name, "", "ignored")
+	}
 	flag.Parse()
+	redirectCloudDNS()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	if err := run(ctx, options(*namespace, *nameServer)); err != nil && ctx.Err() == nil {

@@ -1,42 +1,42 @@
-// Stands in for the name servers of Route 53: answers from the public zones of the emulated AWS.
+// Stands in for the name servers of Route 53 and Cloud DNS: answers from the emulated public zones.
 package main
 
 import (
 	"context"
 	"flag"
-	"fmt"
 	"log"
+	"net/http"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
-	"github.com/aws/aws-sdk-go-v2/credentials"
-	"github.com/aws/aws-sdk-go-v2/service/route53"
-	"github.com/aws/smithy-go/transport/http"
 	"github.com/miekg/dns"
 	"golang.org/x/sync/singleflight"
 )
 
+// Reads the records of all public zones of an account or project.
+type source func(ctx context.Context, endpoint, account string) ([]dns.RR, error)
+
+var sources = map[string]source{"aws": route53Records, "gcp": cloudDNSRecords}
+
+var httpClient = &http.Client{Timeout: time.Minute}
+
 func main() {
 	listen := flag.String("listen", "", "ADDRESS:PORT, for UDP and TCP")
-	endpoint := flag.String("aws-endpoint", "", "URL of the emulated AWS")
-	account := flag.String("account", "", "the account that has the zones")
+	cloud := flag.String("cloud", "", "aws or gcp")
+	endpoint := flag.String("endpoint", "", "URL of the emulated cloud")
+	account := flag.String("account", "", "the account or project that has the zones")
 	flag.Parse()
-	if *listen == "" || *endpoint == "" {
-		log.Fatal("--listen and --aws-endpoint are required")
+	if *listen == "" || *endpoint == "" || sources[*cloud] == nil {
+		log.Fatal("--listen, --cloud and --endpoint are required")
 	}
-	client := route53.New(route53.Options{
-		BaseEndpoint: endpoint,
-		Region:       "us-east-1",
-		Credentials:  credentials.NewStaticCredentialsProvider("local", "local", ""),
-	}, route53.WithAPIOptions(http.SetHeaderValue("x-moto-account-id", *account)))
-
-	zones := &zones{client: client}
+	zones := &zones{read: func() ([]dns.RR, error) {
+		return sources[*cloud](context.Background(), *endpoint, *account)
+	}}
 	dns.HandleFunc(".", func(w dns.ResponseWriter, question *dns.Msg) {
 		records, err := zones.records()
 		if err != nil {
-			log.Print(err)
 			dns.HandleFailed(w, question)
 			return
 		}
@@ -47,21 +47,23 @@ func main() {
 }
 
 // An ACME server waits two seconds for an answer, and a timeout fails the whole order. The emulated
-// AWS can be slower than that, because it serves one call at a time.
+// cloud can be slower than that, because it serves one call at a time.
 const patience = 200 * time.Millisecond
 
 type zones struct {
-	client  *route53.Client
+	read    func() ([]dns.RR, error)
 	reading singleflight.Group
 	last    atomic.Pointer[[]dns.RR]
 }
 
-// The current records, or the previous ones while AWS is slow or fails.
+// The current records, or the previous ones while the cloud is slow or fails.
 func (z *zones) records() ([]dns.RR, error) {
 	done := z.reading.DoChan("", func() (any, error) {
-		records, err := publicRecords(context.Background(), z.client)
+		records, err := z.read()
 		if err == nil {
 			z.last.Store(&records)
+		} else {
+			log.Print(err)
 		}
 		return nil, err
 	})
@@ -77,36 +79,6 @@ func (z *zones) records() ([]dns.RR, error) {
 	case <-timeout:
 	}
 	return *z.last.Load(), nil
-}
-
-func publicRecords(ctx context.Context, client *route53.Client) (records []dns.RR, _ error) {
-	zones, err := client.ListHostedZones(ctx, nil)
-	if err != nil {
-		return nil, err
-	}
-	for _, zone := range zones.HostedZones {
-		if zone.Config != nil && zone.Config.PrivateZone {
-			continue
-		}
-		input := &route53.ListResourceRecordSetsInput{HostedZoneId: zone.Id}
-		for pages := route53.NewListResourceRecordSetsPaginator(client, input); pages.HasMorePages(); {
-			page, err := pages.NextPage(ctx)
-			if err != nil {
-				return nil, err
-			}
-			for _, set := range page.ResourceRecordSets {
-				name := dns.CanonicalName(strings.ReplaceAll(*set.Name, `\052`, "*"))
-				for _, value := range set.ResourceRecords {
-					record, err := dns.NewRR(fmt.Sprintf("%s 1 IN %s %s", name, set.Type, *value.Value))
-					if err != nil {
-						return nil, err
-					}
-					records = append(records, record)
-				}
-			}
-		}
-	}
-	return records, nil
 }
 
 func answer(question *dns.Msg, records []dns.RR) *dns.Msg {
