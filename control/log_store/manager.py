@@ -119,7 +119,7 @@ class LogManager:
     def new_events(self, operator: Login, now: datetime) -> list[records.Record]:
         [row] = self.sql.rows(operator, ADDRESS, records.NEWEST_EVENT)
         newest = moment_from(row["newest"]).replace(tzinfo=UTC)
-        events = map(records.event_record, self.kube.list("Event", EVERYWHERE, {}))
+        events = map(records.event_record, self.kube.stream("Event", EVERYWHERE))
         return records.new_events(filter(None, events), newest, now)
 
 

@@ -1,6 +1,6 @@
 """Allocated CPU and memory of each service, and stored data of each warehouse, summed per hour."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from decimal import Decimal
@@ -107,7 +107,7 @@ class HourlyUsage:
         )
 
 
-def allocations(pods: Sequence[Document]) -> dict[ServiceName, Allocation]:
+def allocations(pods: Iterable[Document]) -> dict[ServiceName, Allocation]:
     found: dict[ServiceName, Allocation] = {}
     for pod in pods:
         labels = pod["metadata"].get("labels") or {}

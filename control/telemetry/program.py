@@ -4,7 +4,7 @@ import argparse
 import os
 import signal
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from typing import Any
@@ -44,11 +44,11 @@ class Cluster:
     def services(self) -> list[Document]:
         return self.kube.list(SERVICE, self.namespace, {})
 
-    def backups(self) -> list[Document]:
-        return self.kube.list(BACKUP, self.namespace, {})
+    def backups(self) -> Iterator[Document]:
+        return self.kube.stream(BACKUP, self.namespace)
 
-    def pods(self) -> list[Document]:
-        return self.kube.list("Pod", self.namespace, {})
+    def pods(self) -> Iterator[Document]:
+        return self.kube.stream("Pod", self.namespace)
 
 
 @dataclass

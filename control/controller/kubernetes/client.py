@@ -64,6 +64,7 @@ def url_of(kind: str, namespace: str) -> str:
     return f"{root}/namespaces/{namespace}/{plural}"
 
 
+PAGE = 100
 RESOURCES: Mapping[str, Resource] = {
     kind: resource(group, version, kind.rpartition("/")[2], plural)
     for kind, (group, version, plural) in KINDS.items()
@@ -87,6 +88,13 @@ class KubeClient:
         with translated(f"list {kind} in {namespace}"):
             found = self.client.list(RESOURCES[kind], namespace=namespace, labels=dict(labels))
             return [dict(item) for item in found]
+
+    def stream(self, kind: str, namespace: str) -> Iterator[Document]:
+        """Reads page by page, so memory does not grow with the number of objects."""
+        with translated(f"list {kind} in {namespace}"):
+            yield from map(
+                dict, self.client.list(RESOURCES[kind], namespace=namespace, chunk_size=PAGE)
+            )
 
     def told_of(self, kind: str, namespace: str, reasons: Sequence[str]) -> set[str]:
         """Names of objects that have a stored event with one of these reasons."""

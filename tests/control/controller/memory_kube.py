@@ -52,6 +52,9 @@ class MemoryKube(KubeClient):
             and labels.items() <= (document["metadata"].get("labels") or {}).items()
         ]
 
+    def stream(self, kind, namespace):
+        return iter(self.list(kind, namespace, {}))
+
     def told_of(self, kind: str, namespace: str, reasons: Sequence[str]) -> set[str]:
         """By others, about pods."""
         return {name for name, told in self.told.items() if kind == "Pod" and told & set(reasons)}

@@ -57,6 +57,9 @@ class Kube:
         self.secrets[document["metadata"]["name"]] = document
         return document
 
+    def stream(self, kind, namespace):
+        return iter(self.list(kind, namespace, {}))
+
     def list(self, kind: str, _namespace: str, _labels: Mapping[str, str]) -> list[dict[str, Any]]:
         return self.lists.get(kind.rpartition("/")[2], [])
 
