@@ -10,6 +10,7 @@ from clickhouse_connect.driver.client import Client
 from lightkube.resources.core_v1 import Pod, Secret, Service
 
 from tests.stack.checkout import Checkout
+from tests.stack.connection_pools import pools_of
 
 NAMESPACE = "clickhouse"
 WAREHOUSE = "main"
@@ -43,8 +44,8 @@ def connect(
     **settings: Any,
 ) -> Client:
     """A service's address leads each connection to any of its replicas, which may not have yet what
-    another one has made. With `lets_go`, each query has a connection of its own: all clients share
-    one pool, and a server that stops waits for idle connections."""
+    another one has made. With `lets_go`, each query has a connection of its own, because a
+    server that stops waits for idle connections."""
     user, secret = login or ("default", password(stack, warehouse))
     return clickhouse_connect.get_client(
         host=address,
@@ -52,6 +53,7 @@ def connect(
         username=user,
         password=secret,
         settings=settings,
+        pool_mgr=pools_of(address),
         headers={"Connection": "close"} if lets_go else None,
     )
 

@@ -88,13 +88,12 @@ def test_the_services_own_cluster_and_the_warehouse_s(stack: Checkout) -> None:
 
 @pytest.mark.parametrize("user", ["default", "byoc_operator"])
 def test_nobody_enters_without_the_password(stack: Checkout, user: str) -> None:
-    import clickhouse_connect
 
     for address in replica_addresses(stack, "primary"):
         with pytest.raises(DatabaseError, match=r"(?i)authentication|password"):
-            clickhouse_connect.get_client(host=address, port=8123, username=user, password="wrong")
+            connect(stack, address, login=(user, "wrong"))
         with pytest.raises(DatabaseError, match=r"(?i)authentication|password"):
-            clickhouse_connect.get_client(host=address, port=8123, username=user, password="")
+            connect(stack, address, login=(user, ""))
 
 
 def test_byoc_sql_answers(stack: Checkout, written: str) -> None:
