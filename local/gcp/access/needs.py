@@ -22,6 +22,8 @@ INSTEAD = {
     f"{POOLS}.patch": (f"{POOL_PERMISSION}s.update",),
     f"{POOLS}.providers.patch": (f"{POOL_PERMISSION}Providers.update",),
     f"{POOLS}.setIamPolicy": (f"{POOL_PERMISSION}s.setIamPolicy",),
+    "pubsub.projects.subscriptions.acknowledge": ("pubsub.subscriptions.consume",),
+    "pubsub.projects.subscriptions.pull": ("pubsub.subscriptions.consume",),
     "storage.buckets.get": ("storage.buckets.get",),
     "storage.buckets.list": ("storage.buckets.list",),
     "storage.buckets.patch": ("storage.buckets.update",),
