@@ -20,6 +20,7 @@ from local.cache import cache_dir
 from local.genuine_node.requirements import missing_parts
 from local.go_tools import KUBERNETES, PULUMI, ensure_built
 from tests.distribution import FilesTogether, long_files, place, timed
+from tests.genuine_tools.packages import CLIENTS, conda_client
 from tests.kube_api import KubeApi, started_kube_api
 
 settings.register_profile("no clock", deadline=None)
@@ -55,6 +56,10 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     if missing := list(missing_parts(os.environ)):
         terminalreporter.write_line(
             f"DESELECTED: tests on genuine nodes, which cannot run here: {'; '.join(missing)}"
+        )
+    if conda_client() is None:
+        terminalreporter.write_line(
+            f"DESELECTED: tests/genuine_tools, which need one of these: {', '.join(CLIENTS)}"
         )
 
 

@@ -60,15 +60,15 @@ class Pages:
     async def call(self, web_request: web.Request) -> web.Response:
         request = Request(
             http=web_request.method,
-            path=path_of(web_request),
+            path=service_path(web_request.host, web_request.rel_url.raw_path),
             query=dict(web_request.query),
             body=await web_request.read(),
             headers=web_request.headers,
         )
-        answer = self.answer(request)
+        answer = answer_of(self.cloud, request)
         while answer.again_in_s:
             await asyncio.sleep(answer.again_in_s)
-            answer = self.answer(request)
+            answer = answer_of(self.cloud, request)
         body = answer.body
         if isinstance(body, dict):
             body = json.dumps(body).encode()
@@ -76,19 +76,20 @@ class Pages:
             status=answer.status, body=body, headers={"Content-Type": answer.content_type}
         )
 
-    def answer(self, request: Request) -> Answer:
-        try:
-            return self.cloud.answer(request)
-        except Exception as error:
-            log.exception("%s %s failed", request.http, request.path)
-            text = f"the local Google Cloud: {error!r}"
-            return Answer(status=500, body={"error": {"code": 500, "message": text}})
+
+def answer_of(cloud: Cloud, request: Request) -> Answer:
+    try:
+        return cloud.answer(request)
+    except Exception as error:
+        log.exception("%s %s failed", request.http, request.path)
+        text = f"the local Google Cloud: {error!r}"
+        return Answer(status=500, body={"error": {"code": 500, "message": text}})
 
 
-def path_of(request: web.Request) -> str:
+def service_path(host: str, path: str) -> str:
     """Under Google's host names, the service that the host says comes first."""
-    path = request.rel_url.raw_path.lstrip("/")
-    service, dot, rest = request.host.partition(".")
+    path = path.lstrip("/")
+    service, dot, rest = host.partition(".")
     if f"{dot}{rest}" == HOSTS and not path.startswith(f"{service}/"):
         return f"{service}/{path}"
     return path

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from local.plugins.gcp.sdk import SdkProperties, SdkProperty
+from local.plugins.sdk import SdkProperties, SdkProperty
 from local.plugins.values import Props
 
 Document = dict[str, Any]

@@ -12,7 +12,6 @@ from local.plugins.gcp.failures import missing_is_fine, readable
 from local.plugins.gcp.links import last
 from local.plugins.gcp.mapping import Document, Names, from_api, put, to_api
 from local.plugins.gcp.schemas import LABELS, Rules, schema_for, wrong_values
-from local.plugins.gcp.sdk import sdk_type
 from local.plugins.nested import settable, with_unknown_fields
 from local.plugins.provider import (
     UNKNOWN,
@@ -30,6 +29,7 @@ from local.plugins.provider import (
     contains_unknown,
 )
 from local.plugins.schema import live_inputs
+from local.plugins.sdk import sdk_type
 
 PLACES = ("project", "region", "zone")
 NAME = AutoName(max_length=61, lower_case=True)

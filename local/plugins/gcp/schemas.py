@@ -7,8 +7,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from local.plugins.gcp.links import same_link
-from local.plugins.gcp.sdk import SdkProperties, SdkType
 from local.plugins.provider import UNKNOWN, AutoName, Failure, Property, Schema, in_any_order
+from local.plugins.sdk import SdkProperties, SdkType
 from local.plugins.values import PropertyPath, path_text
 
 LABELS = frozenset({"effectiveLabels", "pulumiLabels"})

@@ -10,8 +10,8 @@ import pytest
 from local.gcp.environment import environment
 from local.plugins.gcp.config import CONFIG_KEYS, SERVICES, read_config
 from local.plugins.gcp.provider import GcpProvider
-from local.plugins.gcp.sdk import provider_settings
 from local.plugins.provider import Call, InvalidInputsError
+from local.plugins.sdk import provider_settings
 from tests.local.gcp.clients import PROJECT, client, new_cloud
 from tests.local.plugins.gcp.engine import Engine, InProcessApi
 
@@ -43,7 +43,7 @@ def test_wrong_inputs(type_: str, inputs: dict[str, Any], reason: str) -> None:
 
 
 def test_settings_are_those_of_the_genuine_provider() -> None:
-    assert CONFIG_KEYS.keys() <= provider_settings().keys()
+    assert CONFIG_KEYS.keys() <= provider_settings("gcp").keys()
 
 
 def test_endpoints_come_from_the_configuration_or_the_environment() -> None:

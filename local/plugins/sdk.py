@@ -1,4 +1,4 @@
-"""What the package pulumi_gcp says of a resource type, from its source: importing it is slow."""
+"""What an SDK such as pulumi_gcp says of a resource type, from its source: importing it is slow."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ GETTER = re.compile(
     re.DOTALL,
 )
 VALUES = re.compile(r"Possible values are: ((?:`[^`]*`(?:, )?)+)\.")
-CLASS = re.compile(r"^class (\w+)(?::|\(pulumi\.CustomResource\):)$", re.MULTILINE)
-NESTED = re.compile(r"'(\w+Args)'")
+CLASS = re.compile(r"^class (\w+)(?:\((?:pulumi\.CustomResource|dict)\))?:$", re.MULTILINE)
+NESTED = re.compile(r"'(?:outputs\.)?(\w+(?:Args|Result))'")
 NEXT_CLASS = re.compile(r"^(?:@pulumi\.|class )", re.MULTILINE)
 
 
@@ -51,9 +51,7 @@ class SdkType:
 @cache
 def sdk_type(token: str) -> SdkType:
     """The type of a token such as `gcp:compute/network:Network`."""
-    _, place, name = token.split(":")
-    module = place.partition("/")[0]
-    text = source(f"{module}/{snake(name)}.py")
+    module, name, text = definition(token)
     resource = getters(text, name)
     return SdkType(
         inputs=properties(text, f"{name}Args", module),
@@ -62,8 +60,20 @@ def sdk_type(token: str) -> SdkType:
     )
 
 
-def provider_settings() -> SdkProperties:
-    return properties(source("provider.py"), "ProviderArgs", "")
+def function_result(token: str) -> SdkProperties:
+    module, name, text = definition(token)
+    return properties(text, f"G{name[1:]}Result", module)
+
+
+def provider_settings(package: str) -> SdkProperties:
+    return properties(source(f"{package}/provider.py"), "ProviderArgs", package)
+
+
+def definition(token: str) -> tuple[str, str, str]:
+    """The folder (such as `gcp/compute`), the name and the source text."""
+    package, place, name = token.split(":")
+    module = f"{package}/{place.partition('/')[0]}"
+    return module, name, source(f"{module}/{snake(name)}.py")
 
 
 def properties(text: str, class_: str, module: str) -> SdkProperties:
@@ -84,7 +94,8 @@ def sdk_property(type_: str, about: str, module: str) -> SdkProperty:
 
 @cache
 def nested_properties(module: str, class_: str) -> SdkProperties:
-    return properties(source(f"{module}/_inputs.py" if module else "_inputs.py"), class_, module)
+    file = "_inputs.py" if class_.endswith("Args") else "outputs.py"
+    return properties(source(f"{module}/{file}"), class_, module)
 
 
 def getters(text: str, class_: str) -> dict[str, tuple[str, str]]:
@@ -105,10 +116,11 @@ def classes(text: str) -> dict[str, int]:
 
 @cache
 def source(file: str) -> str:
-    package = importlib.util.find_spec("pulumi_gcp")
+    name, _, path = file.partition("/")
+    package = importlib.util.find_spec(f"pulumi_{name}")
     if package is None or package.origin is None:
-        raise ModuleNotFoundError("the plugin for gcp needs the package pulumi-gcp")
-    return (Path(package.origin).parent / file).read_text()
+        raise ModuleNotFoundError(f"the plugin for {name} needs the package pulumi-{name}")
+    return (Path(package.origin).parent / path).read_text()
 
 
 def snake(name: str) -> str:

@@ -1,0 +1,85 @@
+"""The plugin: one process of the Terraform provider, with its settings and types."""
+
+from __future__ import annotations
+
+import json
+import threading
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from local.plugins.provider import Failure, Props, Provider, Resource, UnsupportedTypeError
+from local.plugins.sdk import function_result, sdk_type
+from local.plugins.terraform.process import ProviderProcess
+from local.plugins.terraform.protocol import CLASSES
+from local.plugins.terraform.resource import BridgedResource
+from local.plugins.terraform.schema import ValueType, block_type
+from local.plugins.terraform.type_names import type_name
+from local.plugins.terraform.values import configuration, packed, properties, unpacked
+
+TERRAFORM_VERSION = "1.11.0"
+
+
+class BridgedProvider(Provider):
+    prefix: str
+    """Of the Terraform provider's types."""
+    defaults: Props
+    """Settings that the official plugin gives the provider."""
+
+    def __init__(self, binary: Path, env: Mapping[str, str]) -> None:
+        self.process = ProviderProcess(binary, env)
+        self.types: dict[str, Resource] = {}
+        self.lock = threading.Lock()
+        schemas = self.process.call("GetSchema")
+        self.settings = block_type(schemas.provider.block)
+        self.resource_schemas = {each.name: each.schema for each in schemas.resources}
+        self.function_schemas = {each.name: each.schema for each in schemas.data_sources}
+
+    def check_config(self, config: Props) -> Iterable[Failure]:
+        return ()
+
+    def decoded_config(self, config: Props) -> Props:
+        return {name: decoded(value) for name, value in config.items()}
+
+    def configure(self, config: Props) -> None:
+        settings = packed(configuration(self.settings, self.defaults | config))
+        self.process.call("PrepareProviderConfig", config=settings)
+        self.process.call("Configure", terraform_version=TERRAFORM_VERSION, config=settings)
+
+    def resource(self, type_: str) -> Resource:
+        with self.lock:
+            if type_ not in self.types:
+                found = self._find("resource type", type_, self.resource_schemas)
+                self.types[type_] = BridgedResource(self.process, *found, sdk_type(type_))
+            return self.types[type_]
+
+    def invoke(self, token: str, args: Props) -> Props:
+        name, type_ = self._find("function", token, self.function_schemas)
+        config = packed(configuration(type_, args))
+        found = self.process.call("ReadDataSource", type=name, config=config)
+        return properties(function_result(token), unpacked(found.state.msgpack))
+
+    def _find(self, what: str, token: str, schemas: Mapping[str, bytes]) -> tuple[str, ValueType]:
+        name = type_name(token, self.prefix, schemas)
+        if name is None:
+            raise UnsupportedTypeError(self._unsupported(what, token, ()))
+        return name, block_type(CLASSES["Schema"].FromString(schemas[name]).block)
+
+
+class BridgedAws(BridgedProvider):
+    name, sdk, prefix = "aws", "pulumi-aws", "aws"
+    defaults = {"skipMetadataApiCheck": True, "skipRegionValidation": True}  # noqa: RUF012
+
+
+class BridgedGcp(BridgedProvider):
+    name, sdk, prefix = "gcp", "pulumi-gcp", "google"
+    defaults = {}  # noqa: RUF012
+
+
+def decoded(value: Any) -> Any:
+    """Settings that are objects or lists arrive as JSON."""
+    if isinstance(value, str) and value.startswith(("{", "[")):
+        with suppress(ValueError):
+            return json.loads(value)
+    return value

@@ -1,0 +1,24 @@
+"""The Terraform provider's name of a Pulumi resource type or function."""
+
+from collections.abc import Collection, Mapping
+from typing import Final
+
+from local.plugins.sdk import snake
+from local.plugins.terraform.values import terraform_name
+
+IRREGULAR: Final[Mapping[str, str]] = {
+    "aws:ec2/peeringConnectionOptions": "aws_vpc_peering_connection_options",
+    "aws:lb/getLoadBalancer": "aws_lb",
+    "aws:s3/bucketReplicationConfig": "aws_s3_bucket_replication_configuration",
+    "gcp:serviceaccount/account": "google_service_account",
+}
+
+
+def type_name(token: str, provider: str, names: Collection[str]) -> str | None:
+    """Most are the module and the class, or the class alone."""
+    place, _, class_ = token.rpartition(":")
+    module = place.partition(":")[2].partition("/")[0]
+    own = snake(class_).removeprefix("get_")
+    forms = (f"{module}_{own}", f"{module.removesuffix('s')}_{own}", own)
+    found = (terraform_name(f"{provider}_{form}", names) for form in forms)
+    return IRREGULAR.get(place) or next(filter(None, found), None)
