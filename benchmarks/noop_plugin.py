@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from control.garbage_collection import collect_rarely
 from local.plugins.provider import (
     Call,
     Property,
@@ -43,5 +42,4 @@ class NoopProvider(Provider):
 
 
 if __name__ == "__main__":
-    collect_rarely()
     run_provider(NoopProvider())

@@ -16,6 +16,11 @@ from benchmarks.measure import command, in_turn, report_ratio
 from benchmarks.stack_env import ROOT, env_with_own_state, local_instance
 
 GOAL = 1.25
+PLUGIN = (
+    "from control.garbage_collection import collect_rarely; collect_rarely();"
+    " import runpy; runpy.run_module('benchmarks.noop_plugin', run_name='__main__')"
+)
+"""With the same garbage collection as the local plugins."""
 
 
 def main() -> None:
@@ -64,7 +69,7 @@ def floor_program(folder: Path, counted: Counter[str], env: dict[str, str]) -> P
     shutil.copy(project / f"{local_instance().cloud}_sdk.py", project / "cloud_sdk.py")
     plugin = folder / "bin" / "pulumi-resource-noop"
     plugin.parent.mkdir()
-    plugin.write_text(f'#!/bin/sh\nexec {sys.executable} -m benchmarks.noop_plugin "$@"\n')
+    plugin.write_text(f'#!/bin/sh\nexec {sys.executable} -c "{PLUGIN}" "$@"\n')
     plugin.chmod(0o755)
     env["PATH"] = f"{plugin.parent}:{env['PATH']}"
     env["PYTHONPATH"] = str(ROOT)

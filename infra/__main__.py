@@ -4,6 +4,7 @@ import os
 
 import pulumi
 
+from control.garbage_collection import collect_rarely
 from infra.preview_speed import collector_at_rest, drop_debug_lines, registrations
 
 OPERATION = "BYOC_OPERATION"
@@ -11,6 +12,7 @@ OPERATION = "BYOC_OPERATION"
 
 
 async def main() -> None:
+    collect_rarely()
     drop_debug_lines()
     with collector_at_rest():
         answered = registrations()
