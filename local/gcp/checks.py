@@ -29,6 +29,9 @@ NOT_REQUIRED = frozenset(
 )
 """The document says so, and Google accepts requests without them."""
 
+IGNORED = frozenset({"NetworkRoutingConfig.deleteBgpAlwaysCompareMed", "RouterNat.initialNatIps"})
+"""The document lacks them, but the genuine provider sends them, and Compute Engine accepts that."""
+
 IN_PATH = frozenset({"clusterId", "name", "nodePoolId", "projectId", "zone"})
 """Fields of GKE's requests that today's paths say."""
 
@@ -62,6 +65,8 @@ class Check:
             raise self.wrong(where, value, "an object")
         found: Document = {}
         for name, item in value.items():
+            if f"{schema}.{name}" in IGNORED:
+                continue
             field = known.get(name)
             if field is None:
                 raise unknown_field(name, where)

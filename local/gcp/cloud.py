@@ -99,6 +99,7 @@ COMMON_PARAMETERS = frozenset(
     {
         *("$.xgafv", "$alt", "access_token", "alt", "callback", "fields", "key", "oauth_token"),
         *("prettyPrint", "quotaUser", "uploadType", "upload_protocol", "userIp", "userProject"),
+        "options.requestedPolicyVersion",  # a field of the request, which may be in the query
     }
 )
 

@@ -13,6 +13,7 @@ from typing import Any
 Document = dict[str, Any]
 
 DOCUMENTS = {
+    "cloudbilling": "cloudbilling.v1",
     "cloudkms": "cloudkms.v1",
     "cloudresourcemanager": "cloudresourcemanager.v1",
     "compute": "compute.v1",

@@ -23,7 +23,7 @@ REASON = {
     412: "conditionNotMet",
     501: "notImplemented",
 }
-WITH_ERRORS = frozenset({"compute", "container", "dns", "iam", "storage"})
+WITH_ERRORS = frozenset({"cloudbilling", "compute", "container", "dns", "iam", "storage"})
 """Services whose errors carry a list `errors` with a reason."""
 WITHOUT_STATUS = frozenset({"compute", "storage"})
 

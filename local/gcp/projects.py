@@ -21,6 +21,7 @@ ON_AT_FIRST = (
 """Google's defaults for a project, and the API that lists projects."""
 
 TITLES = {
+    "cloudbilling": "Cloud Billing API",
     "cloudkms": "Cloud Key Management Service (KMS) API",
     "compute": "Compute Engine API",
     "container": "Kubernetes Engine API",

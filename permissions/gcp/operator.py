@@ -98,12 +98,12 @@ ADDRESSES = (
         component="endpoints",
         phases=CHANGE_AND_TAKE_DOWN,
     ),
+    # Without a limit: Cloud DNS refuses every grant of an account whose condition names roles.
     *grants(
         "dns.managedZones: setIamPolicy",
         component="endpoints",
         feature=Feature.IAM_WRITE,
         phases=CHANGE_AND_TAKE_DOWN,
-        limit=Limit.ZONE_ROLES,
     ),
 )
 

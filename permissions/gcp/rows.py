@@ -8,7 +8,6 @@ from permissions.gcp.deployment import (
     BUCKET_ROLES,
     DATA_KEY_MAKER_ROLES,
     DATA_KEY_OPENER_ROLE,
-    DNS_ROLE,
     IDENTITY_ROLE,
     KEY_ROLE,
     NODE_ROLE,
@@ -36,7 +35,6 @@ class Limit(StrEnum):
     ACCOUNT_ROLES = "account_grants"
     BUCKET_ROLES = "bucket_grants"
     KEY_ROLES = "key_grants"
-    ZONE_ROLES = "zone_grants"
     OWN_OBJECTS = "own_objects"
 
 
@@ -45,7 +43,6 @@ GRANTABLE: dict[Limit, tuple[str, ...]] = {
     Limit.ACCOUNT_ROLES: (IDENTITY_ROLE,),
     Limit.BUCKET_ROLES: BUCKET_ROLES,
     Limit.KEY_ROLES: (KEY_ROLE, DATA_KEY_OPENER_ROLE, *DATA_KEY_MAKER_ROLES),
-    Limit.ZONE_ROLES: (DNS_ROLE,),
 }
 """The only roles that the operator may give to anyone; IAM allows at most ten in a condition."""
 

@@ -46,6 +46,9 @@ BESIDES = {
     ),
     "compute.subnetworks.expandIpCidrRange": (NETWORK_POLICY,),
 }
+LIMIT_GRANTS = frozenset({"cloudkms", "cloudresourcemanager", "compute", "iam", "storage"})
+"""The services that know which roles a request grants. The others refuse an administrator whose
+condition names roles. https://cloud.google.com/iam/docs/conditions-attribute-reference"""
 IN_PROJECT = frozenset(
     {
         *(NETWORK_POLICY, "resourcemanager.projects.get", "storage.buckets.create"),
@@ -61,7 +64,7 @@ def needs(call: Call) -> Iterator[Need]:
     if method.endswith(".setIamPolicy"):
         given = call.body.get("policy", call.body)
         old = policy(call.store, f"{call.service}/{call.resource}")
-        roles = changed_roles(old, given)
+        roles = changed_roles(old, given) if call.service in LIMIT_GRANTS else ["unknown"]
         attributes = {"iam.googleapis.com/modifiedGrantsByRole": roles}
     for permission in dict.fromkeys([*permissions, *BESIDES.get(method, ()), *extra(call)]):
         yield Need(

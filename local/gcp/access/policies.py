@@ -96,7 +96,8 @@ def combined(bindings: Iterable[Document]) -> list[Document]:
 
 
 def grant_key(binding: Document) -> tuple[str, str]:
-    return binding.get("role", ""), str(binding.get("condition") or "")
+    condition = binding.get("condition") or {}
+    return binding.get("role", ""), str(sorted(item for item in condition.items() if item[1]) or "")
 
 
 def grants(document: Document) -> set[tuple[str, str, str]]:

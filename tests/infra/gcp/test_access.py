@@ -43,8 +43,13 @@ def test_the_operator_has_few_permissions() -> None:
     assert len({row.permission for row in OPERATOR_ROWS}) == len(OPERATOR_ROWS)
 
 
+def can_be_limited(permission: str) -> bool:
+    """Cloud DNS does not support conditions that name roles."""
+    return permission.endswith("setIamPolicy") and not permission.startswith("dns.")
+
+
 def test_every_right_to_grant_roles_names_the_roles() -> None:
-    granting = [row for row in OPERATOR_ROWS if row.permission.endswith("setIamPolicy")]
+    granting = [row for row in OPERATOR_ROWS if can_be_limited(row.permission)]
     assert {row.limit for row in granting} == set(GRANTABLE)
     assert all(len(roles) <= 10 for roles in GRANTABLE.values()), "IAM allows no more"
     assert not any("owner" in r or "editor" in r for roles in GRANTABLE.values() for r in roles)
@@ -62,7 +67,7 @@ def test_each_phase_has_an_account_with_conditional_grants() -> None:
     assert accounts == {"acme-provision", "acme-operate", "acme-deprovision", "acme-read"}
     for grant in seen.all(PROJECT_GRANT):
         role = seen.one(CUSTOM_ROLE, grant.name)
-        limited = any(p.endswith("setIamPolicy") for p in role.inputs["permissions"])
+        limited = any(map(can_be_limited, role.inputs["permissions"]))
         assert ("condition" in grant.inputs) == limited
         assert re.fullmatch(r"[a-zA-Z0-9_.]{3,64}", role.inputs["roleId"])
     admitted = {grant.inputs["member"] for grant in seen.all(ACCOUNT_GRANT)}

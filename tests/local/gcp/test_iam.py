@@ -166,3 +166,27 @@ def test_a_pod_gets_a_token_by_a_grant_to_its_short_name(cloud):
 
     assert token_for("exporter").execute()["accessToken"]
     assert refusal(token_for("other"))[0] == 403
+
+
+def test_cloud_dns_refuses_an_administrator_who_may_grant_only_named_roles(cloud: Cloud) -> None:
+    member, role = new_account(cloud, "provisioner"), "roles/dns.admin"
+    zone = {"name": "db", "dnsName": "db.example.com.", "description": "db"}
+    client(cloud, "dns").managedZones().create(project=PROJECT, body=zone).execute()
+    custom = {"roleId": "zones", "role": {"includedPermissions": ["dns.managedZones.setIamPolicy"]}}
+    made = client(cloud, "iam").projects().roles().create(parent=PARENT, body=custom).execute()
+    only = f"api.getAttribute('iam.googleapis.com/modifiedGrantsByRole', []).hasOnly(['{role}'])"
+    binding = {"role": made["name"], "members": [member]}
+    cloud.gate.principals = ("serviceAccount:*",)
+    grant = {"policy": {"bindings": [{"role": role, "members": [member]}]}}
+    zones = client(cloud, "dns", member).managedZones()
+    request = zones.setIamPolicy(resource=f"{PARENT}/managedZones/db", body=grant)
+
+    def hold(binding: dict) -> None:
+        policy = {"policy": {"version": 3, "bindings": [binding]}}
+        projects = client(cloud, "cloudresourcemanager").projects()
+        projects.setIamPolicy(resource=PROJECT, body=policy).execute()
+
+    hold(binding | {"condition": {"title": "only DNS", "expression": only}})
+    assert refusal(request)[0] == 403
+    hold(binding)
+    assert request.execute()["bindings"] == grant["policy"]["bindings"]
