@@ -10,6 +10,8 @@ from pathlib import Path
 
 import psutil
 
+from local.cache import cache_dir
+from local.go_tools import GO_TOOLS, ensure_built
 from tests.stack.checkout import FOREIGN, PROJECT, Checkout
 
 RELEASED = "f55375277565aa88d1c74fb49a9973c0ac2097bb"
@@ -36,7 +38,16 @@ def released(folder: Path) -> Checkout:
         text = text.replace(before, after)
     (folder / STACK_FILE).write_text(text)
     checkout.run("make", "venv").ok()
+    use_present_tools(folder)
     return checkout
+
+
+def use_present_tools(folder: Path) -> None:
+    """Pulumi and Kubernetes are not what is upgraded, and building them again takes minutes."""
+    cache = cache_dir(os.environ)
+    built = {tool.name: str(ensure_built(tool, cache, os.environ, print)) for tool in GO_TOOLS}
+    with (folder / "local" / "go_tools.py").open("a") as file:
+        file.write(f"GoTool.target = lambda tool, cache: Path({built}[tool.name]).parent\n")
 
 
 def git(*arguments: str) -> subprocess.CompletedProcess[bytes]:
