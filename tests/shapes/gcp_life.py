@@ -103,15 +103,7 @@ def lived(name: str, given: Document, changed: Document | None = None) -> GcpLif
     document = gcp_account.brought(given)
     duration = timedelta(milliseconds=0 if changed is None else 20)
     cloud = Cloud(Settings(project=document["project"], operations_take=duration))
-    gcp_account.open_projects(cloud, document)
-    owner = Engine(cloud)
-    if document.get("kind") != "onboarding":
-        owner.up(lambda: gcp_account.create(document), {})
-    onboarding = gcp_account.onboarding_of(document)
-    access = Engine(cloud)
-    if onboarding:
-        access.up(lambda: create(config_of(onboarding)), {})
-        cloud.gate.principals, cloud.gate.refuse = (OPERATORS,), True
+    of_the_owner = prepare(cloud, document)
     seconds: dict[str, float] = {}
     config, engine = config_of(document), Engine(cloud)
     started_s = time.perf_counter()
@@ -133,8 +125,7 @@ def lived(name: str, given: Document, changed: Document | None = None) -> GcpLif
     engine.destroy()
     seconds["destroy"] = time.perf_counter() - started_s
     trace = tuple(call for call in cloud.gate.trace if call.caller.startswith("serviceAccount:"))
-    left = scan(config, google, [{"inputs": values(held)["inputs"]} for held in [
-        *owner.state.values(), *access.state.values()]])  # fmt: skip
+    left = scan(config, google, of_the_owner)
     return GcpLife(
         shape=name,
         seconds=seconds,
@@ -145,6 +136,21 @@ def lived(name: str, given: Document, changed: Document | None = None) -> GcpLif
         left=left,
         trace=trace,
     )
+
+
+def prepare(cloud: Cloud, document: Document) -> list[dict[str, Any]]:
+    """Creates what the project's owner brings, onboarding included, and returns these resources."""
+    gcp_account.open_projects(cloud, document)
+    owner = Engine(cloud)
+    if document.get("kind") != "onboarding":
+        owner.up(lambda: gcp_account.create(document), {})
+    onboarding = gcp_account.onboarding_of(document)
+    access = Engine(cloud)
+    if onboarding:
+        access.up(lambda: create(config_of(onboarding)), {})
+        cloud.gate.principals, cloud.gate.refuse = (OPERATORS,), True
+    made = [*owner.state.values(), *access.state.values()]
+    return [{"inputs": values(held)["inputs"]} for held in made]
 
 
 def impersonating(owner: Google, account: str | None) -> Google:
@@ -162,10 +168,14 @@ def change_by_hand(engine: Engine, owner: Google) -> None:
         if kind in DRIFT:
             service, change = DRIFT[kind]
             owner.call("PATCH", service, held.id, json=change)
-        elif kind == "Bucket":
-            url = f"{ROOT}/upload/storage/v1/b/{held.id}/o?name=part&uploadType=media"
-            answer = owner.session.request("POST", url, json={})
-            assert answer.ok, answer
+    put_objects(engine.cloud)
+
+
+def put_objects(cloud: Cloud) -> None:
+    for bucket in list(cloud.store.of("storage.buckets")):
+        url = f"{ROOT}/upload/storage/v1/b/{bucket.document['name']}/o?name=part&uploadType=media"
+        answer = Session(cloud).request("POST", url, json={})
+        assert answer.ok, answer
 
 
 def config_of(document: Document) -> GcpStackConfig:

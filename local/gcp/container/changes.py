@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from local.gcp.call import Call, Handler
 from local.gcp.container.clusters import POOLS, cluster_entry, marked
+from local.gcp.container.defaults import with_changes
 from local.gcp.container.operations import begin, require_idle
 from local.gcp.container.versions import chosen, numbers
 from local.gcp.discovery import Document, service
 from local.gcp.errors import ApiError, invalid
-from local.gcp.store import merged
 
 PLACES = {
     "desiredClusterAutoscaling": "autoscaling",
@@ -73,18 +71,10 @@ def update(call: Call) -> Document:
     new = entry.document
     for wish, value in wishes.items():
         wanted = value.get("enabled", False) if wish in SWITCHES else value
-        new = put(new, place_of(wish).split("."), wanted)
+        for name in reversed(place_of(wish).split(".")):
+            wanted = {name: wanted}
+        new = with_changes(new, wanted)
     return change(call, new)
-
-
-def put(document: Document, place: list[str], value: Any) -> Document:
-    name, *rest = place
-    held = document.get(name)
-    if rest:
-        return {**document, name: put(held or {}, rest, value)}
-    if isinstance(held, dict) and isinstance(value, dict):
-        value = merged(held, value)
-    return {**document, name: value}
 
 
 def upgraded(cluster: Document, wanted: str) -> Document:

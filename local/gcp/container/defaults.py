@@ -61,4 +61,14 @@ CLUSTER: dict[str, Any] = {
 
 
 def completed(given: Document) -> Document:
-    return merged(CLUSTER, {name: value for name, value in given.items() if name != "nodePools"})
+    return with_changes(
+        CLUSTER, {name: each for name, each in given.items() if name != "nodePools"}
+    )
+
+
+def with_changes(held: Document, given: Document) -> Document:
+    """Clients leave out what is false, so an empty setting turns managed Prometheus off."""
+    new = merged(held, given)
+    if (given.get("monitoringConfig") or {}).get("managedPrometheusConfig") == {}:
+        new["monitoringConfig"] = {**new["monitoringConfig"], "managedPrometheusConfig": {}}
+    return new

@@ -29,6 +29,7 @@ from local.plugins.terraform.values import (
     properties,
     terraform_name,
     unpacked,
+    with_empty_blocks,
 )
 from local.plugins.values import value_at
 
@@ -121,7 +122,8 @@ class BridgedResource(Resource):
         if values is None:
             return None
         outputs = properties(self.sdk.outputs, values)
-        for name, data in ((STATE, response.state.msgpack), (PRIVATE, response.private)):
+        state = packed(with_empty_blocks(self.type, values))["msgpack"]
+        for name, data in ((STATE, state), (PRIVATE, response.private)):
             outputs[name] = base64.b64encode(data).decode()
         # Newer types have no id, and the official plugins compute one.
         return State(id=values.get("id") or self.name, outputs=outputs, inputs=inputs)
@@ -139,4 +141,4 @@ def same(type_: ValueType, old: Any, new: Any) -> bool:
         return all(same(type_.item, *pair) for pair in zip(old, new, strict=True))
     if type_.kind == "object" and isinstance(old, dict) and isinstance(new, dict):
         return all(same(field, old[name], new[name]) for name, field in type_.fields.items())
-    return bool(old == new)
+    return bool(old == new) or (old is None and new in ([], {}))

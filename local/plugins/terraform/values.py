@@ -25,6 +25,17 @@ def unpacked(data: bytes) -> Any:
     return msgpack.unpackb(data, ext_hook=lambda *_: UNKNOWN) if data else None
 
 
+def with_empty_blocks(type_: ValueType, value: Any) -> Any:
+    """Older providers return null for blocks that are absent, and Terraform corrects that."""
+    if not type_.is_block or value is None:
+        return type_.unset if value is None else value
+    if type_.is_sequence:
+        return [with_empty_blocks(type_.item, item) for item in value]
+    if type_.kind == "object":
+        return {name: with_empty_blocks(field, value[name]) for name, field in type_.fields.items()}
+    return value
+
+
 def terraform_name(name: str, names: Iterable[str]) -> str | None:
     known = {each.replace("_", ""): each for each in names}
     plain = name.replace("_", "").lower()

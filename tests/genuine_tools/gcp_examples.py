@@ -1,0 +1,47 @@
+"""Applies and destroys examples for Google Cloud with the genuine provider:
+
+python -m tests.genuine_tools.gcp_examples [EXAMPLE ...]     by default all; 2 minutes each
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import tempfile
+from pathlib import Path
+
+from infra.config.stack import Cloud
+from local.cache import cache_dir
+from local.go_tools import PULUMI, ensure_built
+from tests.genuine_tools.gcp_deployment import gcp_deployment
+from tests.shapes.shapes import Shape, shapes
+
+
+def live(shape: Shape, cli: Path) -> None:
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        gcp_deployment(shape.document, Path(folder), cli) as deployment,
+    ):
+        deployment.up()
+        deployment.expect_no_changes()
+        left = deployment.destroy()
+        assert left.is_clean, left
+
+
+def main(names: list[str]) -> int:
+    cli = ensure_built(PULUMI, cache_dir(os.environ), os.environ, print)
+    examples = {shape.name: shape for shape in shapes(Cloud.GCP)}
+    failed = 0
+    for name in names or examples:
+        try:
+            live(examples[name], cli)
+        except AssertionError as failure:
+            failed += 1
+            print(f"{name}: {failure}", flush=True)
+        else:
+            print(f"{name}: applied, unchanged, destroyed", flush=True)
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
