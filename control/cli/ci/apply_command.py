@@ -15,9 +15,9 @@ from control.cli.output import print_line, say
 from control.cli.stack import StackOption
 
 if TYPE_CHECKING:
-    from control.cli.ci.actor import Actor
-    from control.cli.ci.record import Record
-    from control.cli.ci.saved_plan import Facts, SavedPlan
+    from control.cli.ci.plans.actor import Actor
+    from control.cli.ci.plans.record import Record
+    from control.cli.ci.plans.saved_plan import Facts, SavedPlan
     from control.operations.deployments.deployment import Deployment
     from control.operations.deployments.operation import Outcome
 
@@ -86,12 +86,12 @@ def apply(
     Fails with exit code 1 if the files do not match the digest, or if the base commit, the sources
     or the recorded state have changed since the preview.
     """
-    from control.cli.ci import saved_plan
-    from control.cli.ci.actor import actor
-    from control.cli.ci.planning import facts_of, packs
-    from control.cli.ci.record import append, headline, message
-    from control.cli.ci.source import read_source, resolved
-    from control.cli.ci.writing import results_folder
+    from control.cli.ci.plans import saved_plan
+    from control.cli.ci.plans.actor import actor
+    from control.cli.ci.plans.planning import facts_of, packs
+    from control.cli.ci.plans.record import append, headline, message
+    from control.cli.ci.plans.source import read_source, resolved
+    from control.cli.ci.reports.result_files import results_folder
     from control.cli.deployments.terminal import Terminal
     from control.cli.stack import open_checked_stack
     from control.operations.deployments.failure import DeploymentFailedError
@@ -133,7 +133,7 @@ def apply(
 
 def take_in_pending(deployment: Deployment) -> None:
     """Raises StaleError if resources of a killed engine were adopted, since the plan lacks them."""
-    from control.cli.ci.saved_plan import StaleError
+    from control.cli.ci.plans.saved_plan import StaleError
     from control.cli.deployments.terminal import Terminal
     from control.operations.deployments.pending import settle_pending
 
@@ -147,7 +147,7 @@ def take_in_pending(deployment: Deployment) -> None:
 
 
 def record_of(outcome: Outcome, plan: SavedPlan, here: Facts, who: Actor) -> Record:
-    from control.cli.ci.record import Record
+    from control.cli.ci.plans.record import Record
     from control.cli.redaction import redacted
     from control.operations.deployments.failure import failures, place
 
@@ -165,8 +165,8 @@ def record_of(outcome: Outcome, plan: SavedPlan, here: Facts, who: Actor) -> Rec
 
 
 def write_record(record: Record, folder: Path) -> None:
-    from control.cli.ci.record import document, markdown
-    from control.cli.ci.writing import write, write_json
+    from control.cli.ci.plans.record import document, markdown
+    from control.cli.ci.reports.result_files import write, write_json
 
     write(folder / "result.md", markdown(record))
     write_json(folder / "record.json", document(record))

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any
 
 import typer
 
-from control.cli.ci.markdown import code, some
 from control.cli.ci.options import DRIFTED, OUT, OutOption
+from control.cli.ci.reports.markdown import code, some
 from control.cli.deployments.drift import headline
 from control.cli.output import print_line, say
 from control.cli.stack import StackOption
@@ -29,7 +29,7 @@ def drift(stack: StackOption = None, out: OutOption = OUT) -> None:
     Writes drift.md and drift.json. The exit code is 0 without drift, 3 with drift, 1 if the check
     failed, 2 for an invalid command or configuration.
     """
-    from control.cli.ci.writing import results_folder, write, write_json
+    from control.cli.ci.reports.result_files import results_folder, write, write_json
     from control.cli.deployments.outcome_json import document
     from control.cli.deployments.terminal import Terminal
     from control.cli.stack import open_checked_stack

@@ -11,7 +11,7 @@ import typer
 from control.cli.output import print_json, print_line
 
 if TYPE_CHECKING:
-    from control.cli.ci.permission_diff import PermissionChange
+    from control.cli.ci.permissions.diff import PermissionChange
 
 OldArgument = Annotated[Path, typer.Argument(help="File or folder with the old permissions.")]
 NewArgument = Annotated[Path, typer.Argument(help="File or folder with the new permissions.")]
@@ -32,9 +32,9 @@ def permissions(
     OLD and NEW are exports from `pulumi stack export`, IAM policy documents, or any JSON that
     contains such documents, for example templates.
     """
-    from control.cli.ci.permission_files import compared, read_holders
-    from control.cli.ci.review import permission
-    from control.cli.ci.writing import results_folder, write
+    from control.cli.ci.permissions.files import compared, read_holders
+    from control.cli.ci.plans.review import permission
+    from control.cli.ci.reports.result_files import results_folder, write
 
     changes = compared(read_holders(old), read_holders(new))
     text = markdown(changes)
@@ -47,8 +47,8 @@ def permissions(
 
 
 def markdown(changes: Sequence[PermissionChange]) -> str:
-    from control.cli.ci.markdown import code
-    from control.cli.ci.permission_words import lines
+    from control.cli.ci.permissions.wording import lines
+    from control.cli.ci.reports.markdown import code
 
     if not changes:
         return "## Permissions: no change\n"

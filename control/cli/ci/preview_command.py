@@ -13,7 +13,7 @@ from control.cli.output import print_line, say
 from control.cli.stack import StackOption
 
 if TYPE_CHECKING:
-    from control.cli.ci.review import Review
+    from control.cli.ci.plans.review import Review
 
 BaseOption = Annotated[
     str | None,
@@ -37,9 +37,9 @@ def preview(
     Writes summary.md, plan.json, preview.json, results.sarif and results.xml. The exit code is 1 if
     the plan fails or violates a mandatory policy, 2 for an invalid command or configuration.
     """
-    from control.cli.ci import planning
-    from control.cli.ci.source import read_source, resolved
-    from control.cli.ci.writing import results_folder
+    from control.cli.ci.plans import planning
+    from control.cli.ci.plans.source import read_source, resolved
+    from control.cli.ci.reports.result_files import results_folder
     from control.cli.stack import open_checked_stack
     from control.operations.aws.profile import Acting
 
@@ -54,12 +54,12 @@ def preview(
 
 
 def write_review(review: Review, folder: Path) -> None:
-    from control.cli.ci.junit import junit
-    from control.cli.ci.review import document
-    from control.cli.ci.sarif import sarif
-    from control.cli.ci.saved_plan import PREVIEW
-    from control.cli.ci.summary import summary
-    from control.cli.ci.writing import write, write_json
+    from control.cli.ci.plans.review import document
+    from control.cli.ci.plans.saved_plan import PREVIEW
+    from control.cli.ci.reports.junit import junit
+    from control.cli.ci.reports.result_files import write, write_json
+    from control.cli.ci.reports.sarif import sarif
+    from control.cli.ci.reports.summary import summary
 
     name = review.saved.facts.stack
     found = sarif(review.rules, review.policies, stack_file=f"Pulumi.{name}.yaml")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from control.cli.ci.steps import Step
+from control.cli.ci.plans.steps import Step
 from control.operations.deployments.events import Change
 from control.operations.deployments.layers import resource_of
 

@@ -7,10 +7,11 @@ from typing import Any
 import pytest
 
 from components.aws.inventory import BY_THE_STACK
-from control.cli.ci import data_loss, downtime, exposure, granting
-from control.cli.ci.danger import Kind, dangers
-from control.cli.ci.permission_diff import permission_changes
-from control.cli.ci.steps import UNKNOWN, Step
+from control.cli.ci.permissions import grants
+from control.cli.ci.permissions.diff import permission_changes
+from control.cli.ci.plans.steps import UNKNOWN, Step
+from control.cli.ci.risks import data_loss, downtime, exposure
+from control.cli.ci.risks.danger import Kind, dangers
 from control.operations.deployments.events import Change
 from tests.control.cli.ci.planned import step
 
@@ -276,7 +277,7 @@ HARMLESS = {
 def test_each_type_of_a_deployment_is_in_a_table_or_harmless() -> None:
     tables = (
         data_loss.HOLDERS, data_loss.LIFECYCLES, downtime.STOPS, exposure.READERS,
-        exposure.LIMITS, granting.READERS,
+        exposure.LIMITS, grants.READERS,
     )  # fmt: skip
     known = {type_ for table in tables for type_ in table}
     assert {each.type for each in BY_THE_STACK} - known == HARMLESS

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from control.cli.ci.danger import Kind
+from control.cli.ci.risks.danger import Kind
 from tests.control.cli.ci.planned import step
 from tests.control.cli.ci.test_danger import found
 

@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 
-from control.cli.ci.permission_diff import PermissionChange, permission_changes
-from control.cli.ci.permission_words import lines
-from control.cli.ci.steps import UNKNOWN
+from control.cli.ci.permissions.diff import PermissionChange, permission_changes
+from control.cli.ci.permissions.wording import lines
+from control.cli.ci.plans.steps import UNKNOWN
 from control.operations.deployments.events import Change
 from tests.control.cli.ci.planned import step
 from tests.control.cli.conftest import Byoc

@@ -6,15 +6,15 @@ import json
 from dataclasses import replace
 from xml.etree import ElementTree as ET
 
-from control.cli.ci.danger import dangers
-from control.cli.ci.junit import junit
-from control.cli.ci.permission_diff import permission_changes
-from control.cli.ci.policy_results import Level, PolicyResult, RuleFacts, known_rules
-from control.cli.ci.review import Review, document
-from control.cli.ci.sarif import sarif
-from control.cli.ci.saved_plan import Facts, SavedPlan
-from control.cli.ci.steps import SEALED, Step
-from control.cli.ci.summary import MOST_CHARACTERS, summary
+from control.cli.ci.permissions.diff import permission_changes
+from control.cli.ci.plans.policy_results import Level, PolicyResult, RuleFacts, known_rules
+from control.cli.ci.plans.review import Review, document
+from control.cli.ci.plans.saved_plan import Facts, SavedPlan
+from control.cli.ci.plans.steps import SEALED, Step
+from control.cli.ci.reports.junit import junit
+from control.cli.ci.reports.sarif import sarif
+from control.cli.ci.reports.summary import MOST_CHARACTERS, summary
+from control.cli.ci.risks.danger import dangers
 from control.operations.redaction import MASK
 from tests.control.cli.ci.planned import step
 

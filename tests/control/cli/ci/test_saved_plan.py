@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from control.cli.ci.saved_plan import (
+from control.cli.ci.plans.saved_plan import (
     PLAN,
     PREVIEW,
     Facts,
@@ -22,7 +22,7 @@ from control.cli.ci.saved_plan import (
     load,
     saved,
 )
-from control.cli.ci.source import read_source, resolved
+from control.cli.ci.plans.source import read_source, resolved
 from control.cli.errors import UsageError, exit_code
 from control.operations.deployments.deployment_state import SECRET_MARK
 from control.operations.deployments.state_digest import state_digest

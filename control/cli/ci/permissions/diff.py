@@ -6,9 +6,9 @@ from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from control.cli.ci.granting import Granting, grantings
-from control.cli.ci.rights import Right, beyond
-from control.cli.ci.steps import Step, outliving
+from control.cli.ci.permissions.grants import Granting, grantings
+from control.cli.ci.permissions.rights import Right, beyond
+from control.cli.ci.plans.steps import Step, outliving
 from control.operations.deployments.layers import Resource
 
 

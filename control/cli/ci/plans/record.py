@@ -10,9 +10,9 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from control.cli.ci.actor import Actor
-from control.cli.ci.markdown import code, table, words
-from control.cli.ci.saved_plan import SHOWN, Facts, SavedPlan
+from control.cli.ci.plans.actor import Actor
+from control.cli.ci.plans.saved_plan import SHOWN, Facts, SavedPlan
+from control.cli.ci.reports.markdown import code, table, words
 from control.cli.output import plain
 from control.operations.deployments.events import Change
 from control.operations.deployments.wording import Tense, sentence

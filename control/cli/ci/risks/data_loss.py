@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from control.cli.ci.granting import kind_of
-from control.cli.ci.steps import Props, Step, at, mappings
+from control.cli.ci.permissions.grants import kind_of
+from control.cli.ci.plans.steps import Props, Step, at, mappings
 from control.operations.deployments.events import Change
 
 OWN = "kubernetes:byoc.clickhouse.dev"

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from control.cli.ci.danger import TITLES, Kind
-from control.cli.ci.markdown import code, folded, some, table, words
-from control.cli.ci.permission_words import lines as permission_lines
-from control.cli.ci.policy_results import Level, PolicyResult
-from control.cli.ci.review import Review
-from control.cli.ci.saved_plan import SHOWN
-from control.cli.ci.steps import Step
-from control.cli.ci.value_changes import DOCUMENT, ValueChange, value_changes
+from control.cli.ci.permissions.wording import lines as permission_lines
+from control.cli.ci.plans.policy_results import Level, PolicyResult
+from control.cli.ci.plans.review import Review
+from control.cli.ci.plans.saved_plan import SHOWN
+from control.cli.ci.plans.steps import Step
+from control.cli.ci.plans.value_changes import DOCUMENT, ValueChange, value_changes
+from control.cli.ci.reports.markdown import code, folded, some, table, words
+from control.cli.ci.risks.danger import TITLES, Kind
 from control.cli.output import counted
 from control.operations.deployments.events import Change
 from control.operations.deployments.layers import ORDER

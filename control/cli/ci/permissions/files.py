@@ -7,11 +7,11 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from control.cli.ci.granting import Granting, grantings
-from control.cli.ci.iam_document import UnreadableError, rights_of_document
-from control.cli.ci.permission_diff import PermissionChange, difference
-from control.cli.ci.rights import Right
-from control.cli.ci.steps import Step
+from control.cli.ci.aws.iam_document import UnreadableError, rights_of_document
+from control.cli.ci.permissions.diff import PermissionChange, difference
+from control.cli.ci.permissions.grants import Granting, grantings
+from control.cli.ci.permissions.rights import Right
+from control.cli.ci.plans.steps import Step
 from control.cli.errors import UsageError
 from control.operations.deployments.events import Change
 from control.operations.deployments.layers import resource_of

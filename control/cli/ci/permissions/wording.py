@@ -6,9 +6,9 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from control.cli.ci.markdown import code
-from control.cli.ci.permission_diff import PermissionChange
-from control.cli.ci.rights import Condition, Right
+from control.cli.ci.permissions.diff import PermissionChange
+from control.cli.ci.permissions.rights import Condition, Right
+from control.cli.ci.reports.markdown import code
 
 MOST_ACTIONS = 12
 MOST_RESOURCES = 6

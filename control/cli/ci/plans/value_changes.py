@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from control.cli.ci.granting import kind_of
-from control.cli.ci.steps import SEALED, UNKNOWN, Step
+from control.cli.ci.permissions.grants import kind_of
+from control.cli.ci.plans.steps import SEALED, UNKNOWN, Step
 
 HIDDEN_KINDS = {"kubernetes:core:Secret", "aws:secretsmanager/secretVersion:SecretVersion"}
 HIDDEN_PATHS = re.compile(

@@ -8,9 +8,9 @@ from functools import partial
 from itertools import product
 from typing import Any
 
-from control.cli.ci.iam_document import UnreadableError, rights_of_document
-from control.cli.ci.rights import Right
-from control.cli.ci.steps import UNKNOWN, Props, Step, at, listed, mappings
+from control.cli.ci.aws.iam_document import UnreadableError, rights_of_document
+from control.cli.ci.permissions.rights import Right
+from control.cli.ci.plans.steps import UNKNOWN, Props, Step, at, listed, mappings
 
 BECOME = "become"
 USE = "use all rights of"

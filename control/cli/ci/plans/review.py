@@ -7,14 +7,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from control.cli.ci.danger import Danger
-from control.cli.ci.permission_diff import PermissionChange
-from control.cli.ci.permission_words import sentences
-from control.cli.ci.policy_results import Level, PolicyResult, RuleFacts
-from control.cli.ci.rights import Right
-from control.cli.ci.saved_plan import SavedPlan
-from control.cli.ci.saved_plan import document as plan_document
-from control.cli.ci.steps import Step
+from control.cli.ci.permissions.diff import PermissionChange
+from control.cli.ci.permissions.rights import Right
+from control.cli.ci.permissions.wording import sentences
+from control.cli.ci.plans.policy_results import Level, PolicyResult, RuleFacts
+from control.cli.ci.plans.saved_plan import SavedPlan
+from control.cli.ci.plans.saved_plan import document as plan_document
+from control.cli.ci.plans.steps import Step
+from control.cli.ci.risks.danger import Danger
 from control.operations.deployments.events import Change
 
 

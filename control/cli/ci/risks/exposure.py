@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from control.cli.ci.granting import kind_of
-from control.cli.ci.steps import UNKNOWN, Props, Step, at, listed, mappings
+from control.cli.ci.permissions.grants import kind_of
+from control.cli.ci.plans.steps import UNKNOWN, Props, Step, at, listed, mappings
 from control.operations.deployments.events import Change
 
 EVERYBODY = ("0.0.0.0/0", "::/0")

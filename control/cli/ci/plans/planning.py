@@ -6,13 +6,13 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from control.cli.ci.danger import dangers
-from control.cli.ci.permission_diff import permission_changes
-from control.cli.ci.policy_results import PolicyResult, known_rules, result_of
-from control.cli.ci.review import Review
-from control.cli.ci.saved_plan import PLAN, Facts, saved
-from control.cli.ci.source import Source
-from control.cli.ci.steps import Step, step_of
+from control.cli.ci.permissions.diff import permission_changes
+from control.cli.ci.plans.policy_results import PolicyResult, known_rules, result_of
+from control.cli.ci.plans.review import Review
+from control.cli.ci.plans.saved_plan import PLAN, Facts, saved
+from control.cli.ci.plans.source import Source
+from control.cli.ci.plans.steps import Step, step_of
+from control.cli.ci.risks.danger import dangers
 from control.cli.redaction import redacted
 from control.operations.deployments.state_digest import state_digest
 

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import StrEnum
 
-from control.cli.ci import data_loss, downtime, exposure
-from control.cli.ci.permission_diff import PermissionChange
-from control.cli.ci.permission_words import phrases
-from control.cli.ci.steps import Step, outliving
+from control.cli.ci.permissions.diff import PermissionChange
+from control.cli.ci.permissions.wording import phrases
+from control.cli.ci.plans.steps import Step, outliving
+from control.cli.ci.risks import data_loss, downtime, exposure
 from control.operations.deployments.layers import ORDER, Resource
 
 MOST_PHRASES = 4
