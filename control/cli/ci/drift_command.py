@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import typer
 
+from control.cli.ci.clouds import CLOUDS
 from control.cli.ci.options import DRIFTED, OUT, OutOption
 from control.cli.ci.reports.markdown import code, some
 from control.cli.deployments.drift import headline
@@ -18,9 +19,9 @@ if TYPE_CHECKING:
     from control.operations.deployments.progress import Changed
 
 MOST_NAMED = 100
-UNSEEN = ["**kubernetes:core/v1:Secret::**", "**aws:s3/bucket:Bucket::**"]
-"""Skipped with the read-only role, which cannot read secrets or list objects, as reading a bucket
-requires. The settings of a bucket are separate resources."""
+UNREADABLE = ["kubernetes:core/v1:Secret", *(each for cloud in CLOUDS for each in cloud.unreadable)]
+UNSEEN = [f"**{type_}::**" for type_ in UNREADABLE]
+"""Skipped with the read-only role, which cannot read secrets or list objects."""
 
 
 def drift(stack: StackOption = None, out: OutOption = OUT) -> None:
@@ -48,20 +49,20 @@ def drift(stack: StackOption = None, out: OutOption = OUT) -> None:
     write_json(folder / "drift.json", facts)
     print_line(headline(deployment.name, len(found)))
     for each in found:
-        print_line(f"  {said(each)} {each.resource}  {', '.join(each.properties)}".rstrip())
+        print_line(f"  {change_text(each)} {each.resource}  {', '.join(each.properties)}".rstrip())
     if found:
         name = deployment.name
         say(f"`byoc up --stack {name} --refresh` reverts it. `byoc refresh` accepts it.")
         raise typer.Exit(DRIFTED)
 
 
-def said(each: Changed) -> str:
+def change_text(each: Changed) -> str:
     return WORDS[each.change].said(Tense.DRIFT)
 
 
 def markdown(stack: str, found: Sequence[Changed]) -> str:
     lines = [
-        f"- {said(each)}: {code(str(each.resource))}"
+        f"- {change_text(each)}: {code(str(each.resource))}"
         + (f" ({', '.join(map(code, each.properties))})" if each.properties else "")
         for each in found
     ]

@@ -73,3 +73,16 @@ def conditions_of(block: Mapping[str, Any]) -> Iterator[Condition]:
         for key, values in pairs.items():
             texts = tuple(sorted(str(value) for value in listed(values)))
             yield Condition(operator=operator, key=key, values=texts)
+
+
+def documents(path: str, content: Any) -> Iterator[tuple[str, Mapping[str, Any]]]:
+    """Finds policy documents at any depth, named by their path."""
+    if isinstance(content, Mapping):
+        if "Statement" in content:
+            yield path or "the document", content
+            return
+        for key, value in content.items():
+            yield from documents(f"{path}/{key}" if path else str(key), value)
+    elif isinstance(content, list):
+        for index, value in enumerate(content):
+            yield from documents(f"{path}[{index}]", value)

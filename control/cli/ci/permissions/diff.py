@@ -6,9 +6,11 @@ from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from control.cli.ci.permissions.grants import Granting, grantings
+from control.cli.ci.permissions.grant import Grant
+from control.cli.ci.permissions.grants import grants_of
 from control.cli.ci.permissions.rights import Right, beyond
-from control.cli.ci.plans.steps import Step, outliving
+from control.cli.ci.plans.parents import outliving
+from control.cli.ci.plans.steps import Step
 from control.operations.deployments.layers import Resource
 
 
@@ -47,15 +49,15 @@ class Held:
 def permission_changes(steps: Iterable[Step]) -> list[PermissionChange]:
     holders: dict[str, Held] = defaultdict(Held)
     for step in outliving(steps):
-        before = {each.holder: each for each in grantings(step, step.old)}
-        after = {each.holder: each for each in grantings(step, step.new)}
+        before = {each.holder: each for each in grants_of(step, step.old)}
+        after = {each.holder: each for each in grants_of(step, step.new)}
         for holder in sorted({*before, *after}):
             add(holders[holder], step, before.get(holder), after.get(holder))
     changes = [compared(holder, held) for holder, held in sorted(holders.items())]
     return [change for change in changes if not change.empty]
 
 
-def add(held: Held, step: Step, before: Granting | None, after: Granting | None) -> None:
+def add(held: Held, step: Step, before: Grant | None, after: Grant | None) -> None:
     held.resources[step.resource.urn] = step.resource
     held.old |= before.rights if before else frozenset()
     held.new |= after.rights if after else frozenset()

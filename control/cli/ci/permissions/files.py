@@ -7,9 +7,10 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from control.cli.ci.aws.iam_document import UnreadableError, rights_of_document
+from control.cli.ci.clouds import CLOUDS
 from control.cli.ci.permissions.diff import PermissionChange, difference
-from control.cli.ci.permissions.grants import Granting, grantings
+from control.cli.ci.permissions.grant import Grant
+from control.cli.ci.permissions.grants import grants_of
 from control.cli.ci.permissions.rights import Right
 from control.cli.ci.plans.steps import Step
 from control.cli.errors import UsageError
@@ -38,8 +39,8 @@ def read_holders(path: Path) -> Holders:
     found: dict[str, set[Right]] = defaultdict(set)
     for file in files:
         name = str(file.relative_to(path).with_suffix("")) if path.is_dir() else ""
-        for granting in grantings_in(file, read(file), name):
-            found[granting.holder] |= granting.rights
+        for grant in grants_in(file, read(file), name):
+            found[grant.holder] |= grant.rights
     if not found:
         raise UsageError(
             f"{path} contains no permissions.",
@@ -57,19 +58,18 @@ def read(file: Path) -> Any:
         ) from error
 
 
-def grantings_in(file: Path, content: Any, name: str) -> Iterator[Granting]:
+def grants_in(file: Path, content: Any, name: str) -> Iterator[Grant]:
     if isinstance(content, Mapping) and isinstance(content.get("deployment"), Mapping):
         yield from of_state(file, content["deployment"])
         return
-    for holder, document in documents(name, content):
-        try:
-            rights = frozenset(rights_of_document(document))
-        except UnreadableError as error:
-            raise UsageError(f"{file}, {holder}: {error}.") from None
-        yield Granting(holder=holder, rights=rights)
+    for cloud in CLOUDS:
+        for grant in cloud.documents(name, content) if cloud.documents else ():
+            if grant.unreadable:
+                raise UsageError(f"{file}, {grant.unreadable[0]}.")
+            yield grant
 
 
-def of_state(file: Path, deployment: Mapping[str, Any]) -> Iterator[Granting]:
+def of_state(file: Path, deployment: Mapping[str, Any]) -> Iterator[Grant]:
     rows = deployment.get("resources") or []
     for number, row in enumerate(rows if isinstance(rows, list) else [rows], start=1):
         if not is_resource(row):
@@ -80,7 +80,7 @@ def of_state(file: Path, deployment: Mapping[str, Any]) -> Iterator[Granting]:
         if row.get("custom") and not row.get("delete"):
             inputs = row.get("inputs") or {}
             step = Step(resource=resource_of(row["urn"]), change=Change.CREATE, new=inputs)
-            yield from grantings(step, inputs)
+            yield from grants_of(step, inputs)
 
 
 def is_resource(row: object) -> bool:
@@ -90,16 +90,3 @@ def is_resource(row: object) -> bool:
         and row["urn"].count("::") >= URN_PARTS - 1
         and isinstance(row.get("inputs") or {}, Mapping)
     )
-
-
-def documents(path: str, content: Any) -> Iterator[tuple[str, Mapping[str, Any]]]:
-    """Finds policy documents at any depth, named by their path."""
-    if isinstance(content, Mapping):
-        if "Statement" in content:
-            yield path or "the document", content
-            return
-        for key, value in content.items():
-            yield from documents(f"{path}/{key}" if path else str(key), value)
-    elif isinstance(content, list):
-        for index, value in enumerate(content):
-            yield from documents(f"{path}[{index}]", value)

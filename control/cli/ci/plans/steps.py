@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
@@ -87,27 +87,17 @@ def inputs(state: StepEventStateMetadata | None) -> Props:
     return (state.inputs if state else None) or {}
 
 
-OWNERS = {
-    "aws:s3/bucket:Bucket": "bucket",
-    "aws:ec2/vpc:Vpc": "vpcId",
-    "kubernetes:core/v1:Namespace": "metadata.namespace",
-}
-"""Properties that refer to the parent resource."""
+def kind_of(type_: str) -> str:
+    """Ignores the version of Kubernetes API groups."""
+    if not type_.startswith("kubernetes:"):
+        return type_
+    _, group, kind = type_.split(":", 2)
+    return f"kubernetes:{group.partition('/')[0]}:{kind}"
 
 
-def outliving(steps: Iterable[Step]) -> list[Step]:
-    """Skips resources that are deleted with their bucket, network or namespace, since they no
-    longer protect or expose anything."""
-    steps = list(steps)
-    deleted = [step for step in steps if step.change is Change.DELETE and step.id]
-    gone = {(OWNERS[step.type], step.id) for step in deleted if step.type in OWNERS}
-    return [
-        step
-        for step in steps
-        if step.change is not Change.DELETE
-        or step.type in OWNERS
-        or not any((path, at(step.old, path)) in gone for path in OWNERS.values())
-    ]
+def number(value: Any) -> str:
+    """The engine sends every number as a float."""
+    return f"{value:g}" if isinstance(value, int | float) else str(value)
 
 
 def at(props: Any, path: str) -> Any:

@@ -7,10 +7,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from control.cli.ci.permissions.grants import kind_of
-from control.cli.ci.plans.steps import SEALED, UNKNOWN, Step
+from control.cli.ci.clouds import CLOUDS
+from control.cli.ci.plans.steps import SEALED, UNKNOWN, Step, kind_of
 
-HIDDEN_KINDS = {"kubernetes:core:Secret", "aws:secretsmanager/secretVersion:SecretVersion"}
+HIDDEN_KINDS = {"kubernetes:core:Secret", *(type_ for cloud in CLOUDS for type_ in cloud.secrets)}
 HIDDEN_PATHS = re.compile(
     r"(?i)password|secret(?!\w*arn)|token|private_?key|credential|auth_?key|passphrase"
 )

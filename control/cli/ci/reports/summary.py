@@ -12,7 +12,7 @@ from control.cli.ci.plans.saved_plan import SHOWN
 from control.cli.ci.plans.steps import Step
 from control.cli.ci.plans.value_changes import DOCUMENT, ValueChange, value_changes
 from control.cli.ci.reports.markdown import code, folded, some, table, words
-from control.cli.ci.risks.danger import TITLES, Kind
+from control.cli.ci.risks.danger import TITLES, RiskCategory
 from control.cli.output import counted
 from control.operations.deployments.events import Change
 from control.operations.deployments.layers import ORDER
@@ -97,7 +97,7 @@ def danger(review: Review) -> Iterator[str]:
             yield from ("No data loss, no new permissions or network access, no downtime.", "")
         return
     yield from ("### Danger", "")
-    for kind in Kind:
+    for kind in RiskCategory:
         found = [each for each in review.dangers if each.kind is kind]
         if not found:
             continue

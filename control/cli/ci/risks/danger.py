@@ -6,16 +6,18 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import StrEnum
 
+from control.cli.ci.clouds import CLOUDS
 from control.cli.ci.permissions.diff import PermissionChange
 from control.cli.ci.permissions.wording import phrases
-from control.cli.ci.plans.steps import Step, outliving
+from control.cli.ci.plans.parents import outliving
+from control.cli.ci.plans.steps import Step
 from control.cli.ci.risks import data_loss, downtime, exposure
 from control.operations.deployments.layers import ORDER, Resource
 
 MOST_PHRASES = 4
 
 
-class Kind(StrEnum):
+class RiskCategory(StrEnum):
     """In the summary's order."""
 
     DATA = "data"
@@ -25,26 +27,27 @@ class Kind(StrEnum):
 
 
 TITLES = {
-    Kind.DATA: "Data may be lost",
-    Kind.PERMISSIONS: "More permissions",
-    Kind.EXPOSURE: "More network access",
-    Kind.DOWNTIME: "Downtime or restarts",
+    RiskCategory.DATA: "Data may be lost",
+    RiskCategory.PERMISSIONS: "More permissions",
+    RiskCategory.EXPOSURE: "More network access",
+    RiskCategory.DOWNTIME: "Downtime or restarts",
 }
 
 
 @dataclass(frozen=True, kw_only=True)
 class Danger:
-    kind: Kind
+    kind: RiskCategory
     resource: Resource
     about: str
     """The resource's name, or the holder of the permissions."""
     message: str
 
 
-LOOKS = (
-    (Kind.DATA, data_loss.messages),
-    (Kind.EXPOSURE, exposure.messages),
-    (Kind.DOWNTIME, downtime.messages),
+CHECKS = (
+    (RiskCategory.DATA, data_loss.messages),
+    *((RiskCategory.PERMISSIONS, check) for cloud in CLOUDS for check in cloud.permission_checks),
+    (RiskCategory.EXPOSURE, exposure.messages),
+    (RiskCategory.DOWNTIME, downtime.messages),
 )
 
 
@@ -52,13 +55,12 @@ def dangers(steps: Iterable[Step], permissions: Iterable[PermissionChange]) -> l
     steps = list(steps)
     found = [
         Danger(kind=kind, resource=step.resource, about=step.thing, message=message)
-        for kind, messages in LOOKS
-        for step in (outliving(steps) if kind is Kind.EXPOSURE else steps)
+        for kind, messages in CHECKS
+        for step in (outliving(steps) if kind is RiskCategory.EXPOSURE else steps)
         for message in messages(step)
     ]
-    found += [danger for step in steps for danger in boundary(step)]
     found += [danger for change in permissions for danger in widened(change)]
-    kinds = list(Kind)
+    kinds = list(RiskCategory)
     return sorted(
         found,
         key=lambda each: (
@@ -79,18 +81,8 @@ def widened(change: PermissionChange) -> Iterator[Danger]:
     if len(texts) > MOST_PHRASES:
         texts = [*texts[:MOST_PHRASES], f"{len(texts) - MOST_PHRASES} more: see Permissions"]
     yield Danger(
-        kind=Kind.PERMISSIONS,
+        kind=RiskCategory.PERMISSIONS,
         resource=change.resources[0],
         about=change.holder,
         message="; ".join(texts),
     )
-
-
-def boundary(step: Step) -> Iterator[Danger]:
-    """A changed permissions boundary. Policies are compared separately."""
-    was, will = step.old.get("permissionsBoundary"), step.new.get("permissionsBoundary")
-    if was and step.new and was != will:
-        message = f"its boundary changes from `{was}` to `{will or 'none'}`"
-        yield Danger(
-            kind=Kind.PERMISSIONS, resource=step.resource, about=step.thing, message=message
-        )

@@ -3,28 +3,19 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Mapping
 from typing import Any
 
-from control.cli.ci.permissions.grants import kind_of
-from control.cli.ci.plans.steps import UNKNOWN, Props, Step, at, listed, mappings
+from control.cli.ci.clouds import CLOUDS, merged
+from control.cli.ci.plans.steps import UNKNOWN, Props, Step, at, kind_of, listed, mappings, number
+from control.cli.ci.risks.tables import (
+    Opening,
+    OpeningReader,
+)
 from control.operations.deployments.events import Change
 
 EVERYBODY = ("0.0.0.0/0", "::/0")
-INTERNAL_MARKS = (
-    ("service.beta.kubernetes.io/aws-load-balancer-scheme", "internal"),
-    ("service.beta.kubernetes.io/aws-load-balancer-internal", "true"),
-)
-
-
-@dataclass(frozen=True, kw_only=True, order=True)
-class Opening:
-    """`source`, a network or a name, may connect to `target`."""
-
-    target: str
-    source: str
-    arrow: str = "from"
+PRIVATE_ANNOTATIONS = merged(cloud.private_annotations for cloud in CLOUDS)
 
 
 def messages(step: Step) -> Iterator[str]:
@@ -35,10 +26,10 @@ def messages(step: Step) -> Iterator[str]:
     was = frozenset(reader(step.old)) if step.old else frozenset()
     for opening in sorted(frozenset(reader(step.new)) - was):
         if not any(contains(old, opening) for old in was):
-            yield said(opening)
+            yield described(opening)
 
 
-def said(opening: Opening) -> str:
+def described(opening: Opening) -> str:
     if opening.source in EVERYBODY:
         everybody = "the whole internet" if opening.arrow == "from" else "everything"
         return f"{opening.target} is open {opening.arrow} **{everybody}** (`{opening.source}`)"
@@ -64,68 +55,11 @@ def network(text: str) -> ipaddress.IPv4Network | ipaddress.IPv6Network | None:
         return None
 
 
-def cluster(props: Props) -> Iterator[Opening]:
-    [config] = list(mappings(props.get("vpcConfig")))[:1] or [{}]
-    if config.get("endpointPublicAccess", True):  # public by default in AWS
-        for cidr in listed(config.get("publicAccessCidrs")) or ["0.0.0.0/0"]:
-            yield Opening(target="the Kubernetes API server", source=str(cidr))
-
-
-def inline_group(props: Props) -> Iterator[Opening]:
-    for rule in mappings(props.get("ingress")):
-        yield from sources(rule, rule.get("protocol"))
-
-
-def group_rule(props: Props) -> Iterator[Opening]:
-    if props.get("type") == "ingress":
-        yield from sources(props, props.get("protocol"))
-
-
-def ingress_rule(props: Props) -> Iterator[Opening]:
-    yield from sources(props, props.get("ipProtocol"))
-
-
-def egress_rule(props: Props) -> Iterator[Opening]:
-    for opening in ingress_rule(props):
-        yield replace(opening, arrow="to")
-
-
-SOURCES = (
-    "cidrBlocks",
-    "ipv6CidrBlocks",
-    "cidrIpv4",
-    "cidrIpv6",
-    "prefixListIds",
-    "prefixListId",
-    "securityGroups",
-    "sourceSecurityGroupId",
-    "referencedSecurityGroupId",
-)
-
-
-def sources(rule: Mapping[str, Any], protocol: Any) -> Iterator[Opening]:
-    for name in SOURCES:
-        for source in listed(rule.get(name)):
-            yield Opening(target=ports(rule, protocol), source=str(source))
-
-
-def ports(rule: Mapping[str, Any], protocol: Any) -> str:
-    if str(protocol) in ("-1", "all"):
-        return "every port"
-    low, high = rule.get("fromPort"), rule.get("toPort")
-    span = number(low) if low == high or high is None else f"{number(low)}-{number(high)}"
-    return f"{protocol} {span}"
-
-
-def number(value: Any) -> str:
-    return f"{value:g}" if isinstance(value, int | float) else str(value)
-
-
 def service(props: Props) -> Iterator[Opening]:
     if at(props, "spec.type") != "LoadBalancer":
         return
     notes = at(props, "metadata.annotations") or {}
-    inside = any(str(notes.get(key)) == value for key, value in INTERNAL_MARKS)
+    inside = any(str(notes.get(key)) == value for key, value in PRIVATE_ANNOTATIONS.items())
     target = f"the {'private' if inside else 'public'} load balancer"
     for cidr in listed(at(props, "spec.loadBalancerSourceRanges")) or ["0.0.0.0/0"]:
         yield Opening(target=target, source=str(cidr))
@@ -166,63 +100,16 @@ def own_service(props: Props) -> Iterator[Opening]:
         yield Opening(target="the service", source=str(entry.get("cidr")))
 
 
-def route(props: Props) -> Iterator[Opening]:
-    if str(props.get("gatewayId", "")).startswith("igw-"):
-        network_ = props.get("destinationCidrBlock") or props.get("destinationIpv6CidrBlock")
-        target = "its subnets have a direct route that"
-        yield Opening(target=target, source=str(network_), arrow="to")
-
-
-def subnet(props: Props) -> Iterator[Opening]:
-    if props.get("mapPublicIpOnLaunch"):
-        target = "every instance in it gets a public address and"
-        yield Opening(target=target, source="0.0.0.0/0")
-
-
-def load_balancer(props: Props) -> Iterator[Opening]:
-    if not props.get("internal"):
-        yield Opening(target="the load balancer", source="0.0.0.0/0")
-
-
-def endpoint_service(props: Props) -> Iterator[Opening]:
-    for principal in listed(props.get("allowedPrincipals")):
-        yield Opening(target="the endpoint service", source=str(principal))
-
-
-def peering(props: Props) -> Iterator[Opening]:
-    yield Opening(target="the VPC", source=str(props.get("peerVpcId")))
-
-
-READERS: Mapping[str, Callable[[Props], Iterator[Opening]]] = {
-    "aws:eks/cluster:Cluster": cluster,
-    "aws:ec2/securityGroup:SecurityGroup": inline_group,
-    "aws:ec2/defaultSecurityGroup:DefaultSecurityGroup": inline_group,
-    "aws:ec2/securityGroupRule:SecurityGroupRule": group_rule,
-    "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule": ingress_rule,
-    "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule": egress_rule,
-    "aws:ec2/route:Route": route,
-    "aws:ec2/subnet:Subnet": subnet,
-    "aws:lb/loadBalancer:LoadBalancer": load_balancer,
-    "aws:ec2/vpcEndpointService:VpcEndpointService": endpoint_service,
-    "aws:ec2/vpcPeeringConnection:VpcPeeringConnection": peering,
+READERS: Mapping[str, OpeningReader] = {
+    **merged(cloud.openings for cloud in CLOUDS),
     "kubernetes:core:Service": service,
     "kubernetes:networking.k8s.io:NetworkPolicy": network_policy,
     "kubernetes:byoc.clickhouse.dev:Service": own_service,
 }
-BLOCK = "aws:s3/bucketPublicAccessBlock:BucketPublicAccessBlock"
-GUARDS = ("blockPublicAcls", "blockPublicPolicy", "ignorePublicAcls", "restrictPublicBuckets")
+EXPOSURE_CHECKS = merged(cloud.exposure_checks for cloud in CLOUDS)
 LIMITS = {
-    BLOCK: "public access to the bucket is no longer blocked",
-    "aws:s3/bucketLogging:BucketLogging": "access to the bucket is no longer logged",
-    "aws:s3/bucketOwnershipControls:BucketOwnershipControls": (
-        "access control lists can open the bucket again"
-    ),
-    "aws:s3/bucketServerSideEncryptionConfiguration:BucketServerSideEncryptionConfiguration": (
-        "new objects are no longer encrypted with your key"
-    ),
+    **merged(cloud.limits for cloud in CLOUDS),
     "kubernetes:networking.k8s.io:NetworkPolicy": "it no longer restricts its pods",
-    "aws:ec2/networkAcl:NetworkAcl": "its subnets fall back to the default ACL, which is open",
-    "aws:ec2/flowLog:FlowLog": "connections are no longer logged",
 }
 
 
@@ -231,10 +118,8 @@ def unguarded(step: Step) -> Iterator[str]:
     kind = kind_of(step.type)
     if step.change is Change.DELETE and kind in LIMITS:
         yield f"is deleted: {LIMITS[kind]}"
-    if kind == BLOCK and step.old and step.new:
-        lifted = [name for name in GUARDS if step.old.get(name) and not step.new.get(name)]
-        if lifted:
-            yield f"the bucket may become public: {', '.join(f'`{name}`' for name in lifted)} off"
+    if kind in EXPOSURE_CHECKS and step.old and step.new:
+        yield from EXPOSURE_CHECKS[kind](step)
     if kind.endswith(":NetworkPolicy") and step.old and step.new:
         was, will = (set(listed(at(p, "spec.policyTypes"))) for p in (step.old, step.new))
         for type_ in sorted(was - will):

@@ -11,7 +11,7 @@ from control.cli.ci.permissions import grants
 from control.cli.ci.permissions.diff import permission_changes
 from control.cli.ci.plans.steps import UNKNOWN, Step
 from control.cli.ci.risks import data_loss, downtime, exposure
-from control.cli.ci.risks.danger import Kind, dangers
+from control.cli.ci.risks.danger import RiskCategory, dangers
 from control.operations.deployments.events import Change
 from tests.control.cli.ci.planned import step
 
@@ -30,7 +30,7 @@ ROLE = "aws:iam/role:Role"
 REPLACE = Change.REPLACE
 
 
-def found(*steps: Step) -> list[tuple[Kind, str]]:
+def found(*steps: Step) -> list[tuple[RiskCategory, str]]:
     return [(each.kind, each.message) for each in dangers(steps, permission_changes(steps))]
 
 
@@ -79,86 +79,90 @@ def spec(**values: Any) -> dict[str, Any]:
 
 
 DANGEROUS = {
-    "a bucket goes": (step(BUCKET, {"bucket": "b"}), Kind.DATA, "**is deleted**: every object"),
+    "a bucket goes": (
+        step(BUCKET, {"bucket": "b"}),
+        RiskCategory.DATA,
+        "**is deleted**: every object",
+    ),
     "a bucket is made anew": (
         step(BUCKET, {"a": 1}, {"a": 2}, change=REPLACE, causes=("bucket",)),
-        Kind.DATA,
+        RiskCategory.DATA,
         "**is replaced** because of `bucket`: every object",
     ),
-    "a key goes": (step("aws:kms/key:Key", {"a": 1}), Kind.DATA, "can no longer be read"),
+    "a key goes": (step("aws:kms/key:Key", {"a": 1}), RiskCategory.DATA, "can no longer be read"),
     "a claim goes": (
         step("kubernetes:core/v1:PersistentVolumeClaim", {"a": 1}),
-        Kind.DATA,
+        RiskCategory.DATA,
         "the volume's content",
     ),
     "a warehouse that deletes its data goes": (
         step(WAREHOUSE, spec(dataRetention="delete")),
-        Kind.DATA,
+        RiskCategory.DATA,
         "its data is deleted too",
     ),
     "protection ends": (
         step(BUCKET, {"a": 1}, {"a": 1}, change=Change.SAME, protection_ends=True),
-        Kind.DATA,
+        RiskCategory.DATA,
         "no longer protected",
     ),
     "versions are no longer kept": (
         step(VERSIONING, versioned("Enabled"), versioned("Suspended")),
-        Kind.DATA,
+        RiskCategory.DATA,
         "no longer kept (versioning Suspended)",
     ),
     "objects expire sooner": (
         step(LIFECYCLE, expiring(395), expiring(30)),
-        Kind.DATA,
+        RiskCategory.DATA,
         "objects are deleted after 30 days instead of 395 days (rule `age`)",
     ),
     "objects expire at all": (
         step(LIFECYCLE, expiring(None), expiring(30)),
-        Kind.DATA,
+        RiskCategory.DATA,
         "instead of never",
     ),
     "data is deleted with its primary": (
         step(WAREHOUSE, spec(dataRetention="retain"), spec(dataRetention="delete")),
-        Kind.DATA,
+        RiskCategory.DATA,
         "deleted with its primary",
     ),
     "a boundary is dropped": (
         step(ROLE, {"name": "r", "permissionsBoundary": "arn:b"}, {"name": "r"}),
-        Kind.PERMISSIONS,
+        RiskCategory.PERMISSIONS,
         "boundary changes from `arn:b` to `none`",
     ),
     "the API server opens": (
         step(CLUSTER, api(), api("203.0.113.0/24")),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "the Kubernetes API server is open from `203.0.113.0/24`",
     ),
     "the API server opens to everybody by leaving it out": (
         step(CLUSTER, api(), {"vpcConfig": {}}),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "**the whole internet**",
     ),
     "a range grows": (
         step(CLUSTER, api("203.0.113.0/24"), api("203.0.112.0/23")),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "`203.0.112.0/23`",
     ),
     "a security group lets everybody in": (
         step(RULE, None, rule("0.0.0.0/0")),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "tcp 443 is open from **the whole internet**",
     ),
     "another port opens to the same": (
         step(RULE, rule("10.0.0.0/8"), rule("10.0.0.0/8", port=9000)),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "tcp 9000",
     ),
     "a source is not known yet": (
         step(RULE, rule("10.0.0.0/8"), rule(UNKNOWN)),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "an address that is not yet known",
     ),
     "a load balancer loses its ranges": (
         step(LOAD_BALANCER, balanced("198.51.100.0/24"), balanced()),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "the public load balancer is open from **the whole internet**",
     ),
     "a private load balancer becomes public": (
@@ -167,59 +171,59 @@ DANGEROUS = {
             balanced("10.0.0.0/8", inside=True),
             balanced("10.0.0.0/8"),
         ),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "the public load balancer",
     ),
     "a network policy admits more": (
         step(POLICY, policy(), policy({"podSelector": {"matchLabels": {"app": "x"}}})),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "tcp 8123 into its pods is open from `pods app=x`",
     ),
     "a network policy goes": (
         step(POLICY, policy()),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "no longer restricts its pods",
     ),
     "a network policy forgets a direction": (
         step(POLICY, policy(types=("Ingress", "Egress")), policy()),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "no longer restricts egress",
     ),
     "a service admits more": (
         step(SERVICE, spec(allowlist=[]), spec(allowlist=[{"cidr": "192.0.2.0/24"}])),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "the service is open from `192.0.2.0/24`",
     ),
     "public access is no longer blocked": (
         step(BLOCK, block(on=True), block(on=False)),
-        Kind.EXPOSURE,
+        RiskCategory.EXPOSURE,
         "may become public: `blockPublicPolicy`, `restrictPublicBuckets` off",
     ),
     "nodes are replaced": (
         step(NODES, {"version": "1.33"}, {"version": "1.34"}),
-        Kind.DOWNTIME,
+        RiskCategory.DOWNTIME,
         "every node in the group",
     ),
     "a subnet is made anew": (
         step("aws:ec2/subnet:Subnet", {"a": 1}, {"a": 2}, change=REPLACE),
-        Kind.DOWNTIME,
+        RiskCategory.DOWNTIME,
         "everything with an address in it stops",
     ),
     "a service is stopped": (
         step(SERVICE, spec(desired="Running"), spec(desired="Stopped")),
-        Kind.DOWNTIME,
+        RiskCategory.DOWNTIME,
         "is stopped and cannot be queried",
     ),
     "a service has fewer replicas": (
         step(SERVICE, spec(replicas=3), spec(replicas=2)),
-        Kind.DOWNTIME,
+        RiskCategory.DOWNTIME,
         "from 3 to 2 replicas",
     ),
 }
 
 
 @pytest.mark.parametrize(("planned", "kind", "says"), DANGEROUS.values(), ids=DANGEROUS.keys())
-def test_danger_is_told(planned: Step, kind: Kind, says: str) -> None:
+def test_danger_is_told(planned: Step, kind: RiskCategory, says: str) -> None:
     messages = [message for each, message in found(planned) if each is kind]
     assert any(says in message for message in messages), found(planned)
 
@@ -249,8 +253,8 @@ def test_the_harmless_is_not_called_danger(planned: Step) -> None:
 
 def test_what_guards_a_bucket_may_go_with_it() -> None:
     steps = (step(BUCKET, {"bucket": "b"}, id="b"), step(BLOCK, {"bucket": "b"}, id="b"))
-    assert [kind for kind, _ in found(*steps)] == [Kind.DATA]
-    assert [kind for kind, _ in found(steps[1])] == [Kind.EXPOSURE]
+    assert [kind for kind, _ in found(*steps)] == [RiskCategory.DATA]
+    assert [kind for kind, _ in found(steps[1])] == [RiskCategory.EXPOSURE]
 
 
 def test_data_comes_first_and_downtime_last() -> None:
@@ -262,7 +266,7 @@ def test_data_comes_first_and_downtime_last() -> None:
             step(BUCKET, {"bucket": "b"}),
         )
     ]
-    assert kinds == [Kind.DATA, Kind.EXPOSURE, Kind.DOWNTIME]
+    assert kinds == [RiskCategory.DATA, RiskCategory.EXPOSURE, RiskCategory.DOWNTIME]
 
 
 HARMLESS = {
@@ -276,7 +280,7 @@ HARMLESS = {
 
 def test_each_type_of_a_deployment_is_in_a_table_or_harmless() -> None:
     tables = (
-        data_loss.HOLDERS, data_loss.LIFECYCLES, downtime.STOPS, exposure.READERS,
+        data_loss.HOLDERS, data_loss.DATA_CHECKS, downtime.STOPS, exposure.READERS,
         exposure.LIMITS, grants.READERS,
     )  # fmt: skip
     known = {type_ for table in tables for type_ in table}
@@ -286,4 +290,6 @@ def test_each_type_of_a_deployment_is_in_a_table_or_harmless() -> None:
 def test_a_rule_that_lets_more_out_is_exposure() -> None:
     type_ = "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule"
     made = step(type_, new=rule("0.0.0.0/0"))
-    assert found(made) == [(Kind.EXPOSURE, "tcp 443 is open to **everything** (`0.0.0.0/0`)")]
+    assert found(made) == [
+        (RiskCategory.EXPOSURE, "tcp 443 is open to **everything** (`0.0.0.0/0`)")
+    ]

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from control.cli.ci.risks.danger import Kind
+from control.cli.ci.risks.danger import RiskCategory
 from tests.control.cli.ci.planned import step
 from tests.control.cli.ci.test_danger import found
 
@@ -19,7 +19,7 @@ KEPT = NAMED | {"softDeletePolicy": {"retentionDurationSeconds": 7 * DAY_S}}
 
 def test_a_deleted_bucket_is_lost_data() -> None:
     [(kind, text)] = found(step(BUCKET, NAMED))
-    assert (kind, "every object in the bucket" in text) == (Kind.DATA, True)
+    assert (kind, "every object in the bucket" in text) == (RiskCategory.DATA, True)
 
 
 WEAKER: dict[str, tuple[str, dict[str, Any], dict[str, Any], str]] = {

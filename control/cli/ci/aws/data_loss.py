@@ -1,0 +1,101 @@
+"""AWS resources that hold or protect data."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from control.cli.ci.plans.steps import Props, Step, at, mappings
+from control.cli.ci.risks.tables import (
+    Guard,
+    away_from,
+    fewer,
+    shorter,
+    to,
+)
+
+HOLDERS = {
+    "aws:s3/bucket:Bucket": "every object in the bucket",
+    "aws:s3/bucketV2:BucketV2": "every object in the bucket",
+    "aws:s3/bucketReplicationConfig:BucketReplicationConfig": "new objects are no longer copied",
+    "aws:s3/bucketVersioning:BucketVersioning": "overwritten and deleted objects are not kept",
+    "aws:s3/bucketObjectLockConfiguration:BucketObjectLockConfiguration": (
+        "new objects are no longer locked"
+    ),
+    "aws:kms/key:Key": "data encrypted with this key can no longer be read",
+    "aws:kms/replicaKey:ReplicaKey": "data encrypted with this key can no longer be read",
+    "aws:ebs/volume:Volume": "the volume's content",
+    "aws:ebs/snapshot:Snapshot": "the snapshot",
+    "aws:efs/fileSystem:FileSystem": "every file",
+    "aws:rds/instance:Instance": "the database",
+    "aws:rds/cluster:Cluster": "the database",
+    "aws:dynamodb/table:Table": "every item in the table",
+    "aws:secretsmanager/secret:Secret": "the secret's value",
+    "aws:sqs/queue:Queue": "queued messages",
+    "aws:cloudwatch/logGroup:LogGroup": "its logs",
+    "aws:eks/cluster:Cluster": "the cluster with every warehouse, service and volume claim",
+}
+GUARDS = (
+    Guard(
+        type="aws:s3/bucket:Bucket",
+        path="forceDestroy",
+        weaker=to(True),
+        says="can now be deleted with its objects (forceDestroy)",
+    ),
+    Guard(
+        type="aws:s3/bucketVersioning:BucketVersioning",
+        path="versioningConfiguration.status",
+        weaker=away_from("Enabled"),
+        says="overwritten and deleted objects are no longer kept (versioning {new})",
+    ),
+    Guard(
+        type="aws:s3/bucketObjectLockConfiguration:BucketObjectLockConfiguration",
+        path="rule.defaultRetention.days",
+        weaker=shorter,
+        says="objects are locked for {new} instead of {old} days",
+    ),
+    Guard(
+        type="aws:kms/key:Key",
+        path="deletionWindowInDays",
+        weaker=fewer,
+        says="a deleted key can be restored for {new} instead of {old} days",
+    ),
+    Guard(
+        type="aws:kms/key:Key",
+        path="isEnabled",
+        weaker=to(False),
+        says="is disabled: data encrypted with it cannot be read",
+    ),
+    Guard(
+        type="aws:cloudwatch/logGroup:LogGroup",
+        path="retentionInDays",
+        weaker=fewer,
+        says="logs are kept for {new} instead of {old} days",
+    ),
+)
+LIFECYCLES = (
+    "aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration",
+    "aws:s3/bucketLifecycleConfigurationV2:BucketLifecycleConfigurationV2",
+)
+EXPIRIES = {
+    "expiration.days": "objects",
+    "noncurrentVersionExpiration.noncurrentDays": "overwritten objects",
+}
+
+
+def earlier_expiry(step: Step) -> Iterator[str]:
+    """Rules that now expire objects earlier."""
+    was, will = lifecycle(step.old), lifecycle(step.new)
+    for key, days in sorted(will.items()):
+        if fewer(was.get(key), days):
+            before = f"{was[key]:g} days" if was.get(key) else "never"
+            yield f"{key[1]} are deleted after {days:g} days instead of {before} (rule `{key[0]}`)"
+
+
+def lifecycle(props: Props) -> dict[tuple[str, str], float]:
+    return {
+        (str(rule.get("id")), what): days
+        for rule in mappings(props.get("rules"))
+        if rule.get("status") == "Enabled"
+        for path, what in EXPIRIES.items()
+        if (days := at(rule, path))
+    }

@@ -1,0 +1,15 @@
+"""The resource types of Google Cloud in the review of a plan."""
+
+from control.cli.ci.gcp import data_loss, downtime
+from control.cli.ci.risks.tables import CloudTables
+
+TABLES = CloudTables(
+    holders=data_loss.HOLDERS,
+    guards=data_loss.GUARDS,
+    stops=downtime.STOPS,
+    interruptions=downtime.INTERRUPTIONS,
+    openings={},
+    limits={},
+    private_annotations={},
+    grants={},
+)

@@ -1,0 +1,40 @@
+"""The permissions that one resource grants to one holder."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from control.cli.ci.permissions.rights import Right
+from control.cli.ci.plans.steps import UNKNOWN, Props, Step, at
+
+BECOME = "become"
+USE = "use all rights of"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Grant:
+    holder: str
+    rights: frozenset[Right] = frozenset()
+    unreadable: tuple[str, ...] = ()
+
+
+GrantReader = Callable[[Step, Props], Iterator[Grant]]
+
+
+def known(path: str, step: Step, props: Props, short: Callable[[str], str] = str) -> str:
+    """The name in the cloud. If a replacement's name is not yet known, the current one; for a new
+    resource, the name in the program."""
+    for value in (at(props, path), at(step.old, path)):
+        if isinstance(value, str) and value and UNKNOWN not in value:
+            return short(value)
+    return step.resource.name
+
+
+def whole(verb: str, target: Any) -> Right:
+    """Stands for all permissions of another identity or policy, named in `action`."""
+    text = str(target or "")
+    return Right(
+        action=f"{verb} {'a value that is not yet known' if UNKNOWN in text else text}", resource=""
+    )

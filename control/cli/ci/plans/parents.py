@@ -1,0 +1,30 @@
+"""Resources that are deleted together with the one that contains them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from control.cli.ci.clouds import CLOUDS, merged
+from control.cli.ci.plans.steps import Step, at
+from control.operations.deployments.events import Change
+
+PARENTS = {
+    **merged(cloud.parents for cloud in CLOUDS),
+    "kubernetes:core/v1:Namespace": "metadata.namespace",
+}
+"""Properties that refer to the parent resource."""
+
+
+def outliving(steps: Iterable[Step]) -> list[Step]:
+    """Skips resources that are deleted with their bucket, network or namespace, since they no
+    longer protect or expose anything."""
+    steps = list(steps)
+    deleted = [step for step in steps if step.change is Change.DELETE and step.id]
+    gone = {(PARENTS[step.type], step.id) for step in deleted if step.type in PARENTS}
+    return [
+        step
+        for step in steps
+        if step.change is not Change.DELETE
+        or step.type in PARENTS
+        or not any((path, at(step.old, path)) in gone for path in PARENTS.values())
+    ]
