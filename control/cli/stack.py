@@ -20,7 +20,7 @@ from control.operations.deployments.deployment import (
 from control.operations.deployments.environment import applied
 
 if TYPE_CHECKING:
-    from control.operations.aws.profile import Acting
+    from control.operations.deployments.acting import Acting
 
 StackOption = Annotated[
     str | None,
@@ -51,7 +51,7 @@ def open_stack(project: Path, name: str) -> Deployment:
 
 def open_checked_stack(stack: str | None, acting: Acting | None = None) -> Deployment:
     """Raises UsageError if the configuration is invalid."""
-    from control.operations.aws.profile import Acting
+    from control.operations.deployments.acting import Acting
     from control.operations.deployments.lifecycle import open_checked
 
     return open_checked(*choose(stack), os.environ, acting or Acting.CHANGE)

@@ -5,20 +5,19 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
+from control.operations.clouds import CLOUDS
+
 MASK = "[secret]"
 SECRET_VARIABLES = (
-    "AWS_SECRET_ACCESS_KEY",
-    "AWS_SESSION_TOKEN",
+    *(name for cloud in CLOUDS for name in cloud.secret_variables),
     "PULUMI_CONFIG_PASSPHRASE",
     "PULUMI_ACCESS_TOKEN",
     "BYOC_SQL_PASSWORD",
 )
 SHORTEST_VALUE = 6
 PATTERNS = (
-    re.compile(r"k8s-aws-v1\.[\w-]+"),
+    *(re.compile(pattern) for cloud in CLOUDS for pattern in cloud.secret_patterns),
     re.compile(r"tskey-[\w-]+"),
-    re.compile(r"(?<=X-Amz-Signature=)[0-9a-f]+"),
-    re.compile(r"(?<=X-Amz-Security-Token=)[^&\s\"']+"),
     re.compile(r"(?i)(?<=bearer )[\w.~+/-]{8,}=*"),
     re.compile(r"""(?i)(?<=password[=:])\s*[^\s"',;&]+"""),
     re.compile(r"(?<=://)[^/\s:@]+:[^/\s@]+(?=@)"),

@@ -9,6 +9,7 @@ from typing import Any
 from control.contract.names import FACTS, SYSTEM_NAMESPACE
 from control.costs.estimates import HourlyCost, cost_of_service, size_of
 from control.costs.prices import Prices
+from control.operations.clouds import DEFAULT
 from control.operations.cluster import CONFIG_MAP, SERVICE, Cluster
 from control.operations.errors import OperationError
 from control.operations.service_changes import (
@@ -55,7 +56,7 @@ def price_change(
     prices: Prices,
 ) -> PriceChange:
     facts = (cluster.get(CONFIG_MAP, FACTS, SYSTEM_NAMESPACE).get("data")) or {}
-    cloud = facts.get("cloud", "aws")
+    cloud = facts.get("cloud", DEFAULT.name)
     rates = prices.rates(cloud, facts.get("region", ""))
     if rates is None:
         raise OperationError(

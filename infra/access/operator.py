@@ -3,8 +3,8 @@
 from pathlib import Path
 from typing import Any
 
-from control.operations.aws.clients import Environment
 from control.operations.deployments.operator_access import Difference, Level, OperatorAccess, Step
+from control.operations.deployments.program import Environment
 from infra.clouds import support_of
 from infra.config.valid import load_valid
 

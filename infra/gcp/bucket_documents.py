@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 from urllib.parse import quote
 
-from control.operations.aws.clients import Environment
+from control.operations.deployments.program import Environment
 from infra.gcp.google import google_in
 
 

@@ -1,6 +1,7 @@
 """Whether Google Cloud is emulated on this machine, as by the local cloud."""
 
-from control.operations.aws.clients import Environment, is_on_this_machine
+from control.operations.deployments.program import Environment
+from control.operations.this_machine import is_on_this_machine
 
 ENDPOINT = "GOOGLE_CONTAINER_CUSTOM_ENDPOINT"
 """The Pulumi provider reads it too."""

@@ -8,7 +8,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from control.operations.aws.clients import Environment, in_home
+from control.operations.deployments.program import Environment
+from control.operations.this_machine import in_home
 
 SCOPES = ["https://www.googleapis.com/auth/cloud-platform"]
 TIMEOUT_S = (3, 10)

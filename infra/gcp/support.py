@@ -4,11 +4,11 @@ that only read a project do not load the provider's SDK."""
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from control.operations.aws.clients import Environment
 from control.operations.deployments.account_check import AccountCheck, CheckResult
 from control.operations.deployments.operator_access import Level, OperatorAccess
 from control.operations.deployments.operator_access import Step as AccessStep
 from control.operations.deployments.pending_plan import Pending, Sight
+from control.operations.deployments.program import Environment
 from control.operations.deployments.site import Site
 from control.operations.deployments.stack_form import StackForm
 from infra.clouds import Resource

@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from pathlib import Path
 
-from control.operations.aws.clients import Environment
 from control.operations.deployments.pending_plan import Fate, Pending, Sight
+from control.operations.deployments.program import Environment
 
 
 def sights(

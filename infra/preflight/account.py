@@ -3,8 +3,8 @@
 from pathlib import Path
 from typing import Any
 
-from control.operations.aws.clients import Environment
 from control.operations.deployments.account_check import AccountCheck
+from control.operations.deployments.program import Environment
 from control.operations.deployments.site import Site
 from control.operations.errors import InvalidRequestError
 from infra.clouds import support_of

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from control.operations.aws.clients import Environment
+from control.operations.deployments.program import Environment
 
 
 def problems(file: Path, environment: Environment) -> str | None:

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 from components.kubernetes.images import build_option, is_unpublished
 from components.kubernetes.names import ImageName
-from control.operations.aws.clients import Environment
 from control.operations.deployments.account_check import CheckResult
+from control.operations.deployments.program import Environment
 from infra.clouds import support_of
 from infra.config.clouds import AnyConfig
 from infra.preflight.finding import ok, problem, unknown

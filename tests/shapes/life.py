@@ -10,7 +10,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from control.operations.aws.profile import CONFIG_FILE, Acting, profile_of, section
+from control.operations.aws.profile import CONFIG_FILE, profile_of, section
+from control.operations.deployments.acting import Acting
 from control.operations.deployments.pending_plan import Fate
 from infra.aws.orphans.expected import of_onboarding
 from infra.aws.orphans.scan import look

@@ -34,13 +34,14 @@ def drift(stack: StackOption = None, out: OutOption = OUT) -> None:
     from control.cli.deployments.outcome_json import document
     from control.cli.deployments.terminal import Terminal
     from control.cli.stack import open_checked_stack
-    from control.operations.aws.profile import Acting, profile_of
+    from control.operations.deployments import program
+    from control.operations.deployments.acting import Acting
     from control.operations.deployments.lifecycle import preview_refresh
     from control.operations.deployments.runs import Options
 
     folder = results_folder(out)
     deployment = open_checked_stack(stack, Acting.READ)
-    by_reader = profile_of(deployment.stack_file) is not None
+    by_reader = program.profile(deployment.stack_file) is not None
     options = Options(exclude=UNSEEN if by_reader else ())
     outcome = preview_refresh(deployment, options, Terminal())
     found = outcome.progress.changed

@@ -41,7 +41,7 @@ def preview(
     from control.cli.ci.plans.source import read_source, resolved
     from control.cli.ci.reports.result_files import results_folder
     from control.cli.stack import open_checked_stack
-    from control.operations.aws.profile import Acting
+    from control.operations.deployments.acting import Acting
 
     folder = results_folder(out)
     deployment = open_checked_stack(stack, Acting.READ)

@@ -9,6 +9,7 @@ from datetime import datetime
 from typing import Any
 
 from control.operations.aws.clients import Environment, clients
+from control.operations.deployments.audit_log import Who
 
 GLOBAL_REGION = "us-east-1"
 """The region where CloudTrail records events of global services."""
@@ -27,23 +28,6 @@ class Place:
     region: str
     since: datetime | None
     """When the deployment last changed it."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class Who:
-    """If the user is unknown, `name` is None and `why` gives the reason."""
-
-    name: str | None = None
-    at: datetime | None = None
-    deed: str = ""
-    source: str = ""
-    why: str = ""
-
-    def __str__(self) -> str:
-        if self.name is None:
-            return f"unknown: {self.why}"
-        when = f" at {self.at:%Y-%m-%d %H:%M} UTC" if self.at else ""
-        return f"{self.name}, {self.deed}{when}"
 
 
 def place_of(resource: Mapping[str, Any]) -> Place | None:
@@ -76,6 +60,9 @@ class Trail:
         self._client_in = client_in
         self._refused = ""
 
+    def who_changed(self, resource: Mapping[str, Any]) -> Who:
+        return self.who(place_of(resource))
+
     def who(self, place: Place | None) -> Who:
         from botocore.exceptions import BotoCoreError, ClientError
 
@@ -85,7 +72,7 @@ class Trail:
             return Who(why=self._refused)
         try:
             for name in place.names:
-                found = last_deed(self._events(name, place), place)
+                found = last_change(self._events(name, place), place)
                 if found:
                     return found
         except ClientError as error:
@@ -112,7 +99,7 @@ class Trail:
             asked["NextToken"] = answer["NextToken"]
 
 
-def last_deed(events: Iterable[Event], place: Place) -> Who | None:
+def last_change(events: Iterable[Event], place: Place) -> Who | None:
     """The most recent successful change since the deployment's own last change."""
     writing = [
         event

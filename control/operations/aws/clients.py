@@ -6,15 +6,14 @@ botocore itself reads these from the environment of the process, which may serve
 from __future__ import annotations
 
 import os
-import pwd
 from collections.abc import Callable, Mapping
 from functools import cache
-from pathlib import Path
 from threading import Lock
 from typing import Any
 from urllib.parse import urlsplit
 
 from control.operations.aws.credentials import credentials_in
+from control.operations.this_machine import in_home, is_on_this_machine
 
 Environment = Mapping[str, str]
 ClientOf = Callable[[str], Any]
@@ -101,12 +100,6 @@ def session_in(environment: Environment) -> Any:
     return session
 
 
-def in_home(file: str, environment: Environment) -> Path:
-    """Replaces ~ as a process with this environment does."""
-    home = environment.get("HOME") or pwd.getpwuid(os.getuid()).pw_dir
-    return Path(home, file[2:]) if file.startswith("~/") else Path(file).expanduser()
-
-
 def connected(
     session: Any,
     environment: Environment,
@@ -185,8 +178,3 @@ def is_emulated(service: str, environment: Environment) -> bool:
     """Whether AWS is emulated on this machine, as by the local cloud."""
     url = environment.get(f"AWS_ENDPOINT_URL_{service}") or environment.get("AWS_ENDPOINT_URL")
     return is_on_this_machine(url or "")
-
-
-def is_on_this_machine(url: str) -> bool:
-    host = urlsplit(url).hostname or ""
-    return host == "localhost" or host.startswith("127.")

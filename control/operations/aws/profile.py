@@ -12,26 +12,19 @@ import sys
 import tempfile
 from collections.abc import Mapping
 from dataclasses import dataclass
-from enum import StrEnum
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from control.operations.aws.clients import FILES, in_home
+from control.operations.aws.clients import FILES
 from control.operations.deployments import program
+from control.operations.deployments.acting import Acting
 from control.operations.errors import InvalidRequestError
+from control.operations.this_machine import in_home
 
 if TYPE_CHECKING:
     from control.operations.deployments.deployment import Deployment
 
 CONFIG_FILE, DEFAULT_FILE = FILES["config_file"]
-
-
-class Acting(StrEnum):
-    """The deployment role that a command assumes."""
-
-    READ = "read"
-    CHANGE = "change"
-    REMOVE = "remove"
 
 
 @dataclass(frozen=True, kw_only=True)

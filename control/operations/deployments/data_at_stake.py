@@ -6,9 +6,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from control.operations.clouds import CLOUDS
 from control.operations.deployments.layers import OWN_OBJECTS
 
-BUCKETS = frozenset({"aws:s3/bucket:Bucket", "gcp:storage/bucket:Bucket"})
+BUCKETS = frozenset(cloud.bucket_type for cloud in CLOUDS)
 PHRASE = "delete data"
 Document = Mapping[str, Any]
 

@@ -6,7 +6,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from control.operations.aws.audit_trail import Trail, Who, place_of, trails_in
+from control.operations.clouds import cloud_of_types
+from control.operations.deployments.audit_log import AuditLog, Who
 from control.operations.deployments.deployment import Deployment
 from control.operations.deployments.lifecycle import SILENT, preview_refresh
 from control.operations.deployments.listener import Listener
@@ -33,11 +34,12 @@ def find_drift(
     if not changed:
         return []
     recorded = {each["urn"]: each for each in deployment.state().get("resources") or ()}
-    return attributed(changed, recorded, Trail(trails_in(deployment.environment)))
+    cloud = cloud_of_types(each["type"] for each in recorded.values())
+    return attributed(changed, recorded, cloud.audit_log(deployment.environment))
 
 
 def attributed(
-    changed: Sequence[Changed], recorded: Mapping[str, Mapping[str, Any]], trail: Trail
+    changed: Sequence[Changed], recorded: Mapping[str, Mapping[str, Any]], audit_log: AuditLog
 ) -> list[Drift]:
     return [
         Drift(
@@ -46,7 +48,7 @@ def attributed(
             type=each.resource.type,
             name=each.resource.name,
             properties=each.properties,
-            who=trail.who(place_of(recorded.get(each.resource.urn, {}))),
+            who=audit_log(recorded.get(each.resource.urn, {})),
         )
         for each in changed
     ]

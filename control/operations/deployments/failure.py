@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
+from control.operations.clouds import CLOUDS
 from control.operations.deployments.deployment import last_words
 from control.operations.deployments.layers import STACK_TYPE, Resource
 from control.operations.deployments.operation import Outcome, Result
@@ -17,15 +18,7 @@ from control.operations.redaction import redacted
 MOST_LINES = 15
 MOST_NAMED = 5
 ADVICE = (
-    (
-        r"(?i)no valid credential|unable to locate credentials|ExpiredToken|InvalidClientTokenId"
-        r"|security token included in the request",
-        "AWS credentials are missing or expired. Log in again or set AWS_PROFILE.",
-    ),
-    (
-        r"(?i)AccessDenied|UnauthorizedOperation|not authorized to perform",
-        "An AWS permission is missing. Compare the role with this deployment's access document.",
-    ),
+    *(each for cloud in CLOUDS for each in cloud.advice),
     (
         r"(?i)incorrect passphrase|passphrase must be set",
         "Set PULUMI_CONFIG_PASSPHRASE_FILE to the file with this stack's passphrase.",

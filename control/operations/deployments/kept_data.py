@@ -1,4 +1,4 @@
-"""What stays when a deployment is deleted without its data: guarded buckets, their settings and
+"""What is kept when a deployment is deleted without its data: guarded buckets, their settings and
 their keys."""
 
 from __future__ import annotations
@@ -6,11 +6,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from control.operations.clouds import CLOUDS
 from control.operations.deployments.data_at_stake import BUCKETS, is_disposable
 
 Resource = Mapping[str, Any]
-GRANT = "IAMMember"
-"""Access to a bucket on Google Cloud, for accounts that are deleted."""
+GRANTS = frozenset(type_ for cloud in CLOUDS for type_ in cloud.bucket_grant_types)
 
 
 def kept(resources: Iterable[Resource]) -> frozenset[str]:
@@ -26,7 +26,7 @@ def settings_of(buckets: set[str], held: Mapping[str, Resource]) -> Iterator[str
     """Policies, encryption and lifecycle. Without them, the data would be less protected."""
     services = {service_of(held[urn]) for urn in buckets}
     for urn, each in held.items():
-        is_setting = service_of(each) in services and not str(each["type"]).endswith(GRANT)
+        is_setting = service_of(each) in services and each["type"] not in GRANTS
         if is_setting and buckets & set(needs(each)):
             yield urn
 

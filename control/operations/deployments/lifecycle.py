@@ -9,8 +9,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-from control.operations.aws.profile import Acting, use_profile
+from control.operations.clouds import CLOUDS
 from control.operations.deployments import operation
+from control.operations.deployments.acting import Acting
 from control.operations.deployments.checks import check_configuration, check_fixed
 from control.operations.deployments.deployment import Deployment, open_deployment
 from control.operations.deployments.failure import DeploymentFailedError
@@ -32,8 +33,14 @@ def open_checked(
     check_configuration(project, stack)
     deployment = open_deployment(project, stack, environment)
     check_fixed(deployment)
-    use_profile(deployment, acting)
+    use_role(deployment, acting)
     return deployment
+
+
+def use_role(deployment: Deployment, acting: Acting) -> None:
+    for cloud in CLOUDS:
+        if cloud.use_role:
+            cloud.use_role(deployment, acting)
 
 
 def preview(

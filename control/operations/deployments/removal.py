@@ -11,8 +11,9 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from control.operations.aws.profile import Acting, use_profile
+from control.operations.clouds import CLOUDS
 from control.operations.deployments import lifecycle, operation, program
+from control.operations.deployments.acting import Acting
 from control.operations.deployments.data_at_stake import AtStake, at_stake
 from control.operations.deployments.deployment import Deployment, open_deployment
 from control.operations.deployments.kept_data import kept
@@ -27,7 +28,7 @@ from control.operations.deployments.service_removal import (
     warehouses_in_cluster,
 )
 
-ACCESS_ROLES = frozenset({"roleArn", "serviceAccount"})
+ACCESS_ROLES = frozenset(cloud.access_key for cloud in CLOUDS)
 OPERATION = "BYOC_OPERATION"
 """Tells the program that it runs for a destroy."""
 
@@ -41,7 +42,7 @@ class Leftovers:
 
 def open_for_removal(project: Path, stack: str, environment: Mapping[str, str]) -> Deployment:
     deployment = open_deployment(project, stack, environment)
-    use_profile(deployment, Acting.REMOVE)
+    lifecycle.use_role(deployment, Acting.REMOVE)
     return deployment
 
 

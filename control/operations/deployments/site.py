@@ -1,15 +1,17 @@
-"""The place of a deployment that does not exist yet, in plain values."""
+"""Where a new deployment will be created: its account, region and network."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from control.operations.clouds import DEFAULT
+
 
 @dataclass(frozen=True, kw_only=True)
 class NewVpc:
     cidr: str | None = None
-    """Default: that of the configuration."""
+    """Defaults to the configuration's default range."""
     zones: tuple[str, ...] = ()
     """Three or more, such as us-east-1a. Default: the first three that the account can use."""
 
@@ -23,7 +25,7 @@ class OwnVpc:
     private_subnets: tuple[str, ...]
     public_subnets: tuple[str, ...] = ()
     zones: tuple[str, ...] = ()
-    """On AWS, those of the subnets are used."""
+    """On AWS, the zones of the subnets are used instead."""
     pod_ranges: tuple[str, ...] = ()
     """The secondary range for pods on Google Cloud. Default: the largest one."""
     host_project: str | None = None
@@ -32,22 +34,20 @@ class OwnVpc:
 
 @dataclass(frozen=True, kw_only=True)
 class Site:
-    """The place of a deployment that does not exist yet."""
-
     name: str
-    """The deployment's. Names of its resources begin with it."""
+    """The deployment's name, which is the prefix of its resources' names."""
     region: str
     account: str
-    cloud: str = "aws"
+    cloud: str = DEFAULT.name
     network: NewVpc | OwnVpc = field(default_factory=NewVpc)
     external_id: str | None = None
-    """Of the access role that onboarding created. Without it the environment's own credentials
-    must be for the account."""
+    """The external ID of the access role that onboarding created. Without it, the environment's
+    own credentials must belong to the account."""
     role_arn: str | None = None
-    """Of the access role, if it has another name than onboarding gives it."""
+    """The access role, if its name differs from the one that onboarding uses."""
     operator_account: str | None = None
     """The account from which the access role is assumed."""
     operators: tuple[str, ...] = ()
     """Principals on Google Cloud for whom onboarding created access accounts. Without them, the
-    environment's own credentials must be for the project."""
+    environment's own credentials must belong to the project."""
     tags: Mapping[str, str] = field(default_factory=dict)

@@ -20,13 +20,10 @@ from control.server.api.problems import ApiError, Problem
 from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState
 from control.server.database.tables.organization import Activity
 from control.server.identity.permissions import Permission
+from control.server.provisioning.clouds import CLOUD_FIELDS, cloud_of
 from control.server.provisioning.infrastructures import Recorded
 from control.server.provisioning.new_infrastructure import (
-    AWS,
-    AZURE,
-    GCP,
     NewInfrastructure,
-    cloud_of,
     onboarding_template,
     passes,
 )
@@ -39,13 +36,6 @@ Manager = Annotated[OrganizationAccess, on_organization(Permission.MANAGE)]
 Tags = Annotated[dict[str, str], Field(max_length=50)]
 Zone = Annotated[str, Field(pattern="^[a-f]$")]
 Subnets = Annotated[tuple[str, ...], Field(max_length=6)]
-CLOUD_FIELDS = {
-    "external_id": AWS,
-    "gcp_pod_cidr_range_names": GCP,
-    "gcp_shared_vpc_host_project_id": GCP,
-    "tenant_id": AZURE,
-    "service_principal_client_id": AZURE,
-}
 
 
 class Validated(Body):

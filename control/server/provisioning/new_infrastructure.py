@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import tempfile
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -13,6 +12,7 @@ from control.operations.deployments import program
 from control.operations.deployments.preflight import Check, Preflight, check_stack, configuration
 from control.operations.deployments.site import NewVpc, OwnVpc, Site
 from control.operations.errors import InvalidRequestError
+from control.server.provisioning.clouds import cloud_of
 from control.server.provisioning.projects import Projects
 from control.server.provisioning.stack_file import (
     NAMESPACE,
@@ -22,9 +22,6 @@ from control.server.provisioning.stack_file import (
     text_of,
 )
 from control.server.settings import Provisioning
-
-AWS, GCP, AZURE = "aws", "gcp", "azure"
-REGIONS = ((AWS, r"[a-z]{2}(-[a-z]+){1,2}-\d"), (GCP, r"[a-z]+-[a-z]+\d+"))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -85,10 +82,6 @@ class NewInfrastructure:
             pod_ranges=self.pod_ranges,
             host_project=self.host_project,
         )
-
-
-def cloud_of(region: str) -> str:
-    return next((cloud for cloud, form in REGIONS if re.fullmatch(form, region)), AZURE)
 
 
 def unsupported(request: NewInfrastructure) -> InvalidRequestError:

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from control.operations.aws.clients import Environment
 from control.operations.deployments.operator_access import Level, Step
+from control.operations.deployments.program import Environment
 from control.operations.errors import OperationError
 from infra.config.gcp.stack import GcpStackConfig
 from infra.gcp.google import LOG_IN, Google, GoogleError, google_in

@@ -4,13 +4,13 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
-from control.operations.aws.clients import Environment
 from control.operations.deployments.account_check import (
     AccountCheck,
     CheckResult,
     Group,
     Outcome,
 )
+from control.operations.deployments.program import Environment
 from infra.config.gcp.stack import GcpStackConfig
 from infra.gcp.google import Google, GoogleError, google_in
 from infra.gcp.preflight import owned, places, project

@@ -5,7 +5,7 @@ from ipaddress import IPv4Network
 from secrets import token_hex
 from typing import Any
 
-from control.operations.aws.clients import Environment
+from control.operations.deployments.program import Environment
 from control.operations.deployments.site import NewVpc, OwnVpc, Site
 from control.operations.errors import InvalidRequestError
 from infra.config.gcp.addresses import prefix_for

@@ -21,7 +21,6 @@ from control.cli.aws import session as aws_session
 from control.cli.aws.kube_token import main as kube_token
 from control.cli.errors import UsageError
 from control.operations.aws.profile import (
-    Acting,
     Profile,
     current,
     defines,
@@ -30,6 +29,7 @@ from control.operations.aws.profile import (
     use_profile,
 )
 from control.operations.deployments import program
+from control.operations.deployments.acting import Acting
 from infra.access.profile import profile
 from tests.infra.config.documents import Document, changed
 from tests.local.aws.cloud import started_local_aws

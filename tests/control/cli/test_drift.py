@@ -11,7 +11,9 @@ from typing import Any
 import pytest
 from botocore.exceptions import ClientError
 
-from control.operations.aws.audit_trail import Place, Trail, Who, last_deed, place_of
+from control.operations.aws.audit_trail import Place, Trail, last_change, place_of
+from control.operations.clouds import cloud_of_types
+from control.operations.deployments.audit_log import Who
 from control.operations.deployments.drift import attributed
 from control.operations.deployments.events import Change
 from control.operations.deployments.layers import resource_of
@@ -55,7 +57,7 @@ CASES: Mapping[str, tuple[list[dict[str, Any]], str | None]] = {
 
 @pytest.mark.parametrize(("events", "name"), CASES.values(), ids=CASES.keys())
 def test_who_it_was(events: list[dict[str, Any]], name: str | None) -> None:
-    found = last_deed(events, GROUP)
+    found = last_change(events, GROUP)
     assert (found.name if found else None) == name
 
 
@@ -128,10 +130,16 @@ def test_each_difference_stands_beside_who_made_it() -> None:
         Changed(resource=resource_of(resource["urn"] + "2"), change=Change.DELETE),
     ]
     trail = Trail(Cloudtrail(events={"sg-1": [event(1)]}))
-    first, second = attributed(changes, {resource["urn"]: resource}, trail)
+    first, second = attributed(changes, {resource["urn"]: resource}, trail.who_changed)
     assert (first.name, first.properties, first.who.name) == ("thing", ("tags",), ALICE)
     assert str(first.who) == (f"{ALICE}, AuthorizeSecurityGroupIngress at 2026-11-20 09:00 UTC")
     assert second.who.name is None
+
+
+def test_cloudtrail_is_not_asked_about_a_stack_on_google_cloud() -> None:
+    cloud = cloud_of_types(["pulumi:pulumi:Stack", "gcp:storage/bucket:Bucket"])
+    who = cloud.audit_log({})(recorded("gcp:storage/bucket:Bucket", "data"))
+    assert str(who) == "unknown: Cloud Audit Logs are not searched"
 
 
 def test_nobody_is_ever_made_up() -> None:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import ast
+import re
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -13,11 +15,30 @@ import pytest
 ROOT = Path(__file__).parents[3]
 CLOUDS = {"aws": {"boto3", "botocore"}, "gcp": {"google", "googleapiclient"}, "azure": {"azure"}}
 SDKS = set().union(*CLOUDS.values())
+SHARED = ("control", "components/kubernetes")
+CLOUD_FACT = re.compile(
+    r"\b(aws|gcp|azure):[\w/]|\barn:|amazonaws\.com|googleapis\.com|gserviceaccount|\bgke\.io"
+    r"|/aws-|X-Amz-|\b(AWS|GOOGLE|AZURE)_[A-Z]"
+)
+LISTS_OF_CLOUDS = {
+    "control/cli/ci/clouds.py",
+    "control/cli/main.py",  # the credential helpers, which must start without the CLI's imports
+    "control/clouds/cloud.py",
+    "control/operations/clouds.py",
+    "control/server/console/wizard/clouds.py",
+    "control/server/provisioning/clouds.py",
+}
+"""Where shared code meets the folders of the clouds."""
+
+
+@cache
+def parsed(source: str) -> ast.Module:
+    return ast.parse(source)
 
 
 def conditions(source: str) -> Iterator[str]:
     """Comparisons with the name of a cloud, and imports of its SDK."""
-    for node in ast.walk(ast.parse(source)):
+    for node in ast.walk(parsed(source)):
         match node:
             case ast.Compare() if any(map(names_cloud, [node.left, *node.comparators])):
                 yield f"line {node.lineno}: {ast.unparse(node)}"
@@ -41,14 +62,80 @@ def names_cloud(value: ast.AST) -> bool:
     return False
 
 
+def cloud_facts(source: str) -> Iterator[str]:
+    """Resource types, ARNs, hosts and variables of a cloud. Docstrings may mention them."""
+    for node in strings(parsed(source)):
+        if CLOUD_FACT.search(str(node.value)):
+            yield f"line {node.lineno}: {node.value!r}"
+
+
+def cloud_choices(source: str) -> Iterator[str]:
+    """Names of clouds as values, and imports from their folders."""
+    tree = parsed(source)
+    for text in strings(tree):
+        if text.value in CLOUDS:
+            yield f"line {text.lineno}: {text.value!r}"
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import | ast.ImportFrom):
+            paths = [getattr(node, "module", None) or "", *(each.name for each in node.names)]
+            if CLOUDS.keys() & {part for path in paths for part in path.split(".")}:
+                yield f"line {node.lineno}: {ast.unparse(node)}"
+
+
+def strings(node: ast.AST) -> Iterator[ast.Constant]:
+    """Skips docstrings, and `Literal` types, which list the values of a published API."""
+    match node:
+        case ast.Expr(ast.Constant()) | ast.Subscript(ast.Name("Literal")):
+            return
+        case ast.Constant(str()):
+            yield node
+    for child in ast.iter_child_nodes(node):
+        yield from strings(child)
+
+
+def findings(check: Callable[[str], Iterator[str]]) -> dict[str, list[str]]:
+    """By file, for all shared code."""
+    files = [file.relative_to(ROOT) for top in SHARED for file in (ROOT / top).rglob("*.py")]
+    return {
+        str(file): found
+        for file in files
+        if not CLOUDS.keys() & set(file.parts) and (found := [*check((ROOT / file).read_text())])
+    }
+
+
 def test_shared_code_has_no_condition_on_the_cloud() -> None:
-    found = [
-        f"{file.relative_to(ROOT)}, {condition}"
-        for file in sorted((ROOT / "control").rglob("*.py"))
-        if not CLOUDS.keys() & set(file.relative_to(ROOT).parts)
-        for condition in conditions(file.read_text())
-    ]
-    assert found == []
+    assert findings(conditions) == {}
+
+
+def test_shared_code_has_no_facts_of_a_cloud() -> None:
+    found = findings(cloud_facts)
+    [pattern] = found.pop("control/contract/backup_schema.py")
+    assert "ClickHouseAccessRole" in pattern, "it validates the released field `roleArn`"
+    assert found == {}
+
+
+def test_only_the_lists_of_clouds_name_a_cloud() -> None:
+    assert findings(cloud_choices).keys() == LISTS_OF_CLOUDS
+
+
+@pytest.mark.parametrize(
+    ("check", "source"),
+    [
+        (cloud_facts, "HOLDERS = {'aws:s3/bucket:Bucket': 'objects'}"),
+        (cloud_facts, "skipped = ['**gcp:storage/bucket:Bucket::**']"),
+        (cloud_facts, "is_arn = name.startswith('arn:')"),
+        (cloud_facts, "url = f'https://s3.{region}.amazonaws.com'"),
+        (cloud_facts, "region = environment['AWS_REGION']"),
+        (cloud_facts, "notes = {'networking.gke.io/load-balancer-type': 'Internal'}"),
+        (cloud_choices, "cloud = facts.get('cloud', 'aws')"),
+        (cloud_choices, "from control.operations.aws.profile import use_profile"),
+        (cloud_choices, "from control.clouds import gcp"),
+    ],
+)
+def test_facts_and_choices_are_recognized(
+    check: Callable[[str], Iterator[str]], source: str
+) -> None:
+    assert len(list(check(source))) == 1
 
 
 @pytest.mark.parametrize(

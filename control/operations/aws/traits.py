@@ -1,0 +1,53 @@
+"""AWS for operations."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from control.operations.cloud_traits import CloudTraits
+
+if TYPE_CHECKING:
+    from control.operations.deployments.acting import Acting
+    from control.operations.deployments.audit_log import AuditLog
+    from control.operations.deployments.deployment import Deployment
+
+
+def audit_log(environment: Mapping[str, str]) -> AuditLog:
+    from control.operations.aws.audit_trail import Trail, trails_in
+
+    return Trail(trails_in(environment)).who_changed
+
+
+def use_role(deployment: Deployment, acting: Acting) -> None:
+    from control.operations.aws.profile import use_profile
+
+    use_profile(deployment, acting)
+
+
+TRAITS = CloudTraits(
+    name="aws",
+    region_pattern=r"[a-z]{2}(-[a-z]+){1,2}-\d",
+    bucket_type="aws:s3/bucket:Bucket",
+    access_key="roleArn",
+    audit_log=audit_log,
+    use_role=use_role,
+    advice=(
+        (
+            r"(?i)no valid credential|unable to locate credentials|ExpiredToken"
+            r"|InvalidClientTokenId|security token included in the request",
+            "AWS credentials are missing or expired. Log in again or set AWS_PROFILE.",
+        ),
+        (
+            r"(?i)AccessDenied|UnauthorizedOperation|not authorized to perform",
+            "An AWS permission is missing. Compare the role with this deployment's access"
+            " document.",
+        ),
+    ),
+    secret_variables=("AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"),
+    secret_patterns=(
+        r"k8s-aws-v1\.[\w-]+",
+        r"(?<=X-Amz-Signature=)[0-9a-f]+",
+        r"(?<=X-Amz-Security-Token=)[^&\s\"']+",
+    ),
+)

@@ -1,0 +1,34 @@
+"""How operations differ between clouds."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from control.operations.deployments.acting import Acting
+    from control.operations.deployments.audit_log import AuditLog
+    from control.operations.deployments.deployment import Deployment
+
+
+@dataclass(frozen=True, kw_only=True)
+class CloudTraits:
+    """Every command loads these, so their functions import what they need when called."""
+
+    name: str
+    """Also the prefix of the cloud's resource types."""
+    region_pattern: str
+    bucket_type: str
+    bucket_grant_types: frozenset[str] = frozenset()
+    """Access to a bucket for identities that are deleted with the deployment."""
+    access_key: str
+    """The key below `byoc:access` that names the identity of the program."""
+    audit_log: Callable[[Mapping[str, str]], AuditLog]
+    """Opens the log with the credentials of an environment."""
+    use_role: Callable[[Deployment, Acting], None] | None = None
+    """Makes the engine use a role. Does nothing for a stack on another cloud."""
+    advice: tuple[tuple[str, str], ...] = ()
+    """Patterns in the engine's errors, and what to do about each."""
+    secret_variables: tuple[str, ...] = ()
+    secret_patterns: tuple[str, ...] = ()

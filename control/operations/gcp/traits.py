@@ -1,0 +1,27 @@
+"""Google Cloud for operations."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from control.operations.cloud_traits import CloudTraits
+
+if TYPE_CHECKING:
+    from control.operations.deployments.audit_log import AuditLog
+
+
+def audit_log(environment: Mapping[str, str]) -> AuditLog:
+    from control.operations.deployments.audit_log import Who
+
+    return lambda resource: Who(why="Cloud Audit Logs are not searched")
+
+
+TRAITS = CloudTraits(
+    name="gcp",
+    region_pattern=r"[a-z]+-[a-z]+\d+",
+    bucket_type="gcp:storage/bucket:Bucket",
+    bucket_grant_types=frozenset({"gcp:storage/bucketIAMMember:BucketIAMMember"}),
+    access_key="serviceAccount",
+    audit_log=audit_log,
+)
