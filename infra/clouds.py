@@ -43,7 +43,7 @@ class CloudSupport(Protocol[Config]):
         """The operator's roles and permissions in the account."""
 
     def onboarding_template(self, config: Config, tool: str) -> dict[str, Any]:
-        """What the account's owner creates for the operator, for another tool than Pulumi. Raises
+        """What the account's owner creates for the operator, for a tool other than Pulumi. Raises
         InvalidRequestError if the cloud has no template for it."""
 
     def access_steps(

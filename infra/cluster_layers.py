@@ -140,7 +140,8 @@ def metrics_endpoint(config: AnyConfig) -> MetricsEndpointArgs | None:
 
 
 def host_patterns(config: AnyConfig, offered: PrivateService | None) -> tuple[str, ...]:
-    """The first one has a DNS record at every load balancer combination, so clients are told it."""
+    """The first one has a DNS record at every load balancer combination, so it is advertised to
+    clients."""
     endpoints, domain = config.endpoints, config.endpoints.domain
     public, private = f"{{service}}.{domain}", f"{{service}}-private.{domain}"
     first = (public, private) if endpoints.public_source_ranges else (private, public)
@@ -160,7 +161,7 @@ def private_hosts(config: AnyConfig) -> tuple[str, ...]:
 
 
 def seeded_hosts(config: AnyConfig, suffix: str) -> tuple[str, ...]:
-    """Records of their own for the services in the stack file, as in earlier releases."""
+    """Separate records for the services in the stack file, as in earlier releases."""
     return tuple(
         f"{service.name}{suffix}.{config.endpoints.domain}"
         for warehouse in config.warehouses

@@ -17,6 +17,7 @@ StackFileOption = Annotated[
     typer.Option(
         "--stack",
         "-s",
+        metavar="NAME",
         envvar="BYOC_STACK",
         help="Stack name or stack file. Default: the only stack.",
         show_default=False,

@@ -89,7 +89,7 @@ def _guarded(rule: Row, where: str, run: object) -> Iterator[Finding | Unseen | 
             level=Level.MANDATORY,
             resource=where,
             message=f"The rule crashed: {type(error).__name__}: {error}",
-            remedy="Correct the rule: until then, it checks nothing here.",
+            remedy="Fix the rule. Until then, it does not check this resource.",
         )
 
 

@@ -28,7 +28,7 @@ def wide(cidrs: Iterable[str]) -> list[str]:
 
 
 class Ranges:
-    """Ranges that are searched for overlaps without comparing each with each.
+    """Ranges that are searched for overlaps without comparing all pairs.
 
     A range is read when a search first reaches it: one that is unknown during a preview does not
     hide the overlaps before it.

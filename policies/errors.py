@@ -2,7 +2,7 @@
 
 
 class PolicyError(Exception):
-    """Says what is wrong, and what would be right."""
+    """The message states the problem and how to fix it."""
 
 
 class SettingsError(PolicyError):

@@ -17,7 +17,7 @@ FORMS = (("deployment",), ("checkpoint", "latest"), ())
 """Where the resources are: in an export, in a file of a state backend, or at the top."""
 
 KEYS = ("deployment", "checkpoint", "resources", "manifest", "steps")
-"""One of them is in every state, and in every file that is taken for one below."""
+"""Every state has one of these keys, as does every similar file listed below."""
 
 NO_DEPLOYMENT = "the file has no `deployment`, so it is not the state of a stack"
 OTHER_FILES = {
@@ -51,7 +51,7 @@ def read_rows(file: Path) -> list[Row]:
 
 
 def refuse_other_text(text: str) -> None:
-    """What cannot be a state is not parsed, which takes several times its size in memory."""
+    """Rejects other files before parsing, which takes several times their size in memory."""
     start, end = text[:1000].lstrip(), text[-1000:].rstrip()
     if start.startswith("["):
         raise FileError("the file contains a list, not the state of a stack")

@@ -1,4 +1,4 @@
-"""Searches over many resources that do not compare each with each.
+"""Searches over many resources that avoid comparing all pairs.
 
 What is searched is read only as far as a search has to go: a value that is unknown during a preview
 stops the searches that need it, and no others.

@@ -35,7 +35,7 @@ class Exemption:
     owner: str
     reason: str
     until: date
-    """The last day on which it holds."""
+    """The last day on which it applies."""
 
     def holds(self, today: date) -> bool:
         return today <= self.until

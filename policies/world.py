@@ -38,7 +38,8 @@ def _resources(rows: Iterable[Row]) -> Iterator[Resource]:
 
 
 def guarded(props: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Properties whose closed values say so when they are read, as in a preview."""
+    """Properties whose encrypted values raise an error when read, as unknown values do in a
+    preview."""
     guarded_props: Mapping[str, Any] = unknown_checking_proxy(_opened(props))
     return guarded_props
 

@@ -1,4 +1,4 @@
-"""The Pulumi program. What it makes is described in Pulumi.<stack>.yaml."""
+"""The Pulumi program. Its resources are configured in Pulumi.<stack>.yaml."""
 
 from clickhouse_byoc.program import run
 

@@ -100,7 +100,7 @@ class ImageName(StrEnum):
 
 
 class LogScope(StrEnum):
-    """Whose containers have their logs collected."""
+    """Namespaces whose container logs are collected."""
 
     CLUSTER = "cluster"
     DEPLOYMENT = "deployment"

@@ -11,7 +11,7 @@ from control.access.request import OPEN, OVER, AccessRequest, Phase, State, Verd
 CONTROLLER = "controller"
 UNDECIDED_FOR = timedelta(days=7)
 SHORTEST_TOKEN = timedelta(minutes=10)
-"""The API server issues no tokens for less."""
+"""The shortest token lifetime that the API server accepts."""
 RENEWED_BEFORE = timedelta(hours=1)
 """API servers limit the lifetime of tokens, on EKS to 24 hours."""
 ROUNDING = timedelta(minutes=1)
@@ -128,7 +128,8 @@ def over(state: State, phase: Phase, reason: Reason, now: datetime, message: str
 
 
 def needs_credentials(state: State, now: datetime) -> bool:
-    """Before the first ones, and in time before a token ends that is shorter than the access."""
+    """True before the first credentials are issued, and shortly before a token expires while access
+    continues."""
     if state.expires_at is None or state.expires_at - now < SHORTEST_TOKEN:
         return False
     until = state.credentials_until

@@ -17,7 +17,7 @@ DONE = {
 def log_of(
     request: AccessRequest, ruling: Ruling, after: State, now: datetime
 ) -> tuple[Event, ...]:
-    """The log with what this pass adds: the ruling, and what became of it."""
+    """The log with this pass's entries: the decision and its outcome."""
     before = request.state
     log = request.log or (Event(at=request.created_at, by=request.requester, what=asked(request)),)
     if ruling.state.phase is not before.phase:

@@ -48,7 +48,7 @@ def length(typed: str | timedelta) -> timedelta:
     found = LENGTH.fullmatch(typed.replace(" ", ""))
     days, hours, minutes = (int(part or 0) for part in found.groups()) if found else (0, 0, 0)
     if not (days or hours or minutes):
-        raise typer.BadParameter(f"{typed!r} is not a valid length of time. Use one such as 2h.")
+        raise typer.BadParameter(f"{typed!r} is not a valid duration. Use a value such as 2h.")
     return timedelta(days=days, hours=hours, minutes=minutes)
 
 

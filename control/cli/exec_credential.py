@@ -1,4 +1,4 @@
-"""The answer of a program that kubectl runs to get a token."""
+"""The output of a kubectl credential plugin."""
 
 from __future__ import annotations
 

@@ -23,7 +23,7 @@ TimeoutOption = Annotated[
     int, typer.Option("--timeout", metavar="MINUTES", help="Maximum time to wait.", min=1)
 ]
 DryRunOption = Annotated[
-    bool, typer.Option("--dry-run", help="Only print what the service would cost an hour.")
+    bool, typer.Option("--dry-run", help="Only print the hourly cost of the service.")
 ]
 ReplicasOption = Annotated[
     int | None,

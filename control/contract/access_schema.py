@@ -1,4 +1,4 @@
-"""The schemas of AccessRequest and AccessPolicy: time-limited access of people to a deployment."""
+"""The schemas of AccessRequest and AccessPolicy: time-limited access to a deployment."""
 
 from control.contract.access_scopes import Scope
 from control.contract.names import SERVICE_NAME_MAX
@@ -21,7 +21,7 @@ SHORTEST_S, LONGEST_S = 900, 172_800
 LONGEST_NAME = 50
 LONGEST_LOG = 50
 POLICY_NAME = "deployment"
-"""The only AccessPolicy that counts."""
+"""The only AccessPolicy that takes effect."""
 
 USER = {"minLength": 1, "maxLength": 512}
 

@@ -1,8 +1,8 @@
 """What a time-limited session may do in the cluster, by scope: each permission with its reason.
 
-No permission leads to user tables. That excludes Secrets, running commands in pods, connecting to
-their ports, and everything that creates pods with a specification of the caller's choice, because a
-pod can mount Secrets and volumes.
+No permission gives access to user tables. That excludes Secrets, running commands in pods,
+connecting to their ports, and everything that creates pods with a specification of the caller's
+choice, because a pod can mount Secrets and volumes.
 """
 
 from collections.abc import Mapping

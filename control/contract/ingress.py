@@ -12,7 +12,7 @@ class Table(StrEnum):
     ADDRESSES = "addresses.map"
     """Name of the client Service -> its cluster address."""
     CLIENTS = "clients.map"
-    """Beginnings of client addresses that a service admits."""
+    """Prefixes of the client addresses that a service allows."""
     STATE = "state.map"
     """What the other tables and the certificate were filled with. Empty after a restart."""
 

@@ -161,7 +161,7 @@ class Warehouse:
     data_bucket: str = ""
     """Empty for the deployment's."""
     service_account: str = ""
-    """Of the servers; empty for the deployment's."""
+    """The servers' service account; empty for the deployment's."""
     credentials_secret: str = ""
     keeper: KeeperSize = field(default_factory=KeeperSize)
     recorded: Ensemble = field(default_factory=Ensemble)

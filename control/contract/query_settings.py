@@ -16,7 +16,7 @@ class QuerySetting:
     name: str
     description: str
     default: Value
-    """Of the server. Queries of the controller keep it."""
+    """The server's default, which the controller's queries keep."""
     choices: tuple[str, ...] = ()
     pattern: str = ""
     minimum: int = 0

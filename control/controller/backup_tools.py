@@ -89,7 +89,7 @@ class StoreError(ClusterError):
 
 class ObjectStore(Protocol):
     scheme: str
-    """Of the URLs by which people know its objects."""
+    """The URL scheme of its objects."""
 
     """The buckets with backups. `keys` are the credentials for a customer's own bucket, if any."""
 

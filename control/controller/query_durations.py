@@ -28,7 +28,7 @@ EVERY = timedelta(seconds=60)
 WRITTEN_AFTER = timedelta(seconds=15)
 """Servers write their log every 7.5 seconds."""
 LONGEST_LOOK_BACK = timedelta(minutes=15)
-"""After a longer silence of a replica, its queries in between are not counted."""
+"""If a replica does not respond for longer, its queries from that period are not counted."""
 
 log = structlog.get_logger("query durations")
 
@@ -118,11 +118,11 @@ class QueryDurations(Collector):
         return self.cluster.login(found[0]) if found else None
 
     def is_known(self, peer: Peer, until: datetime) -> bool:
-        """Counting starts at the second look: Prometheus needs a sample from before an increase."""
+        """Counting starts at the second poll: Prometheus needs a sample from before an increase."""
         return self.counted_until.setdefault(peer.address, until) < until
 
     def rows(self, question: Question, until: datetime) -> Sequence[Row]:
-        """A replica that does not respond is asked again about the same time."""
+        """A replica that does not respond is asked about the same period again."""
         address = question.peer.address
         since = max(self.counted_until[address], until - LONGEST_LOOK_BACK)
         try:

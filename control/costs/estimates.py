@@ -1,4 +1,4 @@
-"""What services and deployments cost an hour, before they exist."""
+"""Estimates the hourly cost of services and deployments."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ class Size:
 
     @property
     def memory_gib(self) -> tuple[int, int]:
-        """Of all replicas, at the least and at the most."""
+        """Minimum and maximum for all replicas together."""
         least = 0 if self.sleeps else self.min_gib * self.min_replicas
         return least, self.max_gib * self.max_replicas
 
 
 @dataclass(frozen=True, kw_only=True)
 class HourlyCost:
-    """In USD, at the least and at the most."""
+    """Minimum and maximum, in USD."""
 
     cloud: tuple[float, float]
     fee: tuple[float, float]
@@ -41,7 +41,7 @@ class HourlyCost:
         return self.cloud[0] + self.fee[0], self.cloud[1] + self.fee[1]
 
     def minus(self, other: HourlyCost) -> HourlyCost:
-        """The change of the least and of the most."""
+        """The change of the minimum and of the maximum."""
         return HourlyCost(
             cloud=(self.cloud[0] - other.cloud[0], self.cloud[1] - other.cloud[1]),
             fee=(self.fee[0] - other.fee[0], self.fee[1] - other.fee[1]),
@@ -58,7 +58,7 @@ def cost_of_service(size: Size, cloud: Rates, fee: Rates) -> HourlyCost:
 
 
 def cost_of_deployment(zones: int, cloud: CloudRates) -> HourlyCost:
-    """Without services. Traffic, logs and load balancers come on top."""
+    """Without services. Traffic, logs and load balancers are extra."""
     hourly = (
         cloud.cluster_hour + zones * cloud.zone_hour + PLATFORM_MEMORY_GIB * cloud.memory_gib_hour
     )

@@ -1,4 +1,4 @@
-"""Time-limited access of people: ask, decide, use, end, and approve in advance."""
+"""Time-limited access: ask, decide, use, end, and approve in advance."""
 
 from __future__ import annotations
 
@@ -106,7 +106,7 @@ class AccessRequests:
         if view.requester == user:
             raise InvalidRequestError(
                 f"{user} sent access request {name}, and nobody can decide on their own request.",
-                "Ask somebody else who may approve access.",
+                "Ask another approver.",
             )
         decision = {"verdict": verdict, "by": user, "at": moment_text(datetime.now(UTC))}
         return self.change(name, {"decision": decision | with_reason(reason)})
@@ -158,12 +158,12 @@ class AccessRequests:
         """`start` and `duration` only with `Mode.WINDOW`; the window starts now by default."""
         if (mode is Mode.WINDOW) != (duration is not None) or (start and mode is not Mode.WINDOW):
             raise InvalidRequestError(
-                "A window needs a duration, and the other modes have neither start nor duration."
+                "A window requires a duration. Other modes take no start or duration."
             )
         window: dict[str, Any] = {"start": None, "durationSeconds": None}
         if duration is not None:
             if not timedelta(0) < duration <= MOST:
-                raise InvalidRequestError("A window lasts 48 hours at the most.")
+                raise InvalidRequestError("A window can last at most 48 hours.")
             window["start"] = moment_text((start or datetime.now(UTC)).astimezone(UTC))
             window["durationSeconds"] = int(duration.total_seconds())
         spec = {"mode": mode.value, "setBy": self.cluster.user(), **window}
@@ -206,8 +206,8 @@ def check_request(scopes: Collection[Scope], duration: timedelta, service: str |
         )
     if Scope.SYSTEM_TABLES in scopes and not service:
         raise InvalidRequestError(
-            "System tables belong to a service, and the request names none.",
-            "Name the service, or leave out the scope systemTables.",
+            "The scope systemTables requires a service.",
+            "Specify a service, or remove the scope.",
         )
 
 
@@ -221,7 +221,7 @@ def not_active(view: AccessRequestView) -> OperationError:
     if view.phase == "Pending":
         return OperationError(
             f"Access request {view.name} is not approved yet.",
-            f"Somebody else approves it with `byoc access approve {view.name}`.",
+            f"Someone else must approve it with `byoc access approve {view.name}`.",
         )
     return OperationError(f"Access {view.name} is not open yet: {view.message or view.phase}.")
 

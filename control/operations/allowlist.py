@@ -1,7 +1,7 @@
 """The networks from which clients may connect to a service.
 
-An object without a list admits every client of the load balancers. Callers here see that as a list
-with 0.0.0.0/0, and an empty list admits nobody.
+An object without a list allows every client of the load balancers. Callers see that as a list with
+0.0.0.0/0; an empty list allows nobody.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ def networks(entries: Sequence[Entry] | None) -> list[Network]:
 
 
 def allowlist(admitted: Iterable[Network]) -> list[Entry]:
-    """The last entry for a network counts."""
+    """The last entry for a network wins."""
     found = {entry["cidr"]: entry for entry in (each.entry() for each in admitted)}
     return list(found.values()) or [NOBODY]
 

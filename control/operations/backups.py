@@ -105,7 +105,8 @@ class Backups:
         return self.create_restored(source, warehouse, service, spec, primary)
 
     def restored_spec(self, source: Source, *, encrypted: bool = False) -> Document:
-        """Of a new warehouse like the original. Raises OperationError if there is no backup."""
+        """The document of a new warehouse like the original. Raises OperationError if there is no
+        backup."""
         section = source.section()
         check_source(self.cluster, self.namespace, section)
         spec = self.spec_like(self.origin_of(source), encrypted=encrypted)
@@ -256,8 +257,8 @@ def shared(source: Document) -> Document:
 
 
 def backup_bucket(source: Document) -> Document:
-    """Servers do not start if their identity cannot access the bucket for backups. One of a single
-    warehouse can only access that warehouse's."""
+    """Servers do not start if their identity cannot access the bucket for backups. A per-warehouse
+    identity can access only its own bucket."""
     bucket = source.get("backup", {}).get("bucket")
     return {"bucket": bucket} if bucket and "serviceAccount" in source else {}
 

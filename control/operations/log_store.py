@@ -40,7 +40,7 @@ def find_log_store(cluster: Cluster, namespace: str) -> ServiceView | None:
 def stored_lines(
     cluster: Cluster, store: ServiceView, view: ServiceView, query: LogQuery
 ) -> list[LogLine]:
-    """In order of time, of all replicas that the service has had."""
+    """Sorted by time, from all current and former replicas of the service."""
     console = find_console(cluster, store, ConsoleRole.READ_ONLY)
     return lines_from(console, cluster, parameters_of(view, query))
 

@@ -45,7 +45,7 @@ def connect_pod(
 
 
 def pod_with(cluster: Cluster, app: str, *, container: str) -> Document | None:
-    """Prometheus answers though the Thanos sidecar in its pod is not ready."""
+    """Prometheus responds even if the Thanos sidecar in its pod is not ready."""
     pods = cluster.list(POD, NAMESPACE, labels={APP_LABEL: app})
     return next((pod for pod in pods if is_ready(pod, container)), None)
 

@@ -25,7 +25,7 @@ Item = TypeVar("Item")
 class LogQuery:
     since: timedelta
     text: str = ""
-    """What lines contain, ignoring case."""
+    """Text that lines must contain, ignoring case."""
     replica: str | None = None
     most: int
     """The newest lines are kept if there are more."""
@@ -40,7 +40,7 @@ class LogLine:
 
     @property
     def level(self) -> str:
-        """Empty if the line names none."""
+        """Empty if the line has no level."""
         found = re.search(NAMED_LEVEL, self.text)
         level = found[1].lower() if found else ""
         return SHORT.get(level, level)
@@ -59,7 +59,7 @@ def container_of(pod: Document) -> str:
 
 
 def kept_lines(cluster: Cluster, pods: Mapping[str, Document], query: LogQuery) -> list[LogLine]:
-    """In order of time. Lines of deleted pods and of full log files are gone."""
+    """Sorted by time. Lines of deleted pods and rotated log files are not available."""
     streams = [timed_lines(cluster, rid, pod, query) for rid, pod in pods.items()]
     found = merge(*streams, key=lambda line: line.time)
     return list(deque(found, maxlen=query.most))

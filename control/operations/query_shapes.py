@@ -44,7 +44,7 @@ class QueryShape:
     median_seconds: float
     p95_seconds: float
     earlier_p95_seconds: float | None
-    """In the same length of time before. None if there were none."""
+    """For the preceding period of the same length. None if no queries ran in it."""
     read_rows: int
     read_bytes: int
     peak_memory_bytes: int
@@ -52,6 +52,6 @@ class QueryShape:
 
     @property
     def is_slower(self) -> bool:
-        """Than before, by more than chance."""
+        """True if significantly slower than in the preceding period."""
         earlier = self.earlier_p95_seconds
         return earlier is not None and self.p95_seconds > max(earlier * SLOWER, FEW_MILLISECONDS)

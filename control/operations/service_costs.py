@@ -1,4 +1,4 @@
-"""What a service costs an hour, before it is created or resized."""
+"""The hourly cost of a service, estimated before it is created or resized."""
 
 from __future__ import annotations
 

@@ -48,13 +48,13 @@ class ServiceRequest:
     display_name: str
     scaling: Scaling = field(default_factory=Scaling)
     admits: Sequence[Network] = ()
-    """Nobody, if empty."""
+    """If empty, no client may connect."""
     tags: Mapping[str, str] = field(default_factory=dict)
     warehouse: str | None = None
     """Name of an existing one. None creates one."""
     read_only: bool = False
     warehouse_spec: Mapping[str, Any] = field(default_factory=dict)
-    """Of a new warehouse."""
+    """Applies only to a new warehouse."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,7 +62,7 @@ class CreatedService:
     service: Document
     warehouse: Document
     password: str | None
-    """Of the user `default` in a new warehouse."""
+    """For the user `default` of a new warehouse."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -121,7 +121,7 @@ class ServiceCreation:
                 return self.cluster.create(SERVICE, document)
             except AlreadyExistsError:
                 continue
-        raise OperationError("Others create services with this name.", "Try again.")
+        raise OperationError("Another request is creating a service with this name.", "Try again.")
 
     def without_remains(
         self, display_name: str, services: list[Document], warehouses: set[str]

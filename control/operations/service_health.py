@@ -43,7 +43,7 @@ def service_health(
     try:
         return tuple(read(prometheus, panel, scope) for panel in SERVICE.panels)
     except MetricsError as error:
-        raise UnreachableError("The deployment's metrics cannot be read.", str(error)) from error
+        raise UnreachableError("Cannot read the deployment's metrics.", str(error)) from error
 
 
 def read(prometheus: Prometheus, panel: Panel, scope: Mapping[str, str]) -> PanelReading:

@@ -26,13 +26,16 @@ class ServiceLogs:
     view: ServiceView
 
     def search(self, query: LogQuery, notice: Notice = no_notice) -> list[LogLine]:
-        """Of all replicas, in order of time. Only the log store has those of deleted replicas."""
+        """Lines of all replicas, sorted by time. Only the log store has those of deleted
+        replicas."""
         store = self.store()
         if store is not None:
             try:
                 return stored_lines(self.cluster, store, self.view, query)
             except OperationError as error:
-                notice(f"The log store fails, so only existing replicas are searched. {error}")
+                notice(
+                    f"The log store is unavailable, so only existing replicas are searched. {error}"
+                )
         return kept_lines(self.cluster, self.pods(query), query)
 
     def follow(self, query: LogQuery, known: Sequence[LogLine]) -> Iterator[LogLine]:

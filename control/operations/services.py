@@ -87,7 +87,7 @@ class Services:
             )
 
     def delete_with_warehouse(self, name: str) -> None:
-        """The warehouse of a primary goes with it, in the order that the controller needs. Can be
+        """A primary's warehouse is deleted with it, in the order that the controller needs. Can be
         repeated after an interruption."""
         self.refuse_with_secondaries(name)
         own = self.get(name)

@@ -24,7 +24,7 @@ from control.warehouses.server.passwords import OVERLAP_MINUTES
 NOT_ACCEPTED = ("Accepted", "False")
 MEMBERS = (1, 3, 5)
 AS_NEW: Document = {"systemTables": "granted"}
-"""Differs from the defaults of the schema, which also hold for warehouses of earlier releases."""
+"""Differs from the defaults of the schema, which also apply to warehouses of earlier releases."""
 SYSTEM_TABLE_READERS: tuple[str, ...] = tuple(field_of(SPEC, "systemTables")["enum"])
 SHORTEST_PASSWORD = 12
 PASSWORD_ROTATED_AT = f"{GROUP}/password-rotated-at"
@@ -101,13 +101,13 @@ class Warehouses:
     def change_password_hash(self, name: str, sha256_hex: str, old_valid_for: timedelta) -> str:
         """Like `change_password`, for callers that keep the password to themselves."""
         if not re.fullmatch("[0-9a-f]{64}", sha256_hex):
-            raise InvalidRequestError("The hash of the password is not a SHA-256 hash.")
+            raise InvalidRequestError("The password hash is not a SHA-256 hash.")
         return self.change_credentials(name, "", sha256_hex, old_valid_for)
 
     def change_credentials(
         self, name: str, password: str, sha256_hex: str, old_valid_for: timedelta
     ) -> str:
-        """The hash only counts while the password is empty."""
+        """The hash is used only while the password is empty."""
         secret = self.get(name).credentials_secret
         minutes = int(old_valid_for.total_seconds() // 60)
         change = {

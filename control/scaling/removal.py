@@ -78,7 +78,8 @@ def release(seen: Seen, now: datetime) -> Step | None:
 
 
 def parting(seen: Seen, draining: list[ReplicaSeen], now: datetime) -> Step | None:
-    """Condemn replicas that can go at once; handle the others together, or wait for them."""
+    """Condemn replicas that can be removed at once; handle the others together, or wait for
+    them."""
     holds = {replica.rid: why_held(seen, replica, now) for replica in draining}
     done = tuple(rid for rid, hold in holds.items() if hold is None)
     if done:

@@ -1,5 +1,5 @@
-"""What an administrator of the server does on its machine: organizations, existing stacks, lost
-passwords and keys, backups."""
+"""Administrative tasks on the server's machine: organizations, existing stacks, lost passwords and
+keys, backups."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ from control.server.settings import Settings
 
 @contextmanager
 def opened_database(settings: Settings) -> Iterator[Database]:
-    """With the tables of this release. Raises OperationError if the database cannot be used."""
+    """Upgrades the database to this release. Raises OperationError if it cannot be used."""
     settings.data_folder.mkdir(parents=True, exist_ok=True, mode=0o700)
     database = Database(settings.database)
     try:
@@ -41,7 +41,7 @@ def opened_database(settings: Settings) -> Iterator[Database]:
         yield database
     except CommandError as error:
         raise OperationError(
-            f"The database does not fit this release: {error}.",
+            f"The database is not compatible with this release: {error}.",
             "A newer release may have used it. Install that one, or restore a backup.",
         ) from error
     except SQLAlchemyError as error:
@@ -61,7 +61,7 @@ def has_person(database: Database, email: str) -> bool:
 def create_organization(
     database: Database, *, name: str, email: str, person: str, password: str
 ) -> Founded:
-    """A person who is known already keeps their password."""
+    """An existing user keeps their password."""
     if "@" not in email:
         raise InvalidRequestError(f"{email!r} is not an email address.")
     with database.write() as session:
@@ -90,8 +90,8 @@ def add_stack(
     stack: str,
     environment_file: Path | None = None,
 ) -> UUID:
-    """Lets an organization use the deployment of a stack that people maintain. Again: updates what
-    is known of it."""
+    """Lets an organization use the deployment of a manually maintained stack. Calling it again
+    updates the record."""
     with database.write() as session:
         return register(
             session,
@@ -123,7 +123,7 @@ def reset_password(database: Database, *, email: str, password: str) -> None:
     with database.write() as session:
         person = find_person(session, email)
         if person is None:
-            raise NotFoundError(f"Nobody has the email address {email}.")
+            raise NotFoundError(f"There is no user with the email address {email}.")
         person.password_hash = hashed
         end_sessions(session, person.id)
 

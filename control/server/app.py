@@ -117,7 +117,7 @@ def api_error(error: Exception) -> ApiError:
 
 
 async def answer_unexpected(request: Request, error: Exception) -> Response:
-    """The text stays in the log: it may hold anything."""
+    """The message is only logged, because it may contain anything."""
     log.error("request failed", path=request.url.path, exc_info=error)
     request_id = request.state.request_id
     return failure(

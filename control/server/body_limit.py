@@ -1,4 +1,4 @@
-"""Refuses request bodies that would fill the memory. They are read before it is known who calls."""
+"""Refuses request bodies that would fill the memory. They are read before authentication."""
 
 from __future__ import annotations
 

@@ -86,7 +86,7 @@ class Provisioning(Section):
     cloud_defaults: dict[str, dict[str, Any]] = {}
     """The same for one cloud, in place of `defaults`. For example `gcp: {endpoints: {...}}`."""
     operators: tuple[str, ...] = ()
-    """Principals of the operator whom projects on Google Cloud admit, such as
+    """The operator's principals that get access to Google Cloud projects, such as
     serviceAccount:deployer@operator-project.iam.gserviceaccount.com. None: the server's own
     credentials have access."""
     memory_gib: float = Field(default=8, gt=0)
@@ -117,13 +117,13 @@ class Settings(Section):
     public_url: str = "http://127.0.0.1:8080"
     """The address that people and clients use."""
     trusted_proxies: tuple[str, ...] = ()
-    """Addresses and networks whose X-Forwarded-For header is believed."""
+    """Addresses and networks whose X-Forwarded-For header is trusted."""
     session_hours: int = Field(default=12, ge=1)
     invitation_days: int = Field(default=7, ge=1)
     rate_limit: RateLimit = RateLimit()
     quotas: Quotas = Quotas()
     mail: Mail | None = None
-    """None: whoever invites someone gets the link, and has to deliver it."""
+    """None: the inviter gets the link and has to deliver it."""
     open_id: OpenIdProvider | None = None
     provisioning: Provisioning = Provisioning()
     usage_records: dict[str, UsageRecords] = {}

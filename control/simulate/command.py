@@ -44,36 +44,65 @@ def simulate(
         ),
     ] = None,
     hours: Annotated[
-        int, typer.Option(min=1, max=24 * 31, help="Length of the generated load.")
+        int,
+        typer.Option(
+            "--hours", metavar="HOURS", min=1, max=24 * 31, help="Length of the generated load."
+        ),
     ] = 72,
     cpu: Annotated[
-        float, typer.Option(min=0.01, help="Peak CPU of one replica in the generated load.")
+        float,
+        typer.Option(
+            metavar="CORES", min=0.01, help="Peak CPU of one replica in the generated load."
+        ),
     ] = 6.0,
     memory_used: Annotated[
         float,
-        typer.Option(min=0.01, help="Peak memory of one replica in the generated load, in GiB."),
+        typer.Option(
+            metavar="GIB",
+            min=0.01,
+            help="Peak memory of one replica in the generated load, in GiB.",
+        ),
     ] = 12.0,
-    seed: Annotated[int, typer.Option(help="Seed of the generated load.")] = 0,
+    seed: Annotated[int, typer.Option(metavar="NUMBER", help="Seed of the generated load.")] = 0,
     policy: Annotated[
         list[str] | None,
         typer.Option(metavar="|".join(ALL_POLICIES), help="Repeatable; defaults to all policies."),
     ] = None,
     replicas: Annotated[
-        int, typer.Option(min=1, max=20, help="Number of replicas at the start.")
+        int, typer.Option(metavar="COUNT", min=1, max=20, help="Number of replicas at the start.")
     ] = 3,
-    min_memory: Annotated[int, typer.Option(min=8, max=356, help="Lower bound in GiB.")] = 8,
-    max_memory: Annotated[int, typer.Option(min=8, max=356, help="Upper bound in GiB.")] = 120,
+    min_memory: Annotated[
+        int, typer.Option(metavar="GIB", min=8, max=356, help="Lower bound in GiB.")
+    ] = 8,
+    max_memory: Annotated[
+        int, typer.Option(metavar="GIB", min=8, max=356, help="Upper bound in GiB.")
+    ] = 120,
     replica_memory: Annotated[
         int,
         typer.Option(
-            min=8, max=356, help="Memory of each replica with horizontal scaling, in GiB."
+            metavar="GIB",
+            min=8,
+            max=356,
+            help="Memory of each replica with horizontal scaling, in GiB.",
         ),
     ] = 16,
     min_replicas: Annotated[
-        int, typer.Option(min=1, max=20, help="Minimum number of replicas with horizontal scaling.")
+        int,
+        typer.Option(
+            metavar="COUNT",
+            min=1,
+            max=20,
+            help="Minimum number of replicas with horizontal scaling.",
+        ),
     ] = 2,
     max_replicas: Annotated[
-        int, typer.Option(min=1, max=20, help="Maximum number of replicas with horizontal scaling.")
+        int,
+        typer.Option(
+            metavar="COUNT",
+            min=1,
+            max=20,
+            help="Maximum number of replicas with horizontal scaling.",
+        ),
     ] = 20,
     schedule: Annotated[
         Path | None,

@@ -1,4 +1,4 @@
-"""The operator's access, as its stack file describes it."""
+"""The operator's access, as the stack file describes it."""
 
 from pathlib import Path
 from typing import Any

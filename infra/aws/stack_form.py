@@ -24,7 +24,7 @@ def onboarding_keys(site: Site, usual: Mapping[str, Any]) -> dict[str, Any]:
     """No role depends on the zones, but a deployment needs some."""
     if not site.external_id:
         raise InvalidRequestError(
-            "externalId: is missing.", "Choose a text. The roles admit only who knows it."
+            "externalId: is missing.", "Choose any value. It is required to assume the roles."
         )
     access = {**(usual.get("access") or {}), "externalId": site.external_id}
     zones = {"zones": list(FORM.zones(site.region, ("a", "b", "c")))}

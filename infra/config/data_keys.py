@@ -1,4 +1,4 @@
-"""Warehouses that are encrypted with data keys of their own."""
+"""Warehouses that are encrypted with their own data keys."""
 
 from collections.abc import Iterator, Sequence
 

@@ -105,5 +105,5 @@ def pool_findings(pools: Sequence[Pool]) -> Iterator[Finding]:
     for index, name in enumerate(names):
         if name in names[:index]:
             yield Finding(
-                ("cluster", "nodePools", index, "name"), "is used twice", "Use a name of its own"
+                ("cluster", "nodePools", index, "name"), "is used twice", "Use a unique name"
             )

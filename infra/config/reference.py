@@ -81,7 +81,7 @@ def markdown() -> str:
 
 
 def rows() -> Iterator[Row]:
-    """Keys of the same section stand together. A key that differs has a row for each cloud."""
+    """Keys of the same section are grouped. A key that differs has a row for each cloud."""
     same = {theirs: ours for ours, theirs in COUNTERPARTS.items()}
     by_section: dict[str, list[Row]] = {}
     for named in CLOUDS.values():

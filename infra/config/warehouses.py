@@ -212,14 +212,14 @@ def check_warehouses(config: "AnyConfig") -> Iterator[Finding]:
     for index, warehouse in enumerate(config.warehouses):
         path = ("warehouses", index)
         if warehouse.name in names:
-            yield Finding((*path, "name"), "is used twice", "Use a name of its own")
+            yield Finding((*path, "name"), "is used twice", "Use a unique name")
         names.add(warehouse.name)
         yield from _check_storage(warehouse, path)
         yield from _check_roles(warehouse, path)
         for position, service in enumerate(warehouse.services):
             service_path = (*path, "services", position)
             if service.name in service_names:
-                yield Finding((*service_path, "name"), "is used twice", "Use a name of its own")
+                yield Finding((*service_path, "name"), "is used twice", "Use a unique name")
             service_names.add(service.name)
             yield from _check_service(service, service_path)
     yield from _check_tls_names(config)

@@ -33,7 +33,7 @@ LOG_IN = (
 
 
 class GoogleError(Exception):
-    """`status` is None if there was no answer, for example without credentials."""
+    """`status` is None if there was no response, for example without credentials."""
 
     def __init__(self, message: str, status: int | None = None) -> None:
         super().__init__(message)

@@ -49,7 +49,7 @@ class Layers(NamedTuple):
     cluster: Cluster
     grants: Grants
     warehouses: Mapping[str, WarehouseStorage]
-    """Of warehouses with buckets of their own."""
+    """Storage of warehouses that have their own buckets."""
     data_keys: DataKeys | None
 
 

@@ -1,5 +1,5 @@
-"""Looks for resources whose creation was interrupted. The program chose a name for each, so that
-they are read by their paths."""
+"""Looks for resources whose creation was interrupted. The program names each one, so they can be
+read by path."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -31,7 +31,7 @@ class PendingKind:
     id: str = ""
     """The ID that the provider expects for an import, if it is not the path."""
     recorded: str = ""
-    """The ID that the provider records, if it is another one."""
+    """The ID that the provider records, if it differs."""
     within: str = ""
     """The list that has it, if the API only has it as a part of something else."""
     labels: str = "labels"

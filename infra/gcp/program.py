@@ -153,7 +153,8 @@ def create_server_accounts(
     after: tuple[pulumi.Resource, ...],
     opts: pulumi.ResourceOptions,
 ) -> tuple[pulumi.Resource, ...]:
-    """They last until the warehouses are gone, whose servers need their identity to the end."""
+    """They are kept until the warehouses are deleted, whose servers need their identity to the
+    end."""
     if not layers.warehouses:
         return ()
     args = ServerAccountsArgs(
@@ -165,7 +166,7 @@ def create_server_accounts(
 
 
 def place(warehouse: str, layers: Layers) -> dict[str, Any]:
-    """Fields of the Warehouse object that lead to its own buckets and identity."""
+    """Fields of the Warehouse object that select its own buckets and identity."""
     buckets = layers.warehouses[warehouse].bucket_names
     return {
         "dataBucket": buckets[BucketPurpose.DATA],

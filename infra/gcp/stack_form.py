@@ -25,7 +25,7 @@ OF_DEPLOYMENTS = ("serviceAccount",)
 def onboarding_keys(site: Site, usual: Mapping[str, Any]) -> dict[str, Any]:
     if not site.operators:
         raise InvalidRequestError(
-            "The control plane does not know whom a project has to admit.",
+            "The control plane has no principals configured for Google Cloud projects.",
             "Its operator sets `provisioning.operators`.",
         )
     access = usual.get("access") or {}

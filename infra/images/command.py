@@ -24,7 +24,10 @@ FAILED = 1
 LAYOUT = Path(".byoc", "image")
 
 LayoutOption = Annotated[
-    Path, typer.Option("--layout", help="Folder for the built image, as an OCI layout.")
+    Path,
+    typer.Option(
+        "--layout", metavar="FOLDER", help="Folder for the built image, as an OCI layout."
+    ),
 ]
 RegistryArgument = Annotated[
     str,
@@ -46,6 +49,7 @@ ImageOption = Annotated[
     Image,
     typer.Option(
         "--image",
+        metavar="control|control-gcp|server",
         help="`control` and `control-gcp` run in clusters on AWS and Google Cloud. `server` is the "
         "control plane and also runs Pulumi.",
     ),
@@ -60,6 +64,7 @@ def build(
         str | None,
         typer.Option(
             "--base",
+            metavar="IMAGE",
             help="Base image with Python and a C++ library: a reference or an OCI layout.",
         ),
     ] = None,
@@ -67,6 +72,7 @@ def build(
         list[str] | None,
         typer.Option(
             "--architecture",
+            metavar="amd64|arm64",
             help="amd64 or arm64; repeatable. Default: both; for `server`, this machine's.",
         ),
     ] = None,
@@ -104,11 +110,12 @@ def push(
         str | None,
         typer.Option(
             "--tag",
+            metavar="TAG",
             help="Image tag. Default: version and digest, so that each build has a new one.",
         ),
     ] = None,
 ) -> None:
-    """Push the built image and print its reference, for `control` as settings of the stack file.
+    """Push the built image and print its reference (for `control`, as stack file settings).
 
     In ECR, the repository is created if it does not exist.
     """

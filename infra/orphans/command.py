@@ -32,7 +32,7 @@ def orphans(
 ) -> None:
     """Search the account by tag and by name, without changing anything.
 
-    Uses the AWS credentials of the environment. The exit code is 0 if nothing is left, 1 if
+    Uses the environment's credentials. The exit code is 0 if nothing is left, 1 if
     something is left or could not be checked, 2 for an invalid configuration or another account.
     """
     import os

@@ -34,7 +34,7 @@ def preflight(
 ) -> None:
     """Check quotas, zones, instance types, your own VPC, permissions, clock and credentials.
 
-    Uses the AWS credentials of the environment. The exit code is 0 without problems, 1 with
+    Uses the environment's credentials. The exit code is 0 without problems, 1 with
     problems, 2 for an invalid configuration. Checks that could not run are shown as unknown.
     """
     from control.operations.deployments.preflight import check_stack

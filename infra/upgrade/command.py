@@ -28,14 +28,15 @@ def upgrade_plan(
     to: Annotated[
         str | None,
         typer.Option(
-            help="Kubernetes version. Default: byoc:cluster.version, or that of new clusters."
+            metavar="VERSION",
+            help="Kubernetes version. Default: byoc:cluster.version, or the new-cluster default.",
         ),
     ] = None,
     as_json: Annotated[bool, typer.Option("--json", help="Print the steps as JSON.")] = False,
 ) -> None:
     """List the steps for control plane, nodes and add-ons in order, without changing anything.
 
-    Uses the AWS credentials of the environment and the stack's access role, if set. The exit code
+    Uses the environment's credentials and the stack's access role, if set. The exit code
     is 0 with a plan, 1 if the upgrade is not possible, 2 for an invalid configuration.
     """
     _, config = read_stack(stack)

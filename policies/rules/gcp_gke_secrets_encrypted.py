@@ -18,7 +18,7 @@ RULE = Rule(
     check=one_of(
         "databaseEncryption.state",
         ("ENCRYPTED",),
-        "Secrets are encrypted with a key of Google: database encryption is {value}.",
+        "Secrets are encrypted with a Google-managed key: database encryption is {value}.",
         default="DECRYPTED",
     ),
 )

@@ -1,4 +1,4 @@
-"""Time-limited access of people: roles of sessions, and who may ask and approve."""
+"""Time-limited access: roles of sessions, and who may ask and approve."""
 
 import pulumi
 import pulumi_kubernetes as k8s

@@ -62,7 +62,7 @@ class Route:
     namespace: str
     hosts: tuple[str, ...]
     shown_host: str = ""
-    """The one that clients are told. It has a DNS record."""
+    """The host name that is advertised to clients. It has a DNS record."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -71,7 +71,7 @@ class MetricsEndpointArgs:
 
     host: str
     tokens: pulumi.Input[str]
-    """Separated by spaces; each one admits a scraper."""
+    """Separated by spaces; each one authorizes a scraper."""
 
 
 @accepts_earlier({"controller": "load_balancers"})
@@ -80,8 +80,8 @@ class IngressArgs:
     public: LoadBalancerArgs | None = None
     private: LoadBalancerArgs | None = None
     host_patterns: tuple[str, ...] = ()
-    """Host names of every service, such as "{service}.db.example.com". Clients are told the first
-    one."""
+    """Host names of every service, such as "{service}.db.example.com". The first one is advertised
+    to clients."""
     routes: tuple[Route, ...] = ()
     """Further host names of single services."""
     tls_secret: str = DEFAULT_TLS_SECRET

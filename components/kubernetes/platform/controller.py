@@ -168,7 +168,8 @@ def deployment_facts(
 
 
 def shown_hosts(ingress: IngressArgs | None) -> dict[str, str]:
-    """Host names outside the cluster that clients are told: of all services, and of single ones."""
+    """Host names outside the cluster that are advertised to clients: of all services, and of single
+    ones."""
     if ingress is None:
         return {}
     single = {

@@ -249,7 +249,7 @@ ACCESS_RIGHTS = (
         for one in admitting(namespace)
     ),
 )
-"""For time-limited access of people."""
+"""For time-limited access."""
 
 TAILNET_RIGHTS = (
     *(

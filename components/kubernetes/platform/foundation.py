@@ -18,7 +18,7 @@ POD_SECURITY_LEVEL = "restricted"
 """Pod security level, enforced by the API server for every pod."""
 
 LONGEST_REMOVAL = "20m"
-"""The ingress ends when its clients do, within 10 minutes. The provider would give up by then."""
+"""The ingress takes up to 10 minutes to drain, which would exceed the provider's timeout."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -1,6 +1,6 @@
 """The ingress terminates TLS and routes clients to services by host name.
 
-Each pod has the proxy and a program that updates it. Both are alike for one service and for
+Each pod has the proxy and a program that updates it. Both are the same for one service and for
 thousands.
 """
 

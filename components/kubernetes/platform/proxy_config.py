@@ -98,14 +98,14 @@ backend metrics
 
 
 def refusals(entrance: Entrance) -> str:
-    """HTTP clients are told why."""
+    """HTTP clients get the reason."""
     if entrance.target == HTTP_PORT:
         return "    use_backend unknown if !known\n    use_backend refused if !admitted"
     return "    tcp-request content reject if !known or !admitted"
 
 
 def global_part(files: IngressFiles) -> str:
-    """Without `hard-stop-after`, one idle connection would keep a stopped proxy alive for ever."""
+    """Without `hard-stop-after`, one idle connection would keep a stopped proxy alive forever."""
     return f"""\
 global
     log stdout format raw local0 info

@@ -39,7 +39,10 @@ def request(
     duration: Annotated[
         timedelta,
         typer.Option(
-            "--for", metavar="TIME", parser=length, help="Such as 30m, 2h or 1h30m; at most 48h."
+            "--for",
+            metavar="TIME",
+            parser=length,
+            help="Duration, such as 30m, 2h or 1h30m; at most 48h.",
         ),
     ] = "1h",  # type: ignore[assignment]
     stack: StackOption = None,
@@ -61,7 +64,7 @@ def request(
     if requests.policy().allowed:
         say("Requests are approved in advance at the moment.")
     else:
-        say(f"Somebody else approves it: `byoc access approve {view.name}`.")
+        say(f"Someone else must approve it: `byoc access approve {view.name}`.")
     say(f"Then get the credentials: `byoc access credentials {view.name}`.")
 
 
@@ -71,7 +74,7 @@ def approve(
     stack: StackOption = None,
     wait: WaitOption = True,
 ) -> None:
-    """Approve a request of somebody else. Its time starts now."""
+    """Approve another person's request. Access starts now."""
     from control.cli.access_requests.tables import time_text
     from control.cli.connection import access_requests_of
     from control.cli.errors import CliError
@@ -91,7 +94,7 @@ def approve(
 
 
 def deny(name: RequestArgument, reason: ReasonOption = "", stack: StackOption = None) -> None:
-    """Deny a request of somebody else."""
+    """Deny another person's request."""
     from control.cli.connection import access_requests_of
 
     access_requests_of(stack).deny(name, reason)
@@ -118,15 +121,15 @@ def end(
 
 def sessions(
     name: Annotated[
-        str | None, typer.Argument(metavar="[REQUEST]", help="Show this one with its log.")
+        str | None, typer.Argument(metavar="[REQUEST]", help="Show this request and its log.")
     ] = None,
     everything: Annotated[
-        bool, typer.Option("--all", help="Include requests that are over.")
+        bool, typer.Option("--all", help="Include ended, denied and expired requests.")
     ] = False,
     stack: StackOption = None,
     as_json: JsonOption = False,
 ) -> None:
-    """List who has access or asks for it, or show who did what with one request."""
+    """List active and pending access requests, or show the log of one."""
     from control.cli.access_requests.tables import print_request, print_requests
     from control.cli.connection import access_requests_of
     from control.operations.access_requests import OVER
@@ -142,7 +145,10 @@ def sessions(
     elif found:
         print_requests(found)
     else:
-        say("Nobody has access or asks for it." + ("" if everything else " --all shows the past."))
+        say(
+            "No active or pending access requests."
+            + ("" if everything else " --all shows past requests.")
+        )
 
 
 def credentials(
@@ -159,7 +165,7 @@ def credentials(
     ] = None,
     stack: StackOption = None,
 ) -> None:
-    """Write the credentials of your access to files that only you can read."""
+    """Write your access credentials to files that only you can read."""
     from control.cli.access_requests.credential_files import client_config, write_private
     from control.cli.access_requests.tables import time_text
     from control.cli.connection import access_requests_of

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 def write_private(file: Path, text: str) -> None:
-    """Replaces an existing file, whose permissions and readers may be others."""
+    """Replaces an existing file, which may have wider permissions or be open elsewhere."""
     try:
         file.unlink(missing_ok=True)
         number = os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)

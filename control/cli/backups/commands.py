@@ -118,7 +118,7 @@ def delete(
     wait: WaitOption = True,
     timeout: TimeoutOption = BACKUP_TIMEOUT_MINUTES,
 ) -> None:
-    """Delete a backup and its files. One that others depend on is deleted after them."""
+    """Delete a backup and its files. If other backups depend on it, it is deleted after them."""
     from control.cli.confirmation import confirm_by_name, require_terminal
     from control.cli.connection import backups_of
     from control.cli.waiting import progress_lines

@@ -57,9 +57,15 @@ DEFAULT_SETTINGS = Path("server.yaml")
 @app.command()
 def run(
     settings: SettingsOption = DEFAULT_SETTINGS,
-    address: Annotated[str, typer.Option(help="Address to listen on.")] = "127.0.0.1",
-    port: Annotated[int, typer.Option(help="Port to listen on.", min=0, max=65535)] = 8080,
-    processes: Annotated[int, typer.Option(help="Number of server processes.", min=1)] = 1,
+    address: Annotated[
+        str, typer.Option("--address", metavar="ADDRESS", help="Address to listen on.")
+    ] = "127.0.0.1",
+    port: Annotated[
+        int, typer.Option("--port", metavar="PORT", help="Port to listen on.", min=0, max=65535)
+    ] = 8080,
+    processes: Annotated[
+        int, typer.Option(metavar="COUNT", help="Number of server processes.", min=1)
+    ] = 1,
 ) -> None:
     """Upgrade the database and serve the API until SIGTERM or Ctrl+C."""
     from control.server.serving import serve
@@ -70,15 +76,18 @@ def run(
 @app.command()
 def create_organization(
     name: Annotated[str, typer.Argument(help="Name of the organization.")],
-    email: Annotated[str, typer.Option(help="Email address of its first administrator.")],
-    person: Annotated[str, typer.Option(help="Name of the administrator.")],
+    email: Annotated[
+        str,
+        typer.Option("--email", metavar="EMAIL", help="Email address of its first administrator."),
+    ],
+    person: Annotated[str, typer.Option(metavar="NAME", help="Name of the administrator.")],
     settings: SettingsOption = DEFAULT_SETTINGS,
     password_file: PasswordFileOption = None,
     key_file: KeyFileOption = None,
 ) -> None:
     """Create an organization with its first administrator and API key.
 
-    The key is shown once. An administrator who has an account already keeps their password.
+    The key is shown once. An administrator with an existing account keeps their password.
     """
     from control.server import administration
 
@@ -99,11 +108,13 @@ def create_organization(
 @app.command()
 def create_key(
     organization: Annotated[str, typer.Argument(help="Name of the organization.")],
-    name: Annotated[str, typer.Option(help="Name of the key.")] = "created on the server",
+    name: Annotated[
+        str, typer.Option("--name", metavar="NAME", help="Name of the key.")
+    ] = "created on the server",
     settings: SettingsOption = DEFAULT_SETTINGS,
     key_file: KeyFileOption = None,
 ) -> None:
-    """Create an API key with all permissions, for when the others are lost."""
+    """Create an API key with all permissions, to replace lost keys."""
     from control.server import administration
 
     refuse_existing(key_file)
@@ -127,7 +138,7 @@ def add_stack(
     ] = None,
     settings: SettingsOption = DEFAULT_SETTINGS,
 ) -> None:
-    """Let an organization use a deployment that exists already.
+    """Let an organization use an existing deployment.
 
     You keep maintaining it with its stack file. Run this again when its region or name has changed.
     """
@@ -172,7 +183,7 @@ def reset_password(
 
     with opened(settings) as database:
         if not administration.has_person(database, email):
-            raise CliError(f"Nobody has the email address {email}.")
+            raise CliError(f"There is no user with the email address {email}.")
         administration.reset_password(database, email=email, password=read_password(password_file))
     say(f"{email} has a new password.")
 

@@ -30,11 +30,17 @@ def queries(
         typer.Option(
             metavar="TIME",
             parser=length,
-            help="Queries of the last 30m, 2h or 2d; at most 15d.",
+            help="Period to cover, such as 30m, 2h or 2d; at most 15d.",
             show_default="1h",
         ),
     ] = timedelta(hours=1),
-    sort: Annotated[Order, typer.Option(help="What the first queries have most of.")] = Order.TIME,
+    sort: Annotated[
+        Order,
+        typer.Option(
+            metavar="time|runs|slowest|failures|memory|read",
+            help="Sort by this figure, highest first.",
+        ),
+    ] = Order.TIME,
     most: Annotated[
         int, typer.Option("--limit", metavar="COUNT", min=1, max=500, help="Number of queries.")
     ] = 20,
@@ -58,7 +64,7 @@ def queries(
     if as_json:
         print_json([asdict(each) for each in found])
     elif not found:
-        print_line(f"{name} ran no queries in this time.")
+        print_line(f"{name} ran no queries in this period.")
     else:
         titles = ("runs", "failed", "total", "median", "95 %", "before", "memory")
         print_table(

@@ -37,7 +37,7 @@ def logs(
             metavar="COUNT",
             min=0,
             help="Number of lines from the end of each log, 100 by default. With --since or --grep:"
-            " of all lines found, 10000 by default.",
+            " the total number of lines, 10000 by default.",
             show_default=False,
         ),
     ] = None,
@@ -49,8 +49,8 @@ def logs(
         typer.Option(
             metavar="TIME",
             parser=length,
-            help="Lines of the last 30m, 2h or 2d, in order of time. Only a log store has those of"
-            " deleted replicas.",
+            help="Period to cover, such as 30m, 2h or 2d, sorted by time. Logs of deleted replicas"
+            " require a log store.",
             show_default=False,
         ),
     ] = None,
@@ -58,7 +58,8 @@ def logs(
         str | None,
         typer.Option(
             metavar="TEXT",
-            help="Only lines that contain this text, ignoring case, of the last hour or --since.",
+            help="Only lines that contain this text, ignoring case. Searches the last hour"
+            " unless --since is set.",
             show_default=False,
         ),
     ] = None,

@@ -64,7 +64,7 @@ def send(client: httpx.Client, target: Target, request: Request) -> None:
         raise CliError(f"The response was interrupted: {error}", see_log(query_id)) from error
     except httpx.HTTPError as error:
         raise CliError(
-            f"The service does not answer: {error or type(error).__name__}",
+            f"The service is not responding: {error or type(error).__name__}",
             "`byoc service list` shows whether its replicas are ready.",
         ) from error
     except KeyboardInterrupt:

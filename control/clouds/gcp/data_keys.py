@@ -1,7 +1,7 @@
 """Create and re-encrypt data keys with Cloud KMS.
 
-Cloud KMS has no call that creates a key without showing it. So the controller makes the key itself,
-and forgets it once it is encrypted.
+Cloud KMS has no call that creates a key without revealing it. So the controller generates the key
+itself, and discards it once it is encrypted.
 """
 
 import base64

@@ -1,4 +1,4 @@
-"""Encrypt and decrypt with Cloud KMS, and notice what was damaged on the way."""
+"""Encrypt and decrypt with Cloud KMS, and detect corruption in transit."""
 
 import base64
 import json
@@ -11,7 +11,7 @@ from control.clouds.gcp.rest import Api, GoogleCallError
 
 
 class DamagedError(GoogleCallError):
-    """The bytes that arrived are not those that were sent."""
+    """The data was corrupted in transit."""
 
 
 @dataclass(frozen=True)
@@ -21,7 +21,7 @@ class KeyService:
     api: Api
 
     def state(self, key: str) -> str:
-        """Of the version that encrypts."""
+        """The state of the primary key version."""
         found = self.api.get(key).get("primary") or {}
         return str(found.get("state", "without a primary version"))
 
@@ -36,7 +36,7 @@ class KeyService:
         )
         wrapped = base64.b64decode(answer["ciphertext"])
         if not answer.get("verifiedPlaintextCrc32c"):
-            raise DamagedError("Cloud KMS received other bytes than were sent")
+            raise DamagedError("the request to Cloud KMS was corrupted in transit")
         compare(wrapped, answer.get("ciphertextCrc32c"))
         return wrapped
 
@@ -61,7 +61,7 @@ def bound_to(context: Mapping[str, str]) -> bytes:
 
 def compare(arrived: bytes, checksum: object) -> None:
     if str(crc32c(arrived)) != str(checksum):
-        raise DamagedError("the answer of Cloud KMS does not have its own checksum")
+        raise DamagedError("the response from Cloud KMS does not match its checksum")
 
 
 def text(content: bytes) -> str:

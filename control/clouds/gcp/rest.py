@@ -14,14 +14,14 @@ from urllib3.util.retry import Retry
 from control.clouds.gcp.endpoints import endpoint
 
 TIMEOUT_S = (3, 10)
-"""To connect, and for each answer."""
+"""Timeouts for connecting and for each response."""
 BUSY = (429, 500, 502, 503, 504)
 RETRIES = Retry(total=3, backoff_factor=0.3, status_forcelist=BUSY, allowed_methods=None)
 CredentialsOf = Callable[[], Credentials]
 
 
 class GoogleCallError(Exception):
-    """`status` is None if there was no answer."""
+    """`status` is None if there was no response."""
 
     def __init__(self, message: str, status: int | None = None) -> None:
         super().__init__(message)

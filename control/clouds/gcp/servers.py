@@ -24,6 +24,6 @@ def gcs_servers() -> ServerCloud:
 
 
 def through(emulator: str) -> tuple[tuple[str, Node], ...]:
-    """Servers only speak Google's dialect to Google's host name, so the emulator is their proxy.
+    """Servers use Google's protocol only with Google's host name, so the emulator is their proxy.
     Its pods have the address of their metadata server in a variable, as Google's libraries do."""
     return (("proxy", {"uri": emulator}), ("metadata_service", FromEnv("GCE_METADATA_HOST")))

@@ -14,7 +14,7 @@ from control.clouds.gcp.rest import CredentialsOf
 FAILURES = (GoogleAPIError, GoogleAuthError, RequestException, DataCorruption, InvalidResponse)
 RETRIES = DEFAULT_RETRY.with_timeout(20)
 TIMEOUT_S = (5, 30)
-"""To connect, and for each answer."""
+"""Timeouts for connecting and for each response."""
 NewClient = Callable[[], Client]
 
 

@@ -12,7 +12,7 @@ from control.contract.names import GROUP
 from control.controller.kubernetes.client import KubeClient
 
 CHANGED_AT = f"{GROUP}/passwords-changed-at"
-"""The name is older than its other uses."""
+"""The name predates the annotation's other uses."""
 
 
 def update_mounted_files(

@@ -1,4 +1,4 @@
-"""What the replicas of a service say of themselves, and what others can take over from them."""
+"""The state that a service's replicas report, and what other replicas can take over from them."""
 
 from collections.abc import Sequence
 from contextlib import suppress

@@ -134,7 +134,8 @@ def connected(
 
 
 def endpoint(session: Any, environment: Environment, service: str) -> str | None:
-    """The address of an emulator, a private endpoint or the like. None for that of AWS."""
+    """The address of an emulator, a private endpoint or the like. None for the default AWS
+    endpoint."""
     from botocore.configprovider import ConfiguredEndpointProvider
 
     if session.get_config_variable("ignore_configured_endpoint_urls"):

@@ -1,8 +1,8 @@
 """The credentials that AWS SDKs find in an environment.
 
 An SDK reads more than variables: files in the home directory, other programs, login caches and the
-metadata service. So another environment is searched by a process that runs in it, and no setting
-of this process can take part.
+metadata service. So a subprocess looks them up in the given environment, unaffected by this
+process's settings.
 """
 
 from __future__ import annotations

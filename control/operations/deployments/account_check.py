@@ -47,7 +47,7 @@ class CheckResult:
     found: str
     remedy: str = ""
     permissions: tuple[Permission, ...] = ()
-    """Those that it sums up."""
+    """The permissions that this result summarizes."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -65,7 +65,7 @@ class Deployment:
         return self._ahead[0]
 
     def first_state(self) -> dict[str, Any]:
-        """The state that was read when the deployment was opened. Later calls read it anew."""
+        """The state that was read when the deployment was opened. Later calls read it again."""
         return self._ahead.pop() if self._ahead else self.state()
 
     def cluster(self) -> Cluster:
@@ -157,7 +157,7 @@ def translated(stack: str = "") -> Iterator[None]:
 
 
 def operation_error(error: Exception, stack: str) -> OperationError | None:
-    """None for an error that is not of the Automation API."""
+    """None if the error does not come from the Automation API."""
     from pulumi.automation import CommandError, InvalidVersionError, StackNotFoundError
 
     match error:

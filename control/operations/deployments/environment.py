@@ -1,4 +1,4 @@
-"""The environment of a deployment, kept in a file of its own."""
+"""The environment of a deployment, kept in a separate file."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from control.operations.errors import OperationError
 
 PATH_PREFIX = "PATH_PREFIX"
 """Folders that go in front of the caller's PATH."""
-REMEDY = "Correct the file. `byoc local up` writes that of the local cloud again."
+REMEDY = "Fix the file. For the local cloud, `byoc local up` recreates it."
 
 
 def read_environment(file: Path) -> dict[str, str]:

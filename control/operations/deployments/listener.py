@@ -1,4 +1,4 @@
-"""How an operation on a deployment reports to its caller, and asks."""
+"""How an operation on a deployment reports progress and asks for confirmation."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 class Listener:
-    """This one ignores all reports and agrees to every question."""
+    """The default ignores all reports and confirms everything."""
 
     def tell(self, text: str) -> None:
         """Receives lines about what happens between runs of the engine."""
@@ -24,7 +24,7 @@ class Listener:
         the second stops the engine at once. It may be called from any thread."""
 
     def progressed(self, progress: Progress, now_s: float) -> None:
-        """Called several times a second. `now_s` is of the monotonic clock."""
+        """Called several times a second. `now_s` comes from the monotonic clock."""
 
     def interrupted(self, count: int, running: Sequence[Running]) -> None:
         """The engine has been interrupted `count` times, the last time with these running."""

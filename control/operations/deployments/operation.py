@@ -72,7 +72,7 @@ def run(
     watch: Callable[[EngineEvent], object] | None = None,
     ignored: Ignored | None = None,
 ) -> Outcome:
-    """Runs the engine and reports to `listener`. A failure is part of the outcome, no exception.
+    """Runs the engine and reports to `listener`. A failure is returned in the outcome, not raised.
 
     `watch` receives every event in the calling thread. Changes to `ignored` properties are not
     counted.

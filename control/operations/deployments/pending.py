@@ -30,8 +30,8 @@ def settle_pending(
     """Records existing resources and drops missing ones. None if nothing was pending.
 
     This changes only the state, in one step, so it can be interrupted and repeated. Raises
-    OperationError, before any change, if the fate of a resource is unclear. `state` is the recorded
-    one, if the caller has just read it.
+    OperationError, before any change, if the state of a resource is unclear. `state` is the
+    recorded one, if the caller has just read it.
     """
     from control.operations.deployments.pending_plan import lines, pending_creates, settled
 

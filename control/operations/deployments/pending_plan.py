@@ -115,7 +115,8 @@ def creating(deployment: Document) -> Iterator[Document]:
 
 
 def settling(sights: Mapping[str, Sight], *, leaving: bool) -> Settling:
-    """`leaving`: the deployment is being deleted, which resources of others do not block."""
+    """`leaving`: the deployment is being deleted, so resources that belong to someone else do not
+    block it."""
     gone = {Fate.ABSENT, Fate.AGAIN} | ({Fate.FOREIGN} if leaving else set())
     there = {Fate.THERE, Fate.FAILED} | ({Fate.MAKING} if leaving else set())
     wait = {Fate.MAKING} - there

@@ -74,7 +74,7 @@ def preflight_of(found: Sequence[AccountCheck]) -> Preflight:
 
 
 def checks_in(each: AccountCheck) -> Iterator[Check]:
-    """One check for all its results, or one for each permission that these sum up."""
+    """One check for all results, or one for each permission that they summarize."""
     if permissions := [p for result in each.results for p in result.permissions]:
         yield from permission_checks(permissions)
     elif each.results:
@@ -88,7 +88,7 @@ def checks_in(each: AccountCheck) -> Iterator[Check]:
 
 
 def permission_checks(permissions: Iterable[Permission]) -> Iterator[Check]:
-    """Several roles may need the same permission. One refusal counts."""
+    """Several roles may need the same permission. One denial fails the check."""
     by_action: dict[str, list[Permission]] = {}
     for each in permissions:
         by_action.setdefault(each.action, []).append(each)

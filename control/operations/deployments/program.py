@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 Resource = Mapping[str, Any]
 Environment = Mapping[str, str]
-"""Of the deployment. It has the credentials and settings with which its account is inspected."""
+"""The deployment's environment: the credentials and settings used to inspect its account."""
 
 
 def configuration_problems(file: Path) -> str | None:
@@ -69,7 +69,7 @@ def stack_facts(file: Path) -> StackFacts:
 
 
 def fixed_changes(file: Path, resources: Sequence[Resource]) -> str | None:
-    """Changes in a stack file that a running deployment cannot take."""
+    """Changes in a stack file that an existing deployment does not support."""
     found: str | None = import_module("infra.fixed.guard").problems(file, resources)
     return found
 
@@ -142,7 +142,7 @@ def profile(file: Path) -> Mapping[str, Any] | None:
 def created(
     file: Path, creates: Sequence[Pending], environment: Environment, *, leaving: bool
 ) -> Mapping[str, Sight]:
-    """What became of interrupted creates in the cloud, by URN. Skips types of the cluster."""
+    """The outcome of interrupted creates in the cloud, by URN. Skips Kubernetes types."""
     found: Mapping[str, Sight] = import_module("infra.pending.find").sights(
         file, creates, environment, leaving=leaving
     )

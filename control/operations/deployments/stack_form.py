@@ -15,7 +15,7 @@ class StackForm:
     zone: str
     """The name of a zone, with {region} and {letter}."""
     tools: tuple[str, ...]
-    """For which there is an onboarding template."""
+    """Tools that have an onboarding template."""
     private_link: str
     """The key below `endpoints`, and the output that has its `serviceName`."""
     own_clients: Mapping[str, Any]

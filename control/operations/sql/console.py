@@ -1,7 +1,7 @@
 """Database users for people who are known to the control plane, not to the database.
 
-Each role is one user. Its password follows from the operator's, so nothing has to be stored. Users
-that somebody removes are created again.
+Each role is one user. Its password is derived from the operator's, so nothing has to be stored.
+Deleted users are recreated.
 """
 
 from __future__ import annotations

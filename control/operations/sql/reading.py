@@ -1,4 +1,4 @@
-"""Reads rows from a service with a statement of ours."""
+"""Reads rows from a service with an internal query."""
 
 from __future__ import annotations
 

@@ -166,7 +166,7 @@ def kept_password(cluster: Cluster, view: ServiceView, key: str) -> str:
     if not found:
         raise OperationError(
             f"Secret {warehouse.credentials_secret} only has a hash of the password.",
-            "Use the password that belongs to it, or set a new one.",
+            "Use the matching password, or set a new one.",
         )
     return found
 

@@ -1,5 +1,5 @@
-"""What a handler gets to know about its request: who calls, on which organization or service, with
-the permission checked.
+"""The context of a request: the caller and the organization or service, with the permission already
+checked.
 
     @router.get("/organizations/{organization_id}/members")
     def members(known: Annotated[OrganizationAccess, on_organization(Permission.VIEW)]) -> Response:
@@ -133,12 +133,12 @@ class OnService:
 
 
 def on_organization(*permissions: Permission) -> Any:
-    """An unknown organization and one of others get the same answer."""
+    """An unknown organization and someone else's get the same response."""
     return Depends(OnOrganization(permissions))
 
 
 def on_service(*permissions: Permission) -> Any:
-    """A service that the caller may not see does not exist for them."""
+    """A service that the caller may not see is reported as not found."""
     return Depends(OnService(permissions))
 
 

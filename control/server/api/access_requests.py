@@ -1,4 +1,4 @@
-"""Time-limited access of people to a deployment.
+"""Time-limited access to a deployment.
 
 The requests are objects in its cluster, which also enforces who may decide. None of this is in the
 cloud's API, except customerAuthorizedAccess.
@@ -61,7 +61,7 @@ class NewPolicy(Body):
 
 @router.get(PATH)
 def requests(known: Viewer) -> Response:
-    """Of all infrastructures whose clusters respond. The newest come first."""
+    """Requests from all reachable clusters, newest first."""
     found = [
         document(infrastructure, each)
         for infrastructure in known.plane.clusters.infrastructures(known.organization_id)
@@ -100,7 +100,7 @@ def decide(
     decision: Literal["approve", "deny", "end"],
     body: Decision,
 ) -> Response:
-    """Whoever asked may end their access; only others may approve it."""
+    """Requesters may end their own access, but not approve it."""
     if decision != "end":
         known.require(Permission.MANAGE)
     infrastructure = infrastructure_of(known, infrastructure_id)

@@ -1,4 +1,4 @@
-"""What was done in an organization, the newest first."""
+"""An organization's activities, newest first."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from control.server.identity.permissions import Permission
 router = APIRouter(prefix="/organizations/{organization_id}/activities")
 Viewing = Annotated[OrganizationAccess, on_organization(Permission.VIEW_ACTIVITIES)]
 MOST = 10_000
-"""Clients expect the whole list. Beyond this, `nextCursor` leads on."""
+"""Clients expect the whole list. Longer lists continue with `nextCursor`."""
 
 
 @router.get("")
@@ -63,7 +63,7 @@ def as_id(text: str) -> UUID:
 
 
 def beginning(text: str, field: str) -> datetime:
-    """Of a day in UTC, or a moment."""
+    """Accepts a day in UTC or a timestamp."""
     try:
         if len(text) == len("2026-01-31"):
             return datetime.combine(date.fromisoformat(text), time(), UTC)

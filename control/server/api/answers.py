@@ -1,4 +1,4 @@
-"""Answers as clients expect them: an envelope, no nulls, instants in UTC."""
+"""Responses as clients expect them: an envelope, no nulls, timestamps in UTC."""
 
 from __future__ import annotations
 

@@ -186,7 +186,8 @@ def change(known: Manager, infrastructure_id: UUID, body: Patched) -> Response:
 def remove(
     known: Manager, infrastructure_id: UUID, data: Literal["keep", "delete"] = "keep"
 ) -> Response:
-    """`data` is not in the cloud's API: whether guarded buckets go with the infrastructure."""
+    """`data` is not in the cloud's API: whether guarded buckets are deleted with the
+    infrastructure."""
     infrastructures = known.plane.infrastructures
     found = infrastructures.find(known.organization_id, infrastructure_id)
     refuse_with_services(known, found)
@@ -222,7 +223,7 @@ def private_endpoint(known: Viewer, infrastructure_id: UUID) -> Response:
 
 
 def refuse_with_services(known: OrganizationAccess, found: Infrastructure) -> None:
-    """The last known services count if the cluster cannot be reached."""
+    """Uses the last known services if the cluster cannot be reached."""
     if found.state in (InfrastructureState.TERMINATING, InfrastructureState.TERMINATED):
         return
     services = known.plane.clusters.state(found).all(SERVICE)

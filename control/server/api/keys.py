@@ -32,7 +32,7 @@ State = Literal["enabled", "disabled"]
 LegacyRole = Literal["admin", "developer", "query_endpoints"]
 Name = Annotated[str, Field(min_length=1, max_length=256)]
 Expiry = Annotated[AwareDatetime | None, BeforeValidator(lambda value: value or None)]
-"""An empty text also means never."""
+"""An empty string also means never."""
 
 
 class HashData(Body):

@@ -75,5 +75,5 @@ def parsed(text: str) -> tuple[datetime, UUID]:
         return datetime.fromisoformat(created_at), UUID(row_id)
     except (binascii.Error, ValueError) as error:
         raise ApiError(
-            Problem.BAD_REQUEST, "cursor: Use the nextCursor of an earlier answer."
+            Problem.BAD_REQUEST, "cursor: Use the nextCursor of an earlier response."
         ) from error

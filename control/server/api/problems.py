@@ -42,7 +42,7 @@ OPERATION_PROBLEMS: tuple[tuple[type[OperationError], Problem], ...] = (
     (UnreachableError, Problem.FAILED_DEPENDENCY),
     (OperationError, Problem.CONFLICT),
 )
-"""The first class that fits counts."""
+"""The first matching class is used."""
 
 
 def translated(error: OperationError) -> ApiError:

@@ -1,4 +1,4 @@
-"""SQL over the API, for keys that the query endpoint of a service admits and for people signed in.
+"""SQL over the API, for keys that a service's query endpoint allows and for signed-in users.
 
 The statement is in the body, as JSON. Or it is in the parameter `sql`, and the body has the rows of
 an INSERT, which are passed on as they arrive. `role=sql_console_read_only` asks for fewer rights
@@ -41,7 +41,7 @@ ASLEEP = {
     ServiceState.STOPPED: "Service is stopped",
     ServiceState.STOPPING: "Service is stopped",
 }
-"""Clients know these texts."""
+"""Clients match on these texts."""
 NEVER_SERVES = (ServiceState.PROVISIONING, ServiceState.FAILED, ServiceState.TERMINATING)
 
 router = APIRouter()
@@ -61,7 +61,7 @@ class Admission:
 
 @router.options(RUN)
 def preflight(request: Request, service_id: UUID) -> Response:
-    """Browsers ask without a key."""
+    """Browsers send preflight requests without a key."""
     return Response(status_code=204, headers=cors(request, endpoint_of(request, service_id)))
 
 
@@ -78,7 +78,7 @@ async def run(request: Request, service_id: UUID) -> Response:
     if text and not (state is ServiceState.IDLE and request.headers.get(WAKE)):
         return json_response({"data": text}, 206, allowed)
     if state in NEVER_SERVES:
-        problem = f"The service does not run. Current state: {state}"
+        problem = f"The service is not running. Current state: {state}"
         raise ApiError(Problem.FAILED_DEPENDENCY, problem)
 
     def find() -> tuple[Cluster, Console]:
@@ -104,7 +104,7 @@ def admitted(known: Access, service_id: UUID, endpoint: QueryEndpoint | None) ->
     if caller.kind is ActorKind.KEY:
         if endpoint is None or str(caller.id) not in endpoint.key_ids:
             raise ApiError(
-                Problem.FORBIDDEN, "The service's query endpoint does not admit this key."
+                Problem.FORBIDDEN, "The service's query endpoint does not allow this key."
             )
         writes = ConsoleRole.ADMIN in endpoint.roles
     else:
@@ -115,13 +115,13 @@ def admitted(known: Access, service_id: UUID, endpoint: QueryEndpoint | None) ->
 
 
 def cors(request: Request, endpoint: QueryEndpoint | None) -> dict[str, str]:
-    """Raises ApiError for a website that is not admitted: its request could change data."""
+    """Raises ApiError for an origin that is not allowed: its request could change data."""
     origin = request.headers.get("origin")
     if origin is None or origin == plane_of(request).settings.public_url:
         return {}
     origins = [each.strip() for each in (endpoint.allowed_origins if endpoint else "").split(",")]
     if not {"*", origin, re.sub("^https?://", "", origin)}.intersection(origins):
-        raise ApiError(Problem.FORBIDDEN, f"The query endpoint does not admit {origin}.")
+        raise ApiError(Problem.FORBIDDEN, f"The query endpoint does not allow {origin}.")
     return {
         "Access-Control-Allow-Origin": origin,
         "Access-Control-Allow-Methods": "POST",

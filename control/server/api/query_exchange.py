@@ -25,7 +25,7 @@ from control.server.api.answers import failure
 from control.server.api.problems import ApiError, Problem, translated
 
 MOST_QUERIES = 200
-"""At the same time, in each server process. Further ones wait."""
+"""Concurrent queries in each server process. Additional ones wait."""
 PASSED_ON = (
     "content-type",
     "content-encoding",
@@ -54,7 +54,7 @@ class ClientLeftError(Exception):
 
 @dataclass(eq=False, kw_only=True)
 class QueryResponse(Response):
-    """Ends the query if the client leaves."""
+    """Cancels the query if the client disconnects."""
 
     request: Request
     find: Callable[[], tuple[Cluster, Console]]
@@ -64,7 +64,7 @@ class QueryResponse(Response):
     _client: httpx.Client | None = field(default=None, init=False)
     _found: tuple[Cluster, Console] | None = field(default=None, init=False)
     _answered: bool = field(default=False, init=False)
-    """The client has all it waits for. It may leave then."""
+    """The client has the complete response and may disconnect."""
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """The watch begins when the request has been read."""
@@ -101,7 +101,7 @@ class QueryResponse(Response):
         except OperationError as error:
             refusal = translated(error)
         except httpx.HTTPError as error:
-            text = f"The service does not answer: {error or type(error).__name__}"
+            text = f"The service is not responding: {error or type(error).__name__}"
             refusal = ApiError(Problem.FAILED_DEPENDENCY, text)
         if refusal is not None:
             response = failure(self.request, refusal)
@@ -169,7 +169,7 @@ class QueryResponse(Response):
         return await self.receive()
 
     def kill(self) -> None:
-        """On a connection of its own."""
+        """Uses a separate connection."""
         if self._found is None:
             return
         cluster, operator = self._found[0], self._found[1].operator
@@ -186,7 +186,7 @@ class QueryResponse(Response):
 
 
 async def in_thread(function: Callable[[], Result]) -> Result:
-    """Queries have threads of their own, so that long ones do not block the API."""
+    """Queries have their own threads, so that long ones do not block the API."""
     return await to_thread.run_sync(function, abandon_on_cancel=True, limiter=CapacityLimiter(1))
 
 

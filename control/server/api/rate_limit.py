@@ -1,4 +1,4 @@
-"""Limits the requests of each API key. Each server process counts for itself."""
+"""Limits the requests of each API key. Each server process counts separately."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class RateLimiter:
         self.lock = threading.Lock()
 
     def count(self, key_id: UUID) -> None:
-        """Raises ApiError with the seconds until the next request is admitted."""
+        """Raises ApiError with the seconds until the next request is allowed."""
         now_s = self.seconds()
         with self.lock:
             recent = self.recent.pop(key_id, None) or deque()

@@ -115,7 +115,7 @@ def delete_role(known: Managing, role_id: UUID) -> Response:
 
 
 def checked(organization_id: UUID, policies: list[Policy]) -> list[dict[str, Any]]:
-    """As they are kept. Raises ApiError if one is about another organization."""
+    """In their stored form. Raises ApiError if one refers to another organization."""
     own = organization_resource(organization_id)
     for policy in policies:
         for each in policy.resources:

@@ -25,7 +25,7 @@ from control.server.identity.permissions import Permission
 from control.warehouses.server.credentials import random_password
 
 AT_ONCE = timedelta(0)
-"""The old password ends, because it may have leaked."""
+"""The old password is revoked, because it may have leaked."""
 QUERY_ENDPOINT = SERVICE + "/serviceQueryEndpoint"
 
 router = APIRouter()

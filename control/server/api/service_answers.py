@@ -1,4 +1,4 @@
-"""Answers with services, put together from texts that exist already."""
+"""Responses with services, assembled from cached JSON."""
 
 from __future__ import annotations
 

@@ -28,7 +28,7 @@ def queries(
     sort: Order = Order.TIME,
     limit: Annotated[int, Query(ge=1, le=500)] = 50,
 ) -> Response:
-    """Not in the cloud's API. Names of tables and columns show, so this needs the permission to
+    """Not in the cloud's API. It reveals table and column names, so this needs the permission to
     read data."""
     cluster = known.plane.clusters.cluster(known.service.infrastructure)
     view = service_view(known.service.document)

@@ -69,7 +69,7 @@ def setting(known: Viewer, name: str) -> Response:
 
 @router.delete(SETTINGS + "/{name}")
 def delete_setting(known: Manager, name: str) -> Response:
-    """Back to the default. It may be that already."""
+    """Resets the setting to its default. Idempotent."""
     known_setting(name)
     if name in own(known):
         change(known, {name: None})

@@ -270,7 +270,7 @@ def change_state(known: Annotated[ServiceAccess, on_service()], asked: StateBody
 def delete_service(
     known: Annotated[ServiceAccess, on_service(Permission.DELETE_SERVICE)],
 ) -> Response:
-    """Ends later. Until then, the service is in the state terminating."""
+    """Deletion is asynchronous. Until it finishes, the service is in the state terminating."""
     state = state_of(signs_in(known.service.document))
     if state not in CAN_BE_DELETED:
         allowed = ", ".join(sorted(CAN_BE_DELETED))

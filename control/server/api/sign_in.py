@@ -169,16 +169,16 @@ def state_cookie(plane: ControlPlane) -> str:
 
 
 def token_of(request: Request) -> str:
-    """Of the session. Keys have none."""
+    """The session's form token. API keys have none."""
     name = session_cookie(is_https=plane_of(request).settings.is_https)
     token = request.cookies.get(name)
     if token is None or "authorization" in request.headers:
-        raise ApiError(Problem.BAD_REQUEST, "Only people who signed in have a session.")
+        raise ApiError(Problem.BAD_REQUEST, "Only signed-in users have a session.")
     return token
 
 
 def person_of(known: Access) -> Person:
     if known.caller.kind is not ActorKind.USER:
-        raise ApiError(Problem.FORBIDDEN, "Only people can do this, not API keys.")
+        raise ApiError(Problem.FORBIDDEN, "This requires a signed-in user, not an API key.")
     with known.plane.database.read() as found:
         return found.get_one(Person, known.caller.id)

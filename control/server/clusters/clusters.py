@@ -136,7 +136,7 @@ class Clusters:
         return None
 
     def unseen(self, organization_id: UUID) -> Infrastructure | None:
-        """One whose cluster was never reached, so nobody knows which services it has."""
+        """An infrastructure whose cluster was never reached, so its services are unknown."""
         for infrastructure in self.recent_infrastructures(organization_id):
             if infrastructure.state in WITH_CLUSTER and self.state(infrastructure).seen_at is None:
                 return infrastructure

@@ -53,7 +53,7 @@ class WatchedCluster:
             informer.stop()
 
     def left_of(self, patience: timedelta) -> timedelta:
-        """Since the start, so that a cluster that stays away delays only the first requests."""
+        """Since the start, so that an unreachable cluster delays only the first requests."""
         spent = timedelta(seconds=time.monotonic() - self._started_s)
         return max(patience - spent, timedelta())
 

@@ -1,4 +1,4 @@
-"""Ready code that connects to a service. Passwords are read from the environment."""
+"""Code snippets that connect to a service. Passwords are read from the environment."""
 
 from __future__ import annotations
 

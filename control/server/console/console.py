@@ -1,4 +1,4 @@
-"""The console as an application of its own, beside the API."""
+"""The console as a separate application, next to the API."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where the links of the console lead."""
+"""The console's navigation links."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from dataclasses import dataclass
 class Link:
     text: str
     path: str
-    """Below that of the organization or service."""
+    """Relative to the path of the organization or service."""
 
 
 MAIN = (

@@ -1,4 +1,4 @@
-"""Calls the public API as the person who looks at a page. The console has no other way to data."""
+"""Calls the public API as the signed-in user. The console has no other access to data."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ ASLEEP = 206
 
 
 class RefusedError(Exception):
-    """The API refused a request. The text is made for people."""
+    """The API refused a request. The message can be shown to users."""
 
     def __init__(self, status: int, text: str) -> None:
         self.status = status
@@ -138,6 +138,6 @@ def error_text(response: Response) -> str:
     try:
         text = str(response.json()["error"])
     except (ValueError, KeyError, TypeError):
-        return f"The server answered with status {response.status_code}."
+        return f"The server responded with status {response.status_code}."
     word, separator, rest = text.partition(": ")
     return rest if separator and word.isupper() else text

@@ -42,8 +42,8 @@ class Database:
         self._writes += 1
 
     def recent(self, name: Hashable, read: Callable[[Session], Result]) -> Result:
-        """For what almost every request needs. Writes of this process count at once, those of other
-        servers within a second."""
+        """For what almost every request needs. Writes of this process are visible at once, those of
+        other servers within a second."""
         writes, now_s = self._writes, time.monotonic()
         known = self._recent.get(name)
         if known is not None and known[0] == writes and now_s - known[1] < RECENT_S:

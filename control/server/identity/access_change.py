@@ -25,14 +25,15 @@ class AccessChange:
     """With the permissions that the caller has now, not when the request began."""
 
     def refuse_beyond(self, policies: Collection[Policy]) -> None:
-        """Nobody gives away, or changes the access of someone with, more than they have."""
+        """Callers cannot grant permissions that they lack, or change the access of someone who has
+        more."""
         organization_id = self.known.organization_id
         own = self.known.caller.policies[organization_id]
         if permission := first_beyond(own, policies, organization_id):
             raise ApiError(
                 Problem.FORBIDDEN,
-                f"This includes the permission {permission.value}, which you do not have, or not"
-                " for everything that it includes.",
+                f"This includes the permission {permission.value}, which you do not have on all"
+                " of these resources.",
             )
 
     def refuse_actor_beyond(self, actor: Actor) -> None:
@@ -44,8 +45,8 @@ class AccessChange:
 
 @contextmanager
 def access_change(known: OrganizationAccess, permission: Permission) -> Iterator[AccessChange]:
-    """A transaction. Changes of one organization wait for each other, so none is decided on old
-    facts: a caller whose permission was just removed is refused."""
+    """A transaction. Changes of one organization wait for each other, so none is decided on stale
+    data: a caller whose permission was just removed is refused."""
     organization_id = known.organization_id
     with known.plane.database.write() as session:
         lock_organization(session, organization_id)

@@ -29,7 +29,7 @@ from control.server.settings import Settings
 
 
 def authenticate(request: Request, database: Database, settings: Settings) -> Caller:
-    """Raises ApiError if nobody known makes the request."""
+    """Raises ApiError if the request is not authenticated."""
     address = client_address(request, settings.trusted_proxies)
     agent = request.headers.get("user-agent")
     scheme, _, value = request.headers.get("authorization", "").partition(" ")
@@ -83,7 +83,9 @@ def refuse_inactive(key: Key, address: str | None, moment: datetime) -> None:
     if not key.enabled or (key.expire_at is not None and key.expire_at <= moment):
         raise ApiError(Problem.UNAUTHORIZED, "Key is not active")
     if key.addresses is not None and not is_listed(address, key.addresses):
-        raise ApiError(Problem.FORBIDDEN, f"The key does not admit the address {address}.")
+        raise ApiError(
+            Problem.FORBIDDEN, f"The key's IP access list does not allow the address {address}."
+        )
 
 
 def is_listed(address: str | None, entries: Iterable[dict[str, str]]) -> bool:

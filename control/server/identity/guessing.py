@@ -1,4 +1,4 @@
-"""Slows down those who guess passwords. All servers count together, in the database."""
+"""Throttles password guessing. All servers share the counters in the database."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ class Subject:
 
     name: str
     free: int
-    """Wrong passwords that cost no time."""
+    """Failed attempts allowed before delays start."""
     longest_wait: timedelta
 
 
 def subjects(email: str, address: str | None) -> tuple[Subject, ...]:
-    """Guessing one account from one place gets slow first. What honest people share with others,
-    an office's address or an account that strangers attack, never makes them wait for long."""
+    """Guessing one account from one address is throttled first. Legitimate users never wait long
+    because they share an office address, or because others attack their account."""
     network = network_of(address)
     return (
         Subject(name=f"{email} from {network}", free=5, longest_wait=timedelta(minutes=15)),
@@ -81,7 +81,7 @@ def count_attempt(session: Session, tried: tuple[Subject, ...]) -> None:
 
 
 def count_success(session: Session, tried: tuple[Subject, ...]) -> None:
-    """Takes this attempt back. Someone who also guesses other passwords stays slow."""
+    """Uncounts this attempt. A caller who also guesses other passwords stays throttled."""
     own, *shared = tried
     if row := session.get(FailedSignIns, digest(own.name), with_for_update=True):
         session.delete(row)

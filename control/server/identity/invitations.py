@@ -47,7 +47,7 @@ TEXT = """\
 Accept the invitation within {days} days:
 {link}
 
-Ignore this message if you do not know what it is about.
+If you did not expect this invitation, ignore this message.
 """
 
 
@@ -105,7 +105,7 @@ def text(settings: Settings, inviter: str, organization: str, link: str) -> str:
 
 
 def refuse_known(session: Session, organization_id: UUID, email: str) -> None:
-    """An expired invitation makes room for a new one."""
+    """A new invitation replaces an expired one."""
     is_member = session.scalar(
         select(Member.person_id)
         .join(Person, Person.id == Member.person_id)

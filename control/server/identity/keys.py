@@ -32,7 +32,7 @@ SUFFIX_LENGTH = 4
 
 @dataclass(frozen=True, kw_only=True)
 class KeyHashes:
-    """Of a key that its owner made, so that the secret never leaves them."""
+    """Hashes of a key that the client generated, so that the secret is never sent."""
 
     key_id_hash: str
     key_id_suffix: str
@@ -45,7 +45,7 @@ class NewKey:
     enabled: bool
     expire_at: datetime | None
     addresses: Sequence[Mapping[str, str]] | None
-    """None admits every address, an empty list none."""
+    """None allows every address; an empty list allows none."""
     role_ids: Sequence[UUID]
     hashes: KeyHashes | None
 

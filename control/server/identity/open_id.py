@@ -21,12 +21,12 @@ from control.server.settings import OpenIdProvider
 TIMEOUT_S = 10
 CLOCK_DIFFERENCE_S = 60
 SIGNATURES = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "EdDSA"]
-"""Those with a public key. With HS256, whoever knows the client's secret could sign."""
+"""Asymmetric algorithms only. With HS256, anyone who knows the client secret could sign."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Checks:
-    """Random texts that tie the answer to this very request."""
+    """Random values that bind the response to this request."""
 
     state: str
     nonce: str
@@ -77,7 +77,7 @@ class OpenIdClient:
             if "email" not in claims and (endpoint := metadata.get("userinfo_endpoint")):
                 claims |= self.user_info(endpoint, claims["sub"])
         except (AuthlibBaseError, JoseError, KeyError, ValueError) as error:
-            raise refused(f"{self.provider.name} gave no valid answer: {error}") from error
+            raise refused(f"{self.provider.name} returned an invalid response: {error}") from error
         except httpx2.HTTPError as error:
             raise self.unreachable(error) from error
         if claims.get("email_verified") not in (True, "true") or not claims.get("email"):
@@ -120,7 +120,7 @@ class OpenIdClient:
         answer.raise_for_status()
         found: dict[str, Any] = answer.json()
         if found.get("sub") != subject:
-            raise ValueError("userinfo is about another person")
+            raise ValueError("userinfo describes a different user")
         return found
 
     def get(self, url: str) -> dict[str, Any]:

@@ -65,7 +65,7 @@ INCLUDED: dict[str, tuple[Permission, ...]] = {
     Permission.MANAGE_BILLING: (Permission.VIEW_BILLING,),
     Permission.SQL_ADMIN: (Permission.SQL_READ,),
 }
-"""What a granted permission brings along. A denied one takes nothing else away."""
+"""Permissions that a granted one implies. A denial affects only the permission itself."""
 
 SERVICE = "instance/"
 ANY_SERVICE = "instance/*"
@@ -102,7 +102,7 @@ def granted(
     organization_id: UUID,
     service_id: UUID | None = None,
 ) -> bool:
-    """A refusal wins over every grant. A policy for the organization covers all its services."""
+    """A denial overrides every grant. A policy for the organization covers all its services."""
     resources = {organization_resource(organization_id)}
     if service_id is not None:
         resources |= {service_resource(service_id), ANY_SERVICE}

@@ -95,7 +95,7 @@ def update_role(
     policies: Sequence[dict[str, Any]] | None = None,
     actors: Sequence[Actor] | None = None,
 ) -> RoleDescription:
-    """What is None stays. Of a system role, only the actors can change."""
+    """None leaves a field unchanged. For a system role, only the actors can change."""
     with access_change(known, Permission.MANAGE) as change:
         session, organization_id = change.session, known.organization_id
         before = find_role(session, organization_id, role_id)

@@ -16,7 +16,7 @@ SESSION_COOKIE = "byoc_session"
 
 
 def session_cookie(*, is_https: bool) -> str:
-    """With the prefix __Host-, browsers accept the cookie from this very host only."""
+    """With the prefix __Host-, browsers accept the cookie only from this exact host."""
     return f"__Host-{SESSION_COOKIE}" if is_https else SESSION_COOKIE
 
 

@@ -37,7 +37,7 @@ HOME = "/"
 
 @dataclass(frozen=True, kw_only=True)
 class Visitor:
-    """Where a request comes from, before it is known who makes it."""
+    """Where a request comes from, before it is authenticated."""
 
     address: str | None
     user_agent: str | None
@@ -53,7 +53,7 @@ class SignedIn:
 
 @dataclass(frozen=True, kw_only=True)
 class OpenInvitation:
-    """What the page shows on which a person accepts an invitation."""
+    """The content of the page for accepting an invitation."""
 
     email: str
     organization: str
@@ -162,7 +162,7 @@ def return_from_provider(
 ) -> SignedIn:
     """`answer` is the query of the callback, `state` the cookie's value."""
     if not state or answer.get("state") != state:
-        raise ApiError(Problem.FORBIDDEN, "This browser did not begin the sign-in. Try again.")
+        raise ApiError(Problem.FORBIDDEN, "The sign-in was not started in this browser. Try again.")
     with plane.database.write() as session:
         attempt = session.get(OpenIdAttempt, digest(state), with_for_update=True)
         if attempt is None or attempt.expire_at <= now():
@@ -191,8 +191,8 @@ def return_from_provider(
 
 
 def person_of(session: Session, identity: Identity, *, is_invited: bool) -> Person:
-    """The first sign-in connects the provider's subject with the account of that address. Nobody
-    proved to own the address when the account got its password, so that stops working."""
+    """The first sign-in connects the provider's subject with the account of that address. The
+    address was not verified when the password was set, so the password is disabled."""
     if known := session.scalar(select(Person).where(Person.subject == identity.subject)):
         return known
     person = session.scalar(select(Person).where(Person.email == identity.email))
@@ -259,6 +259,6 @@ def caller_for(visitor: Visitor, person: Person) -> Caller:
 
 
 def local_path(text: str) -> str:
-    """Never another website, which browsers also read from //host and /\\host."""
+    """Never another site. Browsers also treat //host and /\\host as one."""
     is_local = text.startswith("/") and not text.startswith(("//", "/\\"))
     return text if is_local and text.isprintable() else HOME

@@ -44,7 +44,7 @@ MEMBER = SystemRole(
 QUERY_ENDPOINTS = SystemRole(
     name="Query endpoints", legacy_name="query_endpoints", permissions=frozenset()
 )
-"""For keys that only send queries. Each service lists the keys that it admits."""
+"""For keys that only send queries. Each service lists the keys that it allows."""
 
 SYSTEM_ROLES = (ADMIN, DEVELOPER, MEMBER, QUERY_ENDPOINTS)
 

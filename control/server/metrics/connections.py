@@ -41,9 +41,7 @@ class MetricsConnections:
             answer = question(prometheus)
         except MetricsError as error:
             prometheus.close()
-            raise UnreachableError(
-                "The deployment's metrics cannot be read.", str(error)
-            ) from error
+            raise UnreachableError("Cannot read the deployment's metrics.", str(error)) from error
         with self._lock:
             self._open.setdefault(infrastructure.id, prometheus)
         return answer

@@ -51,7 +51,7 @@ Recorded = Callable[[Infrastructure, Mapping[str, Any]], Activity]
 @dataclass(frozen=True, kw_only=True)
 class PrivateEndpoint:
     service: str
-    """With which clients in other VPCs create their endpoints."""
+    """The name that clients in other VPCs use to create their endpoints."""
     hostname: str
 
 
@@ -228,7 +228,7 @@ def change_stack_file(
 def refuse_ending(infrastructure: Infrastructure) -> None:
     if infrastructure.state in ENDING:
         raise OperationError(
-            "An infrastructure that is being removed cannot change.",
+            "An infrastructure cannot be changed while it is being removed.",
             f"Current state: {infrastructure.state!r}",
         )
 
@@ -237,7 +237,7 @@ def refuse_maintained(infrastructure: Infrastructure) -> None:
     if infrastructure.project is not None:
         file = stack_file(Path(infrastructure.project), infrastructure.stack)
         raise OperationError(
-            f"People maintain this infrastructure in {file}.",
+            f"This infrastructure is maintained manually in {file}.",
             f"Change it there, then run `byoc up --stack {infrastructure.stack}`."
             f" `byoc destroy --stack {infrastructure.stack}` removes it.",
         )
@@ -265,7 +265,7 @@ def register(
     environment_file: Path | None = None,
     display_name: str | None = None,
 ) -> Infrastructure:
-    """Adopts a stack that people maintain in a project folder. Again: updates its row.
+    """Registers a manually maintained stack in a project folder. Calling it again updates its row.
 
     `environment_file` is a JSON object with variables for Pulumi and the cloud's SDK.
     """
@@ -295,5 +295,5 @@ def register(
 def unregister(session: Session, infrastructure: Infrastructure) -> None:
     """Forgets a registered stack. Nothing in its account changes."""
     if infrastructure.project is None or open_runs(session, infrastructure.id):
-        raise OperationError("Only infrastructures that people maintain can be forgotten.")
+        raise OperationError("Only manually maintained infrastructures can be unregistered.")
     session.delete(infrastructure)

@@ -29,7 +29,7 @@ class NewInfrastructure:
     region: str
     account: str
     zone_letters: tuple[str, ...] = ()
-    """With an own VPC, of the zones that its subnets must be in."""
+    """With an existing VPC, the zones that its subnets must be in."""
     vpc_cidr: str | None = None
     vpc: str | None = None
     private_subnets: tuple[str, ...] = ()
@@ -135,7 +135,7 @@ def check_account(text: str, projects: Projects) -> Preflight:
 
 
 def passes(check: Check, found: Preflight) -> bool:
-    """A check that could not run stops nobody, unless none could."""
+    """A check that could not run counts as passed, unless no check could run."""
     return found.any_passed if check.allowed is None else check.allowed
 
 

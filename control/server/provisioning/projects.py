@@ -1,7 +1,7 @@
 """The project folders of infrastructures, and the environments in which Pulumi runs there.
 
-The database has all that a folder needs, so any server can make it. People maintain the projects of
-registered infrastructures themselves.
+The database has all that a folder needs, so any server can make it. The projects of registered
+infrastructures are maintained manually.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ class Projects:
         return environment_with(self.settings.provisioning.environment_file)
 
     def folder(self, infrastructure: Infrastructure) -> Path:
-        """Made anew if it is missing or out of date."""
+        """Recreated if it is missing or out of date."""
         if infrastructure.project is not None:
             return Path(infrastructure.project)
         folder = self._own_folder(infrastructure)

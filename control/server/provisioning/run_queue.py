@@ -164,7 +164,8 @@ def finish(
 
 
 def release_dead(database: Database, limits: Provisioning, hold: Hold | None = None) -> None:
-    """Puts runs without a living worker back into the queue. `hold`: this one is dead for sure."""
+    """Puts runs without a living worker back into the queue. `hold` is a run whose worker is known
+    to be dead."""
     silent = (Run.state == RunState.RUNNING, Run.heard_at < now() - LEASE)
     with database.write() as session:
         found = select(Run).where(*(held(hold) if hold else silent)).with_for_update()

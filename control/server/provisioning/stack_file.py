@@ -28,7 +28,7 @@ class Changes:
     private_load_balancer: bool | None = None
     public_load_balancer: bool | None = None
     deletes_data: bool | None = None
-    """Whether the buckets go with the deployment. They cannot be guarded again."""
+    """Whether the buckets are deleted with the deployment. They cannot be guarded again."""
 
 
 def new_stack_file(configuration: Document, defaults: Document, form: StackForm) -> str:
@@ -64,7 +64,7 @@ def changed_stack_file(text: str, changes: Changes, defaults: Document, form: St
 
 
 def switched(changes: Changes, held: Document, usual: Document) -> Document:
-    """What is on already stays as it is."""
+    """Settings that are already enabled are left unchanged."""
     found: Document = {}
     if changes.private_load_balancer not in (None, held.get("private", True)):
         found["private"] = changes.private_load_balancer

@@ -72,9 +72,7 @@ class Steps:
 
     def _report_leftovers(self, found: removal.Leftovers, kept: tuple[str, ...]) -> None:
         lines = [] if found.is_clean else [*found.lines]
-        messages = (
-            [] if found.is_clean else ["Some resources are left, or could not be looked for."]
-        )
+        messages = [] if found.is_clean else ["Some resources remain, or could not be checked."]
         if kept:
             messages.append("The buckets with your data were kept. Delete them in your account.")
             lines += [f"bucket {name}" for name in kept]

@@ -44,8 +44,8 @@ log = structlog.get_logger("worker")
 
 
 class StoppedError(BaseException):
-    """The run was stopped while no engine was running. Like KeyboardInterrupt, nobody on the way
-    may catch it."""
+    """The run was stopped while no engine was running. Like KeyboardInterrupt, intermediate code
+    must not catch it."""
 
 
 class Worker:

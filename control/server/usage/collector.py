@@ -43,7 +43,7 @@ EVERY = timedelta(minutes=10)
 SOON = timedelta(minutes=1)
 """After the start, while connections are opened, and after a failure."""
 LATE = timedelta(days=3)
-"""After the end of a day, records of its hours are admitted for this time. Then it is locked."""
+"""After the end of a day, late records are accepted for this long. Then it is locked."""
 LONGEST_CATCH_UP = timedelta(days=45)
 KEPT = timedelta(days=90)
 """Hours of locked days are only kept to explain costs."""

@@ -39,8 +39,8 @@ class KnownNames:
         }
 
     def identity(self, session: Session, names: ServiceName, day: date) -> Identity:
-        """Deleted objects keep what earlier days say. So does a day on which another object had
-        the name."""
+        """Deleted objects keep the values recorded on earlier days. So does a day on which another
+        object had the name."""
         known = session.scalar(
             select(DailyCost)
             .where(

@@ -92,7 +92,8 @@ def running(seen: ServiceSeen, now: datetime) -> Decision:
 
 
 def stopping(seen: ServiceSeen) -> Decision:
-    """Replicas stay registered and keep their volumes. Replicas that are being removed go first."""
+    """Replicas stay registered and keep their volumes. Replicas that are being removed are handled
+    first."""
     op = seen.replicas.op
     step = stop_step(seen)
     phase = Phase.STOPPED if step.reason is Reason.STOPPED else Phase.STOPPING

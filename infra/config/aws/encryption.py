@@ -73,7 +73,7 @@ def check_encryption(config: "StackConfig") -> Iterator[Finding]:
             yield Finding(
                 ("encryption", f"{purpose}KeyArn"),
                 "although access.keyWrite is false, so that the operator cannot create keys",
-                "Set it to the ARN of a key of yours",
+                "Set it to the ARN of your own key",
                 also=(("access", "keyWrite"),),
             )
 

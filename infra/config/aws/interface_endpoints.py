@@ -53,7 +53,7 @@ ENDPOINTS = (
     Row(service=InterfaceEndpoint.EC2, serves="nodes get volumes, and pods their addresses"),
     Row(service=InterfaceEndpoint.ECR_API, serves="nodes sign in to pull images"),
     Row(service=InterfaceEndpoint.ECR_DKR, serves="nodes pull images"),
-    Row(service=InterfaceEndpoint.EKS, serves="nodes look their cluster up"),
+    Row(service=InterfaceEndpoint.EKS, serves="nodes look up their cluster"),
     Row(service=InterfaceEndpoint.EKS_AUTH, serves="pods get their identities"),
     Row(
         service=InterfaceEndpoint.ELASTIC_LOAD_BALANCING,

@@ -122,7 +122,7 @@ def subnets_of_zones(config: "StackConfig") -> Iterator[Finding]:
                 yield Finding(
                     ("network", "vpc", name, zone),
                     f"is also the subnet of {seen[subnet]}",
-                    "Use a subnet of its own",
+                    "Use a separate subnet",
                 )
             seen.setdefault(subnet, f"{name}.{zone}")
     if config.endpoints.public_source_ranges and not public:

@@ -118,7 +118,7 @@ def repeated(config: "StackConfig") -> Iterator[Finding]:
     vpcs = [peering.vpc_id for peering in config.peering]
     for index, (name, vpc) in enumerate(zip(names, vpcs, strict=True)):
         if name in names[:index]:
-            yield Finding(("peering", index, "name"), "is used twice", "Use a name of its own")
+            yield Finding(("peering", index, "name"), "is used twice", "Use a unique name")
         if vpc in vpcs[:index]:
             yield Finding(
                 ("peering", index, "vpcId"),

@@ -20,7 +20,7 @@ class PipelinesConfig(JobsConfig):
     identity_provider: IdentityProvider = Field(
         IdentityProvider.ONBOARDING,
         description="onboarding creates the identity provider of the CI system in the account;"
-        " existing uses the one that is there",
+        " existing uses the account's existing provider",
     )
     state_bucket: BucketName = Field(
         description="S3 bucket with the state of the stacks", examples=["acme-pulumi-state"]

@@ -81,7 +81,7 @@ class AccessConfig(Section):
     )
     pod_identity: IdentityKind = Field(
         IdentityKind.SERVICE_ACCOUNT,
-        description="Whom roles are granted to: the service account that a pod acts as"
+        description="Principal that roles are granted to: the service account that a pod acts as"
         " (serviceAccount), or the pod's own Kubernetes account (direct), which needs fewer"
         " resources but does not pass VPC Service Controls. Cannot change after creation",
     )

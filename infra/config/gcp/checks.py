@@ -37,9 +37,7 @@ Check = Callable[[GcpStackConfig], Iterator[Finding]]
 
 def check_region(config: GcpStackConfig) -> Iterator[Finding]:
     if config.region not in REGION_ZONES:
-        yield Finding(
-            ("region",), "is not a region of Google Cloud", nearest_regions(config.region)
-        )
+        yield Finding(("region",), "is not a Google Cloud region", nearest_regions(config.region))
 
 
 def check_labels(config: GcpStackConfig) -> Iterator[Finding]:

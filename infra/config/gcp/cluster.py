@@ -68,7 +68,7 @@ class MaintenanceExclusionConfig(Section):
     first_day: date = Field(description="First day, in UTC", examples=["2026-12-15"])
     last_day: date = Field(description="Last day, in UTC", examples=["2027-01-05"])
     scope: ExclusionScope = Field(
-        ExclusionScope.NO_UPGRADES, description="What GKE does not do on these days"
+        ExclusionScope.NO_UPGRADES, description="Upgrades that GKE skips on these days"
     )
 
 
@@ -91,7 +91,7 @@ class ClusterConfig(Section):
         32,
         ge=8,
         le=110,
-        description="Most pods on a node; see network.podsCidr. Cannot change after creation",
+        description="Maximum pods per node; see network.podsCidr. Cannot change after creation",
     )
     deletion_protection: bool = Field(
         True,
@@ -125,4 +125,4 @@ def check_maintenance(config: "GcpStackConfig") -> Iterator[Finding]:
                 also=((*path, index, "firstDay"),),
             )
         if exclusion.name in names[:index]:
-            yield Finding((*path, index, "name"), "is used twice", "Use a name of its own")
+            yield Finding((*path, index, "name"), "is used twice", "Use a unique name")

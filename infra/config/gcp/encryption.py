@@ -91,7 +91,7 @@ def check_encryption(config: "GcpStackConfig") -> Iterator[Finding]:
             yield Finding(
                 ("encryption", f"{purpose}Key"),
                 "although access.keyWrite is false, so that the operator cannot create keys",
-                "Set it to the name of a key of yours",
+                "Set it to the name of your own key",
                 also=(("access", "keyWrite"),),
             )
 

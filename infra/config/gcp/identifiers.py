@@ -39,9 +39,9 @@ Member = Annotated[
         matching(
             r"(serviceAccount|user|group):[^@\s:]+@[^@\s:]+\.[a-z]+"
             r"|principal(Set)?://iam\.googleapis\.com/[\w./:@=+-]+",
-            "is not a principal that can be named",
+            "is not a supported principal",
             "Use one such as serviceAccount:deployer@operator-project.iam.gserviceaccount.com."
-            " allUsers and allAuthenticatedUsers are not possible",
+            " allUsers and allAuthenticatedUsers are not allowed",
         )
     ),
 ]

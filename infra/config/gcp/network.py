@@ -78,7 +78,7 @@ class NetworkConfig(Section):
     vpc: OwnNetworkConfig | None = Field(
         None,
         description="Your existing network or shared VPC, which is not changed. It needs Private"
-        " Google Access and a way to the internet. If not set, the deployment creates a network",
+        " Google Access and a route to the internet. If not set, the deployment creates a network",
     )
     zones: tuple[Annotated[str, AnyCase], ...] = Field(
         (),

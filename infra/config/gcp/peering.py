@@ -70,7 +70,7 @@ def repeated(config: "GcpStackConfig") -> Iterator[Finding]:
     places = [(peering.project, peering.network) for peering in config.peering]
     for index, (name, place) in enumerate(zip(names, places, strict=True)):
         if name in names[:index]:
-            yield Finding(("peering", index, "name"), "is used twice", "Use a name of its own")
+            yield Finding(("peering", index, "name"), "is used twice", "Use a unique name")
         if place in places[:index]:
             yield Finding(
                 ("peering", index, "network"),

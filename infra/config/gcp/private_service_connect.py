@@ -37,7 +37,7 @@ class PrivateServiceConnectConfig(Section):
         10, ge=1, le=1000, description="Number of endpoints that each of these projects may create"
     )
     cidr: NatCidr = Field(
-        description="Addresses that connections have in the deployment's network, /29 or larger."
+        description="Source addresses of connections in the deployment's network, /29 or larger."
         " Each endpoint takes one",
         examples=["10.0.8.0/28"],
     )

@@ -47,7 +47,7 @@ class GcpStackConfig(Section):
     )
     cloud: Cloud = Field(Cloud.GCP, description="Cloud provider")
     region: Annotated[str, AnyCase] = Field(
-        description="Region of Google Cloud. Cannot change after creation",
+        description="Google Cloud region. Cannot change after creation",
         examples=["europe-west4"],
     )
     project: ProjectId = Field(

@@ -25,7 +25,7 @@ FEWEST_SOFT_DELETE_DAYS = 7
 
 def _soft_delete(days: int) -> int:
     if 0 < days < FEWEST_SOFT_DELETE_DAYS:
-        raise wrong("is too small", f"Use 0 to switch it off, or {FEWEST_SOFT_DELETE_DAYS} to 90")
+        raise wrong("is too small", f"Use 0 to disable it, or {FEWEST_SOFT_DELETE_DAYS} to 90")
     return days
 
 
@@ -53,7 +53,7 @@ class StorageConfig(Section):
         ge=1,
         le=3650,
         description="Days during which nobody can delete a backup, not even the project's owner."
-        " Can only become longer after creation",
+        " Can only be increased after creation",
     )
     warehouse_buckets: tuple[WarehouseName, ...] = Field(
         (),

@@ -1,4 +1,4 @@
-"""Whether a shared VPC and the customer's keys admit what works for the deployment."""
+"""Checks that a shared VPC and the customer's keys grant the roles that the deployment needs."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any

@@ -87,12 +87,12 @@ def check_own_network(config: GcpStackConfig, google: Google) -> Iterator[CheckR
             said = f"is {wanted}, but the subnetwork has {held or 'no such range'}"
             yield problem("network", key, said, f"correct byoc:network.{key} or network.vpc")
     if not found.get("privateIpGoogleAccess"):
-        remedy = "switch on Private Google Access, so that backups do not pass through NAT"
+        remedy = "enable Private Google Access, so that backups do not pass through NAT"
         yield problem("network", "Private Google Access", "is off", remedy)
 
 
 def check_key_ring(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
-    """Google never deletes key rings, so that of an earlier deployment is in the way."""
+    """Google never deletes key rings, so one from an earlier deployment causes a conflict."""
     if len(config.encryption.own_keys) == len(config.encryption.purposes):
         return
     of = scope(config)

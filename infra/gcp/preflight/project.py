@@ -100,4 +100,4 @@ def check_neighbours(config: GcpStackConfig, google: Google) -> Iterator[CheckRe
         why = f"also has {', '.join(others)}, whose pods could use the data of this deployment"
         yield problem("project", "deployments", why, "use one project for each deployment")
     else:
-        yield ok("project", "deployments", "no other one in the project")
+        yield ok("project", "deployments", "none in this project")

@@ -103,7 +103,7 @@ def test_a_request_is_sent_and_withdrawn_but_not_approved_by_its_sender(
     [
         (["request", "--scope", "metrics"], "has no reason"),
         (["request", "--reason", "x"], "has no scope"),
-        (["request", "--reason", "x", "--scope", "systemTables"], "Name the service"),
+        (["request", "--reason", "x", "--scope", "systemTables"], "Specify a service"),
         (["request", "--reason", "x", "--scope", "metrics", "--for", "3d"], "15 minutes to 48"),
         (["allow", "sometimes"], "Use always, never, window"),
         (["allow", "window"], "--for 4h"),

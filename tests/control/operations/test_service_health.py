@@ -51,5 +51,5 @@ def test_what_is_not_known_is_not_shown_as_zero() -> None:
 
 def test_metrics_that_cannot_be_read_are_an_error() -> None:
     away = httpx.Client(transport=httpx.MockTransport(lambda _: httpx.Response(503, text="no")))
-    with pytest.raises(UnreachableError, match="metrics cannot be read"):
+    with pytest.raises(UnreachableError, match="Cannot read the deployment's metrics"):
         service_health(Prometheus("http://prometheus.test", client=away), "main", "primary")

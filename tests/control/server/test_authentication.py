@@ -31,7 +31,11 @@ def test_a_key_sees_only_its_own_organization(api: Api) -> None:
     [
         ({"enabled": False}, 401, "UNAUTHORIZED: Key is not active"),
         ({"expire_at": now() - timedelta(seconds=1)}, 401, "UNAUTHORIZED: Key is not active"),
-        ({"addresses": []}, 403, "FORBIDDEN: The key does not admit the address testclient."),
+        (
+            {"addresses": []},
+            403,
+            "FORBIDDEN: The key's IP access list does not allow the address testclient.",
+        ),
     ],
     ids=["disabled", "expired", "no address"],
 )

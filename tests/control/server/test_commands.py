@@ -79,7 +79,11 @@ def test_a_lost_password_and_key_are_replaced(settings: Path) -> None:
         (ACME, "", "stdin is not a terminal"),
         (ACME, "short", "at least 12 characters"),
         ((*ACME[:3], "ada", *ACME[4:]), PASSWORD, "'ada' is not an email address"),
-        (("reset-password", "bob@acme.example"), PASSWORD, "Nobody has the email address"),
+        (
+            ("reset-password", "bob@acme.example"),
+            PASSWORD,
+            "There is no user with the email address",
+        ),
         (("create-key", "Acme"), "", "There is no organization 'Acme'"),
         (("backup", "copy.db"), "", "There is no database"),
         (("run", "--settings", "absent.yaml"), "", "Cannot read absent.yaml"),

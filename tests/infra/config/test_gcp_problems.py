@@ -86,7 +86,7 @@ CASES: dict[str, tuple[Document, str, str]] = {
         gcp("encryption.volumesKey", KEY), "byoc:encryption.volumesKey", "a key in europe-west4",
     ),
     "a soft delete that is too short": (
-        gcp("storage.softDeleteDays", 3), "byoc:storage.softDeleteDays", "0 to switch it off",
+        gcp("storage.softDeleteDays", 3), "byoc:storage.softDeleteDays", "0 to disable it",
     ),
     "a lock that outlives the backups": (
         gcp("storage.backupLockDays", 61), "byoc:storage.backupLockDays", "Use 60 or fewer",

@@ -342,7 +342,7 @@ CASES: dict[str, tuple[Document, str, str | None, str]] = {
     ),
     "subnet of two zones": (
         own_vpc("vpc.privateSubnets.us-east-1c", "subnet-0000000a"),
-        "byoc:network.vpc.privateSubnets.us-east-1c", '"subnet-0000000a"', "of its own",
+        "byoc:network.vpc.privateSubnets.us-east-1c", '"subnet-0000000a"', "a separate subnet",
     ),
     "public load balancer without public subnets": (
         changed("endpoints", {
@@ -459,7 +459,7 @@ CASES: dict[str, tuple[Document, str, str | None, str]] = {
     ),
     "two pools of one name": (
         changed(f"{POOLS}.1.name", "system"), "byoc:cluster.nodePools[1].name", '"system"',
-        "of its own",
+        "a unique name",
     ),
     "more nodes than the most": (
         changed(f"{POOLS}.0.desiredNodes", 10), "byoc:cluster.nodePools[0].desiredNodes", "10",
@@ -568,7 +568,7 @@ CASES: dict[str, tuple[Document, str, str | None, str]] = {
     ),
     "two services of one name": (
         changed(f"{SERVICES}.1.name", "primary"), "byoc:warehouses[0].services[1].name",
-        '"primary"', "of its own",
+        '"primary"', "a unique name",
     ),
     "a Secret that cannot be": (
         changed(f"{SERVICES}.0.tls", {"secret": "Main_TLS"}),
@@ -596,7 +596,7 @@ CASES: dict[str, tuple[Document, str, str | None, str]] = {
             {"name": "main", "services": [PRIMARY]},
             {"name": "main", "services": [PRIMARY | {"name": "second"}]},
         ]),
-        "byoc:warehouses[1].name", '"main"', "of its own",
+        "byoc:warehouses[1].name", '"main"', "a unique name",
     ),
     "even Keeper": (
         changed("warehouses.0.keeper", {"replicas": 2}), "byoc:warehouses[0].keeper.replicas", "2",
@@ -682,7 +682,7 @@ CASES: dict[str, tuple[Document, str, str | None, str]] = {
             "roleArn": "arn:aws:iam::111111111111:role/ClickHouseManagementRole-provision",
             "keyWrite": False,
         }),
-        "byoc:encryption.volumesKeyArn", None, "a key of yours",
+        "byoc:encryption.volumesKeyArn", None, "your own key",
     ),
     "profile of no role": (
         changed("access.profile", "byoc-acme"), "byoc:access.profile", '"byoc-acme"', "roleArn",

@@ -1,4 +1,4 @@
-"""Requests of the operator's people for access to a deployment."""
+"""Access requests from the operator's staff."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ async def request(page: Opened, sent: SentLists) -> Response:
 
 @router.post("/{infrastructure_id}")
 async def change_policy(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
-    """When requests are approved without a person."""
+    """When requests are approved automatically."""
     body: dict[str, Any] = {"mode": form.get("mode")}
     path = f"{page.home}/byocInfrastructure/{infrastructure_id}/customerAuthorizedAccess"
     try:

@@ -37,7 +37,7 @@ class Wizard:
     access: str
     """Explains what the account's owner creates."""
     secrets: tuple[Question, ...] = ()
-    """Agreed with the owner."""
+    """A value agreed with the account's owner."""
     templates: tuple[Template, ...]
 
     @property

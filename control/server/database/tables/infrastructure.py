@@ -72,7 +72,7 @@ class Infrastructure(Table):
     """The deployment's name, with which the names of its cloud resources begin."""
     stack: Mapped[str]
     project: Mapped[str | None]
-    """Folder of a project that people maintain themselves. None: the control plane writes it from
+    """Folder of a manually maintained project. None: the control plane writes it from
     `stack_file`."""
     environment_file: Mapped[str | None]
     """JSON object with variables for Pulumi and the cloud's SDK."""

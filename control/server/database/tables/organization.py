@@ -90,7 +90,7 @@ class Key(Table):
     used_at: Mapped[datetime | None]
     """To the minute."""
     addresses: Mapped[list[Any] | None]
-    """Rows of source and description. None admits every address, an empty list none."""
+    """Rows of source and description. None allows every address; an empty list allows none."""
 
 
 class Role(Table):

@@ -29,7 +29,7 @@ class UsageHour(Table):
 
 
 class DailyCost(Table):
-    """A warehouse or service on one day (UTC). Computed anew from the hours until it is locked."""
+    """A warehouse or service on one day (UTC). Recomputed from the hours until it is locked."""
 
     __tablename__ = "daily_costs"
     __table_args__ = (Index(None, "organization_id", "day"),)

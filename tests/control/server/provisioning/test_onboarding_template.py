@@ -44,5 +44,5 @@ def test_a_project_admits_the_operator_s_principals() -> None:
     assert any("clickhouse-provision" in each and DEPLOYER in each for each in commands)
     with pytest.raises(InvalidRequestError, match="gcloud, terraform"):
         onboarding_template(PROJECT, "cloudformation", settings)
-    with pytest.raises(InvalidRequestError, match="does not know whom"):
+    with pytest.raises(InvalidRequestError, match="no principals configured"):
         onboarding_template(PROJECT, "gcloud", Provisioning())

@@ -23,12 +23,12 @@ WIZARD = Wizard(
             is_list=True,
         ),
     ),
-    access="The account's owner creates roles that admit this control plane, and nobody else.",
+    access="The account's owner creates roles that only this control plane can assume.",
     secrets=(
         Question(
             field="externalId",
             label="External id",
-            hint="A text of your choice. The roles admit only who knows it.",
+            hint="Any value you choose. It is required to assume the roles.",
         ),
     ),
     templates=(

@@ -32,8 +32,8 @@ WIZARD = Wizard(
             hint="Of a shared VPC",
         ),
     ),
-    access="The project's owner creates service accounts that this control plane may use, and"
-    " nobody else. They have no keys.",
+    access="The project's owner creates service accounts that only this control plane can"
+    " use. They have no keys.",
     templates=(
         Template(tool="gcloud", label="Commands for gcloud", file="clickhouse-access.sh"),
         Template(
