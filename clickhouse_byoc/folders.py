@@ -16,11 +16,6 @@ CODE = PACKAGE if INSTALLED else PACKAGE.parent
 PYTHON = "byoc-python"
 
 
-def control_folder() -> Path:
-    """The package `control`, which goes into the controller's image."""
-    return CODE / "control"
-
-
 def import_own_folders() -> None:
     """Does nothing in a checkout, where they are already importable."""
     if INSTALLED and str(CODE) not in sys.path[:1]:

@@ -85,7 +85,7 @@ def report_on(state: Path) -> tuple[Any, Any]:
         rows = read_rows(state)  # fail early, before the slow imports
         from policies.catalog import all_rules
         from policies.checking import check_stack
-        from policies.world import stack_name, stack_of
+        from policies.state_resources import stack_name, stack_of
 
         stack, today = stack_of(rows), datetime.now(UTC).date()
         name = stack_name(stack)

@@ -56,7 +56,7 @@ class Adapter:
                 return
             try:
                 for message in rule.run(args.props, self.settings.parameters.get(rule.name, {})):
-                    report(said(rule, message), None)
+                    report(violation_text(rule, message), None)
             except UnknownValueError:
                 raise
             except Exception as error:
@@ -70,7 +70,7 @@ class Adapter:
                 stack = stack_seen(args)
                 for blamed, message in rule.run(stack, self.settings.parameters.get(rule.name, {})):
                     if not self.exempt(rule, blamed.name):
-                        report(said(rule, message), blamed.urn)
+                        report(violation_text(rule, message), blamed.urn)
             except UnknownValueError:
                 raise
             except Exception as error:
@@ -111,7 +111,7 @@ class Adapter:
         }
 
 
-def said(rule: Row, message: str) -> str:
+def violation_text(rule: Row, message: str) -> str:
     return f"{message}\nRemedy: {rule.remedy}"
 
 

@@ -18,7 +18,7 @@ ROUNDING = timedelta(minutes=1)
 LOOK_AGAIN = timedelta(seconds=30)
 
 
-class Reason(StrEnum):
+class AccessReason(StrEnum):
     WAITING = "WaitingForDecision"
     APPROVED = "Approved"
     APPROVED_IN_ADVANCE = "ApprovedInAdvance"
@@ -45,7 +45,9 @@ def decide(request: AccessRequest, policy: AccessPolicy, now: datetime) -> Rulin
         return Ruling(state=state)
     if request.end is not None:
         message = request.end.reason
-        return Ruling(state=over(state, Phase.ENDED, Reason.ENDED, now, message), by=request.end.by)
+        return Ruling(
+            state=over(state, Phase.ENDED, AccessReason.ENDED, now, message), by=request.end.by
+        )
     if state.phase in OPEN:
         return still_open(state, policy, now)
     if request.verdict is not None and request.verdict.by != request.requester:
@@ -54,16 +56,16 @@ def decide(request: AccessRequest, policy: AccessPolicy, now: datetime) -> Rulin
         return in_advance(request, policy, now)
     if now - request.created_at >= UNDECIDED_FOR:
         message = f"nobody decided within {UNDECIDED_FOR.days} days"
-        return Ruling(state=over(state, Phase.EXPIRED, Reason.NOT_DECIDED, now, message))
-    return Ruling(state=waiting(state, Reason.WAITING))
+        return Ruling(state=over(state, Phase.EXPIRED, AccessReason.NOT_DECIDED, now, message))
+    return Ruling(state=waiting(state, AccessReason.WAITING))
 
 
 def still_open(state: State, policy: AccessPolicy, now: datetime) -> Ruling:
     if state.expires_at is None or now >= state.expires_at:
-        return Ruling(state=over(state, Phase.EXPIRED, Reason.EXPIRED, now))
+        return Ruling(state=over(state, Phase.EXPIRED, AccessReason.EXPIRED, now))
     if state.in_advance and not policy.allows(now):
         message = "access is no longer approved in advance"
-        closed = over(state, Phase.ENDED, Reason.WINDOW_CLOSED, now, message)
+        closed = over(state, Phase.ENDED, AccessReason.WINDOW_CLOSED, now, message)
         return Ruling(state=closed, by=policy.set_by or CONTROLLER)
     if state.phase is Phase.APPROVED and state.expires_at - now < SHORTEST_TOKEN:
         return Ruling(state=too_late(state, now))
@@ -75,7 +77,7 @@ def judged(request: AccessRequest, verdict: Verdict, now: datetime) -> Ruling:
     decided_at = min(verdict.at, now)
     decided = replace(request.state, decided_by=verdict.by, decided_at=decided_at)
     if not verdict.approved:
-        denied = over(decided, Phase.DENIED, Reason.DENIED, now, verdict.reason)
+        denied = over(decided, Phase.DENIED, AccessReason.DENIED, now, verdict.reason)
         return Ruling(state=denied, by=verdict.by)
     expires_at = decided_at + request.duration
     if expires_at - now < SHORTEST_TOKEN:
@@ -83,7 +85,7 @@ def judged(request: AccessRequest, verdict: Verdict, now: datetime) -> Ruling:
     approved = replace(
         decided,
         phase=Phase.APPROVED,
-        reason=Reason.APPROVED.value,
+        reason=AccessReason.APPROVED.value,
         message=verdict.reason,
         expires_at=expires_at,
     )
@@ -93,11 +95,11 @@ def judged(request: AccessRequest, verdict: Verdict, now: datetime) -> Ruling:
 def in_advance(request: AccessRequest, policy: AccessPolicy, now: datetime) -> Ruling:
     expires_at = min(now + request.duration, policy.end or now + request.duration)
     if expires_at - now < SHORTEST_TOKEN:
-        return Ruling(state=waiting(request.state, Reason.WAITING))
+        return Ruling(state=waiting(request.state, AccessReason.WAITING))
     approved = replace(
         request.state,
         phase=Phase.APPROVED,
-        reason=Reason.APPROVED_IN_ADVANCE.value,
+        reason=AccessReason.APPROVED_IN_ADVANCE.value,
         message="",
         decided_by=policy.set_by,
         decided_at=now,
@@ -107,16 +109,18 @@ def in_advance(request: AccessRequest, policy: AccessPolicy, now: datetime) -> R
     return Ruling(state=approved, by=policy.set_by)
 
 
-def waiting(state: State, reason: Reason) -> State:
+def waiting(state: State, reason: AccessReason) -> State:
     return replace(state, phase=Phase.PENDING, reason=reason.value, message="")
 
 
 def too_late(state: State, now: datetime) -> State:
     message = "the controller could not open the access in time; send a new request"
-    return over(state, Phase.EXPIRED, Reason.TOO_LATE, now, message)
+    return over(state, Phase.EXPIRED, AccessReason.TOO_LATE, now, message)
 
 
-def over(state: State, phase: Phase, reason: Reason, now: datetime, message: str = "") -> State:
+def over(
+    state: State, phase: Phase, reason: AccessReason, now: datetime, message: str = ""
+) -> State:
     return replace(
         state,
         phase=phase,

@@ -15,7 +15,7 @@ import control.clouds
 from control.warehouses.server.cloud import ServerCloud
 
 if TYPE_CHECKING:
-    from control.controller.backup_tools import ObjectStore
+    from control.controller.backup_interfaces import ObjectStore
     from control.controller.data_keys import DataKeys
     from control.data_keys.opener import KeyOpener
     from control.telemetry.destination import Destination, Send, UsageStore

@@ -22,14 +22,3 @@ def field_of(schema: Schema, path: str) -> Schema:
     for name in path.split("."):
         schema = schema["properties"][name]
     return schema
-
-
-def default_of(schema: Schema, path: str) -> Any:
-    return field_of(schema, path)["default"]
-
-
-def limits_of(schema: Schema, path: str) -> dict[str, int]:
-    """Arguments for a pydantic field."""
-    field = field_of(schema, path)
-    names = {"minimum": "ge", "maximum": "le"}
-    return {names[key]: value for key, value in field.items() if key in names}

@@ -9,7 +9,7 @@ from control.scaling.upgrading import Channel, Images, Release, Window
 from control.warehouses.backups.backup import BackupPlan
 from control.warehouses.backups.restore import Restore, RestoreFrom
 from control.warehouses.keeper.ensemble import Ensemble, first_members
-from control.warehouses.lifecycle.idle_memory import Requests
+from control.warehouses.lifecycle.idle_state import Requests
 from control.warehouses.server.cloud import ServerCloud
 
 GIB = 1024**3

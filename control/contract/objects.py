@@ -28,10 +28,10 @@ from control.contract.moments import moment_from as moment_from
 from control.contract.moments import moment_text as moment_text
 from control.contract.names import FINALIZER, SLEEP, WAKE
 from control.scaling.upgrading import Channel, Images, Release, Window
-from control.warehouses.backups.backup_objects import plan_from
-from control.warehouses.backups.restore_objects import recorded_restore, restore_from_section
+from control.warehouses.backups.backup_record import plan_from
+from control.warehouses.backups.restore_record import recorded_restore, restore_from_section
 from control.warehouses.keeper.ensemble import ensemble_from
-from control.warehouses.lifecycle.idle_memory import Requests
+from control.warehouses.lifecycle.idle_state import Requests
 from control.warehouses.lifecycle.scaling_settings import WEEKDAYS, schedule_text
 from control.warehouses.server.cloud import ServerCloud
 

@@ -15,13 +15,13 @@ from prometheus_client import CollectorRegistry
 
 from control.clouds.cloud import DEFAULT, VARIABLE, Cloud, find_cloud
 from control.contract.names import NAMESPACE
-from control.controller.access_tools import AccessTools
+from control.controller.access_interfaces import AccessTools
 from control.controller.autoscaler.autoscaler import Autoscaler
 from control.controller.autoscaler.instruments import Instruments
 from control.controller.autoscaler.loop import keep_ticking
 from control.controller.autoscaler.measured import Measured
+from control.controller.backup_interfaces import BackupTools
 from control.controller.backup_metrics import BackupMetrics
-from control.controller.backup_tools import BackupTools
 from control.controller.clickhouse.access_users import SqlAccess
 from control.controller.clickhouse.backups import SqlBackups
 from control.controller.clickhouse.databases import SqlDatabases
@@ -39,7 +39,7 @@ from control.controller.kubernetes.watch_metrics import WatchMetrics
 from control.controller.operator import Operator
 from control.controller.parallel_queries import SideBySide
 from control.controller.query_durations import QueryDurations, keep_counting
-from control.controller.reconcile.journal import Journal, Metrics
+from control.controller.reconcile.journal import ControllerMetrics, Journal
 from control.controller.reconcile.service import World
 from control.controller.running import running
 from control.logs import configure_logs
@@ -166,7 +166,7 @@ def build_world(
         cluster=cluster,
         databases=PacedDatabases(SqlDatabases(sql)),
         ask=SideBySide(),
-        journal=Journal(cluster=cluster, metrics=Metrics(registry)),
+        journal=Journal(cluster=cluster, metrics=ControllerMetrics(registry)),
         clock=now,
         new_id=new_rid,
         data_keys=cloud.data_keys(now),

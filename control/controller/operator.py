@@ -14,8 +14,8 @@ from control.controller.kubernetes.watching import (
     ALL_ACCESS,
     PARTS_THAT_MOVE,
     Item,
-    Kind,
     Watching,
+    WorkKind,
 )
 from control.controller.reconcile.access import reconcile_access
 from control.controller.reconcile.backups import reconcile_backups
@@ -143,9 +143,9 @@ class Operator:
         return FIRST_RETRY if self.in_a_row[item] > STEPS_AT_ONCE else delay
 
 
-PASSES: dict[Kind, Callable[[Any, World], timedelta | None]] = {
-    Kind.WAREHOUSE: reconcile_warehouse,
-    Kind.SERVICE: reconcile_service,
-    Kind.BACKUPS: reconcile_backups,
-    Kind.ACCESS: reconcile_access,
+PASSES: dict[WorkKind, Callable[[Any, World], timedelta | None]] = {
+    WorkKind.WAREHOUSE: reconcile_warehouse,
+    WorkKind.SERVICE: reconcile_service,
+    WorkKind.BACKUPS: reconcile_backups,
+    WorkKind.ACCESS: reconcile_access,
 }

@@ -14,7 +14,7 @@ from control.operations.restore_source import check_names, check_source
 from control.operations.services import existing_object
 from control.operations.waiting import Progress, existing, no_progress, wait_until
 from control.operations.warehouses import object_document
-from control.warehouses.backups.backup_objects import backup_document
+from control.warehouses.backups.backup_record import backup_document
 
 REFUSED = ("NoWarehouse", "NoBackupBucket")
 SHARED = (

@@ -17,9 +17,9 @@ def check_source(cluster: Cluster, namespace: str, source: dict[str, Any]) -> No
     """Raises OperationError if there is no usable backup. A backup in progress is acceptable."""
     from control.operations.cluster import BACKUP
     from control.warehouses.backups.backup import BackupPhase
-    from control.warehouses.backups.backup_objects import backup_from
+    from control.warehouses.backups.backup_record import backup_from
     from control.warehouses.backups.restore import RestorePhase, choose
-    from control.warehouses.backups.restore_objects import restore_from_section
+    from control.warehouses.backups.restore_record import restore_from_section
 
     backups = [backup_from(each) for each in cluster.list(BACKUP, namespace)]
     asked = restore_from_section(source)

@@ -40,7 +40,7 @@ def wait_until(
     state = ""
     try:
         while True:
-            document = look(cluster, kind, name, namespace)
+            document = poll_object(cluster, kind, name, namespace)
             view = read(document) if document else None
             spent_s = time.monotonic() - started_s
             state = describe(view) if view else "deleted"
@@ -54,7 +54,7 @@ def wait_until(
         raise still_waiting(kind, name, state, "no longer waiting") from None
 
 
-def look(cluster: Cluster, kind: Kind, name: str, namespace: str) -> Document | None:
+def poll_object(cluster: Cluster, kind: Kind, name: str, namespace: str) -> Document | None:
     """Tolerates short outages of the API server."""
     silent_since_s = time.monotonic()
     while True:

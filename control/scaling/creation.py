@@ -3,12 +3,12 @@
 from collections.abc import Iterable
 from datetime import datetime, timedelta
 
-from control.scaling.replicas import PodPhase, ReplicaSeen, Seen, Trouble
+from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen, Trouble
 from control.scaling.selection import keepers, matching, rids, stale, surplus
 from control.scaling.steps import Action, Reason, State, Step
 
 
-def discard(seen: Seen, now: datetime) -> Step | None:
+def discard(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Remove unwanted replicas that never had clients at once: they hold no data."""
     unwanted = rids([*stale(seen), *surplus(seen)], lambda r: r.admitted_at is None)
     if unwanted:
@@ -31,14 +31,14 @@ def discard(seen: Seen, now: datetime) -> Step | None:
     return None
 
 
-def start_stopped(seen: Seen, now: datetime) -> Step | None:
+def start_stopped(seen: ObservedReplicas, now: datetime) -> Step | None:
     stopped = rids(seen.replicas, lambda r: r.staying and r.stopped)
     if not stopped:
         return None
     return Step(action=Action.START, reason=Reason.WAS_STOPPED, state=State.START, rids=stopped)
 
 
-def readmit(seen: Seen, now: datetime) -> Step | None:
+def readmit(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Readmit a replica once it is in sync, after its pod was replaced."""
     back = rids(
         seen.replicas,
@@ -49,7 +49,7 @@ def readmit(seen: Seen, now: datetime) -> Step | None:
     return Step(action=Action.SERVE, reason=Reason.READMITTED, state=State.ADMIT, rids=back)
 
 
-def admit(seen: Seen, now: datetime) -> Step | None:
+def admit(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Admit new replicas together while old ones still serve, otherwise each as soon as it is
     ready."""
     fresh = [r for r in keepers(seen) if r.fresh and not r.serving]
@@ -61,7 +61,7 @@ def admit(seen: Seen, now: datetime) -> Step | None:
     return Step(action=Action.SERVE, reason=Reason.SYNCED, state=State.ADMIT, rids=able)
 
 
-def send_back(seen: Seen, now: datetime) -> Step | None:
+def send_back(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Restart admission for a new replica that fails while the old ones still serve."""
     if not stale(seen):
         return None
@@ -73,7 +73,7 @@ def send_back(seen: Seen, now: datetime) -> Step | None:
     return Step(action=Action.SEND_BACK, reason=Reason.SOAK_FAILED, state=State.START, rids=failing)
 
 
-def make(seen: Seen, now: datetime) -> Step | None:
+def make(seen: ObservedReplicas, now: datetime) -> Step | None:
     missing = seen.wanted.replicas - len(matching(seen))
     if missing <= 0:
         return None
@@ -91,7 +91,7 @@ def make(seen: Seen, now: datetime) -> Step | None:
     return make_room(seen, cap)
 
 
-def make_room(seen: Seen, cap: int) -> Step:
+def make_room(seen: ObservedReplicas, cap: int) -> Step:
     """At the cap, remove surplus old replicas first; as many as wanted keep serving."""
     beyond = rids(stale(seen)[seen.wanted.replicas :], lambda r: r.admitted_at)
     if beyond:
@@ -110,7 +110,7 @@ def make_room(seen: Seen, cap: int) -> Step:
     )
 
 
-def waiting_for_retry(seen: Seen, now: datetime) -> Step:
+def waiting_for_retry(seen: ObservedReplicas, now: datetime) -> Step:
     op = seen.op
     assert op is not None and op.retry_at is not None
     return Step(
@@ -122,7 +122,7 @@ def waiting_for_retry(seen: Seen, now: datetime) -> Step:
     )
 
 
-def join(seen: Seen, now: datetime) -> Step | None:
+def join(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Create missing databases on any replica that responds, whether it is new or just woke up."""
     joining = rids(seen.replicas, lambda r: r.staying and lacks_databases(r))
     if not joining:
@@ -137,7 +137,7 @@ def lacks_databases(replica: ReplicaSeen) -> bool:
     return not probe.joined or bool(probe.lacks)
 
 
-def progress(seen: Seen, now: datetime) -> Step | None:
+def progress(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Advance new replicas, or give up on them if there are older ones to fall back to."""
     on_the_way = [r for r in keepers(seen) if not r.up]
     made = [r for r in on_the_way if r.fresh]
@@ -159,7 +159,7 @@ def progress(seen: Seen, now: datetime) -> Step | None:
     return earliest_stage(seen, on_the_way)
 
 
-def lags(seen: Seen, replica: ReplicaSeen) -> bool:
+def lags(seen: ObservedReplicas, replica: ReplicaSeen) -> bool:
     keeper_lost = replica.probe is not None and replica.probe.keeper_lost
     return not keeper_lost and not seen.synced(replica)
 
@@ -168,12 +168,12 @@ def gains(replica: ReplicaSeen) -> bool:
     return replica.backlog_best is None or replica.backlog < replica.backlog_best
 
 
-def has_fallback(seen: Seen, made: Iterable[ReplicaSeen]) -> bool:
+def has_fallback(seen: ObservedReplicas, made: Iterable[ReplicaSeen]) -> bool:
     given_up = {replica.rid for replica in made}
     return any(r.admitted_at and not r.removing and r.rid not in given_up for r in seen.replicas)
 
 
-def why_failed(seen: Seen, replica: ReplicaSeen, now: datetime) -> Reason | None:
+def why_failed(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Reason | None:
     limits = seen.limits
     if replica.soak_failures >= limits.soak_tries:
         return Reason.SOAK_FAILED
@@ -210,13 +210,13 @@ def since(replica: ReplicaSeen) -> datetime:
     return max(begun, replica.sent_back_at) if replica.sent_back_at else begun
 
 
-def earliest_stage(seen: Seen, on_the_way: Iterable[ReplicaSeen]) -> Step | None:
+def earliest_stage(seen: ObservedReplicas, on_the_way: Iterable[ReplicaSeen]) -> Step | None:
     waits = [wait for wait in (stage(seen, replica) for replica in on_the_way) if wait]
     order = [State.SCHEDULE, State.START, State.SYNC]
     return min(waits, key=lambda step: order.index(step.state), default=None)
 
 
-def stage(seen: Seen, replica: ReplicaSeen) -> Step | None:
+def stage(seen: ObservedReplicas, replica: ReplicaSeen) -> Step | None:
     soon = seen.limits.look_soon
     if replica.pod in (PodPhase.ABSENT, PodPhase.PENDING):
         return wait_for(replica, State.SCHEDULE, Reason.WAITING_FOR_NODE, seen.limits.look_again)

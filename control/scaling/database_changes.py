@@ -2,12 +2,12 @@
 
 from datetime import datetime
 
-from control.scaling.replicas import PodPhase, ReplicaSeen, Seen
+from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from control.scaling.selection import rids
 from control.scaling.steps import Action, Reason, State, Step
 
 
-def follow_drop(seen: Seen, now: datetime) -> Step | None:
+def follow_drop(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Drop the database everywhere before its absence on one replica counts as missing data."""
     dropping = rids(seen.replicas, lambda r: r.staying and r.dropped_databases)
     if not dropping:
@@ -18,7 +18,7 @@ def follow_drop(seen: Seen, now: datetime) -> Step | None:
     )
 
 
-def tidy(seen: Seen, step: Step, now: datetime) -> Step:
+def tidy(seen: ObservedReplicas, step: Step, now: datetime) -> Step:
     """Share and record databases when nothing more urgent is pending.
 
     Only one replica shares at a time, because two may have created the same database.
@@ -35,7 +35,7 @@ def tidy(seen: Seen, step: Step, now: datetime) -> Step:
     return Step(action=action, reason=reason, state=step.state, rids=sharing or changed)
 
 
-def can_share(seen: Seen, replica: ReplicaSeen, now: datetime) -> bool:
+def can_share(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> bool:
     probe, before = replica.probe, replica.not_shared
     if probe is None or not probe.local_databases or not probe.quiet or probe.keeper_lost:
         return False

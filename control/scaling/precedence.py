@@ -80,7 +80,7 @@ class Present:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Change:
+class TargetChange:
     """New target to write into the object; None leaves a field unchanged."""
 
     by: By
@@ -128,7 +128,7 @@ def our_change_is_newer(memory: Memory, present: Present) -> bool:
 
 def follow_schedule(
     memory: Memory, present: Present, now: datetime
-) -> tuple[Memory, Change | None]:
+) -> tuple[Memory, TargetChange | None]:
     """The rule that started since the last check. If several did, only the latest counts."""
     since = max(filter(None, (memory.checked_at, memory.rule_began)), default=now)
     checked = replace(memory, checked_at=now)
@@ -142,7 +142,7 @@ def follow_schedule(
     return checked, unwritten(memory, present, now)
 
 
-def unwritten(memory: Memory, present: Present, now: datetime) -> Change | None:
+def unwritten(memory: Memory, present: Present, now: datetime) -> TargetChange | None:
     """The target of a rule that started, if the process stopped before writing it."""
     held = memory.held.at(now)
     if held.by is not By.SCHEDULE or memory.rule_began is None:
@@ -150,7 +150,7 @@ def unwritten(memory: Memory, present: Present, now: datetime) -> Change | None:
     written = present.our_change_at is not None and present.our_change_at >= memory.rule_began
     if written and present.our_rule == memory.rule:
         return None
-    change = Change(
+    change = TargetChange(
         by=By.SCHEDULE,
         units=bounded(held.floor_units, present) if held.floor_units > 1 else None,
         replicas=held.floor_replicas if held.floor_replicas > 1 else None,
@@ -171,7 +171,7 @@ def is_changed_by_user(memory: Memory, present: Present, now: datetime) -> bool:
     return present.operation_in_flight or held.until == now + PROTECTION
 
 
-def begun(memory: Memory, present: Present, due: Occurrence) -> tuple[Memory, Change | None]:
+def begun(memory: Memory, present: Present, due: Occurrence) -> tuple[Memory, TargetChange | None]:
     target, entry = due.entry.target, due.entry
     pinned = present.min_units == present.max_units
     units = None if target.units is None or pinned else bounded(target.units, present)
@@ -197,11 +197,11 @@ def begun(memory: Memory, present: Present, due: Occurrence) -> tuple[Memory, Ch
             floor_replicas=target.replicas or 1,
         ),
     )
-    change = Change(by=By.SCHEDULE, units=units, replicas=target.replicas, rule=entry.name)
+    change = TargetChange(by=By.SCHEDULE, units=units, replicas=target.replicas, rule=entry.name)
     return following, change if differs(change, present) else None
 
 
-def ended(memory: Memory, present: Present) -> tuple[Memory, Change | None]:
+def ended(memory: Memory, present: Present) -> tuple[Memory, TargetChange | None]:
     """Restore the previous size, unless someone has changed it since."""
     over = replace(memory, rule_ends=None, units_before=None, replicas_before=None)
     held = memory.held
@@ -212,7 +212,7 @@ def ended(memory: Memory, present: Present) -> tuple[Memory, Change | None]:
     back_replicas = memory.replicas_before if present.replicas == held.floor_replicas else None
     if present.metrics_decide_size:
         back_units = None
-    change = Change(
+    change = TargetChange(
         by=By.SCHEDULE,
         units=bounded(back_units, present) if back_units else None,
         replicas=back_replicas,
@@ -225,7 +225,7 @@ def bounded(units: int, present: Present) -> int:
     return min(max(units, present.min_units), present.max_units)
 
 
-def differs(change: Change, present: Present) -> bool:
+def differs(change: TargetChange, present: Present) -> bool:
     return change.units not in (None, present.units) or change.replicas not in (
         None,
         present.replicas,

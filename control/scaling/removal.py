@@ -5,12 +5,12 @@ from datetime import datetime, timedelta
 
 from control.scaling.creation import wait_for
 from control.scaling.database_changes import can_share
-from control.scaling.replicas import PodPhase, ReplicaSeen, Seen
+from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from control.scaling.selection import capacity, keepers, matching, rids, stale, surplus
 from control.scaling.steps import Action, Reason, State, Step
 
 
-def fence(seen: Seen, now: datetime) -> Step | None:
+def fence(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Draining and condemned replicas never serve, whatever the label on their pod says."""
     leaking = rids(seen.replicas, lambda r: r.serving and not r.staying)
     if not leaking:
@@ -18,7 +18,7 @@ def fence(seen: Seen, now: datetime) -> Step | None:
     return Step(action=Action.UNSERVE, reason=Reason.LEAVING, state=State.DRAIN, rids=leaking)
 
 
-def undrain(seen: Seen, now: datetime) -> Step | None:
+def undrain(seen: ObservedReplicas, now: datetime) -> Step | None:
     draining = [r for r in seen.replicas if r.draining]
     wanted_again = [r for r in draining if r.spec_hash == seen.wanted.spec_hash]
     missing = seen.wanted.replicas - len(matching(seen))
@@ -41,7 +41,7 @@ def undrain(seen: Seen, now: datetime) -> Step | None:
     return None
 
 
-def drain(seen: Seen, now: datetime) -> Step | None:
+def drain(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Drain old replicas once every new one is up and has soaked. Drain surplus replicas at
     once."""
     old, extra = stale(seen), surplus(seen)
@@ -65,19 +65,19 @@ def drain_step(reason: Reason, leaving: list[ReplicaSeen]) -> Step:
     return Step(action=Action.DRAIN, reason=reason, state=State.DRAIN, rids=rids(leaving))
 
 
-def soak_left(seen: Seen, replica: ReplicaSeen, now: datetime) -> timedelta:
+def soak_left(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> timedelta:
     if replica.served_at is None:
         return seen.limits.soak
     return replica.served_at + seen.limits.soak - now
 
 
-def release(seen: Seen, now: datetime) -> Step | None:
+def release(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Wait until drained replicas have no connections, then until the others hold all their
     data."""
     return parting(seen, [r for r in seen.replicas if r.draining], now)
 
 
-def parting(seen: Seen, draining: list[ReplicaSeen], now: datetime) -> Step | None:
+def parting(seen: ObservedReplicas, draining: list[ReplicaSeen], now: datetime) -> Step | None:
     """Condemn replicas that can be removed at once; handle the others together, or wait for
     them."""
     holds = {replica.rid: why_held(seen, replica, now) for replica in draining}
@@ -97,7 +97,7 @@ def parting(seen: Seen, draining: list[ReplicaSeen], now: datetime) -> Step | No
     return steps[0] if steps else None
 
 
-def why_held(seen: Seen, replica: ReplicaSeen, now: datetime) -> Step | None:
+def why_held(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Step | None:
     """Why a drained replica cannot be removed yet; None once nothing would be lost."""
     if replica.abandoned:
         return None
@@ -122,7 +122,7 @@ def carry(replica: ReplicaSeen, action: Action, reason: Reason) -> Step:
     return Step(action=action, reason=reason, state=State.SYNC_OUT, rids=(replica.rid,))
 
 
-def sever(seen: Seen, replica: ReplicaSeen, now: datetime) -> Step | None:
+def sever(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Step | None:
     """Restart the server before the final check. Existing connections could insert at any time, so
     its data is only final after an orderly shutdown and restart."""
     assert replica.draining_since is not None
@@ -147,7 +147,7 @@ def sever(seen: Seen, replica: ReplicaSeen, now: datetime) -> Step | None:
     )
 
 
-def begin_again(seen: Seen, replica: ReplicaSeen) -> Step:
+def begin_again(seen: ObservedReplicas, replica: ReplicaSeen) -> Step:
     if replica.pod is not PodPhase.ABSENT:
         return wait_for(replica, State.DRAIN, Reason.POD_ENDING, seen.limits.look_soon)
     return Step(
@@ -158,7 +158,7 @@ def begin_again(seen: Seen, replica: ReplicaSeen) -> Step:
     )
 
 
-def remove(seen: Seen, now: datetime) -> Step | None:
+def remove(seen: ObservedReplicas, now: datetime) -> Step | None:
     condemned = [r for r in seen.replicas if r.removing]
     return next_removal(condemned, seen.limits.look_soon)
 

@@ -12,11 +12,11 @@ from datetime import datetime, timedelta
 from control.scaling import creation as making
 from control.scaling import database_changes
 from control.scaling import removal as breaking
-from control.scaling.replicas import Seen
+from control.scaling.replicas import ObservedReplicas
 from control.scaling.steps import Action, Operation, Reason, State, Step
 from control.scaling.time_limits import Limits
 
-Rule = Callable[[Seen, datetime], Step | None]
+Rule = Callable[[ObservedReplicas, datetime], Step | None]
 
 RULES: tuple[Rule, ...] = (
     breaking.fence,
@@ -36,7 +36,7 @@ RULES: tuple[Rule, ...] = (
 )
 
 
-def next_step(seen: Seen, now: datetime) -> Step:
+def next_step(seen: ObservedReplicas, now: datetime) -> Step:
     """The first rule with something to do; otherwise the first with something to wait for."""
     waits: list[Step] = []
     for rule in RULES:
@@ -55,7 +55,7 @@ def next_step(seen: Seen, now: datetime) -> Step:
     return replace(waits[0], look_again=min(wait.look_again for wait in waits))
 
 
-def record(seen: Seen, step: Step, now: datetime) -> Operation | None:
+def record(seen: ObservedReplicas, step: Step, now: datetime) -> Operation | None:
     """State of the operation after this step; None before the first operation."""
     op = seen.op
     if op is None and step.state is State.DONE:
@@ -80,7 +80,7 @@ def record(seen: Seen, step: Step, now: datetime) -> Operation | None:
     return replace(op, reason=step.reason, message=step.message, finished=None)
 
 
-def begun(seen: Seen, now: datetime) -> Operation:
+def begun(seen: ObservedReplicas, now: datetime) -> Operation:
     wanted = seen.wanted
     return Operation(
         id=f"{wanted.spec_hash[:6]}-{wanted.replicas}-{int(now.timestamp()):x}",

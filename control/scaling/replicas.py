@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from control.scaling.steps import Operation, Wanted
+from control.scaling.steps import Operation, WantedReplicas
 from control.scaling.time_limits import Limits
 
 
@@ -143,8 +143,8 @@ class ReplicaSeen:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Seen:
-    wanted: Wanted
+class ObservedReplicas:
+    wanted: WantedReplicas
     replicas: tuple[ReplicaSeen, ...] = ()
     op: Operation | None = None
     limits: Limits = field(default_factory=Limits)

@@ -62,25 +62,6 @@ class Occurrence:
     ends: datetime
 
 
-def active_entry(entries: Sequence[Entry], now: datetime) -> Entry | None:
-    """The entry active at `now`. Entries do not overlap."""
-    for occurrence in all_occurrences(entries, first_day(now), days=4):
-        if occurrence.begins <= now < occurrence.ends:
-            return occurrence.entry
-    return None
-
-
-def next_change(entries: Sequence[Entry], now: datetime) -> datetime | None:
-    """The next time at which an entry starts or ends."""
-    moments = (
-        moment
-        for occurrence in all_occurrences(entries, first_day(now), days=11)
-        for moment in (occurrence.begins, occurrence.ends)
-        if moment > now
-    )
-    return min(moments, default=None)
-
-
 def latest_begun(entries: Sequence[Entry], since: datetime, now: datetime) -> Occurrence | None:
     """The last entry that started after `since`. After a restart, only that one is applied."""
     days = (last_day(now) - first_day(since)).days + 1

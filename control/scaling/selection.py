@@ -2,10 +2,10 @@
 
 from collections.abc import Callable, Iterable
 
-from control.scaling.replicas import ReplicaSeen, Seen
+from control.scaling.replicas import ObservedReplicas, ReplicaSeen
 
 
-def matching(seen: Seen) -> list[ReplicaSeen]:
+def matching(seen: ObservedReplicas) -> list[ReplicaSeen]:
     """Replicas that are not being removed and match the wanted spec, best first."""
     same = [r for r in seen.replicas if r.staying and r.spec_hash == seen.wanted.spec_hash]
     return sorted(same, key=worth)
@@ -22,21 +22,21 @@ def worth(replica: ReplicaSeen) -> tuple[bool, bool, int, str, str]:
     )
 
 
-def keepers(seen: Seen) -> list[ReplicaSeen]:
+def keepers(seen: ObservedReplicas) -> list[ReplicaSeen]:
     return matching(seen)[: seen.wanted.replicas]
 
 
-def surplus(seen: Seen) -> list[ReplicaSeen]:
+def surplus(seen: ObservedReplicas) -> list[ReplicaSeen]:
     return matching(seen)[seen.wanted.replicas :]
 
 
-def stale(seen: Seen) -> list[ReplicaSeen]:
+def stale(seen: ObservedReplicas) -> list[ReplicaSeen]:
     """Replicas that are not being removed but have an outdated spec, best first."""
     other = [r for r in seen.replicas if r.staying and r.spec_hash != seen.wanted.spec_hash]
     return sorted(other, key=worth)
 
 
-def capacity(seen: Seen) -> int:
+def capacity(seen: ObservedReplicas) -> int:
     return sum(r.up for r in seen.replicas if r.staying)
 
 

@@ -6,7 +6,7 @@ from enum import StrEnum
 
 
 @dataclass(frozen=True, kw_only=True)
-class Wanted:
+class WantedReplicas:
     replicas: int
     spec_hash: str
     units: int = 2
@@ -167,5 +167,5 @@ class Operation:
     failures: int = 0
     retry_at: datetime | None = None
 
-    def aims_at(self, wanted: Wanted) -> bool:
+    def aims_at(self, wanted: WantedReplicas) -> bool:
         return (self.target_hash, self.target_replicas) == (wanted.spec_hash, wanted.replicas)

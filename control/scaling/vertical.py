@@ -151,13 +151,13 @@ def guarded(units: int, facts: Facts) -> int:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Wanted:
+class WantedSize:
     units: int
     recommendation: Recommendation
     advisory_units: int | None = None
 
 
-def merge(facts: Facts) -> Wanted | None:
+def merge(facts: Facts) -> WantedSize | None:
     """`classic` uses only the long window; `target_tracking` reacts to the short one.
 
     Scaling up takes the larger of both in one step. Scaling down follows the short window, unless
@@ -167,15 +167,15 @@ def merge(facts: Facts) -> Wanted | None:
         return None
     long = recommend(facts.policy, facts.long, units=facts.units, replicas=facts.replicas)
     if facts.policy is Policy.CLASSIC:
-        return Wanted(units=long.units, recommendation=long)
+        return WantedSize(units=long.units, recommendation=long)
     if facts.short is None:
         return None
     short = recommend(facts.policy, facts.short, units=facts.units, replicas=facts.replicas)
     if short.units > facts.units:
-        return Wanted(units=max(short.units, long.units), recommendation=short)
+        return WantedSize(units=max(short.units, long.units), recommendation=short)
     if long.units > facts.units:
-        return Wanted(units=facts.units, recommendation=short, advisory_units=long.units)
-    return Wanted(units=short.units, recommendation=short)
+        return WantedSize(units=facts.units, recommendation=short, advisory_units=long.units)
+    return WantedSize(units=short.units, recommendation=short)
 
 
 def floor(facts: Facts) -> int:

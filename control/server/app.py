@@ -35,10 +35,10 @@ from control.server.api import (
     sign_in,
     unavailable,
 )
-from control.server.api.answers import failure
 from control.server.api.bodies import described
 from control.server.api.problems import ApiError, Problem, translated
 from control.server.api.rate_limit import RateLimiter
+from control.server.api.responses import failure
 from control.server.body_limit import BodyLimit
 from control.server.console.console import create_console
 from control.server.control_plane import ControlPlane

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from control.simulate.course import Course, beginnings
 from control.simulate.load import Load
+from control.simulate.service_timeline import Course, beginnings
 from control.simulate.setting import Policy, Setting
 
 Ints = NDArray[np.int64]

@@ -51,7 +51,7 @@ def is_account(item: Item, of: Scope) -> str | None:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Kind:
+class LeftoverKind:
     """`items` is the list in the answer, or in each place of an aggregated answer."""
 
     name: str
@@ -68,49 +68,127 @@ class Kind:
 
 
 KINDS = (
-    Kind(name="cluster", service="container", path="{place}/locations/-/clusters",
-         items="clusters", why=is_cluster, permission="container.clusters.list",
-         remove="gcloud container clusters delete {name} --region={region}"),
-    Kind(name="node pool", service="container", items="nodePools", in_cluster=True,
-         path="{place}/locations/{region}/clusters/{cluster}/nodePools",
-         why=is_extra_pool, permission="container.clusters.get",
-         remove="gcloud container node-pools delete {name} --cluster={cluster} --region={region}"),
-    Kind(name="disk", service="compute", path="{place}/aggregated/disks", items="disks",
-         why=is_volume, permission="compute.disks.list", aggregated=True,
-         remove="gcloud compute disks delete {name} --zone={zone}"),
-    Kind(name="load balancer", service="compute", path="{place}/regions/{region}/forwardingRules",
-         items="items", why=is_in_network, permission="compute.forwardingRules.list",
-         remove="gcloud compute forwarding-rules delete {name} --region={region}"),
-    Kind(name="endpoint group", service="compute", path="{place}/aggregated/networkEndpointGroups",
-         items="networkEndpointGroups", why=is_in_network, aggregated=True,
-         permission="compute.networkEndpointGroups.list",
-         remove="gcloud compute network-endpoint-groups delete {name} --zone={zone}"),
-    Kind(name="service attachment", service="compute",
-         path="{place}/regions/{region}/serviceAttachments", items="items", why=is_named,
-         permission="compute.serviceAttachments.list",
-         remove="gcloud compute service-attachments delete {name} --region={region}"),
-    Kind(name="address", service="compute", path="{place}/regions/{region}/addresses",
-         items="items", why=is_labelled, permission="compute.addresses.list",
-         remove="gcloud compute addresses delete {name} --region={region}"),
-    Kind(name="router", service="compute", path="{place}/regions/{region}/routers",
-         items="items", why=is_named, permission="compute.routers.list",
-         remove="gcloud compute routers delete {name} --region={region}"),
-    Kind(name="firewall rule", service="compute", path="{place}/global/firewalls",
-         items="items", why=is_in_network, permission="compute.firewalls.list",
-         remove="gcloud compute firewall-rules delete {name}"),
-    Kind(name="subnetwork", service="compute", path="{place}/regions/{region}/subnetworks",
-         items="items", why=is_in_network, permission="compute.subnetworks.list",
-         remove="gcloud compute networks subnets delete {name} --region={region}"),
-    Kind(name="network", service="compute", path="{place}/global/networks", items="items",
-         why=is_named, permission="compute.networks.list",
-         remove="gcloud compute networks delete {name}"),
-    Kind(name="bucket", service="storage", path="b?project={project}", items="items",
-         why=is_labelled, permission="storage.buckets.list",
-         remove="gcloud storage rm --recursive gs://{name}"),
-    Kind(name="service account", service="iam", path="{place}/serviceAccounts",
-         items="accounts", why=is_account, permission="iam.serviceAccounts.list",
-         remove="gcloud iam service-accounts delete {name}"),
-)  # fmt: skip
+    LeftoverKind(
+        name="cluster",
+        service="container",
+        path="{place}/locations/-/clusters",
+        items="clusters",
+        why=is_cluster,
+        permission="container.clusters.list",
+        remove="gcloud container clusters delete {name} --region={region}",
+    ),
+    LeftoverKind(
+        name="node pool",
+        service="container",
+        items="nodePools",
+        in_cluster=True,
+        path="{place}/locations/{region}/clusters/{cluster}/nodePools",
+        why=is_extra_pool,
+        permission="container.clusters.get",
+        remove="gcloud container node-pools delete {name} --cluster={cluster} --region={region}",
+    ),
+    LeftoverKind(
+        name="disk",
+        service="compute",
+        path="{place}/aggregated/disks",
+        items="disks",
+        why=is_volume,
+        permission="compute.disks.list",
+        aggregated=True,
+        remove="gcloud compute disks delete {name} --zone={zone}",
+    ),
+    LeftoverKind(
+        name="load balancer",
+        service="compute",
+        path="{place}/regions/{region}/forwardingRules",
+        items="items",
+        why=is_in_network,
+        permission="compute.forwardingRules.list",
+        remove="gcloud compute forwarding-rules delete {name} --region={region}",
+    ),
+    LeftoverKind(
+        name="endpoint group",
+        service="compute",
+        path="{place}/aggregated/networkEndpointGroups",
+        items="networkEndpointGroups",
+        why=is_in_network,
+        aggregated=True,
+        permission="compute.networkEndpointGroups.list",
+        remove="gcloud compute network-endpoint-groups delete {name} --zone={zone}",
+    ),
+    LeftoverKind(
+        name="service attachment",
+        service="compute",
+        path="{place}/regions/{region}/serviceAttachments",
+        items="items",
+        why=is_named,
+        permission="compute.serviceAttachments.list",
+        remove="gcloud compute service-attachments delete {name} --region={region}",
+    ),
+    LeftoverKind(
+        name="address",
+        service="compute",
+        path="{place}/regions/{region}/addresses",
+        items="items",
+        why=is_labelled,
+        permission="compute.addresses.list",
+        remove="gcloud compute addresses delete {name} --region={region}",
+    ),
+    LeftoverKind(
+        name="router",
+        service="compute",
+        path="{place}/regions/{region}/routers",
+        items="items",
+        why=is_named,
+        permission="compute.routers.list",
+        remove="gcloud compute routers delete {name} --region={region}",
+    ),
+    LeftoverKind(
+        name="firewall rule",
+        service="compute",
+        path="{place}/global/firewalls",
+        items="items",
+        why=is_in_network,
+        permission="compute.firewalls.list",
+        remove="gcloud compute firewall-rules delete {name}",
+    ),
+    LeftoverKind(
+        name="subnetwork",
+        service="compute",
+        path="{place}/regions/{region}/subnetworks",
+        items="items",
+        why=is_in_network,
+        permission="compute.subnetworks.list",
+        remove="gcloud compute networks subnets delete {name} --region={region}",
+    ),
+    LeftoverKind(
+        name="network",
+        service="compute",
+        path="{place}/global/networks",
+        items="items",
+        why=is_named,
+        permission="compute.networks.list",
+        remove="gcloud compute networks delete {name}",
+    ),
+    LeftoverKind(
+        name="bucket",
+        service="storage",
+        path="b?project={project}",
+        items="items",
+        why=is_labelled,
+        permission="storage.buckets.list",
+        remove="gcloud storage rm --recursive gs://{name}",
+    ),
+    LeftoverKind(
+        name="service account",
+        service="iam",
+        path="{place}/serviceAccounts",
+        items="accounts",
+        why=is_account,
+        permission="iam.serviceAccounts.list",
+        remove="gcloud iam service-accounts delete {name}",
+    ),
+)
 
 
 def scan(config: GcpStackConfig, google: Google, standing: Sequence[Mapping[str, Any]]) -> Scan:
@@ -129,7 +207,7 @@ def scan(config: GcpStackConfig, google: Google, standing: Sequence[Mapping[str,
     return Scan(orphans=tuple(orphans), unknown=tuple(unknown))
 
 
-def left(kind: Kind, of: Scope, google: Google) -> Iterator[Orphan]:
+def left(kind: LeftoverKind, of: Scope, google: Google) -> Iterator[Orphan]:
     for item in listed(kind, of, google):
         if why := kind.why(item, of):
             name = str(item.get("email") or item["name"])
@@ -142,7 +220,7 @@ def left(kind: Kind, of: Scope, google: Google) -> Iterator[Orphan]:
             )
 
 
-def listed(kind: Kind, of: Scope, google: Google) -> Iterator[Item]:
+def listed(kind: LeftoverKind, of: Scope, google: Google) -> Iterator[Item]:
     """All pages."""
     path = kind.path.format(
         place=f"projects/{of.project}",

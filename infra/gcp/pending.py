@@ -109,11 +109,11 @@ def found(creates: Sequence[Pending], deployment: str, google: Google) -> dict[s
         if each.type in AGAIN:
             told[each.urn] = Sight(fate=Fate.AGAIN)
         elif each.type in KINDS:
-            told[each.urn] = look(KINDS[each.type], each, deployment, google)
+            told[each.urn] = find_pending(KINDS[each.type], each, deployment, google)
     return told
 
 
-def look(kind: PendingKind, pending: Pending, deployment: str, google: Google) -> Sight:
+def find_pending(kind: PendingKind, pending: Pending, deployment: str, google: Google) -> Sight:
     try:
         names = filled(pending)
         path, id_ = kind.path.format(**names), (kind.id or kind.path).format(**names)

@@ -22,7 +22,7 @@ from infra.cluster_layers import (
 )
 from infra.config.gcp.stack import GcpStackConfig
 from infra.gcp import scope
-from infra.gcp.access.wanted import pipelines, planned
+from infra.gcp.access.onboarding_settings import pipelines, planned
 from infra.gcp.cloud_facts import cloud_facts
 from infra.gcp.connections import create_peerings, create_private_service_connect
 from infra.gcp.layers import Layers, create_accounts, create_layers

@@ -119,7 +119,7 @@ def push(
 
     In ECR, the repository is created if it does not exist.
     """
-    from infra.images.sending import push as pushed
+    from infra.images.pushing import push as pushed
 
     with answering():
         reference = pushed(layout, registry, say, image=image.value, tag=tag)
@@ -141,7 +141,7 @@ def mirror(
     """
     from components.kubernetes.names import ImageName
     from infra.images.deployed import architectures_of, other_versions, sources_of
-    from infra.images.sending import mirror as mirrored
+    from infra.images.pushing import mirror as mirrored
 
     _, config = read_stack(stack)
     if config.is_onboarding:

@@ -8,8 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
+from infra.images.architectures import for_processors
 from infra.images.manifest import BrokenOffError, Manifest, NotThereError, Store
-from infra.images.processors import for_processors
 
 AT_ONCE = 4
 ATTEMPTS = 4

@@ -38,7 +38,7 @@ def orphans(
     import os
 
     from infra.clouds import support_of
-    from infra.orphans.report import as_document, tell
+    from infra.orphans.report import as_document, print_leftovers
 
     file, config = read_stack(stack)
     support = support_of(config.cloud)
@@ -49,7 +49,7 @@ def orphans(
     if as_json:
         typer.echo(json.dumps(as_document(found), indent=2))
     else:
-        tell(config.name, found)
+        print_leftovers(config.name, found)
     if not found.is_clean:
         raise typer.Exit(LEFT)
 

@@ -15,7 +15,7 @@ def as_document(found: Scan) -> dict[str, Any]:
     }
 
 
-def tell(name: str, found: Scan) -> None:
+def print_leftovers(name: str, found: Scan) -> None:
     for line in lines(name, found):
         typer.echo(line)
 

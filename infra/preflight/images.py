@@ -39,8 +39,8 @@ def check_images(config: AnyConfig, environment: Environment) -> Iterator[CheckR
 def check(
     name: ImageName, reference: str, architectures: tuple[str, ...], environment: Environment
 ) -> CheckResult:
+    from infra.images.architectures import for_processors
     from infra.images.manifest import ImageError, NotThereError
-    from infra.images.processors import for_processors
     from infra.images.reference import parse
     from infra.images.registry import Repository
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from infra.aws.access.listing import LETTERS, told
-from infra.aws.access.wanted import wanted
+from infra.aws.access.onboarding_settings import wanted
 from infra.config import parse
 from permissions.aws.onboarding.counts import PUBLIC, counts
 from permissions.aws.onboarding.plan import access_plan

@@ -12,7 +12,7 @@ from policies.catalog import all_rules, rule_named
 from policies.checking import Violation, check_stack
 from policies.rule import Stack
 from policies.settings import FILE, Level, load
-from policies.world import guarded
+from policies.state_resources import guarded
 from tests.infra.config.documents import ONBOARDING, Document, changed, without
 from tests.policies.bad_previews import BY_THE_CHECKS_ALONE, PAGE
 from tests.policies.bad_pull_requests import BAD, BadPullRequest, Draft, Plan

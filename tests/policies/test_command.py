@@ -14,7 +14,7 @@ from policies.checking import Report, Violation
 from policies.command import app, show
 from policies.rule import Severity
 from policies.settings import Level
-from policies.world import SECRET, SIGNATURE
+from policies.state_resources import SECRET, SIGNATURE
 
 
 def typed(*words: str) -> Result:

@@ -14,7 +14,7 @@ from policies.checking import Report, check_stack
 from policies.pods import STATEFUL_SET
 from policies.rule import Resource, Stack
 from policies.settings import FILE, Level, load
-from policies.world import guarded
+from policies.state_resources import guarded
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 from tests.engine import Registered, run
 from tests.engine_gcp_outputs import LOOKUPS

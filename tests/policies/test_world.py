@@ -15,7 +15,7 @@ from policies.checking import Report, check_stack
 from policies.errors import PolicyError
 from policies.rule import Finding, Parameters, Props, Resource, Rule, Severity, Stack, StackRule
 from policies.settings import Exemption, Level, Settings
-from policies.world import SECRET, SIGNATURE, guarded, stack_name, stack_of
+from policies.state_resources import SECRET, SIGNATURE, guarded, stack_name, stack_of
 
 TODAY = date(2026, 6, 1)
 BOOK, SHELF = "shelf:index/book:Book", "shelf:index/shelf:Shelf"

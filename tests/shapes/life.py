@@ -15,9 +15,9 @@ from control.operations.deployments.acting import Acting
 from control.operations.deployments.pending_plan import Fate
 from infra.aws.orphans.expected import of_onboarding
 from infra.aws.orphans.scan import look
-from infra.aws.pending.judge import sight
+from infra.aws.pending.candidate import Place
 from infra.aws.pending.kinds import KINDS
-from infra.aws.pending.seen import Place
+from infra.aws.pending.ownership import sight
 from infra.aws.scope import scope
 from infra.config import parse
 from infra.orphans.scan import Scan

@@ -95,10 +95,10 @@ def apply(
     from control.cli.deployments.terminal import Terminal
     from control.cli.stack import open_checked_stack
     from control.operations.deployments.failure import DeploymentFailedError
-    from control.operations.deployments.lost import take_in_lost
-    from control.operations.deployments.lost_plan import FailedCreates
     from control.operations.deployments.operation import UP, Result
     from control.operations.deployments.runs import Options, attempt
+    from control.operations.deployments.unrecorded import take_in_lost
+    from control.operations.deployments.unrecorded_plan import FailedCreates
 
     approved = saved_plan.load(plan)
     saved_plan.check_files(approved, plan, digest)

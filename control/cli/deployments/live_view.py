@@ -25,7 +25,7 @@ ECHO_WIDTH = 3
 SPINNER = "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏"
 
 
-class View(Protocol):
+class ProgressView(Protocol):
     def show(self, progress: Progress, now_s: float) -> None:
         """Called several times a second."""
 
@@ -35,7 +35,7 @@ class View(Protocol):
     def close(self, progress: Progress, now_s: float) -> None: ...
 
 
-def view_for(title: str, tense: Tense, started_s: float) -> View:
+def view_for(title: str, tense: Tense, started_s: float) -> ProgressView:
     if sys.stderr.isatty():
         return LiveView(title, tense, started_s)
     return PlainView(tense, started_s)

@@ -9,7 +9,7 @@ from types import FrameType
 from typing import Any
 
 from control.cli.confirmation import confirm
-from control.cli.deployments.live_view import View, doing, view_for
+from control.cli.deployments.live_view import ProgressView, doing, view_for
 from control.cli.output import say
 from control.operations.deployments.listener import Listener
 from control.operations.deployments.operation import Operation
@@ -30,7 +30,7 @@ TITLES = {
 class Terminal(Listener):
     def __init__(self, *, ask: bool = False) -> None:
         self._ask = ask
-        self._view: View | None = None
+        self._view: ProgressView | None = None
         self._handlers: dict[signal.Signals, Any] = {}
 
     def tell(self, text: str) -> None:

@@ -9,7 +9,7 @@ from typing import Annotated
 import typer
 
 from control.cli.options import TIMEOUT_MINUTES, JsonOption, NameArgument, NamespaceOption
-from control.cli.services.writing import finish
+from control.cli.services.lifecycle import finish
 from control.cli.stack import StackOption
 from control.contract.names import NAMESPACE
 

@@ -7,12 +7,12 @@ import typer
 from control.cli.services import autoscale as service_sizing
 from control.cli.services import explain as service_explain
 from control.cli.services import health as service_health
+from control.cli.services import lifecycle as service_writing
+from control.cli.services import list_show as service_reading
+from control.cli.services import logs_events as service_watching
 from control.cli.services import queries as service_queries
-from control.cli.services import reading as service_reading
 from control.cli.services import sleep as service_rest
 from control.cli.services import tls as service_tls
-from control.cli.services import watching as service_watching
-from control.cli.services import writing as service_writing
 
 app = typer.Typer(
     name="service",

@@ -105,7 +105,7 @@ def logs(
 ) -> None:
     """Print the server log of a replica."""
     from control.cli.connection import connect
-    from control.cli.services.watching import log_lines
+    from control.cli.services.logs_events import log_lines
     from control.operations.pod_logs import pods_of
 
     cluster = connect(stack)

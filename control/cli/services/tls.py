@@ -14,7 +14,7 @@ from control.cli.options import (
     TimeoutOption,
     WaitOption,
 )
-from control.cli.services.writing import finish
+from control.cli.services.lifecycle import finish
 from control.cli.stack import StackOption
 from control.contract.names import NAMESPACE
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from control.operations.sql.lexer import SEMICOLON, Kind, Token, tokens
+from control.operations.sql.lexer import SEMICOLON, Token, TokenKind, tokens
 
 OPENING, CLOSING = (b"(", b"[", b"{"), (b")", b"]", b"}")
 INSERTS = (b"INSERT", b"WITH")
@@ -57,7 +57,7 @@ class Parts(Iterator[Token]):
 
     def __next__(self) -> Token:
         token = next(self._tokens)
-        if token.kind is Kind.MARK and token.text in OPENING:
+        if token.kind is TokenKind.MARK and token.text in OPENING:
             return self.bracket(token)
         self._last = token.word
         return token
@@ -65,12 +65,12 @@ class Parts(Iterator[Token]):
     def bracket(self, token: Token) -> Token:
         depth = 0
         while True:
-            if token.kind is Kind.MARK:
+            if token.kind is TokenKind.MARK:
                 depth += (token.text in OPENING) - (token.text in CLOSING)
                 self.reads_input |= token.text == b"(" and self._last == b"INPUT"
             self._last = token.word
             if not depth:
-                return Token(Kind.QUOTED, b"", token.end)
+                return Token(TokenKind.QUOTED, b"", token.end)
             token = next(self._tokens)
 
 
@@ -78,7 +78,7 @@ def statement_tokens(script: bytes, start: int) -> Iterator[Token]:
     for token in tokens(script, start):
         if token.text == SEMICOLON:
             return
-        if token.kind is not Kind.BLANK:
+        if token.kind is not TokenKind.BLANK:
             yield token
 
 
@@ -99,15 +99,15 @@ def target(parts: Parts) -> Token:
     name = next(parts, NOTHING)
     while name.word in (b"TABLE", b"FUNCTION"):
         name = next(parts, NOTHING)
-    return Token(Kind.QUOTED, name.text, name.end)
+    return Token(TokenKind.QUOTED, name.text, name.end)
 
 
-NOTHING = Token(Kind.MARK, b"", 0)
+NOTHING = Token(TokenKind.MARK, b"", 0)
 
 
 def ends_operand(part: Token, before: Token) -> bool:
     """True if a clause may follow, rather than a column name."""
-    if part.kind is Kind.MARK:
+    if part.kind is TokenKind.MARK:
         return part.text == b"*" and before.word == b"SELECT"
     return part.word not in OPERAND_FOLLOWS
 

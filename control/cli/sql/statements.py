@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import Enum, auto
 
 from control.cli.sql.insert import RowsPlace, rows_place
-from control.operations.sql.lexer import SEMICOLON, Kind, semicolon, tokens
+from control.operations.sql.lexer import SEMICOLON, TokenKind, semicolon, tokens
 
 ENDED = re.compile(rb";|[ \t\f]+;[ \t\f]*(?=\r?\n|\Z)")
 """A semicolon after the format name, where rows would start."""
@@ -71,7 +71,7 @@ def next_statement(script: bytes, start: int, line: int) -> Statement:
 def begin(script: bytes, start: int) -> int:
     """Skips white space and comments."""
     for token in tokens(script, start):
-        if token.kind is not Kind.BLANK:
+        if token.kind is not TokenKind.BLANK:
             return token.end - len(token.text)
     return len(script)
 

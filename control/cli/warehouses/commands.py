@@ -9,12 +9,12 @@ import typer
 from control.cli.options import JsonOption, NamespaceOption, WarehouseArgument
 from control.cli.output import UNKNOWN, age, heading, print_facts, print_json, print_line, say
 from control.cli.stack import StackOption
+from control.cli.warehouses import create_delete
 from control.cli.warehouses import keys as warehouse_keys
 from control.cli.warehouses import members as warehouse_members
 from control.cli.warehouses import password as warehouse_password
 from control.cli.warehouses import system_tables as warehouse_system_tables
 from control.cli.warehouses import upgrading as warehouse_upgrading
-from control.cli.warehouses import writing as warehouse_writing
 from control.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
@@ -128,10 +128,10 @@ def is_about(event: Document, warehouse: str) -> bool:
     return name == f"{warehouse}-keeper" or name.startswith(f"{warehouse}-keeper-")
 
 
-app.command()(warehouse_writing.create)
+app.command()(create_delete.create)
 app.command()(warehouse_upgrading.upgrade)
 app.command("scale-keeper")(warehouse_members.scale_keeper)
 app.command("rotate-key")(warehouse_keys.rotate_key)
 app.command("rotate-password")(warehouse_password.rotate_password)
-app.command()(warehouse_writing.delete)
+app.command()(create_delete.delete)
 app.command("system-tables")(warehouse_system_tables.system_tables)

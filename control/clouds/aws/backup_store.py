@@ -8,7 +8,7 @@ from typing import Any
 import boto3
 from botocore.exceptions import BotoCoreError, ClientError
 
-from control.controller.backup_tools import StoreError
+from control.controller.backup_interfaces import StoreError
 from control.warehouses.backups.backup import Place
 from control.warehouses.backups.storage import KEY, KEY_ID
 

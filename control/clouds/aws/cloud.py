@@ -11,7 +11,7 @@ from control.clouds.cloud import Cloud
 from control.warehouses.server.cloud import ServerCloud
 
 if TYPE_CHECKING:
-    from control.controller.backup_tools import ObjectStore
+    from control.controller.backup_interfaces import ObjectStore
     from control.controller.data_keys import DataKeys
     from control.data_keys.opener import KeyOpener
     from control.telemetry.destination import Destination, Send, UsageStore

@@ -7,7 +7,7 @@ from google.api_core.exceptions import NotFound
 from google.cloud.storage import Bucket, Client
 
 from control.clouds.gcp.storage import FAILURES, RETRIES, TIMEOUT_S, NewClient
-from control.controller.backup_tools import StoreError
+from control.controller.backup_interfaces import StoreError
 from control.warehouses.backups.backup import Place
 
 BATCHES_AT_ONCE = 20

@@ -10,16 +10,16 @@ from dataclasses import dataclass, field
 
 import structlog
 
-from control.controller.activator.arrival import (
+from control.controller.activator.directory import Directory
+from control.controller.activator.identification import (
     Arrival,
     PendingConnection,
     RejectedError,
     admit,
     arrive,
 )
-from control.controller.activator.directory import Directory
-from control.controller.activator.entry import REPLICA_PORTS, Entry, Kind
 from control.controller.activator.limits import Limits
+from control.controller.activator.listening_ports import REPLICA_PORTS, Entry, PortKind
 from control.controller.activator.metrics import Metrics, Outcome
 from control.controller.activator.splice import Splice, abort
 from control.controller.activator.target import Network, State, Target
@@ -92,7 +92,7 @@ class ConnectionHandler:
             await self.directory.change(key, self.limits.look)
         raise RejectedError(Outcome.TIMED_OUT)
 
-    async def dial(self, target: Target, kind: Kind) -> socket.socket | None:
+    async def dial(self, target: Target, kind: PortKind) -> socket.socket | None:
         """Connect to any of the replicas."""
         loop = asyncio.get_running_loop()
         for address in random.sample(target.addresses, len(target.addresses)):
@@ -134,7 +134,7 @@ class ConnectionHandler:
     async def end(self, client: socket.socket, entry: Entry, outcome: Outcome) -> None:
         self.count(outcome)
         try:
-            if entry.kind is Kind.HTTP and outcome in ANSWERED:
+            if entry.kind is PortKind.HTTP and outcome in ANSWERED:
                 async with asyncio.timeout(LINGER_S):
                     await send_unavailable(client, int(self.limits.retry_after.total_seconds()))
         except (OSError, TimeoutError):

@@ -7,7 +7,7 @@ import socket
 import structlog
 
 from control.controller.activator.connection import ConnectionHandler
-from control.controller.activator.entry import Entry, entries
+from control.controller.activator.listening_ports import Entry, entries
 
 BACKLOG = 1024
 ACCEPTS_IN_A_ROW = 64

@@ -13,7 +13,13 @@ import structlog
 
 from control.contract.model import UNIT_GIB
 from control.controller.autoscaler.crashes import crashes_by_service
-from control.controller.autoscaler.decision import SCHEDULE_BEGAN, Crashed, Ruling, Seen, rule_on
+from control.controller.autoscaler.decision import (
+    SCHEDULE_BEGAN,
+    Crashed,
+    Ruling,
+    ServiceWindows,
+    rule_on,
+)
 from control.controller.autoscaler.instruments import Instruments
 from control.controller.autoscaler.measured import Measured, Windows
 from control.controller.autoscaler.service_size import Subject, subject_from
@@ -28,9 +34,9 @@ from control.controller.kubernetes.client import SERVICE, KubeClient, KubeConfli
 from control.controller.kubernetes.events import event_document
 from control.prometheus import MetricsError
 from control.scaling import horizontal, vertical
-from control.scaling.precedence import By, Change
+from control.scaling.precedence import By, TargetChange
 from control.scaling.vertical import Mode
-from control.warehouses.lifecycle.scaling_memory import SCALED, memory_status, scaled_mark
+from control.warehouses.lifecycle.scaling_state import SCALED, memory_status, scaled_mark
 from control.warehouses.lifecycle.status import changed
 
 log = structlog.get_logger("autoscaler")
@@ -53,14 +59,14 @@ class Known:
 
     windows: Mapping[Any, Windows] | None
 
-    def of(self, subject: Subject) -> Seen:
+    def of(self, subject: Subject) -> ServiceWindows:
         if self.windows is None or not subject.needs_metrics:
-            return Seen()
+            return ServiceWindows()
         if subject.settings.horizontal is not None:
             calm, recent = (self.windows[length].of(subject.key) for length in BY_COUNT)
-            return Seen(calm=calm, recent=recent)
+            return ServiceWindows(calm=calm, recent=recent)
         long, short = (self.windows[length].of(subject.key) for length in BY_SIZE)
-        return Seen(long=long, short=short)
+        return ServiceWindows(long=long, short=short)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -159,7 +165,7 @@ class Autoscaler:
             self.remember(subject, ruling, now)
         return True
 
-    def write(self, subject: Subject, change: Change, now: datetime) -> bool:
+    def write(self, subject: Subject, change: TargetChange, now: datetime) -> bool:
         """Writes the same fields that users edit. A concurrent edit by a user takes precedence."""
         service = subject.service
         found = self.kube.find(SERVICE, service.namespace, service.name)
@@ -187,7 +193,9 @@ class Autoscaler:
             return False
         return True
 
-    def announce(self, subject: Subject, ruling: Ruling, change: Change, now: datetime) -> None:
+    def announce(
+        self, subject: Subject, ruling: Ruling, change: TargetChange, now: datetime
+    ) -> None:
         message = sentence(ruling)
         log.info("resized", service=str(subject.key), reason=ruling.reason, message=message)
         self.instruments.changes.labels(change.by.value, ruling.reason).inc()

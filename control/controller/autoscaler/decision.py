@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 from control.controller.autoscaler.service_size import Subject
 from control.scaling import horizontal, vertical
-from control.scaling.precedence import By, Change, Memory, follow_schedule, notice
+from control.scaling.precedence import By, Memory, TargetChange, follow_schedule, notice
 from control.scaling.sizing import MemorySpread, Policy, WindowSummary
 
 NOTHING = WindowSummary(
@@ -23,7 +23,7 @@ SCHEDULE_BEGAN, SCHEDULE_ENDED = "schedule_began", "schedule_ended"
 
 
 @dataclass(frozen=True, kw_only=True)
-class Seen:
+class ServiceWindows:
     """Windows of one service; all None if Prometheus is unavailable."""
 
     long: WindowSummary | None = None
@@ -46,14 +46,16 @@ class Ruling:
     reason: str
     units: int
     replicas: int
-    change: Change | None = None
+    change: TargetChange | None = None
     advisory_units: int | None = None
     vertical: vertical.Decision | None = None
     horizontal: horizontal.Decision | None = None
     window: WindowSummary | None = None
 
 
-def rule_on(subject: Subject, seen: Seen, crashed: Crashed | None, now: datetime) -> Ruling:
+def rule_on(
+    subject: Subject, seen: ServiceWindows, crashed: Crashed | None, now: datetime
+) -> Ruling:
     """A schedule rule that starts now, otherwise bounds and metrics. Recent manual changes take
     precedence over both."""
     present = subject.present
@@ -74,7 +76,7 @@ def rule_on(subject: Subject, seen: Seen, crashed: Crashed | None, now: datetime
     return by_size(subject, memory, seen, now)
 
 
-def by_size(subject: Subject, memory: Memory, seen: Seen, now: datetime) -> Ruling:
+def by_size(subject: Subject, memory: Memory, seen: ServiceWindows, now: datetime) -> Ruling:
     service, held = subject.service, memory.held.at(now)
     long = crash_in(seen.long, memory, now, vertical.LONG_WINDOW)
     short = crash_in(seen.short, memory, now, vertical.SHORT_WINDOW)
@@ -101,9 +103,9 @@ def by_size(subject: Subject, memory: Memory, seen: Seen, now: datetime) -> Ruli
     change = None
     if subject.out_of_bounds:
         # The controller already applies the bounds; this updates the target in the object.
-        change = Change(by=By.BOUNDS, units=service.size.units)
+        change = TargetChange(by=By.BOUNDS, units=service.size.units)
     elif decision.apply and decision.units != service.size.units:
-        change = Change(by=By.BOUNDS if bounds else By.METRICS, units=decision.units)
+        change = TargetChange(by=By.BOUNDS if bounds else By.METRICS, units=decision.units)
     return Ruling(
         memory=memory,
         reason=decision.reason.value,
@@ -116,7 +118,7 @@ def by_size(subject: Subject, memory: Memory, seen: Seen, now: datetime) -> Ruli
     )
 
 
-def by_count(subject: Subject, memory: Memory, seen: Seen, now: datetime) -> Ruling:
+def by_count(subject: Subject, memory: Memory, seen: ServiceWindows, now: datetime) -> Ruling:
     service, wanted, held = subject.service, subject.settings.horizontal, memory.held.at(now)
     assert wanted is not None
     last = max(filter(None, (memory.last_horizontal, subject.changed_at)), default=None)
@@ -137,9 +139,9 @@ def by_count(subject: Subject, memory: Memory, seen: Seen, now: datetime) -> Rul
     )
     change = None
     if subject.out_of_bounds:
-        change = Change(by=By.BOUNDS, units=service.size.units)
+        change = TargetChange(by=By.BOUNDS, units=service.size.units)
     elif decision.apply and decision.replicas != service.replicas:
-        change = Change(by=By.METRICS, replicas=decision.replicas)
+        change = TargetChange(by=By.METRICS, replicas=decision.replicas)
         memory = replace(memory, last_horizontal=now)
     return Ruling(
         memory=memory,

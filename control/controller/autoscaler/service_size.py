@@ -15,8 +15,8 @@ from control.scaling.precedence import Memory, Present
 from control.scaling.steps import State
 from control.scaling.vertical import Failure, Mode
 from control.warehouses.lifecycle.phases import Phase
-from control.warehouses.lifecycle.scaling_memory import Mark, mark_from, memory_from
 from control.warehouses.lifecycle.scaling_settings import ScalingSettings, scaling_settings_from
+from control.warehouses.lifecycle.scaling_state import Mark, mark_from, memory_from
 from control.warehouses.lifecycle.status import Reported, reported_from
 
 RUNNING = (Phase.RUNNING, Phase.SCALING, Phase.DEGRADED)

@@ -6,7 +6,7 @@ from datetime import datetime
 from control.access import statements
 from control.access.session import sql_user
 from control.contract.system_tables import SystemTable
-from control.controller.access_tools import Session
+from control.controller.access_interfaces import Session
 from control.controller.clickhouse.sql_client import Sql
 from control.controller.cluster import Login, Peer
 

@@ -10,9 +10,9 @@ from control.controller.cluster import Databases, Login, Peer, ReplicaActivity
 from control.scaling.idling import Activity, Awake, idle_timeout, stays_awake
 from control.scaling.replicas import PodPhase, ReplicaSeen
 from control.scaling.steps import Operation, State
-from control.warehouses.lifecycle.idle_memory import IdleMemory
+from control.warehouses.lifecycle.idle_state import IdleMemory
 from control.warehouses.lifecycle.phases import Phase
-from control.warehouses.lifecycle.resting import Rest
+from control.warehouses.lifecycle.sleep_steps import Rest
 from control.warehouses.lifecycle.status import Reported
 from control.warehouses.server import idle_statements
 from control.warehouses.server.storage_profiles import PROFILES

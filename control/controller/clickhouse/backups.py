@@ -8,8 +8,8 @@ from control.controller.cluster import ClusterError, Login, Peer
 from control.warehouses.backups import statements as backup_statements
 from control.warehouses.backups.backup import Backup, Place, TableFigures
 from control.warehouses.backups.decision import OnReplica, Progress
-from control.warehouses.backups.figures import PartName, figures
 from control.warehouses.backups.restore import OperationState, Restore, RestoreStage
+from control.warehouses.backups.table_statistics import PartName, figures
 from control.warehouses.server import statements
 
 MOST_PARTS = 100_000

@@ -6,10 +6,10 @@ from datetime import timedelta
 
 from control.contract.model import Warehouse
 from control.controller.clickhouse.activity import quiesce_replica, replica_activity, resume_replica
-from control.controller.clickhouse.database_carrier import DatabaseCarrier
+from control.controller.clickhouse.database_copying import DatabaseCarrier
 from control.controller.clickhouse.database_sharing import DatabaseSharing, NotShareableError
-from control.controller.clickhouse.log_carrier import LogCarrier
 from control.controller.clickhouse.sql_client import Row, Sql, SqlError
+from control.controller.clickhouse.system_log_copying import LogCarrier
 from control.controller.cluster import Login, Peer, ReplicaActivity
 from control.scaling.replicas import Probe
 from control.warehouses.server import statements

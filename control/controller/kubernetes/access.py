@@ -35,7 +35,7 @@ from control.contract.names import (
     TAILSCALE_NAMESPACE,
     WAREHOUSE_LABEL,
 )
-from control.controller.access_tools import Session
+from control.controller.access_interfaces import Session
 from control.controller.cluster import Login
 from control.controller.kubernetes.client import (
     ACCESS_POLICY,

@@ -9,10 +9,10 @@ from control.controller.cluster import ClusterError
 from control.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient
 from control.controller.kubernetes.events import event_document
 from control.warehouses.backups.backup import Backup
-from control.warehouses.backups.backup_objects import backup_from, backup_status, scheduled_backup
+from control.warehouses.backups.backup_record import backup_from, backup_status, scheduled_backup
 from control.warehouses.backups.decision import Sleeping
 from control.warehouses.backups.restore import RestorePhase
-from control.warehouses.lifecycle.idle_memory import BACKUP_CALL
+from control.warehouses.lifecycle.idle_state import BACKUP_CALL
 from control.warehouses.lifecycle.status import changed
 
 UNDER_WAY = (RestorePhase.CHOSEN, RestorePhase.RESTORING)

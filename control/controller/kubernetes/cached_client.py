@@ -9,6 +9,7 @@ from lightkube import Client
 from lightkube.config import client_adapter
 
 from control.contract.names import FACTS, SYSTEM_NAMESPACE, WAREHOUSE_LABEL
+from control.controller.kubernetes.cached_fields import KEPT, whole
 from control.controller.kubernetes.client import (
     ACCESS_POLICY,
     ACCESS_REQUEST,
@@ -23,7 +24,6 @@ from control.controller.kubernetes.client import (
     kind_of,
     url_of,
 )
-from control.controller.kubernetes.kept_fields import KEPT, whole
 from control.object_cache.informer import SILENT_FOR, Informer, Scope, Tell
 from control.object_cache.object_store import Change, ObjectStore
 

@@ -27,7 +27,7 @@ PARTS_THAT_MOVE = ("StatefulSet", "Pod")
 """Only we change the other kinds, so they are checked in the next pass."""
 
 
-class Kind(StrEnum):
+class WorkKind(StrEnum):
     WAREHOUSE = "Warehouse"
     SERVICE = "Service"
     BACKUPS = "Backups"
@@ -38,11 +38,11 @@ class Kind(StrEnum):
 
 @dataclass(frozen=True, order=True)
 class Item:
-    kind: Kind
+    kind: WorkKind
     key: Key
 
 
-ALL_ACCESS = Item(Kind.ACCESS, Key(SYSTEM_NAMESPACE, "access"))
+ALL_ACCESS = Item(WorkKind.ACCESS, Key(SYSTEM_NAMESPACE, "access"))
 
 
 @dataclass
@@ -74,7 +74,7 @@ class Watching:
         self.services[key] = (warehouse, own, shared)
         if before is None or before[2] != shared:
             return self.everything_of(key.namespace, warehouse)
-        return set() if before[1] == own else {Item(Kind.SERVICE, key)}
+        return set() if before[1] == own else {Item(WorkKind.SERVICE, key)}
 
     def warehouse_changed(self, event: str | None, document: Document) -> set[Item]:
         key = key_of(document)
@@ -96,16 +96,16 @@ class Watching:
             return set()
         else:
             self.backups[key] = now
-        return {Item(Kind.BACKUPS, Key(key.namespace, document["spec"]["warehouse"]))}
+        return {Item(WorkKind.BACKUPS, Key(key.namespace, document["spec"]["warehouse"]))}
 
     def everything_of(self, namespace: str, warehouse: str) -> set[Item]:
         services = {
-            Item(Kind.SERVICE, key)
+            Item(WorkKind.SERVICE, key)
             for key, (name, _, _) in self.services.items()
             if key.namespace == namespace and name == warehouse
         }
         key = Key(namespace, warehouse)
-        return services | {Item(Kind.WAREHOUSE, key), Item(Kind.BACKUPS, key)}
+        return services | {Item(WorkKind.WAREHOUSE, key), Item(WorkKind.BACKUPS, key)}
 
 
 def part_changed(document: Document) -> set[Item]:
@@ -115,9 +115,9 @@ def part_changed(document: Document) -> set[Item]:
     labels = meta.get("labels") or {}
     warehouse, service = labels.get(WAREHOUSE_LABEL), labels.get(SERVICE_LABEL)
     if service:
-        return {Item(Kind.SERVICE, Key(meta["namespace"], service))}
+        return {Item(WorkKind.SERVICE, Key(meta["namespace"], service))}
     if warehouse:
-        return {Item(Kind.WAREHOUSE, Key(meta["namespace"], warehouse))}
+        return {Item(WorkKind.WAREHOUSE, Key(meta["namespace"], warehouse))}
     return set()
 
 

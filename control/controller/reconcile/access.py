@@ -6,14 +6,14 @@ from datetime import datetime, timedelta
 
 import structlog
 
-from control.access.decision import Reason, decide, look_again, needs_credentials, over
+from control.access.decision import AccessReason, decide, look_again, needs_credentials, over
 from control.access.log import log_of
 from control.access.request import OPEN, AccessRequest, Phase, State
 from control.contract.access_scopes import IN_SQL, roles_for
 from control.contract.model import Warehouse
 from control.contract.names import NAMESPACE
 from control.contract.system_tables import tables_for
-from control.controller.access_tools import Session
+from control.controller.access_interfaces import Session
 from control.controller.cluster import ClusterError, Key, Login, Peer
 from control.controller.reconcile.service import World
 from control.scaling.replicas import PodPhase
@@ -124,7 +124,7 @@ def checked(request: AccessRequest, state: State, world: World, now: datetime) -
     if database is not None:
         user = world.access.objects.login(request)
         if (problem := too_open(user, database, world)) is not None:
-            return over(state, Phase.ENDED, Reason.TOO_OPEN, now, problem)
+            return over(state, Phase.ENDED, AccessReason.TOO_OPEN, now, problem)
     if has_roles(request) and state.expires_at and needs_credentials(state, now):
         until = world.access.objects.renew_token(request, state.expires_at)
         return replace(state, message="", credentials_until=until)

@@ -10,7 +10,7 @@ import structlog
 from control.contract.backup_schema import MOST_TABLES
 from control.contract.model import Desired, Service, Warehouse
 from control.contract.moments import moment_text
-from control.controller.backup_tools import BackupTools, keys_of
+from control.controller.backup_interfaces import BackupTools, keys_of
 from control.controller.cluster import ClusterError, Key, Login, Peer, ReplicaObservation
 from control.controller.reconcile.restore import reconcile_restore
 from control.controller.reconcile.service import NOW, World
@@ -29,10 +29,10 @@ from control.warehouses.backups.decision import (
     noted,
     running,
 )
-from control.warehouses.backups.figures import parts_of
 from control.warehouses.backups.schedule import next_due
 from control.warehouses.backups.storage import backup_place
-from control.warehouses.lifecycle.idle_memory import IdleMemory
+from control.warehouses.backups.table_statistics import parts_of
+from control.warehouses.lifecycle.idle_state import IdleMemory
 from control.warehouses.lifecycle.status import Reported, changed
 
 LARGEST_MANIFEST = 64 * 1024**2
@@ -50,7 +50,7 @@ log = structlog.get_logger("controller")
 
 
 @dataclass(frozen=True, kw_only=True)
-class View:
+class BackupsPass:
     """Observed state of a warehouse's backups in one pass."""
 
     seen: BackupsSeen
@@ -79,12 +79,12 @@ def reconcile_backups(key: Key, world: World) -> timedelta | None:
     if found is not None and is_restoring(found[0]):
         return reconcile_restore(found[0], world)
     now = world.clock()
-    view = look(found, backups, key, world)
+    view = observe_backups(found, backups, key, world)
     for backup in noted(view.seen, now):
         tools.objects.report(backup)
     step = decide_backups(view.seen, now)
     take(step, view, key, tools)
-    tell(view, key, world, now)
+    report_backups(view, key, world, now)
     if step.acts and step.action not in PATIENT:
         return NOW
     return step.look_again
@@ -96,12 +96,12 @@ def is_restoring(warehouse: Warehouse) -> bool:
     return asked and (restore is None or not restore.ended)
 
 
-def look(
+def observe_backups(
     found: tuple[Warehouse, Reported] | None,
     backups: tuple[Backup, ...],
     key: Key,
     world: World,
-) -> View:
+) -> BackupsPass:
     cluster = world.cluster
     warehouse, reported = found if found else (None, None)
     there = warehouse if warehouse is not None and not warehouse.deleting else None
@@ -120,7 +120,7 @@ def look(
         limits=world.backups.limits,
     )
     progress = progress_of(running(seen), observed, login, world.backups, world.clock())
-    return View(
+    return BackupsPass(
         seen=replace(seen, progress=progress),
         warehouse=there,
         reported=reported,
@@ -178,7 +178,7 @@ def progress_of(
     return replace(progress, lagging=tools.sql.lagging(login, peer, backup.databases, age))
 
 
-def take(step: BackupStep, view: View, key: Key, tools: BackupTools) -> None:
+def take(step: BackupStep, view: BackupsPass, key: Key, tools: BackupTools) -> None:
     backup = step.backup
     if step.action is BackupAction.SCHEDULE and step.due is not None:
         log.info("backup due", warehouse=str(key), due=moment_text(step.due))
@@ -233,7 +233,7 @@ def describe(backup: Backup) -> str:
     return f"{made}backup of {backup.warehouse}, attempt {backup.attempt}, on {backup.rid or '-'}"
 
 
-def with_databases(backup: Backup, view: View, tools: BackupTools) -> Backup:
+def with_databases(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
     """The databases that exist at the start. Databases created later are in the next backup."""
     login, peer = view.peer(backup.rid)
     shared, local = tools.sql.databases(login, peer)
@@ -251,7 +251,7 @@ def with_databases(backup: Backup, view: View, tools: BackupTools) -> Backup:
     )
 
 
-def send(backup: Backup, view: View, tools: BackupTools) -> None:
+def send(backup: Backup, view: BackupsPass, tools: BackupTools) -> None:
     """The operation ID has already been recorded, so it is always possible to check whether this
     was sent."""
     login, peer = view.peer(backup.rid)
@@ -263,7 +263,7 @@ def send(backup: Backup, view: View, tools: BackupTools) -> None:
     tools.objects.report(backup)
 
 
-def with_figures(backup: Backup, view: View, tools: BackupTools) -> Backup:
+def with_figures(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
     """A backup is valid without table statistics, but then a restore cannot be verified."""
     try:
         return counted(backup, view, tools)
@@ -272,7 +272,7 @@ def with_figures(backup: Backup, view: View, tools: BackupTools) -> Backup:
         return backup
 
 
-def counted(backup: Backup, view: View, tools: BackupTools) -> Backup:
+def counted(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
     if backup.place is None:
         return backup
     manifest = f"{backup.path}/.backup"
@@ -302,7 +302,7 @@ def erase(backup: Backup, tools: BackupTools) -> None:
     tools.objects.set_finalizer(backup, present=False)
 
 
-def tell(view: View, key: Key, world: World, now: datetime) -> None:
+def report_backups(view: BackupsPass, key: Key, world: World, now: datetime) -> None:
     """Updates the metrics, and the status of the warehouse if it has changed."""
     seen, warehouse = view.seen, view.warehouse
     plan = seen.plan if seen.plan is not None and seen.plan.enabled else None

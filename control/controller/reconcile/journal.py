@@ -29,7 +29,7 @@ TROUBLES = frozenset(
 log = structlog.get_logger("controller")
 
 
-class Metrics:
+class ControllerMetrics:
     def __init__(self, registry: CollectorRegistry) -> None:
         self.steps = Counter(
             "byoc_controller_steps_total",
@@ -59,7 +59,7 @@ class Metrics:
 @dataclass
 class Journal:
     cluster: Cluster
-    metrics: Metrics
+    metrics: ControllerMetrics
     last_reported: dict[tuple[str, str, str], str] = field(default_factory=dict)
     """Last reported reason per object, only used to avoid repetition."""
 

@@ -7,12 +7,11 @@ from datetime import timedelta
 import structlog
 
 from control.contract.model import Service, Warehouse
-from control.controller.backup_tools import BackupTools, keys_of
+from control.controller.backup_interfaces import BackupTools, keys_of
 from control.controller.cluster import ClusterError, Key, Login, Peer
 from control.controller.reconcile.service import NOW, World
 from control.scaling.replicas import PodPhase
 from control.warehouses.backups.backup import Backup
-from control.warehouses.backups.figures import databases_of
 from control.warehouses.backups.restore import (
     OperationState,
     Restore,
@@ -26,7 +25,8 @@ from control.warehouses.backups.restore import (
     compare,
     next_restore_step,
 )
-from control.warehouses.backups.restore_objects import restore_status
+from control.warehouses.backups.restore_record import restore_status
+from control.warehouses.backups.table_statistics import databases_of
 from control.warehouses.lifecycle.phases import Phase
 from control.warehouses.lifecycle.status import changed
 from control.warehouses.server.statements import database_uuid
@@ -54,16 +54,16 @@ class RestoreView:
 
 def reconcile_restore(warehouse: Warehouse, world: World) -> timedelta:
     now = world.clock()
-    view = look(warehouse, world)
+    view = observe_restore(warehouse, world)
     step = next_restore_step(view.seen, now)
     result = take(step, view, warehouse, world)
     report(warehouse, result, world)
     if step.action in REPORTED:
-        tell(warehouse, result, world)
+        report_restore(warehouse, result, world)
     return NOW if step.acts else step.look_again
 
 
-def look(warehouse: Warehouse, world: World) -> RestoreView:
+def observe_restore(warehouse: Warehouse, world: World) -> RestoreView:
     cluster = world.cluster
     backups = world.backups.objects.backups(warehouse.namespace)
     services = [s for s in cluster.services(warehouse.namespace) if s.warehouse == warehouse.name]
@@ -226,7 +226,7 @@ def report(warehouse: Warehouse, restore: Restore, world: World) -> None:
         world.cluster.report(warehouse, {"restore": status})
 
 
-def tell(warehouse: Warehouse, restore: Restore, world: World) -> None:
+def report_restore(warehouse: Warehouse, restore: Restore, world: World) -> None:
     bad = restore.phase is RestorePhase.FAILED or bool(restore.differing)
     message = restore.message or f"restoring {restore.backup or restore.path}"
     log.info("restore", warehouse=warehouse.name, reason=restore.reason.value, message=message)

@@ -6,8 +6,8 @@ from datetime import datetime, timedelta
 
 from control.contract.ingress import host_name
 from control.contract.model import Deployment, Service, Warehouse, server_image
-from control.controller.access_tools import AccessTools
-from control.controller.backup_tools import BackupTools
+from control.controller.access_interfaces import AccessTools
+from control.controller.backup_interfaces import BackupTools
 from control.controller.clickhouse.activity import Watcher
 from control.controller.cluster import (
     Cluster,
@@ -23,13 +23,13 @@ from control.controller.reconcile.journal import Journal
 from control.controller.reconcile.keeper_reports import HttpKeeperReports, KeeperReports
 from control.controller.reconcile.replica_reports import ReplicaReports
 from control.controller.reconcile.replica_steps import IdSource, Stage, take
-from control.scaling.replicas import PodPhase, ReplicaSeen, Seen
-from control.scaling.steps import Action, Wanted
+from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
+from control.scaling.steps import Action, WantedReplicas
 from control.scaling.time_limits import Limits
 from control.warehouses.admission import Verdict, admit, admit_stop
+from control.warehouses.lifecycle.client_routing import activator_port, front_of
 from control.warehouses.lifecycle.database_conditions import database_conditions
-from control.warehouses.lifecycle.front import activator_port, front_of
-from control.warehouses.lifecycle.idle_memory import IdleMemory, awake, falling_asleep, noticed
+from control.warehouses.lifecycle.idle_state import IdleMemory, awake, falling_asleep, noticed
 from control.warehouses.lifecycle.service import Decision, ServiceSeen, decide, keeps_data
 from control.warehouses.lifecycle.sizing_conditions import sizing_conditions
 from control.warehouses.lifecycle.status import (
@@ -73,7 +73,7 @@ class World:
 
 
 @dataclass(frozen=True, kw_only=True)
-class View:
+class ServicePass:
     """Observed state of a service in one pass."""
 
     seen: ServiceSeen
@@ -109,12 +109,12 @@ def reconcile_service(key: Key, world: World) -> timedelta | None:
 
 def considered(
     service: Service, reported: Reported, world: World, now: datetime
-) -> tuple[View, Decision]:
-    view = look(service, reported, world, now)
+) -> tuple[ServicePass, Decision]:
+    view = observe_service(service, reported, world, now)
     return view, decide(view.seen, now)
 
 
-def freshened(view: View, world: World) -> bool:
+def freshened(view: ServicePass, world: World) -> bool:
     """Whether the cached state was refreshed, so that the decision should be repeated."""
     service = view.seen.service
     own = [
@@ -126,7 +126,9 @@ def freshened(view: View, world: World) -> bool:
     return world.cluster.freshen(service)
 
 
-def look(service: Service, reported: Reported, world: World, now: datetime) -> View:
+def observe_service(
+    service: Service, reported: Reported, world: World, now: datetime
+) -> ServicePass:
     cluster = world.cluster
     deployment = cluster.deployment()
     neighbours = cluster.services(service.namespace)
@@ -163,13 +165,13 @@ def look(service: Service, reported: Reported, world: World, now: datetime) -> V
         {o.seen.rid: o.address for o in observed},
         primary_serves=any(peer.service in primaries for peer in survivors),
     )
-    return View(
+    return ServicePass(
         seen=ServiceSeen(
             service=service,
             warehouse=warehouse,
             verdict=admit(service, warehouse, deployment, neighbours),
             stop_verdict=admit_stop(service, siblings),
-            replicas=Seen(
+            replicas=ObservedReplicas(
                 wanted=wanted(deployment, warehouse, service),
                 replicas=tuple(replicas),
                 op=reported.op,
@@ -222,9 +224,9 @@ def fronted(
     return replace(ported, front=front)
 
 
-def wanted(deployment: Deployment, warehouse: Warehouse | None, service: Service) -> Wanted:
+def wanted(deployment: Deployment, warehouse: Warehouse | None, service: Service) -> WantedReplicas:
     made_of = spec_hash(deployment, warehouse, service.without_tls_if_deleted) if warehouse else ""
-    return Wanted(replicas=service.replicas, spec_hash=made_of, units=service.size.units)
+    return WantedReplicas(replicas=service.replicas, spec_hash=made_of, units=service.size.units)
 
 
 def servers_known(found: tuple[Warehouse, Reported] | None) -> bool:
@@ -255,7 +257,9 @@ def survivors_of(
     return sorted(able, key=lambda peer: peer.service != service.name)
 
 
-def report(view: View, decision: Decision, reported: Reported, world: World, now: datetime) -> None:
+def report(
+    view: ServicePass, decision: Decision, reported: Reported, world: World, now: datetime
+) -> None:
     seen, service = view.seen, view.seen.service
     verdict = first_refusal(seen.verdict, seen.stop_verdict)
     image = server_image(view.deployment, seen.warehouse, service) if seen.warehouse else ""
@@ -295,7 +299,7 @@ def first_refusal(*verdicts: Verdict) -> Verdict:
     return next((verdict for verdict in verdicts if not verdict.accepted), verdicts[0])
 
 
-def stage_of(view: View, world: World, now: datetime) -> Stage:
+def stage_of(view: ServicePass, world: World, now: datetime) -> Stage:
     seen = view.seen
     going = seen.service.deleting and (seen.service.is_primary or seen.primary_deleting)
     return Stage(

@@ -43,13 +43,13 @@ def reconcile_warehouse(key: Key, world: World) -> timedelta | None:
         return None
     warehouse, reported = found
     try:
-        view = look(warehouse, world)
+        view = observe_warehouse(warehouse, world)
         if view.step.action in CAREFUL and world.cluster.freshen_warehouse(warehouse):
             found = world.cluster.warehouse(key)
             if found is None:
                 return None
             warehouse, reported = found
-            view = look(warehouse, world)
+            view = observe_warehouse(warehouse, world)
         report(view, reported, world)
         world.journal.step(warehouse, view.step, None)
         take(view, world)
@@ -60,7 +60,7 @@ def reconcile_warehouse(key: Key, world: World) -> timedelta | None:
 
 
 @dataclass(frozen=True, kw_only=True)
-class View:
+class WarehousePass:
     """Observed state of a warehouse in one pass, and the resulting decisions."""
 
     warehouse: Warehouse
@@ -84,7 +84,7 @@ class View:
         return [number for number, member in self.observed.members.items() if member.ready]
 
 
-def look(recorded: Warehouse, world: World) -> View:
+def observe_warehouse(recorded: Warehouse, world: World) -> WarehousePass:
     cluster, now = world.cluster, world.clock()
     deployment = cluster.deployment()
     upgrade = next_images(deployment, recorded, now)
@@ -95,7 +95,7 @@ def look(recorded: Warehouse, world: World) -> View:
     observed = cluster.observe_warehouse(deployment, warehouse)
     members = member_step(warehouse, observed, world)
     keyring = look_at_keys(warehouse, deployment, cluster, world.data_keys)
-    return View(
+    return WarehousePass(
         warehouse=warehouse,
         deployment=deployment,
         observed=observed,
@@ -188,7 +188,7 @@ def step_of(action: Action, reason: Reason, message: str = "") -> Step:
     )
 
 
-def take(view: View, world: World) -> None:
+def take(view: WarehousePass, world: World) -> None:
     cluster, warehouse = world.cluster, view.warehouse
     match view.step.action:
         case Action.ADD_FINALIZER:
@@ -209,7 +209,7 @@ def take(view: View, world: World) -> None:
             cluster.set_finalizer(warehouse, present=False)
 
 
-def report(view: View, reported: Reported, world: World) -> None:
+def report(view: WarehousePass, reported: Reported, world: World) -> None:
     """Records changes of the members before any objects are created for them."""
     before, warehouse, current = reported.status, view.recorded, view.current
     phase = phase_of(view, before.get("phase"))
@@ -243,7 +243,7 @@ def turned(before: Mapping[str, Any], current: Condition) -> bool:
     return told.get(current.type, True) is not current.holds
 
 
-def phase_of(view: View, before: str | None) -> str:
+def phase_of(view: WarehousePass, before: str | None) -> str:
     warehouse, reason = view.warehouse, view.step.reason
     if warehouse.deleting:
         return "Deleting"
@@ -257,20 +257,20 @@ def phase_of(view: View, before: str | None) -> str:
     return "Creating" if before in NEVER_READY else "Degraded"
 
 
-def is_founded(view: View, reported: Reported) -> bool:
+def is_founded(view: WarehousePass, reported: Reported) -> bool:
     """From then on, services can rely on it, because no member may start without data any more."""
     told_before = bool((reported.status.get("keeper") or {}).get("founded"))
     written = view.warehouse.ensemble.founded and not view.observed.objects_differ
     return told_before or written
 
 
-def is_resized(view: View) -> bool:
+def is_resized(view: WarehousePass) -> bool:
     ensemble = view.warehouse.ensemble
     as_wanted = ensemble.settled and len(ensemble.members) == view.warehouse.keeper.replicas
     return ensemble.founded and not as_wanted
 
 
-def conditions_of(view: View, phase: str) -> list[Condition]:
+def conditions_of(view: WarehousePass, phase: str) -> list[Condition]:
     step, observed, warehouse = view.step, view.observed, view.warehouse
     majority = has_majority(warehouse, observed)
     ready = phase in SERVING

@@ -16,11 +16,11 @@ from control.operations.deployments.checks import check_configuration, check_fix
 from control.operations.deployments.deployment import Deployment, open_deployment
 from control.operations.deployments.failure import DeploymentFailedError
 from control.operations.deployments.listener import Listener
-from control.operations.deployments.lost import is_interrupted, take_in_lost, take_in_planned
-from control.operations.deployments.lost_plan import FailedCreates, PlannedCreates
 from control.operations.deployments.operation import Outcome, Result
 from control.operations.deployments.pending import settle_pending
 from control.operations.deployments.runs import DEFAULTS, Options, attempt, succeeded
+from control.operations.deployments.unrecorded import is_interrupted, take_in_lost, take_in_planned
+from control.operations.deployments.unrecorded_plan import FailedCreates, PlannedCreates
 
 MOST_ATTEMPTS = 3
 SILENT = Listener()

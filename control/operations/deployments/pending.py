@@ -65,7 +65,7 @@ def refuse_concurrent_engine(deployment: Deployment, listener: Listener) -> None
 def once_made(
     deployment: Deployment, creates: Sequence[Pending], listener: Listener, *, leaving: bool
 ) -> Settling:
-    from control.operations.deployments.pending_plan import said, settling
+    from control.operations.deployments.pending_plan import settling, sight_text
 
     started_s, reported = time.monotonic(), set[str]()
     while True:
@@ -75,7 +75,7 @@ def once_made(
             return found
         for urn, sight in found.waiting.items():
             if urn not in reported:
-                listener.tell(said("wait   ", urn, sight))
+                listener.tell(sight_text("wait   ", urn, sight))
                 reported.add(urn)
         if late:
             raise OperationError(
@@ -100,9 +100,9 @@ def looked(
 
 
 def refusal(stack: str, settling: Settling) -> OperationError:
-    from control.operations.deployments.pending_plan import said
+    from control.operations.deployments.pending_plan import sight_text
 
-    blocked = [said("blocked", urn, sight) for urn, sight in settling.refused.items()]
+    blocked = [sight_text("blocked", urn, sight) for urn, sight in settling.refused.items()]
     return OperationError(
         "\n".join(
             ["A killed engine was creating these resources, and their state is unclear:", *blocked]

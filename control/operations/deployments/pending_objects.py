@@ -10,8 +10,8 @@ from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from control.contract.moments import optional_moment
-from control.operations.deployments.lost_plan import OBJECTS
 from control.operations.deployments.pending_plan import Fate, Pending, Sight, is_older
+from control.operations.deployments.unrecorded_plan import OBJECTS
 from control.operations.errors import OperationError
 
 if TYPE_CHECKING:

@@ -134,12 +134,12 @@ def settling(sights: Mapping[str, Sight], *, leaving: bool) -> Settling:
 
 def lines(settling: Settling) -> list[str]:
     return [
-        *(said("adopt  ", urn, sight) for urn, sight in settling.taken_in.items()),
-        *(said("drop   ", urn, sight) for urn, sight in settling.forgotten.items()),
+        *(sight_text("adopt  ", urn, sight) for urn, sight in settling.taken_in.items()),
+        *(sight_text("drop   ", urn, sight) for urn, sight in settling.forgotten.items()),
     ]
 
 
-def said(what: str, urn: str, sight: Sight) -> str:
+def sight_text(what: str, urn: str, sight: Sight) -> str:
     resource = resource_of(urn)
     why = WORDS[sight.fate].format(id=sight.id)
     if sight.why:

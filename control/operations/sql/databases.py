@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from itertools import islice
 
-from control.operations.sql.lexer import Kind, Token, tokens
+from control.operations.sql.lexer import Token, TokenKind, tokens
 
 EVERYWHERE = b" ON CLUSTER 'all_groups.default'"
 REPLICATED = b" ENGINE = Replicated"
@@ -22,7 +22,7 @@ SAYS_WHERE = {b"ON", b"UUID"}
 
 def everywhere(statement: bytes) -> bytes:
     """Leaves statements unchanged that specify a cluster, another engine or a path in Keeper."""
-    left = (each for each in tokens(statement) if each.kind is not Kind.BLANK)
+    left = (each for each in tokens(statement) if each.kind is not TokenKind.BLANK)
     words = list(islice(left, 2))  # do not read the rows of an INSERT
     if not any(starts(words, each[:2]) for each in OPENINGS):
         return statement

@@ -43,7 +43,7 @@ COMMENT_EDGE = re.compile(rb"/\*|\*/")
 SEMICOLON = b";"
 
 
-class Kind(Enum):
+class TokenKind(Enum):
     BLANK = auto()
     """White space and comments."""
     QUOTED = auto()
@@ -51,18 +51,23 @@ class Kind(Enum):
     MARK = auto()
 
 
-KINDS = {"blank": Kind.BLANK, "quoted": Kind.QUOTED, "word": Kind.WORD, "mark": Kind.MARK}
+KINDS = {
+    "blank": TokenKind.BLANK,
+    "quoted": TokenKind.QUOTED,
+    "word": TokenKind.WORD,
+    "mark": TokenKind.MARK,
+}
 
 
 class Token(NamedTuple):
-    kind: Kind
+    kind: TokenKind
     text: bytes
     end: int
 
     @property
     def word(self) -> bytes:
         """In upper case, for comparison with keywords; empty if the token is not a word."""
-        return self.text.upper() if self.kind is Kind.WORD else b""
+        return self.text.upper() if self.kind is TokenKind.WORD else b""
 
 
 def tokens(script: bytes, start: int = 0) -> Iterator[Token]:
@@ -83,8 +88,8 @@ def comment(script: bytes, start: int) -> Token:
     for edge in COMMENT_EDGE.finditer(script, start):
         depth += 1 if edge.group() == b"/*" else -1
         if not depth:
-            return Token(Kind.BLANK, script[start : edge.end()], edge.end())
-    return Token(Kind.QUOTED, script[start:], len(script))
+            return Token(TokenKind.BLANK, script[start : edge.end()], edge.end())
+    return Token(TokenKind.QUOTED, script[start:], len(script))
 
 
 def semicolon(script: bytes, start: int) -> int:

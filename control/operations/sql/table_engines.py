@@ -6,7 +6,7 @@ refuses before it creates anything.
 
 from __future__ import annotations
 
-from control.operations.sql.lexer import Kind, tokens
+from control.operations.sql.lexer import TokenKind, tokens
 
 NEEDS_REPLICATION = "Only tables with a Replicated engine"
 """Part of the server's refusal."""
@@ -22,7 +22,7 @@ DEPTH = {b"(": 1, b")": -1}
 
 def with_replicated_engine(statement: bytes) -> bytes | None:
     """None unless it creates a table or a view with an engine of the family."""
-    words = (each for each in tokens(statement) if each.kind is not Kind.BLANK)
+    words = (each for each in tokens(statement) if each.kind is not TokenKind.BLANK)
     previous, depth = next(words, None), 0
     if previous is None or previous.word not in (b"CREATE", b"REPLACE"):
         return None

@@ -22,9 +22,9 @@ from control.operations.access_view import AccessPolicyView, AccessRequestView
 from control.operations.cluster import SERVICE
 from control.operations.errors import OperationError
 from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.answers import success
 from control.server.api.bodies import Body
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.clusters.cluster_state import uid_of
 from control.server.database.tables.infrastructure import Infrastructure
 from control.server.database.tables.organization import ActorKind

@@ -10,9 +10,9 @@ from fastapi import APIRouter, Query, Response
 from sqlalchemy import select
 
 from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.answers import success
 from control.server.api.paging import Page, parsed
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.database.tables.organization import Activity
 from control.server.identity.permissions import Permission
 

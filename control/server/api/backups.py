@@ -15,9 +15,9 @@ from control.operations.backups import Backups
 from control.operations.cluster import BACKUP, Document
 from control.operations.warehouses import Warehouses
 from control.server.api.access import ServiceAccess, on_service
-from control.server.api.answers import success
 from control.server.api.bodies import Body
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.clusters.cluster_state import uid_of
 from control.server.database.tables.base import now
 from control.server.identity.permissions import Permission
@@ -27,7 +27,7 @@ from control.warehouses.backups.backup import (
     RETENTION_HOURS,
     BackupPhase,
 )
-from control.warehouses.backups.backup_objects import plan_from
+from control.warehouses.backups.backup_record import plan_from
 
 SERVICE_PATH = "/organizations/{organization_id}/services/{service_id}"
 STATUSES = {

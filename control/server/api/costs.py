@@ -19,9 +19,9 @@ from control.costs.estimates import (
 )
 from control.costs.prices import CloudRates
 from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.answers import success
 from control.server.api.bodies import Body
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.api.tag_filter import has_tags, wanted_tags
 from control.server.database.tables.infrastructure import Infrastructure
 from control.server.database.tables.usage import DailyCost

@@ -7,7 +7,7 @@ from sqlalchemy import text
 from sqlalchemy.exc import SQLAlchemyError
 
 from control.server.api.access import plane_of
-from control.server.api.answers import json_response
+from control.server.api.responses import json_response
 
 PATH = "/health"
 router = APIRouter()

@@ -13,10 +13,10 @@ from pydantic.alias_generators import to_camel
 from control.operations.cluster import SERVICE
 from control.operations.deployments.preflight import Check, Preflight
 from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.answers import success
 from control.server.api.bodies import Body
 from control.server.api.organizations import summary
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState
 from control.server.database.tables.organization import Activity
 from control.server.identity.permissions import Permission

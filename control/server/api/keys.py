@@ -13,10 +13,10 @@ from sqlalchemy import select
 
 from control.server.api.access import OrganizationAccess, on_organization
 from control.server.api.access_lists import ListedAddress
-from control.server.api.answers import success
 from control.server.api.assigned_roles import assigned, legacy_names, wanted_roles
 from control.server.api.bodies import Body
 from control.server.api.paging import OnePage
+from control.server.api.responses import success
 from control.server.database.tables.organization import ActorKind, Key
 from control.server.identity import keys
 from control.server.identity.assigned_roles import roles_by_actor

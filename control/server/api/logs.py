@@ -12,7 +12,7 @@ from control.operations.pod_logs import LogQuery
 from control.operations.service_logs import ServiceLogs
 from control.operations.service_view import service_view
 from control.server.api.access import ServiceAccess, on_service
-from control.server.api.answers import success
+from control.server.api.responses import success
 from control.server.identity.permissions import Permission
 
 LONGEST_MINUTES = 365 * 24 * 60

@@ -10,10 +10,10 @@ from fastapi import APIRouter, Response
 from pydantic import Field, field_validator
 
 from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.answers import success
 from control.server.api.assigned_roles import assigned, person_role, wanted_roles
 from control.server.api.bodies import Body
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.identity import invitations, members
 from control.server.identity.invitations import RoledInvitation
 from control.server.identity.members import RoledMember

@@ -29,8 +29,8 @@ from control.server.api.access import (
     on_service,
     unlimited_access,
 )
-from control.server.api.answers import json_response, success
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import json_response, success
 from control.server.clusters.cluster_state import uid_of
 from control.server.clusters.clusters import KnownService
 from control.server.database.tables.base import now

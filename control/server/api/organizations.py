@@ -15,9 +15,9 @@ from control.server.api.access import (
     changed,
     on_organization,
 )
-from control.server.api.answers import success
 from control.server.api.bodies import Body
 from control.server.api.paging import OnePage
+from control.server.api.responses import success
 from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState
 from control.server.database.tables.organization import ActorKind, Organization
 from control.server.identity.permissions import Permission

@@ -12,8 +12,8 @@ from control.contract.scaling_schema import LARGEST_GIB
 from control.operations.cluster import CONFIG_MAP, NODE, Cluster
 from control.scaling.profiles import largest_on, profiles
 from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.answers import success
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.identity.permissions import Permission
 from control.telemetry.hourly_usage import quantity
 

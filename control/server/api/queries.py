@@ -23,10 +23,10 @@ from control.operations.service_view import service_view
 from control.operations.sql.console import Console, ConsoleRole, find_console
 from control.operations.sql.databases import everywhere
 from control.server.api.access import Access, plane_of, unlimited_access
-from control.server.api.answers import json_response
 from control.server.api.bodies import Body, described
 from control.server.api.problems import ApiError, Problem
 from control.server.api.query_exchange import Query, QueryResponse
+from control.server.api.responses import json_response
 from control.server.clusters.clusters import KnownService
 from control.server.database.tables.organization import ActorKind
 from control.server.database.tables.query_endpoint import QueryEndpoint

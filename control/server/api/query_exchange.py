@@ -21,8 +21,8 @@ from control.operations.errors import OperationError
 from control.operations.sql.console import EXCEPTION_CODE, Console, post
 from control.operations.sql.table_engines import NEEDS_REPLICATION, with_replicated_engine
 from control.operations.sql.target import Target, client_for
-from control.server.api.answers import failure
 from control.server.api.problems import ApiError, Problem, translated
+from control.server.api.responses import failure
 
 MOST_QUERIES = 200
 """Concurrent queries in each server process. Additional ones wait."""

@@ -7,8 +7,8 @@ from typing import Annotated, Any
 from fastapi import APIRouter, Response
 
 from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.answers import success
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.identity.permissions import Permission
 from control.server.quotas import Quota, quotas
 

@@ -9,9 +9,9 @@ from fastapi import APIRouter, Response
 from pydantic import AfterValidator, BeforeValidator, Field, PlainSerializer
 
 from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.answers import success
 from control.server.api.bodies import Body
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.identity import roles
 from control.server.identity.actors import Actor, parse_actor
 from control.server.identity.permissions import (

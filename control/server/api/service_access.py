@@ -15,8 +15,8 @@ from sqlalchemy.orm import Session
 from control.operations.cluster import Document
 from control.operations.errors import OperationError
 from control.server.api.access import ServiceAccess, on_service
-from control.server.api.answers import success
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.api.service_bodies import PasswordBody, PrivateEndpointBody, QueryEndpointBody
 from control.server.api.services import SERVICE, services_of, warehouses_of
 from control.server.database.tables.organization import Key

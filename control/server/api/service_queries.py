@@ -13,7 +13,7 @@ from control.operations.query_shapes import LONGEST, Order, QueryShape
 from control.operations.service_queries import service_queries
 from control.operations.service_view import service_view
 from control.server.api.access import ServiceAccess, on_service
-from control.server.api.answers import success
+from control.server.api.responses import success
 from control.server.identity.permissions import Permission
 
 LONGEST_MINUTES = int(LONGEST.total_seconds() // 60)

@@ -13,10 +13,10 @@ from control.operations.service_scaling import Scaling, scaled
 from control.operations.weekly_schedule import SUNDAY_FIRST, WeeklyEntry, restored, rules
 from control.scaling.upgrading import WINDOW_HOURS
 from control.server.api.access import ServiceAccess, on_service
-from control.server.api.answers import success
 from control.server.api.problems import ApiError, Problem
-from control.server.api.service_answers import changed_answer
+from control.server.api.responses import success
 from control.server.api.service_bodies import EntryBody, ScalingBody, ScheduleBody, WindowBody
+from control.server.api.service_responses import changed_answer
 from control.server.api.services import SERVICE, services_of, warehouses_of
 from control.server.identity.permissions import Permission
 from control.server.quotas import largest_replicas, refuse_growth_beyond_quotas

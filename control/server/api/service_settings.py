@@ -9,8 +9,8 @@ from fastapi import APIRouter, Response
 from control.contract.query_settings import QUERY_SETTINGS, QuerySetting, Value
 from control.operations.query_settings import checked_settings, known_setting
 from control.server.api.access import ServiceAccess, on_service
-from control.server.api.answers import success
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.api.service_bodies import SettingsBody
 from control.server.api.services import SERVICE, services_of
 from control.server.identity.permissions import Permission

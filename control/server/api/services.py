@@ -25,9 +25,8 @@ from control.server.api.access import (
     on_organization,
     on_service,
 )
-from control.server.api.answers import success
 from control.server.api.problems import ApiError, Problem
-from control.server.api.service_answers import changed_answer, service_answer, services_answer
+from control.server.api.responses import success
 from control.server.api.service_bodies import (
     EndpointBody,
     IdChange,
@@ -36,6 +35,7 @@ from control.server.api.service_bodies import (
     StateBody,
     TagChange,
 )
+from control.server.api.service_responses import changed_answer, service_answer, services_answer
 from control.server.api.tag_filter import wanted_tags
 from control.server.clusters.cluster_state import uid_of
 from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState

@@ -9,9 +9,9 @@ from pydantic import Field, SecretStr
 from starlette.responses import RedirectResponse
 
 from control.server.api.access import Access, access, plane_of
-from control.server.api.answers import success
 from control.server.api.bodies import Body
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.control_plane import ControlPlane
 from control.server.database.tables.organization import ActorKind, Person
 from control.server.identity import sign_in

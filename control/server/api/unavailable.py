@@ -10,8 +10,8 @@ from typing import Annotated, Any
 from fastapi import APIRouter, Response
 
 from control.server.api.access import OrganizationAccess, on_organization, on_service
-from control.server.api.answers import success
 from control.server.api.problems import ApiError, Problem
+from control.server.api.responses import success
 from control.server.identity.permissions import Permission
 
 ORGANIZATION = "/organizations/{organization_id}"

@@ -10,7 +10,7 @@ from sqlalchemy import select
 from control.operations.errors import InvalidRequestError
 from control.server.database.database import Database
 from control.server.database.tables.organization import Person
-from control.server.identity.guessing import count_attempt, count_success, subjects
+from control.server.identity.password_throttling import count_attempt, count_success, subjects
 from control.server.identity.secrets import hash_password, new_token, password_matches
 
 SHORTEST_PASSWORD, LONGEST_PASSWORD = 12, 1000

@@ -8,8 +8,8 @@ from uuid import UUID
 from pydantic.alias_generators import to_camel
 
 from control.operations.redaction import MASK
-from control.server.api.answers import plain
 from control.server.api.bodies import is_secret
+from control.server.api.responses import plain
 from control.server.database.tables.organization import Activity
 from control.server.identity.caller import Caller
 

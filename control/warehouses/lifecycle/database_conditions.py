@@ -1,12 +1,12 @@
 """Condition of a service for databases that exist only on one of its replicas."""
 
-from control.scaling.replicas import ReplicaSeen, Seen
+from control.scaling.replicas import ObservedReplicas, ReplicaSeen
 from control.warehouses.lifecycle.status import Condition
 
 WAITS_FOR_QUERIES = "it will be shared once no queries are running on that replica"
 
 
-def database_conditions(seen: Seen) -> list[Condition]:
+def database_conditions(seen: ObservedReplicas) -> list[Condition]:
     """Empty if every database exists on all replicas."""
     found = [told for replica in seen.replicas for told in local_databases(replica)]
     if not found:

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from control.scaling.replicas import Seen
+from control.scaling.replicas import ObservedReplicas
 from control.scaling.selection import capacity, matching
 
 
@@ -24,7 +24,7 @@ NEVER_RAN = (None, Phase.PENDING, Phase.CREATING)
 ASLEEP = (Phase.STOPPED, Phase.IDLE, Phase.WAKING, Phase.STOPPING)
 
 
-def running_phase(seen: Seen, previous: Phase | None) -> Phase:
+def running_phase(seen: ObservedReplicas, previous: Phase | None) -> Phase:
     """Phase of a service that should be running."""
     up, wanted = capacity(seen), seen.wanted.replicas
     same = matching(seen)

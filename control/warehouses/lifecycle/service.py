@@ -7,12 +7,12 @@ from control.contract.model import Desired, Retention, Service, Warehouse
 from control.scaling.database_changes import tidy
 from control.scaling.removal import next_removal, parting
 from control.scaling.replacement import next_step, record
-from control.scaling.replicas import PodPhase, ReplicaSeen, Seen
+from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from control.scaling.selection import rids
 from control.scaling.steps import Action, Operation, Reason, Step
 from control.warehouses.admission import Verdict
 from control.warehouses.lifecycle.phases import Phase, running_phase
-from control.warehouses.lifecycle.resting import Rest, rest_step, resume, wait_for_primary
+from control.warehouses.lifecycle.sleep_steps import Rest, rest_step, resume, wait_for_primary
 from control.warehouses.lifecycle.steps import act, guard, halt, wait
 
 
@@ -22,7 +22,7 @@ class ServiceSeen:
     warehouse: Warehouse | None
     verdict: Verdict
     stop_verdict: Verdict
-    replicas: Seen
+    replicas: ObservedReplicas
     secondaries: tuple[str, ...] = ()
     primary_deleting: bool = False
     objects_differ: bool = False

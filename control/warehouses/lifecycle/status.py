@@ -8,12 +8,12 @@ from typing import Any
 from control.contract.model import UNIT_GIB, Service, Warehouse, tag_of
 from control.contract.objects import moment_from, moment_text
 from control.scaling.idling import Awake
-from control.scaling.replicas import PodPhase, ReplicaSeen, Seen
+from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from control.scaling.selection import capacity
 from control.scaling.steps import Operation, Reason, State, Step
 from control.warehouses.admission import Verdict
 from control.warehouses.keeper.ensemble import ensemble_rows
-from control.warehouses.lifecycle.idle_memory import IdleMemory, idle_memory_from, idle_status
+from control.warehouses.lifecycle.idle_state import IdleMemory, idle_memory_from, idle_status
 from control.warehouses.lifecycle.phases import Phase
 from control.warehouses.manifests.service import endpoints
 from control.warehouses.server.storage_profiles import PROFILES
@@ -95,7 +95,7 @@ def service_status(
     *,
     service: Service,
     image: str,
-    seen: Seen,
+    seen: ObservedReplicas,
     pods: Mapping[str, tuple[str, str]],
     phase: Phase,
     op: Operation | None,
@@ -160,7 +160,12 @@ def replica_phase(replica: ReplicaSeen) -> str:
 
 
 def service_conditions(
-    service: Service, verdict: Verdict, seen: Seen, phase: Phase, step: Step, op: Operation | None
+    service: Service,
+    verdict: Verdict,
+    seen: ObservedReplicas,
+    phase: Phase,
+    step: Step,
+    op: Operation | None,
 ) -> list[Condition]:
     up, wanted = capacity(seen), service.replicas
     serves = phase in (Phase.RUNNING, Phase.SCALING, Phase.QUIESCING) and up > 0

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from control.contract.model import Service, Size
 from control.contract.query_settings import own_defaults
 from control.warehouses.server.passwords import DEFAULT_USER, OPERATOR_USER
+from control.warehouses.server.query_limits import query_limits
 from control.warehouses.server.storage_profiles import PROFILES
 from control.warehouses.server.xml_document import Node, xml_document
 
@@ -70,8 +71,7 @@ def profiles(profile: str, service: Service) -> Mapping[str, Node]:
 
 def query_settings(profile: str, size: Size) -> Mapping[str, Node]:
     return {
-        "max_memory_usage": size.memory_bytes * 8 // 10,
-        "max_threads": size.cpus,
+        **query_limits(size),
         "default_table_engine": PROFILES[profile].table_engine,
         "database_replicated_allow_only_replicated_engine": True,
         "distributed_ddl_output_mode": "none_only_active",

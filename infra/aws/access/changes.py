@@ -45,7 +45,7 @@ class Target:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Change:
+class RoleChange:
     """One API call to make."""
 
     text: str
@@ -91,7 +91,7 @@ def targets(scope: Scope, level: Level, entering: Mapping[str, Entrance]) -> tup
 
 
 @dataclass(frozen=True, kw_only=True)
-class Seen:
+class AccessState:
     """Existing roles, disabled roles, and the roles with access to the cluster."""
 
     roles: frozenset[str]
@@ -100,7 +100,7 @@ class Seen:
     """ARNs; None if there is no cluster."""
 
 
-def decide(wanted: Iterable[Target], seen: Seen, scope: Scope) -> Iterator[Change]:
+def decide(wanted: Iterable[Target], seen: AccessState, scope: Scope) -> Iterator[RoleChange]:
     """Permissions are revoked before cluster access, and restored after it."""
     for target in wanted:
         if target.role not in seen.roles:
@@ -118,8 +118,8 @@ def decide(wanted: Iterable[Target], seen: Seen, scope: Scope) -> Iterator[Chang
         yield from reopen(target, target.entrance, scope)
 
 
-def silence(target: Target) -> Change:
-    return Change(
+def silence(target: Target) -> RoleChange:
+    return RoleChange(
         text=f"deny everything to {target.role}",
         service="iam",
         call="put_role_policy",
@@ -131,8 +131,8 @@ def silence(target: Target) -> Change:
     )
 
 
-def unsilence(target: Target) -> Change:
-    return Change(
+def unsilence(target: Target) -> RoleChange:
+    return RoleChange(
         text=f"restore the permissions of {target.role}",
         service="iam",
         call="delete_role_policy",
@@ -140,8 +140,8 @@ def unsilence(target: Target) -> Change:
     )
 
 
-def close(target: Target, scope: Scope) -> Change:
-    return Change(
+def close(target: Target, scope: Scope) -> RoleChange:
+    return RoleChange(
         text=f"remove the cluster access of {target.role}",
         service="eks",
         call="delete_access_entry",
@@ -149,11 +149,11 @@ def close(target: Target, scope: Scope) -> Change:
     )
 
 
-def reopen(target: Target, entrance: Entrance, scope: Scope) -> Iterator[Change]:
+def reopen(target: Target, entrance: Entrance, scope: Scope) -> Iterator[RoleChange]:
     """A reader gets the permissions of its Kubernetes group, and no EKS access policy."""
     where = {"clusterName": scope.cluster_name, "principalArn": target.arn}
     groups = {"kubernetesGroups": [READERS]} if entrance is Entrance.READER else {}
-    yield Change(
+    yield RoleChange(
         text=f"restore the cluster access of {target.role}",
         service="eks",
         call="create_access_entry",
@@ -161,7 +161,7 @@ def reopen(target: Target, entrance: Entrance, scope: Scope) -> Iterator[Change]
     )
     if entrance is Entrance.READER:
         return
-    yield Change(
+    yield RoleChange(
         text=f"make {target.role} a cluster administrator",
         service="eks",
         call="associate_access_policy",
@@ -173,7 +173,7 @@ def reopen(target: Target, entrance: Entrance, scope: Scope) -> Iterator[Change]
     )
 
 
-def find_seen(clients: dict[str, Any], wanted: Iterable[Target], scope: Scope) -> Seen:
+def find_seen(clients: dict[str, Any], wanted: Iterable[Target], scope: Scope) -> AccessState:
     roles, silenced = set(), set()
     for target in wanted:
         try:
@@ -185,7 +185,7 @@ def find_seen(clients: dict[str, Any], wanted: Iterable[Target], scope: Scope) -
         roles.add(target.role)
         if SILENCE in names:
             silenced.add(target.role)
-    return Seen(
+    return AccessState(
         roles=frozenset(roles),
         silenced=frozenset(silenced),
         entries=find_entries(clients["eks"], scope.cluster_name),
@@ -202,7 +202,7 @@ def find_entries(eks: Any, cluster: str) -> frozenset[str] | None:
         return None
 
 
-def apply(clients: dict[str, Any], change: Change) -> None:
+def apply(clients: dict[str, Any], change: RoleChange) -> None:
     """Ignores changes that somebody else has already made."""
     try:
         getattr(clients[change.service], change.call)(**change.params)

@@ -145,7 +145,7 @@ def change(stack: str | None, level: "Level", *, yes: bool) -> None:
 
 def plan_of(stack: str | None) -> "AccessPlan":
     from control.operations.errors import InvalidRequestError
-    from infra.aws.access.wanted import planned
+    from infra.aws.access.onboarding_settings import planned
     from infra.config.stack import StackConfig
 
     _, config = read_stack(stack)

@@ -4,8 +4,8 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from control.operations.deployments.operator_access import OperatorAccess, Permission, Role
+from infra.aws.access.onboarding_settings import planned
 from infra.aws.access.rows import Row
-from infra.aws.access.wanted import planned
 from infra.config.stack import StackConfig
 from permissions.aws.onboarding.plan import AccessPlan
 from permissions.aws.rows import Condition, Grant

@@ -7,8 +7,8 @@ from typing import Any
 from control.operations.aws.clients import Environment, clients
 from control.operations.deployments.operator_access import Level, Step
 from control.operations.errors import InvalidRequestError, OperationError
-from infra.aws.access.changes import Change, apply, decide, find_seen, targets
-from infra.aws.access.entrances import entrances
+from infra.aws.access.changes import RoleChange, apply, decide, find_seen, targets
+from infra.aws.access.cluster_roles import entrances
 from infra.aws.scope import scope
 from infra.config.stack import StackConfig
 
@@ -29,7 +29,7 @@ def access_steps(config: StackConfig, level: Level, environment: Environment) ->
     return tuple(step(services, change) for change in changes)
 
 
-def step(services: dict[str, Any], change: Change) -> Step:
+def step(services: dict[str, Any], change: RoleChange) -> Step:
     def make() -> None:
         with explained():
             apply(services, change)

@@ -4,7 +4,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from control.operations.errors import InvalidRequestError
-from infra.aws.access.wanted import planned
+from infra.aws.access.onboarding_settings import planned
 from infra.config.stack import StackConfig
 from permissions.aws.onboarding.cloudformation import cloudformation
 from permissions.aws.onboarding.plan import AccessPlan

@@ -1,7 +1,7 @@
 """Resources that remain after a deployment is deleted, because onboarding or the account's owner
 created them."""
 
-from infra.aws.access.wanted import wanted
+from infra.aws.access.onboarding_settings import wanted
 from infra.aws.orphans.item import Item
 from infra.aws.orphans.scan import Expected, nothing
 from infra.config.stack import StackConfig

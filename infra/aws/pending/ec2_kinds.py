@@ -20,12 +20,12 @@ from components.aws.inventory import (
     ResourceType,
 )
 from infra.aws.listing import entries, pairs
-from infra.aws.pending.seen import (
+from infra.aws.pending.candidate import (
+    Candidate,
     Look,
     PendingKind,
     Place,
     Props,
-    Seen,
     lives,
     moment,
     name_of,
@@ -87,7 +87,7 @@ def by_tags(
     `rights`."""
     how = resource.listed
 
-    def look(place: Place, inputs: Props) -> Iterator[Seen]:
+    def look(place: Place, inputs: Props) -> Iterator[Candidate]:
         wanted = own_tags(place, inputs)
         asked = [
             *({"Name": f"tag:{tag}", "Values": [value]} for tag, value in wanted.items()),
@@ -96,7 +96,7 @@ def by_tags(
         for raw in paged(place, how.operation, how.key, **{argument: asked}):
             tags = pairs(raw.get("Tags"))
             if state(raw) not in GONE and wanted.items() <= tags.items():
-                yield Seen(
+                yield Candidate(
                     id=raw[how.id],
                     tags=tags,
                     life=lives(making, failed)(state(raw)),
@@ -111,18 +111,18 @@ def paged(place: Place, operation: str, key: str, **asked: object) -> Iterator[P
     return entries(place.client("ec2"), operation, key, **asked)
 
 
-def by_group_name(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_group_name(place: Place, inputs: Props) -> Iterator[Candidate]:
     same = filters(group_name=inputs["name"], vpc_id=inputs["vpcId"])
     for raw in paged(place, "describe_security_groups", "SecurityGroups", Filters=same):
         tags = pairs(raw.get("Tags"))
-        yield Seen(id=raw["GroupId"], tags=tags, in_use=with_interfaces(place, raw))
+        yield Candidate(id=raw["GroupId"], tags=tags, in_use=with_interfaces(place, raw))
 
 
-def by_template_name(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_template_name(place: Place, inputs: Props) -> Iterator[Candidate]:
     same = filters(launch_template_name=inputs["name"])
     for raw in paged(place, "describe_launch_templates", "LaunchTemplates", Filters=same):
         tags, made_at = pairs(raw.get("Tags")), moment(raw.get("CreateTime"))
-        yield Seen(id=raw["LaunchTemplateId"], tags=tags, made_at=made_at)
+        yield Candidate(id=raw["LaunchTemplateId"], tags=tags, made_at=made_at)
 
 
 DESTINATIONS = {
@@ -132,7 +132,7 @@ DESTINATIONS = {
 }
 
 
-def by_destination(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_destination(place: Place, inputs: Props) -> Iterator[Candidate]:
     table = inputs["routeTableId"]
     same = filters(route_table_id=table)
     for found in paged(place, "describe_route_tables", "RouteTables", Filters=same):
@@ -141,20 +141,20 @@ def by_destination(place: Place, inputs: Props) -> Iterator[Seen]:
                 wanted = inputs.get(prop)
                 if wanted and route.get(field) == wanted and route.get("GatewayId") != "local":
                     number = zlib.crc32(wanted.encode())
-                    yield Seen(id=f"{table}_{wanted}", also=(f"r-{table}{number}",))
+                    yield Candidate(id=f"{table}_{wanted}", also=(f"r-{table}{number}",))
 
 
-def by_place(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_place(place: Place, inputs: Props) -> Iterator[Candidate]:
     table = inputs["routeTableId"]
     held = inputs.get("subnetId") or inputs.get("gatewayId")
     same = filters(route_table_id=table)
     for found in paged(place, "describe_route_tables", "RouteTables", Filters=same):
         for each in found.get("Associations", []):
             if held in (each.get("SubnetId"), each.get("GatewayId")):
-                yield Seen(id=f"{held}/{table}", also=(each["RouteTableAssociationId"],))
+                yield Candidate(id=f"{held}/{table}", also=(each["RouteTableAssociationId"],))
 
 
-def by_connection(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_connection(place: Place, inputs: Props) -> Iterator[Candidate]:
     service, endpoint = inputs["vpcEndpointServiceId"], inputs["vpcEndpointId"]
     same = filters(service_id=service, vpc_endpoint_id=endpoint)
     found = paged(
@@ -162,7 +162,7 @@ def by_connection(place: Place, inputs: Props) -> Iterator[Seen]:
     )
     for raw in found:
         if raw["VpcEndpointState"] in ("available", "pending"):
-            yield Seen(id=f"{service}_{endpoint}")
+            yield Candidate(id=f"{service}_{endpoint}")
 
 
 RULE = {"fromPort": "FromPort", "toPort": "ToPort", "cidrIpv4": "CidrIpv4"}
@@ -172,7 +172,7 @@ def by_rule(direction: str) -> Look:
     """Only in the same group and direction, because rules in different groups can have the same
     name."""
 
-    def look(place: Place, inputs: Props) -> Iterator[Seen]:
+    def look(place: Place, inputs: Props) -> Iterator[Candidate]:
         same = filters(group_id=inputs["securityGroupId"])
         found = paged(place, "describe_security_group_rules", "SecurityGroupRules", Filters=same)
         for raw in found:
@@ -180,7 +180,7 @@ def by_rule(direction: str) -> Look:
             told = "egress" if raw["IsEgress"] else "ingress"
             alike = all(raw.get(f) == inputs[p] for p, f in RULE.items() if p in inputs)
             if alike and told == direction and tags.get("Name") == name_of(inputs):
-                yield Seen(id=raw["SecurityGroupRuleId"], tags=tags)
+                yield Candidate(id=raw["SecurityGroupRuleId"], tags=tags)
 
     return look
 

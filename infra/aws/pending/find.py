@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any
 from components.aws.inventory import INVENTORY, Mark
 from control.operations.aws.clients import ClientOf, Environment, assume_role, clients
 from control.operations.deployments.pending_plan import Fate, Pending, Sight
+from infra.aws.pending.candidate import PendingKind, Place
 from infra.aws.pending.kinds import KINDS
-from infra.aws.pending.seen import PendingKind, Place
 
 if TYPE_CHECKING:
     from infra.config.stack import StackConfig
@@ -40,7 +40,7 @@ def guarded(
 ) -> Sight:
     from botocore.exceptions import BotoCoreError, ClientError
 
-    from infra.aws.pending.judge import sight
+    from infra.aws.pending.ownership import sight
 
     try:
         place = clients.place(pending, config)

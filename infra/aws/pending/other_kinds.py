@@ -15,7 +15,15 @@ from components.aws.inventory import (
     ROLE,
 )
 from infra.aws.listing import pairs
-from infra.aws.pending.seen import PendingKind, Place, Props, Seen, lives, moment, own_tags
+from infra.aws.pending.candidate import (
+    Candidate,
+    PendingKind,
+    Place,
+    Props,
+    lives,
+    moment,
+    own_tags,
+)
 
 EKS_LIFE = lives(making=("creating", "pending"), failed=("failed", "create_failed"))
 EKS_GONE = ("deleting",)
@@ -26,13 +34,13 @@ DYING_KEYS = ("PendingDeletion", "PendingReplicaDeletion")
 def by_eks_name(operation: str, key: str, **parts: str) -> Any:
     """`parts` maps arguments of the call to properties; the resource ID consists of them."""
 
-    def look(place: Place, inputs: Props) -> Iterator[Seen]:
+    def look(place: Place, inputs: Props) -> Iterator[Candidate]:
         asked = {argument: inputs[prop] for argument, prop in parts.items()}
         found = getattr(place.client("eks"), operation)(**asked)[key]
         told = str(found.get("status") or "").lower()
         if told not in EKS_GONE:
             id_ = ":".join(asked.values())
-            yield Seen(
+            yield Candidate(
                 id=id_,
                 tags=pairs(found.get("tags")),
                 life=EKS_LIFE(told),
@@ -42,7 +50,7 @@ def by_eks_name(operation: str, key: str, **parts: str) -> Any:
     return look
 
 
-def by_service_account(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_service_account(place: Place, inputs: Props) -> Iterator[Candidate]:
     eks, cluster = place.client("eks"), inputs["clusterName"]
     pages = eks.get_paginator("list_pod_identity_associations").paginate(
         clusterName=cluster, namespace=inputs["namespace"], serviceAccount=inputs["serviceAccount"]
@@ -51,7 +59,7 @@ def by_service_account(place: Place, inputs: Props) -> Iterator[Seen]:
         for each in page["associations"]:
             number = each["associationId"]
             found = eks.describe_pod_identity_association(clusterName=cluster, associationId=number)
-            yield Seen(
+            yield Candidate(
                 id=f"{cluster},{number}",
                 also=(number,),
                 tags=pairs(found["association"].get("tags")),
@@ -59,33 +67,33 @@ def by_service_account(place: Place, inputs: Props) -> Iterator[Seen]:
             )
 
 
-def by_role_name(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_role_name(place: Place, inputs: Props) -> Iterator[Candidate]:
     role = place.client("iam").get_role(RoleName=inputs["name"])["Role"]
     tags, made_at = pairs(role.get("Tags")), moment(role["CreateDate"])
-    yield Seen(id=role["RoleName"], tags=tags, made_at=made_at)
+    yield Candidate(id=role["RoleName"], tags=tags, made_at=made_at)
 
 
-def by_policy_name(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_policy_name(place: Place, inputs: Props) -> Iterator[Candidate]:
     arn = f"{place.arn('iam')}policy{inputs.get('path') or '/'}{inputs['name']}"
     policy = place.client("iam").get_policy(PolicyArn=arn)["Policy"]
-    yield Seen(id=arn, tags=pairs(policy.get("Tags")), made_at=moment(policy["CreateDate"]))
+    yield Candidate(id=arn, tags=pairs(policy.get("Tags")), made_at=moment(policy["CreateDate"]))
 
 
-def by_profile_name(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_profile_name(place: Place, inputs: Props) -> Iterator[Candidate]:
     found = place.client("iam").get_instance_profile(InstanceProfileName=inputs["name"])
     profile = found["InstanceProfile"]
     tags, made_at = pairs(profile.get("Tags")), moment(profile["CreateDate"])
-    yield Seen(id=profile["InstanceProfileName"], tags=tags, made_at=made_at)
+    yield Candidate(id=profile["InstanceProfileName"], tags=tags, made_at=made_at)
 
 
-def by_issuer(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_issuer(place: Place, inputs: Props) -> Iterator[Candidate]:
     issuer = str(inputs["url"]).removeprefix("https://")
     arn = f"{place.arn('iam')}oidc-provider/{issuer}"
     found = place.client("iam").get_open_id_connect_provider(OpenIDConnectProviderArn=arn)
-    yield Seen(id=arn, tags=pairs(found.get("Tags")), made_at=moment(found["CreateDate"]))
+    yield Candidate(id=arn, tags=pairs(found.get("Tags")), made_at=moment(found["CreateDate"]))
 
 
-def by_alias(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_alias(place: Place, inputs: Props) -> Iterator[Candidate]:
     """An alias has no tags. It is ours if it refers to the expected key."""
     wanted = str(inputs["targetKeyId"]).rpartition("/")[2]
     for page in place.client("kms").get_paginator("list_aliases").paginate():
@@ -93,10 +101,10 @@ def by_alias(place: Place, inputs: Props) -> Iterator[Seen]:
             if alias["AliasName"] == inputs["name"]:
                 target = str(alias.get("TargetKeyId"))
                 stranger = "" if target == wanted else f"refers to another key, {target}"
-                yield Seen(id=alias["AliasName"], stranger=stranger)
+                yield Candidate(id=alias["AliasName"], stranger=stranger)
 
 
-def by_key_tags(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_key_tags(place: Place, inputs: Props) -> Iterator[Candidate]:
     """KMS cannot filter by tag, so the tags of every key are read."""
     kms, wanted = place.client("kms"), own_tags(place, inputs)
     for page in kms.get_paginator("list_keys").paginate():
@@ -106,7 +114,7 @@ def by_key_tags(place: Place, inputs: Props) -> Iterator[Seen]:
                 continue
             found = kms.describe_key(KeyId=key["KeyId"])["KeyMetadata"]
             if found["KeyState"] not in DYING_KEYS:
-                yield Seen(id=key["KeyId"], tags=tags, made_at=moment(found["CreationDate"]))
+                yield Candidate(id=key["KeyId"], tags=tags, made_at=moment(found["CreationDate"]))
 
 
 def key_tags(place: Place, kms: Any, key: str) -> dict[str, str]:
@@ -122,17 +130,17 @@ def key_tags(place: Place, kms: Any, key: str) -> dict[str, str]:
     return pairs(found)
 
 
-def by_group(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_group(place: Place, inputs: Props) -> Iterator[Candidate]:
     logs, name = place.client("logs"), inputs["name"]
     for page in logs.get_paginator("describe_log_groups").paginate(logGroupNamePrefix=name):
         for group in page["logGroups"]:
             if group["logGroupName"] == name:
                 arn = f"{place.arn('logs', place.region)}log-group:{name}"
                 tags = logs.list_tags_for_resource(resourceArn=arn)["tags"]
-                yield Seen(id=name, tags=tags, made_at=moment(group["creationTime"]))
+                yield Candidate(id=name, tags=tags, made_at=moment(group["creationTime"]))
 
 
-def by_bucket(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_bucket(place: Place, inputs: Props) -> Iterator[Candidate]:
     """Only in this account; AWS rejects the request if another account owns the bucket."""
     from botocore.exceptions import ClientError
 
@@ -143,7 +151,7 @@ def by_bucket(place: Place, inputs: Props) -> Iterator[Seen]:
         if error.response["Error"]["Code"] != "NoSuchTagSet":
             raise
         tags = []
-    yield Seen(id=name, tags=pairs(tags), in_use=kept(s3, name))
+    yield Candidate(id=name, tags=pairs(tags), in_use=kept(s3, name))
 
 
 def kept(s3: Any, bucket: str) -> str:
@@ -154,7 +162,7 @@ def kept(s3: Any, bucket: str) -> str:
     )
 
 
-def by_share(place: Place, inputs: Props) -> Iterator[Seen]:
+def by_share(place: Place, inputs: Props) -> Iterator[Candidate]:
     """An accepted share exists; the next `up` accepts a pending invitation."""
     arn = inputs["shareArn"]
     found = place.client("ram").get_resource_shares(
@@ -162,7 +170,7 @@ def by_share(place: Place, inputs: Props) -> Iterator[Seen]:
     )["resourceShares"]
     for share in found:
         if share["status"] == "ACTIVE":
-            yield Seen(id=arn)
+            yield Candidate(id=arn)
 
 
 OTHER_KINDS = (

@@ -47,7 +47,7 @@ class Check:
     area: str
     subject: str
     """Area and subject are used if the check itself fails."""
-    look: Look
+    run_preflight: Look
     before_up: Applies = never
     """Whether `byoc up` runs it too, and stops before planning if it finds a problem."""
 
@@ -178,7 +178,7 @@ def image_check(environment: Environment) -> Check:
 
 def look_at_account(config: StackConfig, environment: Environment) -> list[AccountCheck]:
     checks = (*CHECKS, image_check(environment), RIGHTS)
-    return look(config, clients(config.region, environment), environment, checks)
+    return run_preflight(config, clients(config.region, environment), environment, checks)
 
 
 def problems_before_up(config: StackConfig, environment: Environment) -> list[CheckResult]:
@@ -186,12 +186,12 @@ def problems_before_up(config: StackConfig, environment: Environment) -> list[Ch
     checks = [check for check in CHECKS if check.before_up(config, environment)]
     if not checks:
         return []
-    found = look(config, clients(config.region, environment), environment, checks)
+    found = run_preflight(config, clients(config.region, environment), environment, checks)
     results = (result for check in found for result in check.results)
     return [result for result in results if result.outcome == "problem" and result.area != AREA]
 
 
-def look(
+def run_preflight(
     config: StackConfig, own: ClientOf, environment: Environment, checks: Iterable[Check] = CHECKS
 ) -> list[AccountCheck]:
     """`own` are clients with the environment's credentials. If these cannot access the deployment's

@@ -38,13 +38,13 @@ class Running:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Wanted:
+class TargetVersions:
     version: str
     addons: Mapping[Addon, str]
     """Add-on versions that override the tested set."""
 
 
-def plan(running: Running, wanted: Wanted) -> tuple[Step, ...]:
+def plan(running: Running, wanted: TargetVersions) -> tuple[Step, ...]:
     """The steps; empty if the cluster is up to date. Raises UpgradeError if any step is
     impossible."""
     refuse(running, wanted)
@@ -57,7 +57,7 @@ def plan(running: Running, wanted: Wanted) -> tuple[Step, ...]:
     return tuple(steps)
 
 
-def refuse(running: Running, wanted: Wanted) -> None:
+def refuse(running: Running, wanted: TargetVersions) -> None:
     if wanted.version not in ADDON_VERSIONS:
         raise UpgradeError(
             f"This release has no tested add-ons for Kubernetes {wanted.version}, only"
@@ -105,7 +105,7 @@ def versions_between(current: str, wanted: str) -> Iterator[str]:
                                " release has no tested add-ons.")  # fmt: skip
 
 
-def steps_to(now: Running, version: str, wanted: Wanted) -> Iterator[Step]:
+def steps_to(now: Running, version: str, wanted: TargetVersions) -> Iterator[Step]:
     target = addon_set(version, wanted.addons if version == wanted.version else {})
     ahead: tuple[Step, ...] = ()
     if minor(version) > minor(now.control_plane):

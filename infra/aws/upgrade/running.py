@@ -7,7 +7,7 @@ from components.aws.node_pool import POOL_LABEL, PoolPurpose
 from control.operations.aws.clients import Environment, clients
 from infra.aws.preflight.identity import enter
 from infra.aws.scope import scope
-from infra.aws.upgrade.plan import Pool, Running, Wanted, plan
+from infra.aws.upgrade.plan import Pool, Running, TargetVersions, plan
 from infra.config.stack import StackConfig
 from infra.upgrade.step import Step, UpgradeError
 
@@ -28,7 +28,7 @@ def upgrade_steps(config: StackConfig, environment: Environment, version: str) -
         running = find_running(client("eks"), scope(config).cluster_name)
     except (ClientError, BotoCoreError) as error:
         raise UpgradeError(str(error)) from error
-    return plan(running, Wanted(version=version, addons=chosen))
+    return plan(running, TargetVersions(version=version, addons=chosen))
 
 
 def find_running(eks: Any, cluster: str) -> Running:

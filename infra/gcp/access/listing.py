@@ -5,7 +5,7 @@ from typing import Any
 from control.operations.deployments.operator_access import OperatorAccess, Permission, Role
 from control.operations.errors import InvalidRequestError
 from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.access.wanted import pipelines, planned, wanted
+from infra.gcp.access.onboarding_settings import pipelines, planned, wanted
 from infra.gcp.scope import features, makes_accounts, scope
 from permissions.gcp.deployment import created_accounts
 from permissions.gcp.onboarding.gcloud import gcloud

@@ -27,7 +27,7 @@ KEPT = {
 
 
 @dataclass(frozen=True, kw_only=True)
-class Change:
+class AccountChange:
     email: str
     verb: str
 
@@ -54,13 +54,13 @@ def accounts(config: GcpStackConfig, level: Level) -> dict[str, bool]:
     return found if own is None else {own: level is not Level.NONE, **found}
 
 
-def decide(kept: Mapping[str, bool], enabled: Mapping[str, bool | None]) -> Iterator[Change]:
+def decide(kept: Mapping[str, bool], enabled: Mapping[str, bool | None]) -> Iterator[AccountChange]:
     """`enabled` is None for accounts that do not exist."""
     for email, stays in kept.items():
         if enabled[email] and not stays:
-            yield Change(email=email, verb="disable")
+            yield AccountChange(email=email, verb="disable")
         if enabled[email] is False and stays:
-            yield Change(email=email, verb="enable")
+            yield AccountChange(email=email, verb="enable")
 
 
 def is_enabled(google: Google, project: str, email: str) -> bool | None:
@@ -68,7 +68,7 @@ def is_enabled(google: Google, project: str, email: str) -> bool | None:
     return None if found is None else not found.get("disabled", False)
 
 
-def step(google: Google, project: str, change: Change) -> Step:
+def step(google: Google, project: str, change: AccountChange) -> Step:
     def make() -> None:
         with explained():
             google.post(

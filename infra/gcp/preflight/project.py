@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from control.operations.deployments.account_check import CheckResult
 from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.access.wanted import wanted
+from infra.gcp.access.onboarding_settings import wanted
 from infra.gcp.google import Google
 from infra.gcp.scope import scope
 from infra.preflight.finding import ok, problem

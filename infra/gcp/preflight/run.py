@@ -13,7 +13,7 @@ from control.operations.deployments.account_check import (
 from control.operations.deployments.program import Environment
 from infra.config.gcp.stack import GcpStackConfig
 from infra.gcp.google import Google, GoogleError, google_in
-from infra.gcp.preflight import owned, places, project
+from infra.gcp.preflight import capacity, customer_resources, project
 from infra.preflight.finding import problem, unknown
 from infra.preflight.images import check_images
 
@@ -43,17 +43,17 @@ CHECKS = (
     Check(name="Other deployments", action="iam.serviceAccounts.setIamPolicy", group=Group.IAM,
           look=project.check_neighbours),
     Check(name="Own network", action="compute.subnetworks.use", group=Group.NETWORK,
-          look=places.check_own_network),
+          look=capacity.check_own_network),
     Check(name="Shared VPC", action="container.clusters.create", group=Group.NETWORK,
-          look=owned.check_shared_vpc),
+          look=customer_resources.check_shared_vpc),
     Check(name="Own keys", action="cloudkms.cryptoKeys.get", group=Group.ENCRYPTION,
-          look=owned.check_own_keys, before_up=True),
+          look=customer_resources.check_own_keys, before_up=True),
     Check(name="Machine types", action="container.clusters.create", group=Group.CLUSTER,
-          look=places.check_machine_types),
+          look=capacity.check_machine_types),
     Check(name="Quotas", action="container.clusters.create", group=Group.CLUSTER,
-          look=places.check_quotas),
+          look=capacity.check_quotas),
     Check(name="Key ring", action="cloudkms.keyRings.create", group=Group.ENCRYPTION,
-          look=places.check_key_ring, before_up=True),
+          look=capacity.check_key_ring, before_up=True),
 )  # fmt: skip
 
 

@@ -11,7 +11,7 @@ from control.access.decision import (
     RENEWED_BEFORE,
     SHORTEST_TOKEN,
     UNDECIDED_FOR,
-    Reason,
+    AccessReason,
     decide,
     look_again,
     needs_credentials,
@@ -39,55 +39,56 @@ FROM_THE_FUTURE = replace(ASKED, verdict=Verdict(approved=True, by=OWNER, at=NOW
 STOPPED = End(by=OWNER, reason="thank you")
 
 CASES = {
-    "nobody has decided": (ASKED, NEVER, NOW, Phase.PENDING, Reason.WAITING),
+    "nobody has decided": (ASKED, NEVER, NOW, Phase.PENDING, AccessReason.WAITING),
     "nobody decides for a week": (
-        ASKED, NEVER, NOW + UNDECIDED_FOR, Phase.EXPIRED, Reason.NOT_DECIDED
+        ASKED, NEVER, NOW + UNDECIDED_FOR, Phase.EXPIRED, AccessReason.NOT_DECIDED
     ),
     "a second less than a week": (
-        ASKED, NEVER, NOW + UNDECIDED_FOR - SECOND, Phase.PENDING, Reason.WAITING
+        ASKED, NEVER, NOW + UNDECIDED_FOR - SECOND, Phase.PENDING, AccessReason.WAITING
     ),
-    "the owner approves": (APPROVED, NEVER, NOW, Phase.APPROVED, Reason.APPROVED),
-    "the owner denies": (DENIED, ALWAYS, NOW, Phase.DENIED, Reason.DENIED),
-    "the requester approves": (BY_ITSELF, NEVER, NOW, Phase.PENDING, Reason.WAITING),
+    "the owner approves": (APPROVED, NEVER, NOW, Phase.APPROVED, AccessReason.APPROVED),
+    "the owner denies": (DENIED, ALWAYS, NOW, Phase.DENIED, AccessReason.DENIED),
+    "the requester approves": (BY_ITSELF, NEVER, NOW, Phase.PENDING, AccessReason.WAITING),
     "withdrawn before a decision": (
-        replace(ASKED, end=End(by=JANE)), ALWAYS, NOW, Phase.ENDED, Reason.ENDED
+        replace(ASKED, end=End(by=JANE)), ALWAYS, NOW, Phase.ENDED, AccessReason.ENDED
     ),
     "approved and ended at once": (
-        replace(APPROVED, end=STOPPED), NEVER, NOW, Phase.ENDED, Reason.ENDED
+        replace(APPROVED, end=STOPPED), NEVER, NOW, Phase.ENDED, AccessReason.ENDED
     ),
     "the controller learns of the approval with 10 minutes left": (
-        APPROVED, NEVER, NOW + 2 * HOUR - SHORTEST_TOKEN, Phase.APPROVED, Reason.APPROVED
+        APPROVED, NEVER, NOW + 2 * HOUR - SHORTEST_TOKEN, Phase.APPROVED, AccessReason.APPROVED
     ),
     "the controller learns of the approval too late": (
-        APPROVED, NEVER, NOW + 2 * HOUR - SHORTEST_TOKEN + SECOND, Phase.EXPIRED, Reason.TOO_LATE
+        APPROVED, NEVER, NOW + 2 * HOUR - SHORTEST_TOKEN + SECOND, Phase.EXPIRED,
+        AccessReason.TOO_LATE
     ),
     "approved in advance at any time": (
-        ASKED, ALWAYS, NOW, Phase.APPROVED, Reason.APPROVED_IN_ADVANCE
+        ASKED, ALWAYS, NOW, Phase.APPROVED, AccessReason.APPROVED_IN_ADVANCE
     ),
     "at the start of the window": (
-        ASKED, WINDOW, NOW, Phase.APPROVED, Reason.APPROVED_IN_ADVANCE
+        ASKED, WINDOW, NOW, Phase.APPROVED, AccessReason.APPROVED_IN_ADVANCE
     ),
     "the requester has opened the window": (
         ASKED,
         replace(WINDOW, set_by=JANE),
         NOW,
         Phase.PENDING,
-        Reason.WAITING,
+        AccessReason.WAITING,
     ),
-    "before the window": (ASKED, WINDOW, NOW - SECOND, Phase.PENDING, Reason.WAITING),
+    "before the window": (ASKED, WINDOW, NOW - SECOND, Phase.PENDING, AccessReason.WAITING),
     "the window is nearly over": (
-        ASKED, WINDOW, NOW + HOUR - SHORTEST_TOKEN + SECOND, Phase.PENDING, Reason.WAITING
+        ASKED, WINDOW, NOW + HOUR - SHORTEST_TOKEN + SECOND, Phase.PENDING, AccessReason.WAITING
     ),
     "active": (ACTIVE, NEVER, NOW + 2 * HOUR - SECOND, Phase.ACTIVE, ""),
-    "at the moment of expiry": (ACTIVE, NEVER, NOW + 2 * HOUR, Phase.EXPIRED, Reason.EXPIRED),
+    "at the moment of expiry": (ACTIVE, NEVER, NOW + 2 * HOUR, Phase.EXPIRED, AccessReason.EXPIRED),
     "ended while active": (
-        replace(ACTIVE, end=STOPPED), NEVER, NOW + HOUR, Phase.ENDED, Reason.ENDED
+        replace(ACTIVE, end=STOPPED), NEVER, NOW + HOUR, Phase.ENDED, AccessReason.ENDED
     ),
     "the window closes": (
-        ACTIVE_IN_ADVANCE, WINDOW, NOW + HOUR, Phase.ENDED, Reason.WINDOW_CLOSED
+        ACTIVE_IN_ADVANCE, WINDOW, NOW + HOUR, Phase.ENDED, AccessReason.WINDOW_CLOSED
     ),
     "the window is withdrawn": (
-        ACTIVE_IN_ADVANCE, NEVER, NOW + SECOND, Phase.ENDED, Reason.WINDOW_CLOSED
+        ACTIVE_IN_ADVANCE, NEVER, NOW + SECOND, Phase.ENDED, AccessReason.WINDOW_CLOSED
     ),
     "a closed window does not end what a person approved": (
         ACTIVE, WINDOW, NOW + HOUR, Phase.ACTIVE, ""

@@ -9,7 +9,8 @@ import pytest
 from pulumi.automation import EngineEvent, UpdateSummary
 
 from control.operations.deployments.deployment_state import SECRET_MARK
-from control.operations.deployments.lost_plan import (
+from control.operations.deployments.pending_plan import Fate, Sight, settled, settling
+from control.operations.deployments.unrecorded_plan import (
     UNKNOWN,
     Create,
     FailedCreates,
@@ -19,7 +20,6 @@ from control.operations.deployments.lost_plan import (
     looked_for,
     not_before,
 )
-from control.operations.deployments.pending_plan import Fate, Sight, settled, settling
 
 PROVIDER = "urn:pulumi:acme::byoc::pulumi:providers:aws::aws"
 ROLE = "urn:pulumi:acme::byoc::byoc:aws:Access$aws:iam/role:Role::access-worker"

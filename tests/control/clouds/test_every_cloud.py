@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 import pytest
 
 from control.clouds.cloud import Cloud, find_cloud
-from control.controller.backup_tools import StoreError
+from control.controller.backup_interfaces import StoreError
 from control.controller.data_keys import DataKeyError
 from control.data_keys.opener import KeyUnavailableError
 from control.telemetry.destination import Destination, TelemetryError

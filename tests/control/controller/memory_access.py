@@ -6,7 +6,7 @@ from datetime import datetime
 
 from control.access.session import sql_user
 from control.contract.system_tables import SystemTable
-from control.controller.access_tools import AccessTools, Session
+from control.controller.access_interfaces import AccessTools, Session
 from control.controller.cluster import ClusterError, Login, Peer
 from control.controller.kubernetes.access import KubeAccess
 from control.controller.kubernetes.client import KubeClient

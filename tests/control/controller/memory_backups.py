@@ -5,14 +5,14 @@ from dataclasses import dataclass, field
 
 from prometheus_client import CollectorRegistry
 
+from control.controller.backup_interfaces import BackupTools
 from control.controller.backup_metrics import BackupMetrics
-from control.controller.backup_tools import BackupTools
 from control.controller.cluster import Login, Peer
 from control.controller.kubernetes.backups import KubeBackups
 from control.warehouses.backups.backup import Backup, Place, TableFigures
 from control.warehouses.backups.decision import OnReplica, Progress
-from control.warehouses.backups.figures import PartName
 from control.warehouses.backups.restore import OperationState, Restore
+from control.warehouses.backups.table_statistics import PartName
 from tests.control.controller.memory_kube import MemoryKube
 
 ORDERS = TableFigures(

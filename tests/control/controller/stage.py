@@ -14,7 +14,7 @@ from control.contract.names import GROUP, REPLICA_LABEL, SERVICE_LABEL, SERVING_
 from control.controller.cluster import ClusterError, Key
 from control.controller.kubernetes.cluster import KubernetesCluster
 from control.controller.reconcile.backups import reconcile_backups
-from control.controller.reconcile.journal import Journal, Metrics
+from control.controller.reconcile.journal import ControllerMetrics, Journal
 from control.controller.reconcile.service import World, reconcile_service
 from control.controller.reconcile.warehouse import reconcile_warehouse
 from tests.control.controller.memory_access import MemoryAccessSql, access_tools
@@ -77,7 +77,7 @@ class Stage:
         self.world = World(
             cluster=cluster,
             databases=self.databases,
-            journal=Journal(cluster=cluster, metrics=Metrics(CollectorRegistry())),
+            journal=Journal(cluster=cluster, metrics=ControllerMetrics(CollectorRegistry())),
             clock=lambda: self.kube.now,
             new_id=lambda: f"r{next(self.ids):05}",
             backups=backup_tools(self.kube, self.backup_sql),

@@ -13,7 +13,7 @@ from control.controller.autoscaler.autoscaler import Autoscaler
 from control.controller.autoscaler.instruments import Instruments
 from control.controller.autoscaler.measured import Measured
 from control.scaling.vertical import Mode
-from control.warehouses.lifecycle.scaling_memory import SCALED
+from control.warehouses.lifecycle.scaling_state import SCALED
 from tests.control.controller.memory_kube import Died, MemoryKube
 from tests.control.controller.memory_prometheus import MemoryPrometheus
 

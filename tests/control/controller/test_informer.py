@@ -8,7 +8,7 @@ from datetime import timedelta
 import httpx
 import pytest
 
-from control.controller.kubernetes.kept_fields import whole
+from control.controller.kubernetes.cached_fields import whole
 from control.object_cache import informer as informers
 from control.object_cache.informer import LONGEST_PAUSE, Informer, Scope, pause_after
 from control.object_cache.object_store import Change, ObjectStore

@@ -3,7 +3,7 @@ from typing import Any
 import pytest
 
 from control.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
-from control.controller.kubernetes.kept_fields import config_map, pod, stateful_set, whole
+from control.controller.kubernetes.cached_fields import config_map, pod, stateful_set, whole
 from control.object_cache import object_store
 from control.object_cache.object_store import ObjectStore
 

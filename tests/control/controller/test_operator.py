@@ -14,14 +14,14 @@ from prometheus_client import CollectorRegistry
 
 from control.clouds.aws.servers import s3_servers
 from control.controller.__main__ import new_rid, now
+from control.controller.backup_interfaces import BackupTools
 from control.controller.backup_metrics import BackupMetrics
-from control.controller.backup_tools import BackupTools
 from control.controller.kubernetes.backups import KubeBackups
 from control.controller.kubernetes.cached_client import CachedKube, scopes
 from control.controller.kubernetes.client import SERVICE, WAREHOUSE, KubeClient
 from control.controller.kubernetes.cluster import KubernetesCluster
 from control.controller.operator import Operator
-from control.controller.reconcile.journal import Journal, Metrics
+from control.controller.reconcile.journal import ControllerMetrics, Journal
 from control.controller.reconcile.service import World
 from control.controller.running import running
 from control.scaling.time_limits import Limits
@@ -69,7 +69,7 @@ def world_of(kube: CachedKube, databases: MemoryDatabases) -> World:
     return World(
         cluster=cluster,
         databases=databases,
-        journal=Journal(cluster=cluster, metrics=Metrics(CollectorRegistry())),
+        journal=Journal(cluster=cluster, metrics=ControllerMetrics(CollectorRegistry())),
         clock=now,
         new_id=new_rid,
         limits=QUICK,

@@ -2,11 +2,11 @@
 
 from typing import Any, cast
 
-from control.controller.kubernetes.watching import Item, Kind
+from control.controller.kubernetes.watching import Item, WorkKind
 from control.controller.operator import FIRST_RETRY, Operator
 
 
 def test_a_pass_is_put_off_until_the_lease_is_held() -> None:
     untouched: Any = None  # a pass would fail on it
     operator = Operator(untouched, may_act=lambda: False)
-    assert operator.reconcile(Item(kind=Kind.WAREHOUSE, key=cast("Any", "main"))) == FIRST_RETRY
+    assert operator.reconcile(Item(kind=WorkKind.WAREHOUSE, key=cast("Any", "main"))) == FIRST_RETRY

@@ -2,11 +2,11 @@ from typing import Any
 
 from control.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
 from control.controller.cluster import Key
-from control.controller.kubernetes.watching import Item, Kind, Watching, part_changed
+from control.controller.kubernetes.watching import Item, Watching, WorkKind, part_changed
 
-MAIN, READER = (Item(Kind.SERVICE, Key("clickhouse", name)) for name in ("main", "reader"))
-LAKE = Item(Kind.WAREHOUSE, Key("clickhouse", "lake"))
-BACKUPS = Item(Kind.BACKUPS, Key("clickhouse", "lake"))
+MAIN, READER = (Item(WorkKind.SERVICE, Key("clickhouse", name)) for name in ("main", "reader"))
+LAKE = Item(WorkKind.WAREHOUSE, Key("clickhouse", "lake"))
+BACKUPS = Item(WorkKind.BACKUPS, Key("clickhouse", "lake"))
 
 
 def service(name: str, generation: int = 1, **status: Any) -> dict[str, Any]:

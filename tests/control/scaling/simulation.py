@@ -5,8 +5,8 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 
 from control.scaling.replacement import next_step, record
-from control.scaling.replicas import PodPhase, Probe, ReplicaSeen, Seen
-from control.scaling.steps import Action, Operation, Step, Wanted
+from control.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
+from control.scaling.steps import Action, Operation, Step, WantedReplicas
 from control.scaling.time_limits import Limits
 
 START = datetime(2026, 1, 5, 12, tzinfo=UTC)
@@ -15,7 +15,7 @@ QUIET = Probe(joined=True)
 
 @dataclass
 class World:
-    wanted: Wanted
+    wanted: WantedReplicas
     limits: Limits = field(default_factory=Limits)
     now: datetime = START
     op: Operation | None = None
@@ -23,8 +23,8 @@ class World:
     ids: itertools.count = field(default_factory=itertools.count)
     most: int = 0
 
-    def seen(self) -> Seen:
-        return Seen(
+    def seen(self) -> ObservedReplicas:
+        return ObservedReplicas(
             wanted=self.wanted,
             replicas=tuple(self.replicas.values()),
             op=self.op,

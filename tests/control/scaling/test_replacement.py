@@ -7,12 +7,15 @@ import pytest
 
 from control.scaling.replacement import backoff
 from control.scaling.replicas import PodPhase, Probe, Trouble
-from control.scaling.steps import Action, Reason, State, Wanted
+from control.scaling.steps import Action, Reason, State, WantedReplicas
 from control.scaling.time_limits import Limits
 from tests.control.scaling.simulation import World
 
 LIMITS = Limits()
-SMALL, LARGE = Wanted(replicas=3, spec_hash="16"), Wanted(replicas=3, spec_hash="32")
+SMALL, LARGE = (
+    WantedReplicas(replicas=3, spec_hash="16"),
+    WantedReplicas(replicas=3, spec_hash="32"),
+)
 SECOND = timedelta(seconds=1)
 
 
@@ -22,7 +25,7 @@ def three_small() -> World:
     return world
 
 
-def resizing(until: State, wanted: Wanted = LARGE) -> World:
+def resizing(until: State, wanted: WantedReplicas = LARGE) -> World:
     """Three small replicas on their way to large ones, at the first step of this state."""
     world = three_small()
     world.wanted = wanted
@@ -129,7 +132,9 @@ def test_a_made_replica_in_trouble_ends_with_the_old_capacity(
     ],
     ids=["another size", "more replicas"],
 )
-def test_what_becomes_of_those_that_found_room_when_one_does_not(wanted: Wanted, left: int) -> None:
+def test_what_becomes_of_those_that_found_room_when_one_does_not(
+    wanted: WantedReplicas, left: int
+) -> None:
     world = three_small()
     before = set(world.replicas)
     world.wanted = wanted
@@ -391,7 +396,7 @@ def test_at_the_cap_nothing_is_made() -> None:
     world = World(replace(SMALL, replicas=2))
     world.settle()
     for spec_hash in "abc":
-        world.wanted = Wanted(replicas=2, spec_hash=spec_hash)
+        world.wanted = WantedReplicas(replicas=2, spec_hash=spec_hash)
         for _ in range(40):
             step = world.decide()
             world.remember(step)
@@ -403,7 +408,7 @@ def test_at_the_cap_nothing_is_made() -> None:
             if not step.acts:
                 world.kubelet()
                 world.now += timedelta(seconds=30)
-    world.wanted = Wanted(replicas=2, spec_hash="d")
+    world.wanted = WantedReplicas(replicas=2, spec_hash="d")
     assert len(world.replicas) == 6
     step = world.decide()
     assert (step.action, step.state) == (Action.WAIT, State.QUEUED)

@@ -8,14 +8,14 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, precondition, rule
 
 from control.scaling.replicas import PodPhase, Probe, Trouble
-from control.scaling.steps import Action, Wanted
+from control.scaling.steps import Action, WantedReplicas
 from tests.control.scaling.simulation import World
 
 
 class Replacement(RuleBasedStateMachine):
     def __init__(self) -> None:
         super().__init__()
-        self.world = World(Wanted(replicas=2, spec_hash="a"))
+        self.world = World(WantedReplicas(replicas=2, spec_hash="a"))
 
     @rule(dies_after=st.one_of(st.none(), st.integers(0, 3)), forgets=st.booleans())
     def controller_takes_a_step(self, dies_after: int | None, forgets: bool) -> None:
@@ -38,7 +38,7 @@ class Replacement(RuleBasedStateMachine):
 
     @rule(replicas=st.integers(1, 6), spec_hash=st.sampled_from("abc"))
     def request(self, replicas: int, spec_hash: str) -> None:
-        self.world.wanted = Wanted(replicas=replicas, spec_hash=spec_hash)
+        self.world.wanted = WantedReplicas(replicas=replicas, spec_hash=spec_hash)
 
     @rule()
     def kubelet_goes_on(self) -> None:

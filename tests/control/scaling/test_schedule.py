@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import UTC, date, datetime, time, timedelta
 from zoneinfo import ZoneInfo
@@ -11,10 +12,10 @@ from control.scaling.schedule import (
     Entry,
     Target,
     Weekday,
-    active_entry,
+    all_occurrences,
+    first_day,
     instant,
     latest_begun,
-    next_change,
     problems,
 )
 
@@ -31,6 +32,25 @@ OFFICE = Entry(
     target=Target(min_units=8, max_units=16),
 )
 NIGHT = replace(OFFICE, name="night", start=time(22), end=time(6), weekdays=WEEK)
+
+
+def active_entry(entries: Sequence[Entry], now: datetime) -> Entry | None:
+    """The entry active at `now`. Entries do not overlap."""
+    for occurrence in all_occurrences(entries, first_day(now), days=4):
+        if occurrence.begins <= now < occurrence.ends:
+            return occurrence.entry
+    return None
+
+
+def next_change(entries: Sequence[Entry], now: datetime) -> datetime | None:
+    """The next time at which an entry starts or ends."""
+    moments = (
+        moment
+        for occurrence in all_occurrences(entries, first_day(now), days=11)
+        for moment in (occurrence.begins, occurrence.ends)
+        if moment > now
+    )
+    return min(moments, default=None)
 
 
 def berlin(text: str) -> datetime:

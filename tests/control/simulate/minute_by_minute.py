@@ -12,10 +12,10 @@ from control.controller.autoscaler.window_store import WindowStore
 from control.controller.cluster import Key
 from control.scaling import horizontal, vertical
 from control.scaling.sizing import GIB, UNIT_BYTES, WindowSummary
-from control.simulate.deciding import Known, Played, Size
 from control.simulate.load import Load
 from control.simulate.replay import Outcome
 from control.simulate.setting import Policy, Setting
+from control.simulate.sizing_decisions import Known, Played, Size
 
 SERVICE = Key("", "main")
 SAME_CRASH_MINUTES = 10

@@ -13,7 +13,7 @@ from control.clouds.gcp.servers import gcs_servers
 from control.contract.model import Disk, Encryption, Warehouse
 from control.warehouses.admission import Refusal, admit
 from control.warehouses.backups.backup import BackupPlan, OwnBucket
-from control.warehouses.backups.backup_objects import backup_status
+from control.warehouses.backups.backup_record import backup_status
 from control.warehouses.manifests.replica import pod_spec
 from control.warehouses.server.config import server_config
 from tests.control.warehouses.backup_samples import RUNNING

@@ -6,14 +6,14 @@ from datetime import timedelta
 import pytest
 
 from control.contract.model import Access, Desired, Retention
-from control.scaling.replicas import PodPhase, Probe, ReplicaSeen, Seen
-from control.scaling.steps import Action, Reason, Wanted
+from control.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
+from control.scaling.steps import Action, Reason, WantedReplicas
 from control.warehouses.admission import ACCEPTED, Refusal, Verdict
 from control.warehouses.lifecycle.phases import Phase
 from control.warehouses.lifecycle.service import Decision, ServiceSeen, decide
 from tests.control.warehouses.samples import LAKE, MAIN, NOW, READER
 
-WANTED = Wanted(replicas=1, spec_hash="a")
+WANTED = WantedReplicas(replicas=1, spec_hash="a")
 REPLICA = ReplicaSeen(
     rid="r1",
     spec_hash="a",
@@ -31,10 +31,10 @@ RUNNING = ServiceSeen(
     warehouse=LAKE,
     verdict=ACCEPTED,
     stop_verdict=ACCEPTED,
-    replicas=Seen(wanted=WANTED, replicas=(REPLICA,)),
+    replicas=ObservedReplicas(wanted=WANTED, replicas=(REPLICA,)),
     previous=Phase.RUNNING,
 )
-NEW = replace(RUNNING, replicas=Seen(wanted=WANTED), previous=None)
+NEW = replace(RUNNING, replicas=ObservedReplicas(wanted=WANTED), previous=None)
 STOPPING = replace(RUNNING, service=replace(READER, desired=Desired.STOPPED))
 DELETING = replace(RUNNING, service=replace(READER, deleting=True))
 WRITER = replace(DELETING, service=replace(READER, access=Access.READ_WRITE, deleting=True))
@@ -205,7 +205,7 @@ CASES = {
         Phase.DELETING,
     ),
     "nothing left": (
-        replace(DELETING, replicas=Seen(wanted=WANTED)),
+        replace(DELETING, replicas=ObservedReplicas(wanted=WANTED)),
         Action.DROP_FINALIZER,
         Reason.ALL_GONE,
         Phase.DELETING,
@@ -229,7 +229,7 @@ def test_growth_is_scaling_and_not_degradation() -> None:
     )
     growing = replace(
         RUNNING,
-        replicas=Seen(wanted=replace(WANTED, replicas=2), replicas=(REPLICA, young)),
+        replicas=ObservedReplicas(wanted=replace(WANTED, replicas=2), replicas=(REPLICA, young)),
     )
     decision: Decision = decide(growing, NOW)
     assert decision.phase is Phase.SCALING

@@ -9,10 +9,10 @@ import pytest
 
 from control.contract.model import Desired, Front, Idle
 from control.scaling.idling import Awake
-from control.scaling.replicas import PodPhase, Probe, ReplicaSeen, Seen
-from control.scaling.steps import Action, Wanted
-from control.warehouses.lifecycle.front import activator_port, front_of
-from control.warehouses.lifecycle.idle_memory import (
+from control.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
+from control.scaling.steps import Action, WantedReplicas
+from control.warehouses.lifecycle.client_routing import activator_port, front_of
+from control.warehouses.lifecycle.idle_state import (
     SLEEP_REQUEST_LASTS,
     IdleMemory,
     Requests,
@@ -21,7 +21,12 @@ from control.warehouses.lifecycle.idle_memory import (
     noticed,
 )
 from control.warehouses.lifecycle.phases import Phase
-from control.warehouses.lifecycle.resting import PRIMARY_FIRST, Rest, rest_step, wait_for_primary
+from control.warehouses.lifecycle.sleep_steps import (
+    PRIMARY_FIRST,
+    Rest,
+    rest_step,
+    wait_for_primary,
+)
 from tests.control.warehouses.samples import MAIN, NOW, READER
 
 HOUR = timedelta(hours=1)
@@ -77,8 +82,8 @@ CASES = {
 }
 
 
-def seen(*replicas: ReplicaSeen) -> Seen:
-    return Seen(wanted=Wanted(replicas=1, spec_hash="a"), replicas=replicas)
+def seen(*replicas: ReplicaSeen) -> ObservedReplicas:
+    return ObservedReplicas(wanted=WantedReplicas(replicas=1, spec_hash="a"), replicas=replicas)
 
 
 @pytest.mark.parametrize(

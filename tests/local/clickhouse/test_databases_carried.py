@@ -80,7 +80,7 @@ def test_a_replica_that_alone_has_rows_or_a_secret_is_kept(
 
 
 def test_a_database_of_elsewhere_stays_what_it_is() -> None:
-    from control.controller.clickhouse.database_carrier import external
+    from control.controller.clickhouse.database_copying import external
 
     row = {"name": "files", "engine": "Filesystem", "engine_full": "Filesystem('/data')"}
     assert external(row) == "CREATE DATABASE IF NOT EXISTS `files` ENGINE = Filesystem('/data')"

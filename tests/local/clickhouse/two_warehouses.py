@@ -22,7 +22,7 @@ from control.controller.clickhouse.backups import SqlBackups
 from control.controller.clickhouse.sql_client import HttpSql, Row
 from control.controller.cluster import Key, Login
 from control.controller.kubernetes.backups import KubeBackups
-from control.warehouses.backups.backup_objects import backup_document
+from control.warehouses.backups.backup_record import backup_document
 from control.warehouses.backups.storage import allowed_disks
 from control.warehouses.server.storage_profiles import POLICY, storage_configuration
 from control.warehouses.server.xml_document import xml_document

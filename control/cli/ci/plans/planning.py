@@ -27,7 +27,7 @@ DEFAULT_PACK = "policies"
 
 
 @dataclass(kw_only=True)
-class Seen:
+class PreviewEvents:
     """What the events reported. The engine repeats events when it plans a replacement."""
 
     steps: dict[tuple[str, str], Step] = field(default_factory=dict)
@@ -66,7 +66,7 @@ def preview(
     from control.operations.deployments.operation import PREVIEW
     from control.operations.deployments.runs import Options, attempt
 
-    seen = Seen()
+    seen = PreviewEvents()
     file = out / PLAN
     file.unlink(missing_ok=True)
     facts = facts_of(deployment, source, base)

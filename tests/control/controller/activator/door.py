@@ -17,9 +17,9 @@ from prometheus_client import CollectorRegistry
 
 from control.controller.activator.connection import ConnectionHandler
 from control.controller.activator.directory import Directory
-from control.controller.activator.entry import REPLICA_PORTS
 from control.controller.activator.limits import Limits
 from control.controller.activator.listeners import Listeners
+from control.controller.activator.listening_ports import REPLICA_PORTS
 from control.controller.activator.metrics import Metrics
 from control.controller.activator.target import Network, target_from
 from control.controller.activator.waker import Waker

@@ -12,7 +12,7 @@ from datetime import timedelta
 
 import pytest
 
-from control.controller.activator import arrival
+from control.controller.activator import identification
 from control.controller.activator.proxy_header import SIGNATURE
 from tests.control.controller.activator.door import (
     HOST,
@@ -184,7 +184,7 @@ def test_whoever_may_forward_ports_is_not_held_to_the_list(
             assert await door.say(QUERY) == b""
             assert door.ended("not_allowed") == 1
             # A forwarded connection arrives at the pod's localhost.
-            monkeypatch.setattr(arrival, "LOCALHOST", (door.address,))
+            monkeypatch.setattr(identification, "LOCALHOST", (door.address,))
             door.cluster.wakes = False
             held = asyncio.create_task(door.say(QUERY))
             while not door.cluster.calls:

@@ -5,8 +5,8 @@ from starlette.testclient import TestClient
 
 from control.server.app import create_app
 from control.server.database.tables.sign_in import BrowserSession, FailedSignIns
-from control.server.identity import guessing
-from control.server.identity.guessing import Subject, wait_after
+from control.server.identity import password_throttling
+from control.server.identity.password_throttling import Subject, wait_after
 from tests.control.server.conftest import PASSWORD, Api, no_cluster, open_plane
 from tests.control.server.identity.holders import activities, error, result
 
@@ -87,7 +87,7 @@ def test_another_site_cannot_sign_someone_in(browser: TestClient) -> None:
 def test_guessing_gets_slow_and_the_right_password_waits_too(
     api: Api, browser: TestClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(guessing, "FIRST_WAIT", timedelta(minutes=5))
+    monkeypatch.setattr(password_throttling, "FIRST_WAIT", timedelta(minutes=5))
     wrong = ADA | {"password": "wrong"}
     answers = [browser.post("/auth/sign-in", json=wrong).status_code for _ in range(6)]
     assert answers == [401] * 5 + [429]

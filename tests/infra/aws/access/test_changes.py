@@ -13,15 +13,15 @@ from botocore.exceptions import ClientError
 from infra.aws.access.changes import (
     DENY_ALL,
     SILENCE,
-    Change,
     Entrance,
     Level,
+    RoleChange,
     apply,
     decide,
     find_seen,
     targets,
 )
-from infra.aws.access.entrances import entrances
+from infra.aws.access.cluster_roles import entrances
 from infra.config import parse
 from permissions.aws.names import Scope
 from permissions.aws.operator.access_roles import phase_role, phase_roles
@@ -114,7 +114,7 @@ ENTERING = {role.arn: Entrance.ADMINISTRATOR for role in phase_roles(SCOPE)}
 
 def changes(
     account: Account, level: Level, entering: Mapping[str, Entrance] = ENTERING
-) -> list[Change]:
+) -> list[RoleChange]:
     wanted = targets(SCOPE, level, entering)
     return list(decide(wanted, find_seen(account.clients, wanted, SCOPE), SCOPE))
 

@@ -3,8 +3,8 @@
 import pytest
 
 from components.aws.inventory import BY_THE_STACK, Mark
+from infra.aws.pending.candidate import PendingKind
 from infra.aws.pending.kinds import KINDS
-from infra.aws.pending.seen import PendingKind
 from permissions.aws.operator import OPERATOR_ROWS
 
 OWNERS = frozenset({"iam:GetInstanceProfile", "iam:GetOpenIDConnectProvider", "iam:GetPolicy"})

@@ -12,7 +12,7 @@ import pytest
 from control.operations.aws.clients import ClientOf, clients
 from control.operations.deployments.account_check import CheckResult, Outcome
 from infra.aws.preflight.identity import clock, enter
-from infra.aws.preflight.run import CHECKS, Look, look
+from infra.aws.preflight.run import CHECKS, Look, run_preflight
 from infra.config import parse
 from infra.config.stack import StackConfig
 from infra.preflight.finding import ok
@@ -26,7 +26,7 @@ ROLE = "arn:aws:iam::111111111111:role/ClickHouseManagementRole"
 
 def looked(document: Document, by: Look) -> list[CheckResult]:
     check = replace(CHECKS[0], look=by)
-    found = look(parse(document), clients("us-east-1", os.environ), os.environ, [check])
+    found = run_preflight(parse(document), clients("us-east-1", os.environ), os.environ, [check])
     return [result for each in found for result in each.results]
 
 

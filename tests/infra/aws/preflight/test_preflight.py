@@ -11,7 +11,7 @@ from typer.testing import CliRunner
 
 from control.operations.deployments.account_check import Outcome
 from infra.aws.preflight import run
-from infra.aws.preflight.run import look
+from infra.aws.preflight.run import run_preflight
 from infra.config import parse
 from infra.preflight.command import app
 from tests.infra.aws.preflight.account import Quotas, client_of, refusal
@@ -38,7 +38,7 @@ def test_a_check_that_is_refused_is_unknown_and_stops_no_other() -> None:
 
     quotas = Quotas(own=PLENTY)
     client = client_of(ec2=Refusing(), **{"service-quotas": quotas})
-    checks = look(parse(MINE), client, os.environ)
+    checks = run_preflight(parse(MINE), client, os.environ)
     results = [result for check in checks for result in check.results]
     by_area: dict[str, set[Outcome]] = {}
     for result in results:

@@ -12,8 +12,8 @@ from infra.aws.upgrade.plan import (
     Pool,
     Running,
     Step,
+    TargetVersions,
     UpgradeError,
-    Wanted,
     plan,
     skipped,
     taken,
@@ -35,9 +35,9 @@ def running(version: str, **addons: str) -> Running:
     )
 
 
-def to(version: str, **addons: str) -> Wanted:
+def to(version: str, **addons: str) -> TargetVersions:
     own = {Addon(name.replace("_", "-")): v for name, v in addons.items()}
-    return Wanted(version=version, addons=own)
+    return TargetVersions(version=version, addons=own)
 
 
 def names(steps: tuple[Step, ...]) -> list[str]:
@@ -115,7 +115,7 @@ REFUSED = {
 
 @pytest.mark.parametrize(("now", "wanted", "why"), REFUSED.values(), ids=REFUSED.keys())
 def test_what_cannot_be_done_is_refused_before_the_first_step(
-    now: Running, wanted: Wanted, why: str
+    now: Running, wanted: TargetVersions, why: str
 ) -> None:
     with pytest.raises(UpgradeError, match=why):
         plan(now, wanted)

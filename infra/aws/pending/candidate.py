@@ -20,7 +20,7 @@ class Life(StrEnum):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Seen:
+class Candidate:
     id: str
     """The ID that the provider expects for an import."""
     also: tuple[str, ...] = ()
@@ -60,7 +60,7 @@ def name_of(inputs: Props) -> str:
     return str((inputs.get("tags") or {}).get("Name", ""))
 
 
-Look = Callable[[Place, Props], Iterable[Seen]]
+Look = Callable[[Place, Props], Iterable[Candidate]]
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -8,31 +8,30 @@ from control.controller.activator.first_bytes import FirstWords, http_words, nat
 from control.warehouses.manifests.service import ACTIVATOR_OFFSETS
 
 
-class Kind(StrEnum):
+class PortKind(StrEnum):
     HTTP = "http"
     NATIVE = "native"
     HTTPS = "https"
     NATIVE_TLS = "native over TLS"
 
-    @property
-    def is_tls(self) -> bool:
-        return self in (Kind.HTTPS, Kind.NATIVE_TLS)
-
 
 @dataclass(frozen=True, kw_only=True)
 class Entry:
-    kind: Kind
+    kind: PortKind
     service_port: int | None = None
     """Port that identifies the service; None if the host name does."""
 
 
 REPLICA_PORTS = {
-    Kind.HTTP: HTTP_PORT,
-    Kind.NATIVE: TCP_PORT,
-    Kind.HTTPS: HTTPS_PORT,
-    Kind.NATIVE_TLS: NATIVE_TLS_PORT,
+    PortKind.HTTP: HTTP_PORT,
+    PortKind.NATIVE: TCP_PORT,
+    PortKind.HTTPS: HTTPS_PORT,
+    PortKind.NATIVE_TLS: NATIVE_TLS_PORT,
 }
-TLS_ENTRIES = {HTTPS_PORT: Entry(kind=Kind.HTTPS), NATIVE_TLS_PORT: Entry(kind=Kind.NATIVE_TLS)}
+TLS_ENTRIES = {
+    HTTPS_PORT: Entry(kind=PortKind.HTTPS),
+    NATIVE_TLS_PORT: Entry(kind=PortKind.NATIVE_TLS),
+}
 
 
 def entries(service_ports: set[int]) -> dict[int, Entry]:
@@ -40,10 +39,10 @@ def entries(service_ports: set[int]) -> dict[int, Entry]:
     plain = {
         port + offset: Entry(kind=kind, service_port=port)
         for port in service_ports
-        for kind, offset in zip((Kind.HTTP, Kind.NATIVE), ACTIVATOR_OFFSETS, strict=True)
+        for kind, offset in zip((PortKind.HTTP, PortKind.NATIVE), ACTIVATOR_OFFSETS, strict=True)
     }
     return TLS_ENTRIES | plain
 
 
-def plain_words(kind: Kind, data: bytes) -> FirstWords:
-    return http_words(data) if kind is Kind.HTTP else native_words(data)
+def plain_words(kind: PortKind, data: bytes) -> FirstWords:
+    return http_words(data) if kind is PortKind.HTTP else native_words(data)

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 
 from control.controller.activator.client_hello import Found, read_hello
 from control.controller.activator.directory import Directory
-from control.controller.activator.entry import Entry, plain_words
 from control.controller.activator.first_bytes import FirstWords
 from control.controller.activator.limits import Limits
+from control.controller.activator.listening_ports import Entry, plain_words
 from control.controller.activator.metrics import Outcome
 from control.controller.activator.proxy_header import BadProxyHeaderError, read_proxy_header
 from control.controller.activator.target import Network, Target

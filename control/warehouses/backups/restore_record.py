@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from control.contract.moments import optional_text
-from control.warehouses.backups.backup_objects import moment_in, place_from, place_status
+from control.warehouses.backups.backup_record import moment_in, place_from, place_status
 from control.warehouses.backups.restore import (
     MOST_NAMED,
     Restore,

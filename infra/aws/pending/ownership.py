@@ -5,7 +5,7 @@ from datetime import datetime
 
 from components.aws.inventory import Mark
 from control.operations.deployments.pending_plan import Fate, Sight, is_older
-from infra.aws.pending.seen import Life, Seen
+from infra.aws.pending.candidate import Candidate, Life
 from permissions.names import DEPLOYMENT_TAG
 
 FATES = {Life.READY: Fate.THERE, Life.MAKING: Fate.MAKING, Life.FAILED: Fate.FAILED}
@@ -16,7 +16,7 @@ BEFORE = f"before this stack first requested it: {ANOTHER}"
 
 
 def sight(
-    seen: Iterable[Seen],
+    seen: Iterable[Candidate],
     mark: Mark,
     *,
     deployment: str,
@@ -42,7 +42,7 @@ def sight(
     return Sight(fate=FATES[left[0].life], id=left[0].id)
 
 
-def is_ours(seen: Seen, mark: Mark, deployment: str) -> bool:
+def is_ours(seen: Candidate, mark: Mark, deployment: str) -> bool:
     """A tag of another deployment takes precedence over everything else."""
     tag = seen.tags.get(DEPLOYMENT_TAG)
     if seen.stranger:
@@ -52,13 +52,13 @@ def is_ours(seen: Seen, mark: Mark, deployment: str) -> bool:
     return mark is Mark.HOLDER or not seen.tags
 
 
-def whose_before(seen: Seen, not_before: datetime) -> str:
+def whose_before(seen: Candidate, not_before: datetime) -> str:
     if is_older(seen.made_at, not_before):
         return f"was created at {seen.made_at:%Y-%m-%d %H:%M} UTC, {BEFORE}"
     return f"{seen.in_use}: {ANOTHER}" if seen.in_use else ""
 
 
-def whose(seen: Seen) -> str:
+def whose(seen: Candidate) -> str:
     tag = seen.tags.get(DEPLOYMENT_TAG)
     if seen.stranger:
         return f"{seen.id} {seen.stranger}"

@@ -7,14 +7,14 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
 from control.operations.deployments.listener import Listener
-from control.operations.deployments.lost_plan import (
+from control.operations.deployments.pending_plan import Fate, Settling
+from control.operations.deployments.unrecorded_plan import (
     Create,
     as_pending,
     is_unfinished,
     looked_for,
     not_before,
 )
-from control.operations.deployments.pending_plan import Fate, Settling
 from control.operations.errors import OperationError
 
 if TYPE_CHECKING:
@@ -53,12 +53,12 @@ def take_in_planned(deployment: Deployment, creates: Sequence[Create], listener:
 
     Raises OperationError if several candidates exist, since the retry would only add another.
     """
-    from control.operations.deployments.pending_plan import said
+    from control.operations.deployments.pending_plan import sight_text
 
     settling = take_in_lost(deployment, creates, listener)
     several = {urn: s for urn, s in settling.refused.items() if s.fate is Fate.SEVERAL}
     if several:
-        lines = [said("blocked", urn, sight) for urn, sight in several.items()]
+        lines = [sight_text("blocked", urn, sight) for urn, sight in several.items()]
         raise OperationError(
             "\n".join(["A failed deployment created more than one of these:", *lines]),
             "Remove the extra ones with the commands from `byoc orphans`, then try again.",
@@ -81,11 +81,11 @@ def attempts(deployment: Deployment) -> list[UpdateSummary]:
 def report_lines(settling: Settling) -> list[str]:
     """Lists adopted resources and name conflicts. The engine reports the rest."""
     from control.operations.deployments.pending import NOBODY
-    from control.operations.deployments.pending_plan import said
+    from control.operations.deployments.pending_plan import sight_text
 
-    lines = [said("adopt  ", urn, sight) for urn, sight in settling.taken_in.items()]
+    lines = [sight_text("adopt  ", urn, sight) for urn, sight in settling.taken_in.items()]
     lines += [
-        said("skip   ", urn, sight)
+        sight_text("skip   ", urn, sight)
         for urn, sight in settling.refused.items()
         if sight is not NOBODY
     ]

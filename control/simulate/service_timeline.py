@@ -15,9 +15,9 @@ from control.controller.autoscaler.window_store import KIB
 from control.scaling import horizontal, vertical
 from control.scaling.schedule import Entry, all_occurrences, first_day, last_day
 from control.scaling.sizing import GIB, UNIT_BYTES, UNIT_MILLICORES
-from control.simulate.deciding import MINUTE, Known, Played, Size
 from control.simulate.load import Load
 from control.simulate.setting import Policy, Setting
+from control.simulate.sizing_decisions import MINUTE, Known, Played, Size
 from control.simulate.windows import Crashes, Used, Windows, news
 
 LONG_AGO = -(10**9)

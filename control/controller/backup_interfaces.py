@@ -9,8 +9,8 @@ from control.controller.backup_metrics import BackupMetrics
 from control.controller.cluster import ClusterError, Login, Peer
 from control.warehouses.backups.backup import Backup, BackupLimits, Place, TableFigures
 from control.warehouses.backups.decision import Progress, Sleeping
-from control.warehouses.backups.figures import PartName
 from control.warehouses.backups.restore import OperationState, Restore
+from control.warehouses.backups.table_statistics import PartName
 
 
 class BackupObjects(Protocol):

@@ -10,7 +10,7 @@ from control.contract.ports import (
     LAST_ACTIVATOR_PORT,
 )
 from control.warehouses.admission import is_older
-from control.warehouses.lifecycle.idle_memory import IdleMemory
+from control.warehouses.lifecycle.idle_state import IdleMemory
 from control.warehouses.lifecycle.phases import Phase
 
 

@@ -9,7 +9,7 @@ from typing import Any
 from control.contract.model import UNIT_GIB
 from control.contract.moments import moment_text, optional_moment, optional_text
 from control.contract.names import GROUP
-from control.scaling.precedence import By, Change, Held, Memory
+from control.scaling.precedence import By, Held, Memory, TargetChange
 
 MIB = 1024**2
 
@@ -66,7 +66,7 @@ def memory_status(memory: Memory) -> dict[str, Any]:
     }
 
 
-def scaled_mark(change: Change, *, units: int, replicas: int, now: datetime) -> str:
+def scaled_mark(change: TargetChange, *, units: int, replicas: int, now: datetime) -> str:
     """Target after the change. If the object later differs, a user changed it."""
     about = {
         "by": change.by.value,

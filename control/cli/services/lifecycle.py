@@ -197,7 +197,7 @@ def rename(
 ) -> None:
     """Set a service's display name. Its endpoint and its name in commands do not change."""
     from control.cli.connection import services_of
-    from control.cli.services.reading import print_service
+    from control.cli.services.list_show import print_service
 
     services = services_of(stack, namespace)
     services.rename(name, display_name)

@@ -11,7 +11,7 @@ from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
 from control.server.api.access import OrganizationAccess, ServiceAccess
-from control.server.api.answers import instant
+from control.server.api.responses import instant
 from control.server.api.tag_filter import has_tags
 from control.server.clusters.cluster_state import ClusterState
 from control.server.clusters.clusters import KnownService

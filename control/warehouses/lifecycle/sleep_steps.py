@@ -7,10 +7,10 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 
 from control.scaling.idling import Awake
-from control.scaling.replicas import PodPhase, ReplicaSeen, Seen
+from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from control.scaling.selection import rids
 from control.scaling.steps import Action, Reason, State, Step
-from control.warehouses.lifecycle.idle_memory import IdleMemory
+from control.warehouses.lifecycle.idle_state import IdleMemory
 from control.warehouses.lifecycle.phases import Phase, running_phase
 from control.warehouses.lifecycle.steps import act, halt, wait
 
@@ -35,7 +35,9 @@ class Rest:
     waking_for: timedelta = timedelta(0)
 
 
-def rest_step(seen: Seen, rest: Rest, previous: Phase | None) -> tuple[Step, Phase] | None:
+def rest_step(
+    seen: ObservedReplicas, rest: Rest, previous: Phase | None
+) -> tuple[Step, Phase] | None:
     """None if the service is awake or has to wake up."""
     if rest.called or rest.awake in FOR_GOOD:
         return None
@@ -46,7 +48,7 @@ def rest_step(seen: Seen, rest: Rest, previous: Phase | None) -> tuple[Step, Pha
     return go_to_sleep(seen, rest) if rest.memory.sleep else None
 
 
-def quiesce(seen: Seen, rest: Rest) -> tuple[Step, Phase] | None:
+def quiesce(seen: ObservedReplicas, rest: Rest) -> tuple[Step, Phase] | None:
     """Stop new merges and flush the logs. Only then is it certain that there are no clients."""
     if rest.awake not in (None, Awake.MERGES_RUNNING):
         return None
@@ -59,7 +61,7 @@ def quiesce(seen: Seen, rest: Rest) -> tuple[Step, Phase] | None:
     return wait(Reason.QUIET, look_again=AT_ONCE), Phase.STOPPING
 
 
-def go_to_sleep(seen: Seen, rest: Rest) -> tuple[Step, Phase] | None:
+def go_to_sleep(seen: ObservedReplicas, rest: Rest) -> tuple[Step, Phase] | None:
     """Clients are already routed to the activator. A client that connected earlier wakes the
     service again."""
     if rest.awake is not None and all(answers(replica) for replica in seen.replicas):
@@ -72,7 +74,7 @@ def answers(replica: ReplicaSeen) -> bool:
     return not replica.stopped and replica.pod is PodPhase.READY
 
 
-def resume(seen: Seen, step: Step) -> Step:
+def resume(seen: ObservedReplicas, step: Step) -> Step:
     """Restart merges on replicas where they were stopped, when nothing more urgent is pending."""
     quieted = rids(seen.replicas, lambda r: r.quieted and r.probe is not None)
     if step.acts or not quieted:
@@ -80,7 +82,7 @@ def resume(seen: Seen, step: Step) -> Step:
     return Step(action=Action.RESUME, reason=Reason.CALLED_BACK, state=step.state, rids=quieted)
 
 
-def wait_for_primary(seen: Seen, rest: Rest) -> Step | None:
+def wait_for_primary(seen: ObservedReplicas, rest: Rest) -> Step | None:
     """Replicas fetch missing data from the primary, so it has to wake first."""
     stopped = rids(seen.replicas, lambda r: r.stopped)
     if not (rest.primary_asleep and stopped) or rest.waking_for >= PRIMARY_FIRST:
