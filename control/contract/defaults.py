@@ -22,3 +22,9 @@ def field_of(schema: Schema, path: str) -> Schema:
     for name in path.split("."):
         schema = schema["properties"][name]
     return schema
+
+
+def default_and_limits(schema: Schema, path: str) -> dict[str, Any]:
+    """Arguments for a pydantic field."""
+    names = {"default": "default", "minimum": "ge", "maximum": "le"}
+    return {names[key]: value for key, value in field_of(schema, path).items() if key in names}

@@ -6,9 +6,15 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
+from control.contract.defaults import default_and_limits
+from control.contract.model import Access as Access
+from control.contract.model import Disk as Disk
+from control.contract.model import Role as Role
 from control.contract.names import SERVICE_NAME_MAX, WAREHOUSE_NAME_MAX
 from control.contract.scaling_schema import LARGEST_GIB, MOST_REPLICAS, SMALLEST_GIB, STEP_GIB
 from control.contract.service_schema import HOST_NAME, MOST_HOSTS, OBJECT_NAME
+from control.contract.service_schema import SPEC as SERVICE
+from control.contract.warehouse_schema import SPEC as WAREHOUSE
 from control.scaling.upgrading import Channel
 from control.warehouses.admission import MOST_SERVICES
 from infra.config.cidr import Cidr
@@ -20,25 +26,10 @@ if TYPE_CHECKING:
 FEWEST_PRIMARY_REPLICAS = 2
 
 
-class Role(StrEnum):
-    PRIMARY = "primary"
-    SECONDARY = "secondary"
-
-
-class Access(StrEnum):
-    READ_WRITE = "readWrite"
-    READ_ONLY = "readOnly"
-
-
 class StorageProfile(StrEnum):
     REPLICATED = "replicated"
     ZERO_COPY = "zero_copy"
     SHARED = "smt"
-
-
-class Disk(StrEnum):
-    OBJECT_STORAGE = "objectStorage"
-    VOLUME = "volume"
 
 
 class DataRetention(StrEnum):
@@ -83,7 +74,8 @@ ServiceName = Annotated[str, _name(SERVICE_NAME_MAX)]
 class IdleConfig(Section):
     enabled: bool = Field(False, description="Stop the replicas when there are no queries")
     timeout_minutes: int = Field(
-        15, ge=5, le=10080, description="Minutes without queries before the service goes to sleep"
+        **default_and_limits(SERVICE, "idle.timeoutMinutes"),
+        description="Minutes without queries before the service goes to sleep",
     )
 
 
@@ -147,9 +139,19 @@ class ServiceConfig(Section):
 
 
 class KeeperConfig(Section):
-    replicas: int = Field(3, ge=1, le=5, description="Number of Keeper members: 1, 3 or 5")
-    memory_gib: int = Field(2, ge=1, le=64, description="Memory of a member in GiB")
-    volume_gib: int = Field(10, ge=1, le=1000, description="Volume size of a member in GiB")
+    replicas: int = Field(
+        **default_and_limits(WAREHOUSE, "keeper.replicas"),
+        ge=1,
+        le=5,
+        description="Number of Keeper members: 1, 3 or 5",
+    )
+    memory_gib: int = Field(
+        **default_and_limits(WAREHOUSE, "keeper.memoryGib"), description="Memory of a member in GiB"
+    )
+    volume_gib: int = Field(
+        **default_and_limits(WAREHOUSE, "keeper.volumeGib"),
+        description="Volume size of a member in GiB",
+    )
 
 
 class MaintenanceWindowConfig(Section):
@@ -197,7 +199,8 @@ class WarehouseConfig(Section):
         KeeperConfig.model_construct(), description="Keeper cluster of the warehouse"
     )
     volume_gib: int = Field(
-        100, ge=1, le=65536, description="Volume size of a replica in GiB, for metadata and cache"
+        **default_and_limits(WAREHOUSE, "replicaVolume.sizeGib"),
+        description="Volume size of a replica in GiB, for metadata and cache",
     )
     services: tuple[ServiceConfig, ...] = Field(
         min_length=1,
