@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from control.cli.ci.risks.tables import (
-    Interruption,
-)
+from control.cli.ci.risks.tables import Interruption, changes, falls
 
 STOPS = {
     "gcp:container/cluster:Cluster": "everything in the cluster stops",
@@ -15,5 +13,35 @@ STOPS = {
     "gcp:compute/address:Address": (
         "the address changes; other parties may have it in an allowlist"
     ),
+    "gcp:compute/router:Router": "connections to the internet break",
+    "gcp:compute/networkPeering:NetworkPeering": "the peered network is disconnected",
+    "gcp:compute/serviceAttachment:ServiceAttachment": (
+        "other projects lose their private connection"
+    ),
+    "gcp:dns/recordSet:RecordSet": "its name no longer resolves",
+    "gcp:serviceaccount/account:Account": "the service account is unavailable",
+    "gcp:iam/workloadIdentityPool:WorkloadIdentityPool": "signing in through it fails",
+    "gcp:iam/workloadIdentityPoolProvider:WorkloadIdentityPoolProvider": (
+        "signing in through it fails"
+    ),
 }
-INTERRUPTIONS: tuple[Interruption, ...] = ()
+INTERRUPTIONS = (
+    Interruption(
+        type="gcp:container/cluster:Cluster",
+        path="minMasterVersion",
+        felt=changes,
+        says="the lowest Kubernetes version changes from {old} to {new}; upgrades are final",
+    ),
+    Interruption(
+        type="gcp:container/nodePool:NodePool",
+        path="nodeConfig.machineType",
+        felt=changes,
+        says="the machine type changes from {old} to {new}: every node is drained and replaced",
+    ),
+    Interruption(
+        type="gcp:container/nodePool:NodePool",
+        path="autoscaling.totalMaxNodeCount",
+        felt=falls,
+        says="its maximum drops from {old} to {new} nodes: pods on removed nodes move",
+    ),
+)

@@ -1,6 +1,6 @@
 """The resource types of Google Cloud in the review of a plan."""
 
-from control.cli.ci.gcp import data_loss, downtime
+from control.cli.ci.gcp import data_loss, downtime, exposure, grants
 from control.cli.ci.risks.tables import CloudTables
 
 TABLES = CloudTables(
@@ -8,8 +8,9 @@ TABLES = CloudTables(
     guards=data_loss.GUARDS,
     stops=downtime.STOPS,
     interruptions=downtime.INTERRUPTIONS,
-    openings={},
-    limits={},
-    private_annotations={},
-    grants={},
+    openings=exposure.OPENINGS,
+    limits=exposure.LIMITS,
+    private_annotations=exposure.PRIVATE_ANNOTATIONS,
+    grants=grants.GRANTS,
+    exposure_checks={"gcp:storage/bucket:Bucket": exposure.unblocked},
 )
