@@ -1,5 +1,6 @@
 """Every resource of a deployment has the tag that the operator's permissions depend on."""
 
+from components.aws import inventory
 from policies.aws_types import (
     ADDON,
     BUCKET,
@@ -32,20 +33,16 @@ RULES = (
         "pod identity association",
         "aws:eks/podIdentityAssociation:PodIdentityAssociation",
     ),
-    tagged("byoc-tag-elastic-ip", "elastic IP", "aws:ec2/eip:Eip"),
+    tagged("byoc-tag-elastic-ip", "elastic IP", inventory.ADDRESS.type),
     tagged("byoc-tag-flow-log", "flow log", FLOW_LOG),
     tagged("byoc-tag-iam-policy", "IAM policy", IAM_POLICY),
     tagged("byoc-tag-iam-role", "IAM role", ROLE),
-    tagged(
-        "byoc-tag-instance-profile", "instance profile", "aws:iam/instanceProfile:InstanceProfile"
-    ),
-    tagged(
-        "byoc-tag-internet-gateway", "internet gateway", "aws:ec2/internetGateway:InternetGateway"
-    ),
+    tagged("byoc-tag-instance-profile", "instance profile", inventory.INSTANCE_PROFILE.type),
+    tagged("byoc-tag-internet-gateway", "internet gateway", inventory.INTERNET_GATEWAY.type),
     tagged("byoc-tag-kms-key", "KMS key", KMS_KEY),
     tagged("byoc-tag-launch-template", "launch template", LAUNCH_TEMPLATE),
     tagged("byoc-tag-log-group", "log group", LOG_GROUP),
-    tagged("byoc-tag-nat-gateway", "NAT gateway", "aws:ec2/natGateway:NatGateway"),
+    tagged("byoc-tag-nat-gateway", "NAT gateway", inventory.NAT_GATEWAY.type),
     tagged(
         "byoc-tag-oidc-provider",
         "OIDC provider",
@@ -54,9 +51,9 @@ RULES = (
     tagged(
         "byoc-tag-peering",
         "VPC peering connection",
-        "aws:ec2/vpcPeeringConnection:VpcPeeringConnection",
+        inventory.VPC_PEERING.type,
     ),
-    tagged("byoc-tag-route-table", "route table", "aws:ec2/routeTable:RouteTable"),
+    tagged("byoc-tag-route-table", "route table", inventory.ROUTE_TABLE.type),
     tagged("byoc-tag-security-group", "security group", SECURITY_GROUP),
     tagged(
         "byoc-tag-security-group-rule",
@@ -65,7 +62,12 @@ RULES = (
         "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule",
     ),
     tagged("byoc-tag-subnet", "subnet", SUBNET),
-    tagged("byoc-tag-volume", "volume", "aws:ebs/volume:Volume"),
+    tagged(
+        "byoc-tag-transit-attachment",
+        "transit gateway attachment",
+        inventory.TRANSIT_ATTACHMENT.type,
+    ),
+    tagged("byoc-tag-volume", "volume", inventory.VOLUME.type),
     tagged("byoc-tag-vpc", "VPC", VPC),
     tagged("byoc-tag-vpc-endpoint", "VPC endpoint", VPC_ENDPOINT),
     tagged(

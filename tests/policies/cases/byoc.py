@@ -260,6 +260,14 @@ CASES = {
         ),
         missing=("tags", "fails"),
     ),
+    "byoc-tag-transit-attachment": Case(
+        good={"tags": {"clickhouse-byoc": "true", "Name": "x"}},
+        bad=(
+            {"tags": {"Name": "x"}},
+            {"tags.clickhouse-byoc": "false"},
+        ),
+        missing=("tags", "fails"),
+    ),
     "byoc-tag-flow-log": Case(
         good={"tags": {"clickhouse-byoc": "true", "Name": "x"}},
         bad=(
