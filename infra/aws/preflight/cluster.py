@@ -10,9 +10,9 @@ from control.operations.aws.clients import (
     ClientOf,
     Environment,
     is_emulated,
-    is_on_this_machine,
 )
 from control.operations.deployments.account_check import CheckResult
+from control.operations.this_machine import is_on_this_machine
 from infra.aws.scope import api_networks, scope
 from infra.config.stack import StackConfig
 from infra.preflight.finding import ok, problem

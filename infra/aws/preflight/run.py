@@ -47,7 +47,7 @@ class Check:
     area: str
     subject: str
     """Area and subject are used if the check itself fails."""
-    run_preflight: Look
+    look: Look
     before_up: Applies = never
     """Whether `byoc up` runs it too, and stops before planning if it finds a problem."""
 

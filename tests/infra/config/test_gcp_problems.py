@@ -135,7 +135,7 @@ CASES: dict[str, tuple[Document, str, str]] = {
     "a label in capitals": (gcp("labels", {"Team": "a"}), "byoc:labels.Team", "lower-case"),
     "everyone as operator": (
         gcp("access.operators", ["allUsers"], GOOD_GCP | {"kind": "onboarding"}),
-        "byoc:access.operators[0]", "not possible",
+        "byoc:access.operators[0]", "are not allowed",
     ),
     "a domain without a zone": (
         gcp("endpoints", {"domain": "db.example.com", "certificateEmail": "a@example.com"}),
