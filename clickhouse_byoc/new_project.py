@@ -37,7 +37,9 @@ GITLAB = ".gitlab-ci.yml"
 CHECKOUT_JOBS = ("test", "permissions")
 """GitLab jobs to leave out, because they need the checkout's sources."""
 
-Name = Annotated[str, typer.Argument(help="Name of the deployment, stack and folder.")]
+Name = Annotated[
+    str, typer.Argument(metavar="NAME", help="Name of the deployment, stack and folder.")
+]
 CloudOption = Annotated[str, typer.Option("--cloud", metavar="aws|gcp", help="Cloud provider.")]
 
 

@@ -54,7 +54,9 @@ def docs() -> None:
 def check(
     stack: Annotated[
         str | None,
-        typer.Argument(help="Stack name or stack file. Default: all stacks of the project."),
+        typer.Argument(
+            metavar="STACK", help="Stack name or stack file. Default: all stacks of the project."
+        ),
     ] = None,
 ) -> None:
     """Check the configuration of a stack, without planning or changing anything."""

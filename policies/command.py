@@ -38,7 +38,7 @@ def list_rules(
 
 
 @app.command()
-def explain(rule: Annotated[str, typer.Argument(help="Name of the rule.")]) -> None:
+def explain(rule: Annotated[str, typer.Argument(metavar="RULE", help="Name of the rule.")]) -> None:
     """Explain a rule and how to comply with it."""
     from policies.catalog import all_rules, rule_named
     from policies.reference import explanation
@@ -59,7 +59,12 @@ def explain(rule: Annotated[str, typer.Argument(help="Name of the rule.")]) -> N
 def check(
     state: Annotated[
         Path,
-        typer.Argument(exists=True, dir_okay=False, help="File written by `pulumi stack export`."),
+        typer.Argument(
+            metavar="STATE",
+            exists=True,
+            dir_okay=False,
+            help="File written by `pulumi stack export`.",
+        ),
     ],
     as_json: Annotated[bool, typer.Option("--json", help="Print a JSON document.")] = False,
 ) -> None:

@@ -30,6 +30,7 @@ def simulate(
     file: Annotated[
         Path | None,
         typer.Argument(
+            metavar="FILE",
             help="CSV with cpu_cores and memory_gib of the busiest replica, and optionally time."
             " Without time, each row is one minute.",
             show_default=False,

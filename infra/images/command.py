@@ -32,7 +32,8 @@ LayoutOption = Annotated[
 RegistryArgument = Annotated[
     str,
     typer.Argument(
-        help="For example, 111111111111.dkr.ecr.eu-central-1.amazonaws.com/clickhouse-byoc."
+        metavar="REGISTRY",
+        help="For example, 111111111111.dkr.ecr.eu-central-1.amazonaws.com/clickhouse-byoc.",
     ),
 ]
 

@@ -13,8 +13,12 @@ from control.cli.output import print_json, print_line
 if TYPE_CHECKING:
     from control.cli.ci.permissions.diff import PermissionChange
 
-OldArgument = Annotated[Path, typer.Argument(help="File or folder with the old permissions.")]
-NewArgument = Annotated[Path, typer.Argument(help="File or folder with the new permissions.")]
+OldArgument = Annotated[
+    Path, typer.Argument(metavar="OLD", help="File or folder with the old permissions.")
+]
+NewArgument = Annotated[
+    Path, typer.Argument(metavar="NEW", help="File or folder with the new permissions.")
+]
 JsonOption = Annotated[bool, typer.Option("--json", help="Print a JSON list.")]
 OutFileOption = Annotated[
     Path | None,

@@ -44,7 +44,7 @@ KeyFileOption = Annotated[
         "--key-file", metavar="FILE", help="Write the key to a new file instead of printing it."
     ),
 ]
-StackArgument = Annotated[str, typer.Argument(help="Name of the Pulumi stack.")]
+StackArgument = Annotated[str, typer.Argument(metavar="STACK", help="Name of the Pulumi stack.")]
 OrganizationOption = Annotated[
     str, typer.Option("--organization", metavar="NAME", help="Name of the organization.")
 ]
@@ -75,7 +75,7 @@ def run(
 
 @app.command()
 def create_organization(
-    name: Annotated[str, typer.Argument(help="Name of the organization.")],
+    name: Annotated[str, typer.Argument(metavar="NAME", help="Name of the organization.")],
     email: Annotated[
         str,
         typer.Option("--email", metavar="EMAIL", help="Email address of its first administrator."),
@@ -107,7 +107,9 @@ def create_organization(
 
 @app.command()
 def create_key(
-    organization: Annotated[str, typer.Argument(help="Name of the organization.")],
+    organization: Annotated[
+        str, typer.Argument(metavar="ORGANIZATION", help="Name of the organization.")
+    ],
     name: Annotated[
         str, typer.Option("--name", metavar="NAME", help="Name of the key.")
     ] = "created on the server",
@@ -174,7 +176,7 @@ def remove_stack(
 
 @app.command()
 def reset_password(
-    email: Annotated[str, typer.Argument(help="Email address of the person.")],
+    email: Annotated[str, typer.Argument(metavar="EMAIL", help="Email address of the person.")],
     settings: SettingsOption = DEFAULT_SETTINGS,
     password_file: PasswordFileOption = None,
 ) -> None:
@@ -190,7 +192,7 @@ def reset_password(
 
 @app.command()
 def backup(
-    file: Annotated[Path, typer.Argument(help="File to create.")],
+    file: Annotated[Path, typer.Argument(metavar="FILE", help="File to create.")],
     settings: SettingsOption = DEFAULT_SETTINGS,
 ) -> None:
     """Copy the SQLite database while the server runs. For PostgreSQL, print the command to use."""

@@ -62,9 +62,12 @@ def count(stack: StackFileOption = None) -> None:
 @app.command()
 def diff(
     before: Annotated[
-        str, typer.Argument(help="Git revision, or a file written by `show --json`.")
+        str,
+        typer.Argument(metavar="BEFORE", help="Git revision, or a file written by `show --json`."),
     ],
-    after: Annotated[str, typer.Argument(help="Git revision, file or `current`.")] = "current",
+    after: Annotated[
+        str, typer.Argument(metavar="AFTER", help="Git revision, file or `current`.")
+    ] = "current",
     as_json: Annotated[bool, typer.Option("--json", help="Print a JSON document.")] = False,
 ) -> None:
     """Show the permissions that a release adds and removes."""
@@ -86,7 +89,7 @@ def diff(
 def render(
     form: Annotated[
         str,
-        typer.Argument(help="cloudformation, terraform or gcloud."),
+        typer.Argument(metavar="FORM", help="cloudformation, terraform or gcloud."),
     ],
     stack: StackFileOption = None,
 ) -> None:
