@@ -57,4 +57,3 @@ config:
           access: readOnly
           replicas: 1
           memoryGib: 8
-encryptionsalt: v1:mnGrj9yXkmA=:v1:vJbu/sUmqs7tAGUm:iRulALzz9ECHy6Wu8K8oWnzaQbmqsw==
