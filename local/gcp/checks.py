@@ -29,8 +29,13 @@ NOT_REQUIRED = frozenset(
 )
 """The document says so, and Google accepts requests without them."""
 
-IGNORED = frozenset({"NetworkRoutingConfig.deleteBgpAlwaysCompareMed", "RouterNat.initialNatIps"})
-"""The document lacks them, but the genuine provider sends them, and Compute Engine accepts that."""
+IGNORED = frozenset(
+    {
+        *("NetworkRoutingConfig.deleteBgpAlwaysCompareMed", "RouterNat.initialNatIps"),
+        "WorkloadIdentityPool.enableMeshCaCompatibility",
+    }
+)
+"""The document lacks them, but the genuine provider or gcloud sends them, and Google takes them."""
 
 IN_PATH = frozenset({"clusterId", "name", "nodePoolId", "projectId", "zone"})
 """Fields of GKE's requests that today's paths say."""
@@ -150,6 +155,8 @@ class Check:
             return self.enum(known["enum"], value, where)
         if not isinstance(value, str):
             raise self.wrong(where, value, "TYPE_STRING")
+        if known.get("format") == "byte":  # gcloud sends the URL-safe alphabet of base64
+            return value.replace("-", "+").replace("_", "/")
         pattern = known.get("pattern")
         if pattern and not re.fullmatch(pattern, value):
             raise invalid(

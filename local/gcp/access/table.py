@@ -11,7 +11,7 @@ WITH_POLICIES = (
     *("cloudkms.projects.locations.keyRings", "cloudkms.projects.locations.keyRings.cryptoKeys"),
     *("cloudresourcemanager.projects", "dns.managedZones", "iam.projects.serviceAccounts"),
     "iam.projects.locations.workloadIdentityPools",
-    "pubsub.projects.topics",
+    *("compute.subnetworks", "pubsub.projects.topics"),
 )
 
 

@@ -212,6 +212,17 @@ def service_account(call: Call) -> Document:
     return {"email_address": email, "kind": "storage#serviceAccount"}
 
 
+def layout(call: Call) -> Document:
+    document = bucket(call).document
+    return {"bucket": document["name"], "location": document["location"]}
+
+
+def managed_folders(call: Call) -> Document:
+    """None can be created here. gcloud lists them before it deletes a bucket."""
+    bucket(call)
+    return {"kind": "storage#managedFolders"}
+
+
 HANDLERS: dict[str, Handler] = {
     f"{COLLECTION}.insert": insert,
     f"{COLLECTION}.get": lambda call: bucket(call).document,
@@ -222,5 +233,7 @@ HANDLERS: dict[str, Handler] = {
     f"{COLLECTION}.lockRetentionPolicy": lock_retention,
     f"{COLLECTION}.getIamPolicy": get_policy,
     f"{COLLECTION}.setIamPolicy": set_policy,
+    f"{COLLECTION}.getStorageLayout": layout,
+    "storage.managedFolders.list": managed_folders,
     "storage.projects.serviceAccount.get": service_account,
 }

@@ -41,7 +41,9 @@ def create(call: Call) -> Document:
     if collection == PROVIDERS:
         found(call)
         require_provider(call.body)
-    document = {**call.body, "name": path, "state": "ACTIVE"}
+    number = call.cloud.projects.number_of(call.project)
+    name = path.replace(f"projects/{call.project}/", f"projects/{number}/", 1)
+    document = {**call.body, "name": name, "state": "ACTIVE"}
     call.store.add(f"iam/{path}", collection, document, call.done_at())
     return operation(call, path, document)
 
@@ -90,6 +92,12 @@ def listed(call: Call) -> Document:
     return {field: shown}
 
 
+def attestation_rules(call: Call) -> Document:
+    """Only trust domains have any. The genuine provider asks for those of every pool."""
+    found(call)
+    return {}
+
+
 def operation(call: Call, path: str, response: Document) -> Document:
     name = f"{path}/operations/{call.store.new_id()}"
     document = {"name": name, "response": response}
@@ -115,3 +123,4 @@ HANDLERS: dict[str, Handler] = {
         "operations.get": get_operation,
     }.items()
 }
+HANDLERS[f"{POOLS}.listAttestationRules"] = attestation_rules

@@ -6,6 +6,7 @@ import pytest
 
 from local.gcp.cloud import Cloud
 from local.gcp.metadata.identity import PodAccount, Project, member_of
+from local.gcp.projects import number_of
 from tests.local.gcp.clients import PROJECT, client, refusal
 
 PARENT = f"projects/{PROJECT}"
@@ -86,6 +87,7 @@ def test_identity_pools(cloud: Cloud) -> None:
     parent = f"{PARENT}/locations/global"
     made = pools.create(parent=parent, workloadIdentityPoolId="github", body={}).execute()
     assert made["done"]
+    assert made["response"]["name"].startswith(f"projects/{number_of(PROJECT)}/")
     provider = {
         "attributeMapping": {"google.subject": "assertion.sub"},
         "oidc": {"issuerUri": "https://token.actions.githubusercontent.com"},
@@ -95,6 +97,12 @@ def test_identity_pools(cloud: Cloud) -> None:
     id_ = {"workloadIdentityPoolProviderId": "github"}
     assert refusal(providers.create(**given, **id_, body={"oidc": provider["oidc"]}))[0] == 400
     assert providers.create(**given, **id_, body=provider).execute()["done"]
+
+
+def test_an_etag_may_be_in_url_safe_base64(cloud: Cloud) -> None:
+    projects = client(cloud, "cloudresourcemanager").projects()
+    cloud.store.entries[f"cloudresourcemanager/{PARENT}:policy"].document["etag"] = "Bw+/"
+    projects.setIamPolicy(resource=PROJECT, body={"policy": {"etag": "Bw-_"}}).execute()
 
 
 def test_enforcement(cloud: Cloud) -> None:
