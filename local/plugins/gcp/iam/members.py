@@ -109,9 +109,10 @@ class IamMember(GcpResource):
 
 
 def matches(binding: Document, props: Props) -> bool:
-    """The same role under the same condition."""
+    """The same role under the same condition. An import knows only the title."""
     mine, theirs = props.get("condition") or {}, binding.get("condition") or {}
-    return bool(binding["role"] == props["role"] and mine.get("title") == theirs.get("title"))
+    compared = ("title", "expression") if "expression" in mine else ("title",)
+    return binding["role"] == props["role"] and all(mine.get(k) == theirs.get(k) for k in compared)
 
 
 class ProjectMember(IamMember):
