@@ -1,5 +1,6 @@
 """Resources of a deployment in its project that are not in its state."""
 
+import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -47,7 +48,10 @@ def is_cluster(item: Item, of: Scope) -> str | None:
 
 
 def is_account(item: Item, of: Scope) -> str | None:
-    return "has the deployment's name" if item["email"].startswith(f"{of.name}-") else None
+    """Only accounts of nodes, pods and warehouses. Those of onboarding have the same prefix."""
+    suffixes = "|".join(account.suffix for account in DEPLOYMENT_ACCOUNTS)
+    own = re.match(rf"{of.name}-({suffixes}|wh-[a-z2-7]{{6}})@", item["email"])
+    return "has the deployment's name" if own else None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -69,15 +73,6 @@ class LeftoverKind:
 
 KINDS = (
     LeftoverKind(
-        name="cluster",
-        service="container",
-        path="{place}/locations/-/clusters",
-        items="clusters",
-        why=is_cluster,
-        permission="container.clusters.list",
-        remove="gcloud container clusters delete {name} --region={region}",
-    ),
-    LeftoverKind(
         name="node pool",
         service="container",
         items="nodePools",
@@ -88,6 +83,15 @@ KINDS = (
         remove="gcloud container node-pools delete {name} --cluster={cluster} --region={region}",
     ),
     LeftoverKind(
+        name="cluster",
+        service="container",
+        path="{place}/locations/-/clusters",
+        items="clusters",
+        why=is_cluster,
+        permission="container.clusters.list",
+        remove="gcloud container clusters delete {name} --region={region}",
+    ),
+    LeftoverKind(
         name="disk",
         service="compute",
         path="{place}/aggregated/disks",
@@ -96,6 +100,15 @@ KINDS = (
         permission="compute.disks.list",
         aggregated=True,
         remove="gcloud compute disks delete {name} --zone={zone}",
+    ),
+    LeftoverKind(
+        name="service attachment",
+        service="compute",
+        path="{place}/regions/{region}/serviceAttachments",
+        items="items",
+        why=is_named,
+        permission="compute.serviceAttachments.list",
+        remove="gcloud compute service-attachments delete {name} --region={region}",
     ),
     LeftoverKind(
         name="load balancer",
@@ -117,13 +130,13 @@ KINDS = (
         remove="gcloud compute network-endpoint-groups delete {name} --zone={zone}",
     ),
     LeftoverKind(
-        name="service attachment",
+        name="router",
         service="compute",
-        path="{place}/regions/{region}/serviceAttachments",
+        path="{place}/regions/{region}/routers",
         items="items",
         why=is_named,
-        permission="compute.serviceAttachments.list",
-        remove="gcloud compute service-attachments delete {name} --region={region}",
+        permission="compute.routers.list",
+        remove="gcloud compute routers delete {name} --region={region}",
     ),
     LeftoverKind(
         name="address",
@@ -133,15 +146,6 @@ KINDS = (
         why=is_labelled,
         permission="compute.addresses.list",
         remove="gcloud compute addresses delete {name} --region={region}",
-    ),
-    LeftoverKind(
-        name="router",
-        service="compute",
-        path="{place}/regions/{region}/routers",
-        items="items",
-        why=is_named,
-        permission="compute.routers.list",
-        remove="gcloud compute routers delete {name} --region={region}",
     ),
     LeftoverKind(
         name="firewall rule",
@@ -189,12 +193,12 @@ KINDS = (
         remove="gcloud iam service-accounts delete {name}",
     ),
 )
+"""In the order of deletion: Google refuses to delete what another resource uses."""
 
 
 def scan(config: GcpStackConfig, google: Google, standing: Sequence[Mapping[str, Any]]) -> Scan:
     """Accounts of an onboarding stack belong to its own state, so they are left out."""
     of, known = scope(config), set(known_names(standing))
-    known |= {of.account_email(phase) for phase in ("provision", "operate", "deprovision", "read")}
     if not makes_accounts(config):
         known |= {of.account_email(account.suffix) for account in DEPLOYMENT_ACCOUNTS}
     orphans: list[Orphan] = []

@@ -4,6 +4,7 @@ from typing import Any
 
 from infra.config import parse
 from infra.gcp.leftovers import KINDS, rights, scan
+from infra.gcp.scope import scope
 from infra.orphans.scan import Scan
 from tests.infra.config.gcp_documents import GOOD_GCP
 from tests.infra.gcp.test_preflight import PROJECT, REGION, FakeGoogle
@@ -54,6 +55,27 @@ def test_access_accounts_belong_to_the_onboarding_stack() -> None:
     accounts = [{"email": f"acme-{suffix}@{domain}"} for suffix in ("operate", "server")]
     scanned = found({f"{PROJECT}/serviceAccounts": {"accounts": accounts}})
     assert [orphan.id for orphan in scanned.orphans] == [f"acme-server@{domain}"]
+
+
+def test_accounts_of_pipelines_and_of_other_owners_are_not_left_over() -> None:
+    of = scope(parse(GOOD_GCP))
+    others = [of.account_email(each) for each in ("ci-apply", "ci-preview", "billing", "eu-node")]
+    own = of.email(of.warehouse_account_id("sales"))
+    accounts = [{"email": email} for email in (*others, own)]
+    scanned = found({f"{PROJECT}/serviceAccounts": {"accounts": accounts}})
+    assert [orphan.id for orphan in scanned.orphans] == [own]
+
+
+def test_a_resource_is_deleted_before_those_that_it_uses() -> None:
+    order = [kind.name for kind in KINDS]
+    for user, used in (
+        ("node pool", "cluster"),
+        ("service attachment", "load balancer"),
+        ("load balancer", "address"),
+        ("router", "address"),
+        ("address", "subnetwork"),
+    ):
+        assert order.index(user) < order.index(used)
 
 
 def test_what_cannot_be_searched_is_not_clean() -> None:
