@@ -37,7 +37,7 @@ def check_shared_vpc(config: GcpStackConfig, google: Google) -> Iterator[CheckRe
         else:
             remedy = (
                 f"ask its owner to run `gcloud projects add-iam-policy-binding {own.host_project}"
-                f" --member=serviceAccount:{email} --role={role}`"
+                f" --member=serviceAccount:{email} --role={role} --condition=None`"
             )
             yield problem("network", role, f"{email} lacks it in {own.host_project}", remedy)
 
@@ -68,7 +68,7 @@ def admitted(config: GcpStackConfig, google: Google, purpose: str, key: str) -> 
     remedy = (
         f"run `gcloud kms keys add-iam-policy-binding {name} --keyring={ring}"
         f" --location={location} --project={project} --member=serviceAccount:{email}"
-        f" --role={KEY_ROLE}`"
+        f" --role={KEY_ROLE} --condition=None`"
     )
     return problem("encryption", f"{purpose}Key", f"{email} may not use it", remedy)
 

@@ -119,6 +119,7 @@ def test_a_shared_vpc_admits_gke() -> None:
     outcome, text = found["roles/container.hostServiceAgentUser"]
     assert outcome is Outcome.PROBLEM
     assert "gcloud projects add-iam-policy-binding acme-network" in text
+    assert "--condition=None`" in text, "gcloud needs it if the policy has conditions"
     found = looked_at({**answers, f"{HOST}:getIamPolicy": HOST_AGENT}, document)
     assert found["roles/container.hostServiceAgentUser"][0] is Outcome.OK
 
@@ -136,6 +137,7 @@ def test_the_owner_of_a_key_admits_googles_agent() -> None:
     }  # fmt: skip
     found = looked_at({**RIGHT, **enabled, f"{key}:getIamPolicy": {}}, theirs)
     assert "gcloud kms keys add-iam-policy-binding k" in found["secretsKey"][1]
+    assert "--condition=None`" in found["secretsKey"][1]
 
 
 @pytest.mark.parametrize(
