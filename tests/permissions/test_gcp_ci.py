@@ -72,7 +72,8 @@ def held(account) -> set[str]:
 
 def test_terraform_limits_what_jobs_write() -> None:
     configuration = terraform((), SCOPE, GITHUB)
-    assert configuration["data"] == {"google_project": {"this": {"project_id": SCOPE.project}}}
+    provider = "${google_iam_workload_identity_pool_provider.ci.name}"
+    assert configuration["output"] == {"ciIdentityProvider": {"value": provider}}
     resources = configuration["resource"]
     roles = {each["role"]: each for each in resources["google_storage_bucket_iam_member"].values()}
     assert "condition" not in roles[READ_OBJECTS]
@@ -119,5 +120,9 @@ def test_templates_let_creators_of_nodes_use_only_the_account_of_nodes() -> None
         "acme_node_acme_operate",
     }
     assert "acme_node_defaultNodeServiceAccount" in resources["google_project_iam_member"]
-    grants = [line for line in gcloud(*given)["commands"] if "serviceAccountUser " in line]
+    grants = [
+        line
+        for line in gcloud(*given)["commands"]
+        if "--role=roles/iam.serviceAccountUser " in line
+    ]
     assert [line.split()[4] for line in grants] == [SCOPE.email("acme-node")] * 2

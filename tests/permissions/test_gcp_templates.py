@@ -8,6 +8,8 @@ import pytest
 
 from infra.config import parse
 from infra.gcp import program, support
+from permissions.gcp.onboarding.gcloud_functions import RETRY
+from permissions.gcp.onboarding.terraform_ci import POOL
 from tests.engine import run
 from tests.engine_gcp_outputs import LOOKUPS
 from tests.infra.gcp.test_pipelines import ONBOARDING
@@ -19,8 +21,16 @@ ACCESS = {
 }
 CONFIG = parse(ONBOARDING | {"access": ONBOARDING["access"] | ACCESS})
 FAKE_GCLOUD = r"""
-gcloud() { if [ "$2" = describe ]; then echo 42; else printf '%s\t' "$@"; echo; fi; }
+gcloud() {
+  case "$*" in
+    "projects describe "*) echo 42 ;;
+    *" describe "*) return 1 ;;
+    *" get-iam-policy "* | *" list "*) ;;
+    *) printf '%s\t' "$@"; echo ;;
+  esac
+}
 """
+"""As in a new project. tests/genuine_tools runs gcloud itself, where a conda client exists."""
 
 
 def grant(role: str, member: str, expression: str | None) -> tuple:
@@ -28,6 +38,7 @@ def grant(role: str, member: str, expression: str | None) -> tuple:
     role = role.removesuffix(".name}").rpartition("/")[2].rpartition(".")[2]
     if account := re.fullmatch(r"\$\{google_service_account\.(\w+)\.member\}", member):
         member = f"serviceAccount:{account[1].replace('_', '-')}"
+    member = member.replace(POOL, "projects/-/locations/global/workloadIdentityPools/byoc-acme")
     return role, re.sub(r"projects/[^/]+", "projects/-", member).partition("@")[0], expression
 
 
@@ -53,7 +64,7 @@ def commands() -> list[list[str]]:
 
 
 def flags(command: list[str]) -> dict[str, str]:
-    return dict(word[2:].split("=", 1) for word in command if word.startswith("--"))
+    return dict(word[2:].partition("=")[::2] for word in command if word.startswith("--"))
 
 
 def accounts(stack: list[dict]) -> dict[str, str]:
@@ -90,6 +101,33 @@ def test_gcloud_creates_the_same_identity_provider(
     assert dict(pair.split("=", 1) for pair in mapping) == expected["attributeMapping"]
     assert created["attribute-condition"] == expected["attributeCondition"]
     assert sum("/projects/42/" in flags(each).get("member", "") for each in commands) == 2
+
+
+def test_terraform_enables_services_before_it_uses_them() -> None:
+    template = support.onboarding_template(CONFIG, "terraform")
+    assert "data" not in template, "data sources are read before anything is enabled"
+    for kind, made in template["resource"].items():
+        for resource in made.values() if kind != "google_project_service" else ():
+            waits = "google_project_service.iam" in resource.get("depends_on", ())
+            assert waits or "${google_" in str(resource), kind
+
+
+def test_terraform_keeps_the_grants_of_an_operator_when_another_is_removed() -> None:
+    def admitted(*operators: str) -> dict:
+        config = parse(ONBOARDING | {"access": {"operators": operators}})
+        resources = support.onboarding_template(config, "terraform")["resource"]
+        return resources["google_service_account_iam_member"]
+
+    stays, leaves = "user:a.b@acme.example", "user:a_b@acme.example"
+    assert admitted(stays).items() < admitted(leaves, stays).items()
+
+
+@pytest.mark.parametrize(("failures", "succeeds"), [(6, True), (7, False)])
+def test_gcloud_is_retried_for_three_minutes(failures: int, succeeds: bool) -> None:
+    late = f'gcloud() {{ calls=$((calls + 1)); [ "$calls" -gt {failures} ]; }}'
+    script = f'{late}\nsleep() {{ echo "$1"; }}\n{RETRY}\napply services enable'
+    done = subprocess.run(["sh", "-ec", script], capture_output=True, text=True, check=False)
+    assert (done.returncode == 0, sum(map(int, done.stdout.split()))) == (succeeds, 180)
 
 
 def test_only_accounts_that_create_nodes_may_act_as_nodes(stack: list[dict]) -> None:

@@ -1,5 +1,7 @@
 """The onboarding resources as a Terraform configuration in JSON."""
 
+import hashlib
+import re
 from typing import Any
 
 from permissions.gcp.ci import Pipelines
@@ -12,7 +14,13 @@ from permissions.gcp.onboarding.plan import (
     AccessRole,
     node_creators,
 )
-from permissions.gcp.onboarding.terraform_ci import Resources, pipeline_resources
+from permissions.gcp.onboarding.terraform_ci import PROVIDER, Resources, pipeline_resources
+
+AFTER_SERVICES = (
+    "google_iam_workload_identity_pool",
+    "google_project_iam_custom_role",
+    "google_service_account",
+)
 
 
 def terraform(
@@ -44,8 +52,8 @@ def terraform(
                 "permissions": list(role.permissions),
             }
             resources["google_project_iam_member"][role.id] = member(role, project)
-        for index, principal in enumerate(account.members):
-            resources["google_service_account_iam_member"][f"{key(account.id)}_{index}"] = {
+        for principal in account.members:
+            resources["google_service_account_iam_member"][member_key(account.id, principal)] = {
                 "service_account_id": f"${{google_service_account.{key(account.id)}.name}}",
                 "role": IMPERSONATION,
                 "member": principal,
@@ -55,15 +63,20 @@ def terraform(
             resources[kind].update(made)
     for kind, made in (pipeline_resources(pipelines, scope) if pipelines else {}).items():
         resources.setdefault(kind, {}).update(made)
+    wait_for_services(resources)
     return {
         "terraform": {"required_providers": {"google": {"source": "hashicorp/google"}}},
-        **(
-            {"data": {"google_project": {"this": {"project_id": scope.project}}}}
-            if pipelines
-            else {}
-        ),
         "resource": {kind: made for kind, made in resources.items() if made},
+        **({"output": {"ciIdentityProvider": {"value": PROVIDER}}} if pipelines else {}),
     }
+
+
+def wait_for_services(resources: Resources) -> None:
+    """A new project has IAM disabled. All other resources refer to those that wait here."""
+    services = [f"google_project_service.{name}" for name in resources["google_project_service"]]
+    for kind in AFTER_SERVICES:
+        for resource in resources.get(kind, {}).values():
+            resource["depends_on"] = services
 
 
 def account_resources(
@@ -103,6 +116,12 @@ def member(role: AccessRole, project: dict[str, str]) -> dict[str, Any]:
         "member": f"${{google_service_account.{key(role.account)}.member}}",
         **({"condition": limit} if limit else {}),
     }
+
+
+def member_key(account_id: str, principal: str) -> str:
+    """Not by position: a principal that moves in the list would be granted and revoked at once."""
+    digest = hashlib.sha256(principal.encode()).hexdigest()[:8]
+    return f"{key(account_id)}_{re.sub(r'[^A-Za-z0-9]+', '_', principal)}_{digest}"
 
 
 def key(account_id: str) -> str:

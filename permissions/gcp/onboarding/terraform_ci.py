@@ -6,27 +6,34 @@ from permissions.gcp.ci import (
     DECRYPTION,
     FEDERATION,
     TOKEN_SERVICE,
+    YES,
     CiAccount,
     Pipelines,
+    attribute,
     bucket_grants,
     federation,
-    principals,
 )
 from permissions.gcp.names import Scope
 
-NUMBER = "${data.google_project.this.number}"
+POOL = "${google_iam_workload_identity_pool.ci.name}"
+"""With the number of the project, as principals need it."""
+PROVIDER = "${google_iam_workload_identity_pool_provider.ci.name}"
 Resources = dict[str, dict[str, Any]]
 
 
 def pipeline_resources(pipelines: Pipelines, scope: Scope) -> Resources:
-    """By type and name. They use the data source `google_project.this`."""
+    """By type and name."""
     wanted, project = federation(pipelines, scope), {"project": scope.project}
     found: Resources = {
         "google_project_service": {
             "sts": {**project, "service": TOKEN_SERVICE, "disable_on_destroy": False}
         },
         "google_iam_workload_identity_pool": {
-            "ci": {**project, "workload_identity_pool_id": wanted.pool}
+            "ci": {
+                **project,
+                "workload_identity_pool_id": wanted.pool,
+                "display_name": f"{scope.name}: pipelines",
+            }
         },
         "google_iam_workload_identity_pool_provider": {
             "ci": {
@@ -49,7 +56,7 @@ def pipeline_resources(pipelines: Pipelines, scope: Scope) -> Resources:
         found["google_service_account_iam_member"][f"{key}_jobs"] = {
             "service_account_id": f"${{google_service_account.{key}.name}}",
             "role": FEDERATION,
-            "member": principals(account, NUMBER, scope),
+            "member": f"principalSet://iam.googleapis.com/{POOL}/{attribute(account)}/{YES}",
             "depends_on": ["google_iam_workload_identity_pool_provider.ci"],
         }
         for grant in bucket_grants(account, pipelines):

@@ -102,7 +102,7 @@ def test_other_tools_get_the_same_roles() -> None:
     roles = terraform["google_project_iam_custom_role"].values()
     assert {role["role_id"]: set(role["permissions"]) for role in roles} == made
     commands = support.onboarding_template(config, "gcloud")["commands"]
-    assert sum(" iam roles create " in command for command in commands) == len(made)
+    assert sum(command.startswith("retry ensure_role ") for command in commands) == len(made)
     with pytest.raises(InvalidRequestError, match="terraform, gcloud"):
         support.onboarding_template(config, "cloudformation")
 
