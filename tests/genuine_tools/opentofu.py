@@ -1,0 +1,44 @@
+"""Genuine OpenTofu with the genuine provider for Google Cloud, behind the local proxy."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from tests.genuine_tools.google_proxy import GoogleProxy
+from tests.genuine_tools.packages import package, provider_binary
+
+TIMEOUT_S = 900
+
+
+@dataclass(frozen=True)
+class OpenTofu:
+    proxy: GoogleProxy
+    folder: Path
+
+    def apply(self, configuration: Mapping[str, Any]) -> str:
+        (self.folder / "main.tf.json").write_text(json.dumps(configuration))
+        return self.run("apply", "-auto-approve", "-parallelism=50")
+
+    def run(self, *arguments: str) -> str:
+        """The override takes the place of `init`, which would download the provider."""
+        override = f'"hashicorp/google" = "{provider_binary("gcp").parent}"'
+        settings = self.folder / "tofurc"
+        settings.write_text(f"provider_installation {{\n dev_overrides {{\n {override}\n }}\n}}\n")
+        own = {"HOME": str(self.folder), "TF_CLI_CONFIG_FILE": str(settings), "GOGC": "400"}
+        done = subprocess.run(
+            [package("opentofu") / "bin/tofu", *arguments, "-no-color"],
+            cwd=self.folder,
+            env=self.proxy.env | own,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=TIMEOUT_S,
+            check=False,
+        )
+        assert done.returncode == 0, done.stderr or done.stdout
+        return done.stdout
