@@ -14,13 +14,15 @@ from control.operations.errors import OperationError
 from infra.config.gcp.stack import GcpStackConfig
 from infra.gcp.google import LOG_IN, Google, GoogleError, google_in
 from infra.gcp.scope import scope
+from permissions.gcp.ci import CiAccount
 from permissions.gcp.onboarding.plan import READ
 from permissions.phases import Phase
 
-EVERY = (*(phase.value for phase in Phase), READ)
+PIPELINES = tuple(account.value for account in CiAccount)
+EVERY = (*(phase.value for phase in Phase), READ, *PIPELINES)
 KEPT = {
     Level.ALL: frozenset(EVERY),
-    Level.OPERATE: frozenset({Phase.OPERATE.value, READ}),
+    Level.OPERATE: frozenset({Phase.OPERATE.value, READ, *PIPELINES}),
     Level.NONE: frozenset[str](),
 }
 """The accounts that stay enabled, by suffix."""

@@ -105,3 +105,12 @@ def test_a_refusal_says_whose_credentials_are_needed(
     with pytest.raises(OperationError, match="403") as refused:
         change(Level.NONE)
     assert refused.value.remedy == "Use credentials of the project's owner."
+
+
+def test_revoking_also_stops_pipelines(cloud: Cloud) -> None:
+    owner = Google(Session(cloud), {})
+    made = owner.post("iam", f"projects/{PROJECT}/serviceAccounts", {"accountId": "acme-ci-apply"})
+    for level, enabled in ((Level.OPERATE, True), (Level.NONE, False), (Level.ALL, True)):
+        for step in steps.access_steps(parse(DOCUMENT), level, {}):
+            step.make()
+        assert steps.is_enabled(owner, PROJECT, made["email"]) is enabled
