@@ -113,7 +113,12 @@ global
     maxconn {MOST_CONNECTIONS}
     # On a machine that allows fewer open files, it still starts.
     no strict-limits
+    # When HAProxy 2.6 stops, one thread can end while another spins until hard-stop-after.
+    .if version_before(2.7)
+    nbthread 1
+    .else
     nbthread {THREADS}
+    .endif
     ssl-default-bind-options ssl-min-ver TLSv1.2
     grace {NOTICED_AFTER.seconds}s
     hard-stop-after {LONGEST_DRAIN.seconds}s

@@ -118,6 +118,12 @@ def test_a_running_query_survives_changes_renewal_and_a_graceful_stop(
     replicas["main"].finish.clear()
 
 
+def test_only_versions_that_stop_reliably_have_several_threads(proxy: Proxy) -> None:
+    shown = proxy.updater.proxy.ask("show info")
+    facts = dict(line.partition(": ")[::2] for line in shown.splitlines())
+    assert facts["Nbthread"] == ("1" if facts["Version"].startswith("2.6.") else "2")
+
+
 def test_a_proxy_that_crashed_is_filled_again(proxy: Proxy) -> None:
     proxy.crash()
     assert not proxy.is_ready
