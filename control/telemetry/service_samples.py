@@ -4,7 +4,8 @@ cluster only."""
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from functools import lru_cache
 
 SAMPLE = re.compile(r"^([A-Za-z_:][\w:]*)\{(.*)\} (\S+)(?: \d+)?$")
 LABEL = re.compile(r'([A-Za-z_]\w*)="((?:[^"\\]|\\.)*)"')
@@ -38,6 +39,9 @@ FILTERED = (
 )
 """What dashboards and alerts usually need, out of more than 3,000 series of a replica."""
 
+REMEMBERED_LABEL_SETS = 8192
+"""Most metrics of a replica have the same labels, so they are translated once."""
+
 PrefixOf = Callable[[str, str], str | None]
 """Warehouse and service -> the labels that name the service; None to leave it out."""
 
@@ -46,34 +50,47 @@ class ServiceSamples:
     """The format requires all samples of a metric to be together."""
 
     def __init__(self) -> None:
-        self._samples: dict[str, list[str]] = {}
+        self._samples: dict[str, bytearray] = {}
 
     def add_lines(self, metric: str, lines: list[str]) -> None:
-        self._samples.setdefault(metric, []).extend(lines)
+        for line in lines:
+            if metric not in self._samples:
+                self._samples[metric] = bytearray(f"# TYPE {metric} {kind_of(metric)}\n".encode())
+            self._samples[metric] += f"{line}\n".encode()
 
     def add_from(self, text: str, prefix_of: PrefixOf) -> None:
         """`text` comes from the cluster's Prometheus."""
-        for line in text.splitlines():
+        self.add_each(text.splitlines(), prefix_of)
+
+    def add_each(self, lines: Iterable[str], prefix_of: PrefixOf) -> None:
+        translated = lru_cache(REMEMBERED_LABEL_SETS)(public_labels)
+        for line in lines:
             match = SAMPLE.match(line)
             if match is None:
                 continue
             metric, listed, value = match.groups()
-            found = dict(LABEL.findall(listed))
-            prefix = prefix_of(found.get("warehouse", ""), found.get("service", ""))
-            if prefix is None:
-                continue
-            pod = found.get("pod", "")
-            own = "".join(f',{k}="{v}"' for k, v in found.items() if k not in OURS)
-            server = "" if metric.startswith(DURATIONS) else f',hostname="{pod}",instance="{pod}"'
-            self.add_lines(metric, [f"{metric}{{{prefix}{server}{own}}} {value}"])
+            shown = translated(listed, prefix_of, of_server=not metric.startswith(DURATIONS))
+            if shown is not None:
+                self.add_lines(metric, [f"{metric}{{{shown}}} {value}"])
+
+    @property
+    def encoded(self) -> bytes:
+        return b"".join(self._samples.values())
 
     @property
     def text(self) -> str:
-        lines = []
-        for metric, samples in self._samples.items():
-            if samples:
-                lines += [f"# TYPE {metric} {kind_of(metric)}", *samples]
-        return "".join(f"{line}\n" for line in lines)
+        return self.encoded.decode()
+
+
+def public_labels(listed: str, prefix_of: PrefixOf, *, of_server: bool) -> str | None:
+    found = dict(LABEL.findall(listed))
+    prefix = prefix_of(found.get("warehouse", ""), found.get("service", ""))
+    if prefix is None:
+        return None
+    pod = found.get("pod", "")
+    own = "".join(f',{k}="{v}"' for k, v in found.items() if k not in OURS)
+    server = f',hostname="{pod}",instance="{pod}"' if of_server else ""
+    return f"{prefix}{server}{own}"
 
 
 def kind_of(metric: str) -> str:

@@ -1,12 +1,13 @@
 """Scrapers outside the cluster get the metrics of services, and nothing without a token."""
 
 import threading
+import tracemalloc
 
 import httpx
 import pytest
 from prometheus_client import CollectorRegistry
 
-from control.prometheus import Prometheus
+from control.prometheus import MetricsError, Prometheus
 from control.telemetry import metrics_endpoint
 from control.telemetry.metrics_endpoint import Page, Server, Tokens
 
@@ -84,3 +85,30 @@ def test_many_scrapers_are_one_question(deployment):
     assert deployment.scrape().status_code == 503
     deployment.away = False
     assert deployment.scrape().status_code == 200
+
+
+def page_of(chunks):
+    transport = httpx.MockTransport(lambda _: httpx.Response(200, content=chunks))
+    return Page(Prometheus("http://prometheus", client=httpx.Client(transport=transport)))
+
+
+def test_the_answer_of_prometheus_is_never_in_memory_as_a_whole():
+    chunk = FEDERATED.replace("ip-10-0-1-7", "n" * 1000).encode()
+    page = page_of(chunk for _ in range(2000))
+    tracemalloc.start()
+    try:
+        text = page.text()
+        _, peak_bytes = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert text.count(b"hostname") == 2000
+    assert peak_bytes < 2000 * len(chunk) / 2
+
+
+def test_an_answer_that_breaks_off_is_not_passed_on():
+    def chunks():
+        yield FEDERATED.encode()
+        raise httpx.ReadError("connection reset")
+
+    with pytest.raises(MetricsError, match="connection reset"):
+        page_of(chunks()).text()
