@@ -30,6 +30,15 @@ LONGEST_LINE_BYTES = 256 * 2**10
 OWN_PODS = (f"{Namespace.LOGS}_*", f"{Namespace.CLICKHOUSE}_{LOG_STORE}-{LOG_STORE}-*")
 """Agents and servers of the log store. Lines about storing lines would never end."""
 
+INSERT_SETTINGS = {
+    "wait_for_async_insert": "1",
+    "async_insert_use_adaptive_busy_timeout": "0",
+    "async_insert_busy_timeout_max_ms": "1000",
+    "log_queries": "0",
+}
+"""The store's query_log and part_log are on its small volume, and must not grow with the number of
+nodes. So inserts are not logged, and those of one second become one part."""
+
 SYNCHRONOUS = "stanza.synchronousLogEmitter"
 """Without this feature gate, a killed collector loses the lines that it has read last."""
 
@@ -145,7 +154,7 @@ def log_store() -> dict[str, Any]:
         "logs_table_name": table,
         "create_schema": False,
         "async_insert": True,
-        "connection_params": {"wait_for_async_insert": "1"},
+        "connection_params": INSERT_SETTINGS,
         "timeout": "30s",
         "retry_on_failure": {"max_interval": "30s", "max_elapsed_time": 0},
         "sending_queue": {

@@ -66,6 +66,13 @@ def test_agents_read_log_files_of_every_node_and_write_only_their_own_state() ->
     assert container["securityContext"]["capabilities"] == {"drop": ["ALL"]}
 
 
+def test_an_agent_waits_instead_of_filling_the_disk_of_its_node() -> None:
+    config = yaml.safe_load(collector_config(LogsArgs(deployment=DEPLOYMENT)))
+    queue = config["exporters"]["clickhouse"]["sending_queue"]
+    assert (queue["sizer"], queue["block_on_overflow"]) == ("bytes", True)
+    assert 0 < queue["queue_size"] < config["extensions"][queue["storage"]]["max_size"] <= 2**29
+
+
 @pytest.mark.parametrize(
     ("scope", "first"),
     [

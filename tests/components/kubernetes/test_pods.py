@@ -210,6 +210,14 @@ def test_volumes_that_are_mounted_are_there_and_the_other_way_round():
         assert mounted == present, name
 
 
+@every_workload
+def test_a_pod_cannot_fill_the_disk_of_its_node(workload):
+    """Besides these volumes, it can only write to claims of its own."""
+    for volume in pod_spec(workload).get("volumes", []):
+        read_only = volume.keys() & {"configMap", "secret", "projected"}
+        assert read_only or volume["emptyDir"]["sizeLimit"]
+
+
 def test_two_controllers_never_run_at_a_time():
     spec = WORKLOADS["controller"]["spec"]
     assert (spec["replicas"], spec["strategy"]) == (1, {"type": "Recreate"})

@@ -4,9 +4,11 @@ import gzip
 import shutil
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from typing import Any
 
 import pytest
 
+from components.kubernetes.logs.collector_config import log_store
 from control.log_store.table import create_agent
 from control.operations.log_store import lines_from, parameters_of
 from control.operations.pod_logs import LogQuery
@@ -82,6 +84,26 @@ def test_every_line_of_a_file_is_stored_once_whatever_is_killed(
         *(f"<Error> Application: first {number}" for number in range(70, 80)),
     ]
     assert searched(server, "first_7") == []
+    assert logged_inserts(server) == 0
+
+
+def logged_inserts(server: Server) -> int:
+    server.query("SYSTEM FLUSH LOGS")
+    inserts = "user = 'log_agent' AND query LIKE 'INSERT%'"
+    return int(server.query(f"SELECT count() FROM system.query_log WHERE {inserts}"))
+
+
+def test_inserts_of_agents_do_not_fill_the_query_log(server: Server) -> None:
+    def insert(**settings: Any) -> None:
+        row = "INSERT INTO logs (Timestamp, Body) VALUES (now(), 'a line')"
+        server.query(row, user="log_agent", password=AGENT_PASSWORD, **settings)
+
+    server.start()
+    manager_of(server, Kube()).one_pass(NOW)
+    insert(**log_store()["connection_params"])
+    assert (server.query("SELECT count() FROM logs"), logged_inserts(server)) == ("1", 0)
+    insert()
+    assert logged_inserts(server) > 0
 
 
 def searched(server: Server, text: str) -> list[str]:
