@@ -1,5 +1,7 @@
 """The layers inside the cluster, created from the configuration."""
 
+import math
+from dataclasses import replace
 from datetime import timedelta
 
 import pulumi
@@ -38,6 +40,8 @@ from infra.tailscale_key import opened
 
 PRIVATE = "private"
 """Subdomain whose names lead to the private load balancer."""
+GIB_WITH_DEFAULT_CPU, GIB_OF_CPU = 8, 14
+"""Prometheus needs 2.9 CPUs for the series that fit into 40 GiB."""
 
 
 def create_cluster_layers(
@@ -194,12 +198,7 @@ def create_monitoring(
         "monitoring",
         MonitoringArgs(
             deployment=deployment(config, facts),
-            prometheus=PrometheusArgs(
-                retention=timedelta(days=monitoring.local_retention_days),
-                volume_gib=monitoring.volume_gib,
-                memory=f"{monitoring.memory_gib}Gi",
-                replicas=monitoring.replicas,
-            ),
+            prometheus=prometheus(monitoring),
             thanos=facts.metrics_store if monitoring.long_term else None,
             long_term=long_term(config),
             alertmanager=AlertmanagerArgs(
@@ -214,6 +213,21 @@ def create_monitoring(
         ),
         opts,
     )
+
+
+def prometheus(monitoring: SharedMonitoringConfig) -> PrometheusArgs:
+    """Memory and CPU both grow with the number of series."""
+    memory_gib = monitoring.memory_gib
+    settings = PrometheusArgs(
+        retention=timedelta(days=monitoring.local_retention_days),
+        volume_gib=monitoring.volume_gib,
+        memory=f"{memory_gib}Gi",
+        replicas=monitoring.replicas,
+    )
+    if memory_gib <= GIB_WITH_DEFAULT_CPU:
+        return settings
+    cpus = math.ceil(memory_gib / GIB_OF_CPU)
+    return replace(settings, cpu=str(cpus), cpu_limit=str(3 * cpus))
 
 
 def found(secret: Secret | None) -> pulumi.Output[str] | None:

@@ -47,7 +47,11 @@ class SharedMonitoringConfig(Section):
         50, ge=5, le=16384, description="Volume size of a Prometheus replica in GiB"
     )
     memory_gib: int = Field(
-        2, ge=1, le=256, description="Memory of a Prometheus replica in GiB; see monitoring.md"
+        2,
+        ge=1,
+        le=256,
+        description="Memory of a Prometheus replica in GiB. Above 8, its CPU grows too; see"
+        " monitoring.md",
     )
     replicas: int = Field(1, ge=1, le=3, description="Number of Prometheus replicas")
     long_term: bool = Field(
@@ -77,7 +81,7 @@ class SharedMonitoringConfig(Section):
         ge=1,
         le=64,
         description="Memory in GiB of the store gateway, which reads the monitoring bucket, and of"
-        " the compactor, each",
+        " the compactor, each. The querier has half of it, and each sidecar a quarter",
     )
     scrape_tokens: Annotated[SecretText, AfterValidator(_tokens)] | None = Field(
         None,

@@ -12,7 +12,7 @@ from infra.aws.cloud_facts import (
     telemetry,
 )
 from infra.cloud_facts import CloudFacts
-from infra.cluster_layers import deployment, ingress
+from infra.cluster_layers import deployment, ingress, prometheus
 from infra.config import StackConfig, parse
 from tests.components.aws.deployments import deployed
 from tests.infra.config.documents import GOOD, Document, changed
@@ -152,3 +152,12 @@ def test_the_certificate_covers_the_names_over_private_link() -> None:
         "*.private.db.example.com",
         "*.vpce.db.example.com",
     ]
+
+
+@pytest.mark.parametrize(
+    ("memory_gib", "cpu", "limit"),
+    [(2, "500m", "2"), (8, "500m", "2"), (9, "1", "3"), (40, "3", "9")],
+)
+def test_a_large_prometheus_gets_more_cpu(memory_gib: int, cpu: str, limit: str) -> None:
+    settings = prometheus(parse(changed("monitoring", {"memoryGib": memory_gib})).monitoring)
+    assert (settings.memory, settings.cpu, settings.cpu_limit) == (f"{memory_gib}Gi", cpu, limit)

@@ -57,7 +57,8 @@ class LongTermArgs:
     compactor_volume_gib: int = 100
     """Must hold twice the samples of two weeks."""
     memory_gib: int = 1
-    """Memory of the store gateway and of the compactor, each."""
+    """Memory of the store gateway and of the compactor, each. The querier has half of it, and each
+    sidecar a quarter."""
 
     def __post_init__(self) -> None:
         if self.full_resolution is None:

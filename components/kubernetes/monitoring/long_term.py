@@ -18,6 +18,7 @@ from components.kubernetes.containers import LISTEN_ADDRESS, Compute, Container,
 from components.kubernetes.images import image
 from components.kubernetes.labels import metadata, selector
 from components.kubernetes.monitoring.args import LongTermArgs, MonitoringArgs
+from components.kubernetes.monitoring.memory import mebibytes
 from components.kubernetes.monitoring.rules import duration
 from components.kubernetes.monitoring.thanos import (
     CONFIG_FILE,
@@ -124,12 +125,13 @@ def bucket_workload(
 
 
 def query_workload(args: MonitoringArgs) -> Workload:
+    memory_gib = args.long_term.memory_gib
     container = Container(
         name="thanos",
         image=image(args.deployment, ImageName.THANOS),
         args=(*query_flags(), HTTP_FLAG, GRPC_FLAG),
-        env={"GOMEMLIMIT": "460MiB"},
-        compute=Compute(cpu="50m", cpu_limit="1", memory="512Mi"),
+        env={"GOMEMLIMIT": f"{memory_gib * 460}MiB"},
+        compute=Compute(cpu="50m", cpu_limit="1", memory=mebibytes(512 * memory_gib)),
         ports=PORTS,
         readiness=READY,
         liveness=ALIVE,

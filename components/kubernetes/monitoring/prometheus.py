@@ -111,7 +111,7 @@ def configuration(args: MonitoringArgs) -> dict[str, pulumi.Input[str]]:
 
 def prometheus_workload(args: MonitoringArgs, config: tuple[pulumi.Input[str], ...]) -> Workload:
     sidecar = (
-        (thanos_container(args.deployment, config=CONFIG, data=DATA),)
+        (thanos_container(args.deployment, args.long_term, config=CONFIG, data=DATA),)
         if args.thanos is not None
         else ()
     )

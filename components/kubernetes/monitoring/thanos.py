@@ -11,6 +11,8 @@ from components.kubernetes.cloud import ObjectStore
 from components.kubernetes.containers import Compute, Container, Mount, Probe
 from components.kubernetes.deployment import Deployment
 from components.kubernetes.images import image
+from components.kubernetes.monitoring.args import LongTermArgs
+from components.kubernetes.monitoring.memory import mebibytes
 from components.kubernetes.monitoring.scrape_config import THANOS_PORT_NAME
 from components.kubernetes.names import ImageName
 from control.contract.ports import MONITORING_PORTS
@@ -30,7 +32,10 @@ def object_storage_document(store: ObjectStore) -> pulumi.Output[str]:
     return pulumi.Output.from_input(store.bucket).apply(document)
 
 
-def thanos_container(deployment: Deployment, *, config: Mount, data: Mount) -> Container:
+def thanos_container(
+    deployment: Deployment, settings: LongTermArgs, *, config: Mount, data: Mount
+) -> Container:
+    """It sorts what a query reads from Prometheus, so all of that is in its memory."""
     return Container(
         name="thanos",
         image=image(deployment, ImageName.THANOS),
@@ -43,7 +48,7 @@ def thanos_container(deployment: Deployment, *, config: Mount, data: Mount) -> C
             f"--http-address=$(LISTEN_ADDRESS):{HTTP_PORT}",
             f"--grpc-address=$(LISTEN_ADDRESS):{GRPC_PORT}",
         ),
-        compute=Compute(cpu="50m", cpu_limit="500m", memory="256Mi"),
+        compute=Compute(cpu="50m", cpu_limit="500m", memory=mebibytes(256 * settings.memory_gib)),
         ports={THANOS_PORT_NAME: HTTP_PORT, "thanos-grpc": GRPC_PORT},
         mounts=(config, data),
         liveness=Probe(path="/-/healthy", port=THANOS_PORT_NAME, period_seconds=30),

@@ -81,3 +81,18 @@ def test_without_a_bucket_there_is_none_of_it():
     deployment = replace(DEPLOYMENT, features=DEPLOYMENT.features - {Feature.THANOS})
     seen = monitoring(replace(MONITORING, deployment=deployment, thanos=None))
     assert not [one for one in objects(seen) if "thanos" in one["metadata"]["name"]]
+
+
+@pytest.mark.parametrize(
+    ("memory_gib", "expected"),
+    [(1, ["1Gi", "1Gi", "512Mi", "256Mi"]), (6, ["6Gi", "6Gi", "3Gi", "1536Mi"])],
+)
+def test_one_setting_sizes_all_parts(memory_gib, expected):
+    seen = monitoring(replace(MONITORING, long_term=LongTermArgs(memory_gib=memory_gib)))
+    parts = (
+        found(seen, "StatefulSet", "thanos-store"),
+        found(seen, "StatefulSet", "thanos-compactor"),
+        found(seen, "Deployment", "thanos-query"),
+        found(seen, "StatefulSet", "prometheus"),
+    )
+    assert [containers(each)[-1]["resources"]["limits"]["memory"] for each in parts] == expected
