@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 import tempfile
 import threading
+import time
 from pathlib import Path
 
 import psutil
@@ -57,10 +58,17 @@ def main() -> None:
 def report_cpu(proxy: Proxy) -> None:
     """Other programs on the machine stretch the times above, and hardly this."""
     process = psutil.Process(proxy.process.pid)
-    before_s = cpu_s(process)
+    before_s, started_s = cpu_s(process), time.thread_time()
     fetch(proxy.connect(NAME, HTTPS_PORT))
-    spent_s = (cpu_s(process) - before_s) / (BYTES / 1e9)
-    print(f"{'CPU of the proxy':<34} {spent_s:8.2f} s for each GB")
+    decrypted_s = time.thread_time()
+    fetch(socket.create_connection((REPLICA, REPLICA_PORT)))
+    spent_s = {
+        "CPU of the proxy": cpu_s(process) - before_s,
+        "CPU of the client, with TLS": decrypted_s - started_s,
+        "CPU of the client, direct": time.thread_time() - decrypted_s,
+    }
+    for name, seconds in spent_s.items():
+        print(f"{name:<34} {seconds / (BYTES / 1e9):8.2f} s for each GB")
 
 
 def fetch(connection: socket.socket) -> None:

@@ -1,5 +1,6 @@
 """Log lines from files on a node to the log store: CPU of the agent and of the server, and bytes
-stored for each line beside the same lines compressed by gzip."""
+stored for each line beside the same lines compressed by gzip. Also the lines that a server writes
+for each query."""
 
 from __future__ import annotations
 
@@ -10,6 +11,7 @@ import tempfile
 import time
 import uuid
 from collections.abc import Iterator
+from contextlib import suppress
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -19,11 +21,12 @@ from local.cache import cache_dir
 from local.clickhouse.engine import provision
 from tests.local.clickhouse.collected import Kube, agent_of, manager_of, pod_log
 from tests.local.clickhouse.documents import SECRETS, write_server
-from tests.local.clickhouse.processes import Server, ended_afterwards
+from tests.local.clickhouse.processes import QueryError, Server, ended_afterwards
 
 LINES, PODS, BATCH = 400_000, 4, 10_000
 NETWORK = "127.203.1"
 LONGEST_S = 1800
+QUERIES = 100
 
 MESSAGES = (
     "<Information> executeQuery: Read {n} rows, {n}.00 KiB in 0.0{n} sec., {n} rows/sec.",
@@ -54,18 +57,37 @@ def cpu_s(pid: int) -> float:
 
 def main() -> None:
     with tempfile.TemporaryDirectory() as name:
+        count_lines(Path(name) / "queries")
         measure(Path(name))
 
 
-def measure(folder: Path) -> None:
+def server_in(folder: Path) -> Server:
     engine = provision(cache_dir(os.environ), os.environ, print)
-    server = Server(
+    return Server(
         program=engine.server,
         config_file=write_server(folder / "server"),
         address=f"{NETWORK}.1",
         env=SECRETS,
         rid="alone",
     )
+
+
+def count_lines(folder: Path) -> None:
+    server = server_in(folder)
+    with ended_afterwards(server):
+        server.start()
+        server.query("CREATE TABLE visits ORDER BY number AS SELECT number FROM numbers(10)")
+        for statement in ("SELECT sum(number) FROM visits", "SELECT * FROM missing"):
+            before = server.log().count("\n")
+            for _ in range(QUERIES):
+                with suppress(QueryError):
+                    server.query(statement)
+            written = server.log().count("\n") - before
+            print(f"{statement}: {written / QUERIES:.1f} lines")
+
+
+def measure(folder: Path) -> None:
+    server = server_in(folder)
     with ended_afterwards(server), agent_of(server, folder / "node", f"{NETWORK}.2") as agent:
         server.start()
         manager_of(server, Kube()).one_pass(datetime.now(UTC))
