@@ -42,6 +42,10 @@ class CloudSupport(Protocol[Config]):
     def operator_access(self, config: Config) -> OperatorAccess:
         """The operator's roles and permissions in the account."""
 
+    def permission_reader(self) -> str:
+        """A Python script that prints the permissions of the version in the folder that is its
+        argument, as rows for `infra.access.versions`."""
+
     def onboarding_template(self, config: Config, tool: str) -> dict[str, Any]:
         """What the account's owner creates for the operator, for a tool other than Pulumi. Raises
         InvalidRequestError if the cloud has no template for it."""

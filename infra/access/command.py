@@ -1,8 +1,170 @@
 """`byoc access`: the operator's permissions in an account, and requests for access to a cluster."""
 
-from control.cli.access_requests.commands import register
-from infra.aws.access.command import app
+import json
+import os
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
 
-__all__ = ["app"]
+import typer
+
+from control.cli.access_requests.commands import register
+from infra.command import StackFileOption, read_stack, stack_file, usage_errors
+
+if TYPE_CHECKING:
+    from control.operations.deployments.operator_access import Level
+    from permissions.aws.onboarding.plan import AccessPlan
+
+app = typer.Typer(
+    name="access",
+    help="Show, compare, render and revoke the operator's permissions in the account.",
+    no_args_is_help=True,
+    add_completion=False,
+)
+
+Yes = Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")]
+
+
+@app.command()
+def show(
+    stack: StackFileOption = None,
+    as_json: Annotated[
+        bool, typer.Option("--json", help="Print the policy documents and the table rows as JSON.")
+    ] = False,
+) -> None:
+    """Show every permission of the operator with its resource, condition, part and phase."""
+    from control.operations.deployments import operator_access
+    from infra.access.table import lines
+    from infra.access.versions import PROJECT, read_rows
+
+    with usage_errors():
+        access = operator_access.show(stack_file(stack, Path.cwd()))
+    if as_json:
+        cloud = read_stack(stack)[1].cloud
+        document = {**access.policies, "cloud": cloud, "rows": read_rows(PROJECT, cloud)}
+        typer.echo(json.dumps(document, indent=2))
+        return
+    for line in lines(access):
+        typer.echo(line)
+
+
+@app.command()
+def count(stack: StackFileOption = None) -> None:
+    """Count actions and conditions, next to the published figures of other vendors."""
+    from permissions.aws.onboarding.counts import PUBLIC, counts
+
+    plan = plan_of(stack)
+    typer.echo(f"{'role':44} {'actions':>7} {'with *':>6} {'statements':>10} {'conditioned':>11}")
+    for row in (*counts(plan), *PUBLIC):
+        statements = str(row.statements) if row.statements else "?"
+        share = f"{row.share:.0%}" if row.statements else str(row.conditioned)
+        typer.echo(
+            f"{row.whose:44} {row.actions:7} {row.wildcard_actions:6} {statements:>10} {share:>11}"
+        )
+
+
+@app.command()
+def diff(
+    before: Annotated[
+        str,
+        typer.Argument(metavar="BEFORE", help="Git revision, or a file written by `show --json`."),
+    ],
+    after: Annotated[
+        str, typer.Argument(metavar="AFTER", help="Git revision, file or `current`.")
+    ] = "current",
+    cloud: Annotated[
+        str | None,
+        typer.Option(
+            "--cloud", metavar="CLOUD", help="aws or gcp. Default: that of the file, or aws."
+        ),
+    ] = None,
+    as_json: Annotated[bool, typer.Option("--json", help="Print a JSON document.")] = False,
+) -> None:
+    """Show the permissions that a release adds and removes."""
+    from control.operations.deployments import operator_access
+    from infra.access.versions import row_text
+
+    with usage_errors():
+        found = operator_access.compare(before, after, cloud)
+    if as_json:
+        typer.echo(json.dumps({"added": found.added, "removed": found.removed}, indent=2))
+        return
+    for sign, rows in (("+", found.added), ("-", found.removed)):
+        for row in rows:
+            typer.echo(f"{sign} {row_text(row)}")
+    typer.echo(f"{len(found.added)} permissions added, {len(found.removed)} removed", err=True)
+
+
+@app.command()
+def render(
+    form: Annotated[
+        str,
+        typer.Argument(metavar="FORM", help="cloudformation, terraform or gcloud."),
+    ],
+    stack: StackFileOption = None,
+) -> None:
+    """Print the onboarding resources of a stack for another tool."""
+    from infra.clouds import support_of
+
+    _, config = read_stack(stack)
+    with usage_errors():
+        made = support_of(config.cloud).onboarding_template(config, form)
+    typer.echo(json.dumps(made, indent=2))
+
+
+@app.command()
+def shrink(stack: StackFileOption = None, yes: Yes = False) -> None:
+    """Reduce the operator's permissions to daily operation, without setup and deletion."""
+    from control.operations.deployments.operator_access import Level
+
+    change(stack, Level.OPERATE, yes=yes)
+
+
+@app.command()
+def revoke(stack: StackFileOption = None, yes: Yes = False) -> None:
+    """Revoke the operator's access at once. Services keep running."""
+    from control.operations.deployments.operator_access import Level
+
+    change(stack, Level.NONE, yes=yes)
+
+
+@app.command()
+def restore(stack: StackFileOption = None, yes: Yes = False) -> None:
+    """Restore the permissions removed by `shrink` or `revoke`."""
+    from control.operations.deployments.operator_access import Level
+
+    change(stack, Level.ALL, yes=yes)
+
+
+def change(stack: str | None, level: "Level", *, yes: bool) -> None:
+    from control.cli.confirmation import confirm, require_terminal
+    from control.operations.deployments import operator_access
+
+    if not yes:
+        require_terminal("byoc access")
+    with usage_errors():
+        steps = operator_access.change(stack_file(stack, Path.cwd()), level, os.environ)
+    if not steps:
+        typer.echo("Nothing to change.", err=True)
+    for step in steps:
+        typer.echo(f"will {step.text}", err=True)
+    if steps and not yes:
+        confirm("Continue?")
+    for step in steps:
+        step.make()
+        typer.echo(step.text)
+    typer.echo(f"To keep this on the next update, set byoc:access.granted: {level.value}", err=True)
+
+
+def plan_of(stack: str | None) -> "AccessPlan":
+    from control.operations.errors import InvalidRequestError
+    from infra.aws.access.onboarding_settings import planned
+    from infra.config.stack import StackConfig
+
+    _, config = read_stack(stack)
+    with usage_errors():
+        if not isinstance(config, StackConfig):
+            raise InvalidRequestError("`byoc access count` is only available for AWS.")
+        return planned(config)[0]
+
 
 register(app)

@@ -3,7 +3,7 @@
 from pathlib import Path
 from typing import Any
 
-from control.operations.deployments.operator_access import Difference, Level, OperatorAccess, Step
+from control.operations.deployments.operator_access import Level, OperatorAccess, Step
 from control.operations.deployments.program import Environment
 from infra.clouds import support_of
 from infra.config.valid import load_valid
@@ -17,13 +17,6 @@ def operator_access(file: Path) -> OperatorAccess:
 def onboarding_template(file: Path, tool: str) -> dict[str, Any]:
     config = load_valid(file)
     return support_of(config.cloud).onboarding_template(config, tool)
-
-
-def compare_access(before: str, after: str) -> Difference:
-    """Only AWS is supported so far."""
-    from infra.aws.access.rows import compare
-
-    return compare(before, after)
 
 
 def access_steps(file: Path, level: Level, environment: Environment) -> tuple[Step, ...]:

@@ -48,6 +48,12 @@ def operator_access(config: StackConfig) -> OperatorAccess:
     return operator_access(config)
 
 
+def permission_reader() -> str:
+    from infra.aws.access.rows import READER
+
+    return READER
+
+
 def onboarding_template(config: StackConfig, tool: str) -> dict[str, Any]:
     from infra.aws.access.templates import onboarding_template
 

@@ -53,6 +53,12 @@ def operator_access(config: GcpStackConfig) -> OperatorAccess:
     return operator_access(config)
 
 
+def permission_reader() -> str:
+    from infra.gcp.access.rows import READER
+
+    return READER
+
+
 def onboarding_template(config: GcpStackConfig, tool: str) -> dict[str, Any]:
     from infra.gcp.access.listing import onboarding_template
 

@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from infra.aws.access.listing import LETTERS, told
+from infra.access.table import LETTERS
+from infra.aws.access.listing import told
 from infra.aws.access.onboarding_settings import wanted
 from infra.config import parse
 from permissions.aws.onboarding.counts import PUBLIC, counts

@@ -69,10 +69,10 @@ def show(file: Path) -> OperatorAccess:
     return program.operator_access(file)
 
 
-def compare(before: str, after: str = "current") -> Difference:
+def compare(before: str, after: str = "current", cloud: str | None = None) -> Difference:
     """Each is `current`, a file written by `byoc access show --json`, or a Git revision of this
-    program. Raises InvalidRequestError for anything else."""
-    return program.compare_access(before, after)
+    program. Raises InvalidRequestError for anything else. Saved files name their cloud."""
+    return program.compare_access(before, after, cloud)
 
 
 def change(file: Path, level: Level, environment: Environment) -> tuple[Step, ...]:

@@ -119,9 +119,9 @@ def onboarding_template(file: Path, tool: str) -> dict[str, Any]:
     return found
 
 
-def compare_access(before: str, after: str) -> Difference:
+def compare_access(before: str, after: str, cloud: str | None) -> Difference:
     """What a version of this program adds to the operator's permissions, and removes."""
-    found: Difference = import_module("infra.access.operator").compare_access(before, after)
+    found: Difference = import_module("infra.access.versions").compare(before, after, cloud)
     return found
 
 

@@ -7,11 +7,24 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from typer.testing import CliRunner
 
-from infra.aws.access.rows import CURRENT, Row, UnknownVersionError, difference, row_text, rows_of
+from control.operations.errors import InvalidRequestError
+from infra.access.command import app
+from infra.access.versions import (
+    CURRENT,
+    Row,
+    UnknownVersionError,
+    compare,
+    difference,
+    read_rows,
+    row_text,
+    rows_of,
+)
+from infra.config.stack import Cloud
 from permissions.aws.operator import OPERATOR_ROWS
 
-PROJECT = Path(__file__).parents[4]
+PROJECT = Path(__file__).parents[2]
 ROW: Row = {
     "role": "operator",
     "action": "s3:CreateBucket",
@@ -63,3 +76,25 @@ def test_the_current_rows_and_those_of_a_saved_file(tmp_path: Path) -> None:
 def test_an_unknown_version_is_named() -> None:
     with pytest.raises(UnknownVersionError, match="'no-such-release' is neither a file"):
         rows_of("no-such-release", PROJECT)
+
+
+def test_a_file_saved_for_google_cloud_is_compared_with_that_cloud(tmp_path: Path) -> None:
+    example = PROJECT / "examples" / "Pulumi.gcp-onboarding.yaml"
+    document = json.loads(CliRunner().invoke(app, ["show", "--json", "-s", str(example)]).stdout)
+    granting = "resourcemanager.projects.setIamPolicy"
+    document["rows"] = [row for row in document["rows"] if row["action"] != granting]
+    saved = tmp_path / "rights.json"
+    saved.write_text(json.dumps(document))
+    [line] = CliRunner().invoke(app, ["diff", str(saved)]).stdout.splitlines()
+    assert line.startswith(f"+ operator (deprovision, provision): {granting} on the project when a")
+    with pytest.raises(InvalidRequestError, match="different clouds: aws and gcp"):
+        compare(str(saved), CURRENT, "AWS")
+
+
+def test_a_version_without_a_cloud_has_no_permissions_on_it(tmp_path: Path) -> None:
+    assert read_rows(tmp_path, Cloud.GCP) == []
+
+
+def test_an_unknown_cloud_is_named() -> None:
+    with pytest.raises(InvalidRequestError, match="'azure' is not one of aws, gcp"):
+        compare(CURRENT, CURRENT, "azure")
