@@ -21,6 +21,8 @@ class Access(pulumi.ComponentResource):
 
     emails: Mapping[str, pulumi.Output[str]]
     """By ID."""
+    services: tuple[pulumi.Resource, ...]
+    """Google's APIs, which everything else in the project must wait for."""
 
     def __init__(
         self, name: str, args: AccessArgs, opts: pulumi.ResourceOptions | None = None
@@ -28,8 +30,8 @@ class Access(pulumi.ComponentResource):
         super().__init__("byoc:gcp:Access", name, None, opts)
         self._name, self._project = name, args.scope.project
         self._child = pulumi.ResourceOptions(parent=self)
-        enabled = [self._enable(api) for api in APIS]
-        self._child = pulumi.ResourceOptions(parent=self, depends_on=enabled)
+        self.services = tuple(self._enable(api) for api in APIS)
+        self._child = pulumi.ResourceOptions(parent=self, depends_on=list(self.services))
         self.emails = {account.id: self._create(account) for account in args.accounts}
         self.register_outputs({"emails": dict(self.emails)})
 

@@ -30,6 +30,7 @@ class AccountsArgs:
     creators_of_nodes: Mapping[str, pulumi.Input[str]] = field(default_factory=dict)
     """Addresses of accounts that may create nodes, by ID; not needed with such a role in the
     project."""
+    after: tuple[pulumi.Resource, ...] = ()
 
 
 class Accounts(pulumi.ComponentResource):
@@ -43,7 +44,7 @@ class Accounts(pulumi.ComponentResource):
     ) -> None:
         super().__init__("byoc:gcp:Accounts", name, None, opts)
         self._name, self._scope = name, args.scope
-        self._child = pulumi.ResourceOptions(parent=self)
+        self._child = pulumi.ResourceOptions(parent=self, depends_on=list(args.after))
         accounts = created_accounts(args.features, args.pod_identity)
         self.emails = {account.suffix: self._create(account) for account in accounts}
         for id_, email in args.creators_of_nodes.items():

@@ -26,6 +26,7 @@ class CiAccountsArgs:
     pipelines: Pipelines
     emails: Mapping[str, pulumi.Output[str]]
     """Addresses of the access accounts, by ID."""
+    after: tuple[pulumi.Resource, ...] = ()
 
 
 class CiAccounts(pulumi.ComponentResource):
@@ -43,7 +44,8 @@ class CiAccounts(pulumi.ComponentResource):
         self._name, self._args = name, args
         self._child = pulumi.ResourceOptions(parent=self)
         found = organizations.get_project_output(
-            project_id=args.scope.project, opts=pulumi.InvokeOptions(parent=self)
+            project_id=args.scope.project,
+            opts=pulumi.InvokeOutputOptions(parent=self, depends_on=list(args.after)),
         )
         pool = self._create_pool()
         wanted = federation(args.pipelines, args.scope)
@@ -72,7 +74,7 @@ class CiAccounts(pulumi.ComponentResource):
             workload_identity_pool_id=wanted.pool,
             project=scope.project,
             display_name=f"{scope.name}: pipelines",
-            opts=pulumi.ResourceOptions(parent=self, depends_on=[enabled]),
+            opts=pulumi.ResourceOptions(parent=self, depends_on=[enabled, *self._args.after]),
         )
         return iam.WorkloadIdentityPoolProvider(
             f"{self._name}-provider",

@@ -124,6 +124,7 @@ def create_accounts(
     config: GcpStackConfig,
     opts: pulumi.ResourceOptions,
     creators_of_nodes: Mapping[str, pulumi.Output[str]] | None = None,
+    after: tuple[pulumi.Resource, ...] = (),
 ) -> Mapping[str, pulumi.Output[str]]:
     """By suffix. Accounts of the onboarding stack are only named."""
     of, features, identity = scope.scope(config), scope.features(config), config.access.pod_identity
@@ -133,6 +134,7 @@ def create_accounts(
             features=features,
             pod_identity=identity,
             creators_of_nodes=creators_of_nodes or {},
+            after=after,
         )
         return Accounts("accounts", args, opts).emails
     return {

@@ -79,7 +79,9 @@ def onboard(config: GcpStackConfig) -> None:
     if chosen := pipelines(config):
         ci = CiAccounts(
             "ci",
-            CiAccountsArgs(scope=args.scope, pipelines=chosen, emails=access.emails),
+            CiAccountsArgs(
+                scope=args.scope, pipelines=chosen, emails=access.emails, after=access.services
+            ),
             opts,
         )
         pulumi.export("ciAccounts", dict(ci.emails))
@@ -88,7 +90,8 @@ def onboard(config: GcpStackConfig) -> None:
     pulumi.export("accessAccounts", dict(access.emails))
     if scope.makes_accounts(config):
         creators = {id_: access.emails[id_] for id_ in node_creators(args.accounts, args.scope)}
-        pulumi.export("serviceAccounts", dict(create_accounts(config, opts, creators)))
+        emails = create_accounts(config, opts, creators, access.services)
+        pulumi.export("serviceAccounts", dict(emails))
 
 
 def gcp_provider(config: GcpStackConfig) -> pulumi_gcp.Provider:

@@ -68,10 +68,7 @@ def post(cloud: Cloud, path: str, body: Document, **query: str) -> None:
 
 
 def by_pulumi(document: Document) -> Onboarded:
-    """With IAM enabled: the stack's accounts of nodes and pods do not wait for that."""
     cloud = new_project()
-    iam = f"projects/{DEFAULT_PROJECT}/services/iam.googleapis.com"
-    post(cloud, f"serviceusage/v1/{iam}:enable", {})
     Engine(cloud).up(lambda: program.onboard(parse(document)), {})
     return onboarded(cloud)
 
