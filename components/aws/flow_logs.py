@@ -38,14 +38,13 @@ class FlowLogs(pulumi.ComponentResource):
         self, name: str, args: FlowLogsArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("byoc:aws:FlowLogs", name, None, opts)
-        child = pulumi.ResourceOptions(parent=self)
         group = cloudwatch.LogGroup(
             name,
             name=f"/byoc/{args.scope.prefix}/flow-logs",
             retention_in_days=args.target.retention.days,
             kms_key_id=args.target.key_arn,
             tags=args.tags.named(f"{args.scope.prefix}-flow-logs"),
-            opts=child,
+            opts=pulumi.ResourceOptions(parent=self),
         )
         ec2.FlowLog(
             name,
@@ -56,6 +55,7 @@ class FlowLogs(pulumi.ComponentResource):
             iam_role_arn=args.target.role_arn,
             max_aggregation_interval=AGGREGATION_SECONDS,
             tags=args.tags.named(f"{args.scope.prefix}-flow-logs"),
-            opts=child,
+            # Any change replaces it, and AWS may refuse a second one to the same log group.
+            opts=pulumi.ResourceOptions(parent=self, delete_before_replace=True),
         )
         self.register_outputs({})

@@ -120,6 +120,10 @@ def test_flow_logs_are_kept_encrypted_for_their_time() -> None:
     assert group["kmsKeyId"].startswith("arn:aws:kms:")
 
 
+def test_a_flow_log_is_deleted_before_its_replacement_is_created() -> None:
+    assert example().one("aws:ec2/flowLog:FlowLog").delete_before_replace
+
+
 def test_flow_logs_can_be_left_out() -> None:
     seen = with_change("network.flowLogs", "none")
     assert not seen.all("aws:ec2/flowLog:FlowLog")
