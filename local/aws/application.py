@@ -116,9 +116,12 @@ TELLING = frozenset({"delete", "replication"})
 
 def held_body(environ: Environ) -> bytes:
     """The body that says what is asked. An object's content is left in its stream, and of S3's
-    documents only those matter that name objects to delete, or a role to pass."""
+    documents only those matter that name objects to delete, a role to pass, or a new bucket's
+    tags."""
     asked = parse_qs(environ.get("QUERY_STRING", ""), keep_blank_values=True)
-    if TELLING & asked.keys():
+    of_bucket = "/" not in environ.get("PATH_INFO", "").strip("/")
+    creates_bucket = environ["REQUEST_METHOD"] == "PUT" and of_bucket and not asked
+    if creates_bucket or TELLING & asked.keys():
         environ["wsgi.input"] = io.BytesIO(read_body(environ))
     stream = environ["wsgi.input"]
     return stream.getvalue() if isinstance(stream, io.BytesIO) else b""

@@ -16,7 +16,16 @@ from moto.ram import urls as ram_urls
 from moto.sts import urls as sts_urls
 from werkzeug.wrappers import Request, Response
 
-from local.aws import bucket_names, load_balancers, route53, s3_logging, s3_replication, sqs
+from local.aws import (
+    bucket_names,
+    bucket_tags,
+    load_balancers,
+    route53,
+    s3_logging,
+    s3_replication,
+    service_models,
+    sqs,
+)
 from local.aws.bucket_policy import extend_bucket_policies
 from local.aws.delete_markers import extend_delete_markers
 from local.aws.ec2 import addresses, endpoint_services, group_rules
@@ -57,12 +66,14 @@ def extend_moto(eks: EksSettings) -> dict[str, Callable[[Request], Response]]:
     ram_urls.url_paths |= {f"{{0}}/{path}$": LocalRamResponse.dispatch for path in RAM_PATHS}
     addresses.install()
     bucket_names.install()
+    bucket_tags.install()
     endpoint_services.install()
     load_balancers.install()
     group_rules.install()
     route53.install()
     s3_logging.install()
     s3_replication.install()
+    service_models.install()
     sqs.install()
     return {"/local/eks/token-review": token_review}
 

@@ -1,14 +1,36 @@
-"""KMS refuses to use a key that is disabled, or about to be deleted."""
+"""KMS refuses to use a key that is disabled, or about to be deleted, and reports how often a
+key is rotated."""
 
 from __future__ import annotations
 
+import json
 from typing import Any
 
 from moto.core.exceptions import JsonRESTError
 from moto.kms.responses import KmsResponse
 
+DEFAULT_ROTATION_DAYS = 365
+ROTATION_DAYS = range(90, 2561)
+
 
 class LocalKmsResponse(KmsResponse):
+    def enable_key_rotation(self) -> str:
+        days = self._get_param("RotationPeriodInDays", DEFAULT_ROTATION_DAYS)
+        if days not in ROTATION_DAYS:
+            raise JsonRESTError("ValidationException", f"{days} is not a valid rotation period.")
+        super().enable_key_rotation()
+        self.named_key().rotation_days = days
+        return "{}"
+
+    def get_key_rotation_status(self) -> str:
+        status = json.loads(super().get_key_rotation_status())
+        if status["KeyRotationEnabled"]:
+            status["RotationPeriodInDays"] = self.named_key().rotation_days
+        return json.dumps(status)
+
+    def named_key(self) -> Any:
+        return self.kms_backend.describe_key(self._get_param("KeyId"))
+
     def decrypt(self) -> Any:
         return self.used("decrypt", "KeyId")
 

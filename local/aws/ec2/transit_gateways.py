@@ -52,6 +52,8 @@ class TransitGateways(EC2Response):
         for backend in (mine, owner):
             backend.transit_gateway_attachments[made.id] = made
         owner.set_route_table_association(made.id, gateway.default_route_table.id)
+        if gateway.options["DefaultRouteTablePropagation"] == "enable":
+            owner.set_route_table_propagation(made.id, gateway.default_route_table.id)
         return ActionResult({"TransitGatewayVpcAttachment": SeenAttachment(made, mine)})
 
     def known_gateway(self, id_: str) -> Any:
@@ -72,7 +74,8 @@ class TransitGateways(EC2Response):
     def describe_transit_gateway_vpc_attachments(self) -> ActionResult:
         answer = super().describe_transit_gateway_vpc_attachments()
         result: Any = answer.result
-        found = result["TransitGatewayVpcAttachments"]
+        named, gone = self._get_param("TransitGatewayAttachmentIds", []), deleted(self.ec2_backend)
+        found = [*result["TransitGatewayVpcAttachments"], *filter(None, map(gone.get, named))]
         seen = [SeenAttachment(item, self.ec2_backend) for item in found]
         return ActionResult({"TransitGatewayVpcAttachments": seen})
 
@@ -104,6 +107,7 @@ class TransitGateways(EC2Response):
         answer = super().delete_transit_gateway_vpc_attachment()
         for backend in (item.ec2_backend, gateway.ec2_backend if gateway else self.ec2_backend):
             backend.transit_gateway_attachments.pop(item.id, None)
+            deleted(backend)[item.id] = item
         return answer
 
     def create_route(self) -> ActionResult:
@@ -116,3 +120,9 @@ class TransitGateways(EC2Response):
                     f"The transitGateway ID '{gateway}' does not exist: no attachment leads there.",
                 )
         return super().create_route()
+
+
+def deleted(backend: Any) -> dict[str, Any]:
+    """AWS shows deleted attachments for two hours; here, to callers who name them."""
+    found: dict[str, Any] = vars(backend).setdefault("deleted_attachments", {})
+    return found

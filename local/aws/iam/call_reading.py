@@ -20,6 +20,8 @@ Params = Mapping[str, Any]
 
 MODELS = {"elasticloadbalancing": "elbv2", "servicequotas": "service-quotas"}
 """Services that sign by another name than their model has."""
+S3_CONTROL = "/v20180820/"
+"""Paths of S3 Control, which signs as S3 and shares its actions."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -50,9 +52,11 @@ def read_call(
 ) -> Call:
     """The body is read from `body`: what lies in `environ` is left for who answers the call."""
     request = Request({**environ, "wsgi.input": io.BytesIO(body)})
+    of_control = service == "s3" and request.path.startswith(S3_CONTROL)
+    name = "s3control" if of_control else MODELS.get(service, service)
     try:
-        service_model = model(service)
-        operation, labels = get_service_router(MODELS.get(service, service)).match(request)
+        service_model = model(name)
+        operation, labels = get_service_router(name).match(request)
     except (UnknownServiceError, NotFound, NotImplementedError) as error:
         raise UnreadableCallError(f"{request.method} {request.path} of {service}") from error
     protocol = determine_request_protocol(service_model, request.content_type)

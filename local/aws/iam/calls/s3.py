@@ -43,6 +43,8 @@ SAME_NAME = names(
     " PutBucketLogging PutBucketOwnershipControls PutBucketPolicy PutBucketTagging"
     " PutBucketVersioning"
 )
+TAGGING = names("ListTagsForResource TagResource UntagResource")
+"""Calls of S3 Control."""
 OBJECT_ACTIONS = {
     "AbortMultipartUpload": "AbortMultipartUpload",
     "CompleteMultipartUpload": "PutObject",
@@ -61,6 +63,9 @@ OBJECT_ACTIONS = {
 def asks(call: Call, facts: Facts) -> Iterator[Ask]:
     if call.operation == "ListBuckets":
         yield Ask(action="s3:ListAllMyBuckets", resource="*")
+        return
+    if call.operation in TAGGING:
+        yield tagging(call, facts)
         return
     bucket = call.params["Bucket"]
     arn = f"arn:aws:s3:::{bucket}"
@@ -88,6 +93,12 @@ def asks(call: Call, facts: Facts) -> Iterator[Ask]:
         raise LookupError(f"s3:{call.operation}")
 
 
+def tagging(call: Call, facts: Facts) -> Ask:
+    arn = call.params["ResourceArn"]
+    owner = facts.bucket_account(arn.rpartition(":")[2]) or call.account
+    return Ask(action=f"s3:{call.operation}", resource=arn, context={"aws:ResourceAccount": owner})
+
+
 def object_action(call: Call) -> str:
     name = OBJECT_ACTIONS[call.operation]
     versioned = call.params.get("VersionId") and name in ("GetObject", "DeleteObject")
@@ -102,6 +113,7 @@ def creation(call: Call, arn: str, context: Context) -> Iterator[Ask]:
         "s3:PutBucketVersioning": lock,
         "s3:PutBucketOwnershipControls": call.params.get("ObjectOwnership"),
         "s3:PutBucketAcl": call.params.get("ACL") not in (None, "private"),
+        "s3:TagResource": call.params.get("CreateBucketConfiguration", {}).get("Tags"),
     }
     for action, asked in wanted.items():
         if asked:

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from botocore.exceptions import ClientError
 
-from tests.local.aws.cloud import CUSTOMER, Key, LocalAws
+from tests.local.aws.cloud import CUSTOMER, REGION, Key, LocalAws
 from tests.local.aws.eks_world import EksWorld
 from tests.local.aws.iam.control import control
 
@@ -145,3 +145,9 @@ def test_a_node_group_takes_the_rights_to_start_its_machines_with_their_tags(
 def test_who_one_is_can_be_asked_without_a_name(aws: LocalAws, watched: Key) -> None:
     aws.client("iam", key=watched).get_user()
     assert kinds(asks(aws, "GetUser")["iam:GetUser"]) == {"user"}
+
+
+def test_tags_of_a_new_bucket_need_the_right_to_tag(aws: LocalAws, watched: Key) -> None:
+    settings = {"LocationConstraint": REGION, "Tags": [{"Key": "team", "Value": "data"}]}
+    aws.client("s3", key=watched).create_bucket(Bucket="born", CreateBucketConfiguration=settings)
+    assert asks(aws, "CreateBucket").keys() == {"s3:CreateBucket", "s3:TagResource"}
