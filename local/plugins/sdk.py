@@ -53,8 +53,10 @@ def sdk_type(token: str) -> SdkType:
     """The type of a token such as `gcp:compute/network:Network`."""
     module, name, text = definition(token)
     resource = getters(text, name)
+    # The SDK adds "Init" where a nested type has the plain name.
+    arguments = f"{name}InitArgs" if f"{name}InitArgs" in classes(text) else f"{name}Args"
     return SdkType(
-        inputs=properties(text, f"{name}Args", module),
+        inputs=properties(text, arguments, module),
         outputs=properties(text, f"_{name}State", module),
         always_there=frozenset(n for n, (type_, _) in resource.items() if "Optional[" not in type_),
     )

@@ -69,7 +69,11 @@ class BridgedProvider(Provider):
 
 class BridgedAws(BridgedProvider):
     name, sdk, prefix = "aws", "pulumi-aws", "aws"
-    defaults = {"skipMetadataApiCheck": True, "skipRegionValidation": True}  # noqa: RUF012
+    defaults = {  # noqa: RUF012
+        "skipMetadataApiCheck": True,
+        "skipRegionValidation": True,
+        "s3UsePathStyle": True,  # not the official plugin's: the local AWS has one host name
+    }
 
 
 class BridgedGcp(BridgedProvider):

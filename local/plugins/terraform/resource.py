@@ -35,6 +35,9 @@ from local.plugins.values import value_at
 
 STATE, PRIVATE = "__terraformState", "__terraformPrivate"
 """Outputs that hold the provider's own records."""
+NAMES = {"aws_eks_node_group": "nodeGroupName", "aws_s3_bucket": "bucket"}
+"""The property that the official plugin would generate, where it is not `name`. If the program
+sets it, a replacement deletes first."""
 
 
 class BridgedResource(Resource):
@@ -65,7 +68,8 @@ class BridgedResource(Resource):
                 Change(path=(names.get(own, own),), kind=Kind.UPDATE, replaces=own in replacing)
                 for own in prior
                 if not same(self.type.fields[own], prior[own], planned[own])
-            ]
+            ],
+            delete_before_replace=NAMES.get(self.name, "name") in inputs,
         )
 
     def plan(self, call: Call, inputs: Props, before: State | None) -> Props:
