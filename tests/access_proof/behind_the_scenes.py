@@ -61,8 +61,6 @@ UNSEEN: tuple[Unseen, ...] = (
         "ec2: ModifySubnetAttribute ModifyVpcEndpoint"),
     *by(Asker.OPERATION, "A zone is added, in which the hub gets an address as well.",
         "ec2: ModifyTransitGatewayVpcAttachment"),
-    *by(Asker.OPERATION, "An endpoint service gets another load balancer or region.",
-        "ec2: ModifyVpcEndpointServiceConfiguration"),
     *by(Asker.OPERATION, "Where the cluster made the load balancer, each run looks for it by its"
         " tags.",
         "elasticloadbalancing: DescribeLoadBalancers DescribeTags DescribeLoadBalancerAttributes"),

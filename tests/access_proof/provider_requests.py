@@ -33,17 +33,14 @@ class Change(StrEnum):
 
 
 READ_IN_SOURCE = {
-    # Since 6.23 buckets are tagged by these calls (internal/service/s3/tags.go of the provider).
-    ("aws:s3/bucket:Bucket", Change.CREATE): "s3:TagResource s3:ListTagsForResource",
-    ("aws:s3/bucket:Bucket", Change.READ): "s3:ListTagsForResource",
-    ("aws:s3/bucket:Bucket", Change.UPDATE): "s3:TagResource s3:UntagResource",
-    # Of the same folder: ec2/vpc_route_table_association.go, iam/role.go, kms/key.go.
+    # In the provider's folder internal/service: ec2/vpc_route_table_association.go, iam/role.go,
+    # kms/key.go.
     ("aws:ec2/routeTableAssociation:RouteTableAssociation", Change.UPDATE):
         "ec2:ReplaceRouteTableAssociation",
     ("aws:iam/role:Role", Change.UPDATE): "iam:UpdateAssumeRolePolicy iam:UpdateRoleDescription",
     ("aws:kms/key:Key", Change.UPDATE): "kms:PutKeyPolicy",
 }  # fmt: skip
-"""Calls that the recorded changes did not need, or that a later release of the provider makes."""
+"""Calls that the recorded changes did not need."""
 
 OF_OTHERS = {
     ("aws:ec2/defaultSecurityGroup:DefaultSecurityGroup", "ec2:CreateTags"),
@@ -164,6 +161,12 @@ def provider_asks() -> tuple[Recorded, ...]:
 def recorded_calls() -> Mapping[str, Mapping[str, str]]:
     found: dict[str, dict[str, str]] = json.loads(CALLS.read_text())["types"]
     return found
+
+
+def known_calls() -> set[str]:
+    """Of all types and functions, and of the provider's own start."""
+    of_types = (calls(type_, change) for type_ in recorded_calls() for change in Change)
+    return set(json.loads(CALLS.read_text())["other"].split()).union(*of_types)
 
 
 def calls(type_: str, change: Change) -> list[str]:
