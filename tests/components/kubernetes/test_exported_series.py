@@ -15,13 +15,13 @@ from components.kubernetes.monitoring.alerts import ALERTS
 from components.kubernetes.monitoring.custom_series import CUSTOM_KINDS
 from components.kubernetes.monitoring.recordings import RECORDINGS
 from components.kubernetes.monitoring.scrape_config import KUBELET_PAGES
-from control.controller.activator.metrics import ControllerMetrics as ActivatorMetrics
+from control.controller.activator.metrics import Metrics as ActivatorMetrics
 from control.controller.backup_metrics import BackupMetrics
 from control.controller.kubernetes.cached_client import CachedKube
 from control.controller.kubernetes.watch_metrics import WatchMetrics
 from control.controller.query_durations import QueryDurations
 from control.controller.reconcile.journal import ControllerMetrics
-from control.ingress.metrics import ControllerMetrics as IngressMetrics
+from control.ingress.metrics import Metrics as IngressMetrics
 from control.panels.boards import BOARDS
 from control.panels.panel import filled
 from control.telemetry.program import Loop
