@@ -42,7 +42,7 @@ def reduced(document: Document) -> Document:
     del after["endpoints"]["privateLink"]["loadBalancerArn"]  # found by its tags
     after["endpoints"]["privateLink"] |= {
         "allowedPrincipals": [f"arn:aws:iam::{scenario.NEIGHBOUR}:role/clients"],
-        "supportedRegions": [],
+        "supportedRegions": [document["region"]],
         "acceptanceRequired": False,
     }
     return after

@@ -19,6 +19,7 @@ def changed(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
     yield from zones(was, wanted)
     yield from cluster(was, wanted)
     yield from tde_key(was, wanted)
+    yield from private_link_regions(was, wanted)
 
 
 def problem(field: str, held: object, wrong: str, right: str) -> Problem:
@@ -158,4 +159,17 @@ def tde_key(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
     else:
         yield problem(
             "encryption.tdeKeyArn", encryption.tde_key_arn, wrong, f"Remove it, or {ANEW}"
+        )
+
+
+def private_link_regions(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
+    """The provider keeps the present regions if the program names none."""
+    link = wanted.endpoints.private_link
+    others = sorted(set(was.private_link_regions) - {wanted.region})
+    if link is not None and others and not link.supported_regions:
+        yield problem(
+            "endpoints.privateLink.supportedRegions",
+            "no region",
+            f"would leave the service open to consumers in {', '.join(others)}",
+            f"Use [{wanted.region}] to close it to other regions",
         )

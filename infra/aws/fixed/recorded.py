@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from ipaddress import ip_network
 from typing import Any
 
-from components.aws.inventory import CLUSTER, KEY, SUBNET, VPC
+from components.aws.inventory import CLUSTER, ENDPOINT_SERVICE, KEY, SUBNET, VPC
 
 STACK = "pulumi:pulumi:Stack"
 OWN_NETWORK = "byoc:aws:OwnNetwork"
@@ -31,6 +31,7 @@ class Recorded:
     secrets_key: str | None = None
     secrets_key_made: bool = False
     tde_key_made: bool = False
+    private_link_regions: tuple[str, ...] = ()
 
 
 def recorded(resources: Iterable[Resource]) -> Recorded | None:
@@ -55,6 +56,7 @@ def recorded(resources: Iterable[Resource]) -> Recorded | None:
         secrets_key=key,
         secrets_key_made=any(inputs_of(r).get("arn") == key for r in held if r["type"] == KEY.type),
         tde_key_made=any(str(r["urn"]).endswith(TDE_KEY) for r in held if r["type"] == KEY.type),
+        private_link_regions=tuple(one(held, ENDPOINT_SERVICE.type).get("supportedRegions") or ()),
     )
 
 

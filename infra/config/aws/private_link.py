@@ -61,8 +61,8 @@ class PrivateLinkConfig(Section):
     )
     supported_regions: tuple[str, ...] = Field(
         (),
-        description="Other regions that consumers may connect from; only the deployment's"
-        " region if empty",
+        description="Regions that consumers may connect from, besides the deployment's. To remove"
+        " all others later, list only the deployment's region",
     )
     dns_verified: bool = Field(
         False,
@@ -99,18 +99,16 @@ def check_private_link(config: "StackConfig") -> Iterator[Finding]:
             "Set acceptanceRequired: true, or remove this key",
             also=((*PATH, "acceptanceRequired"),),
         )
-    yield from regions(config, link.supported_regions)
+    yield from regions(link.supported_regions)
     if link.load_balancer_arn is not None:
         yield from load_balancer(config, link.load_balancer_arn)
 
 
-def regions(config: "StackConfig", listed: tuple[str, ...]) -> Iterator[Finding]:
+def regions(listed: tuple[str, ...]) -> Iterator[Finding]:
     for index, region in enumerate(listed):
         path = (*PATH, "supportedRegions", index)
         if region not in REGION_ZONES:
             yield Finding(path, "is not a public AWS region", nearest_regions(region))
-        elif region == config.region:
-            yield Finding(path, "is this deployment's own region", "Remove it", (("region",),))
         elif region in listed[:index]:
             yield Finding(path, "is listed twice", "List each region once")
 

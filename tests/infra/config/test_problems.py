@@ -637,10 +637,6 @@ CASES: dict[str, tuple[Document, str, str | None, str]] = {
         private_link(acceptanceRequired=False, acceptedEndpoints=["vpce-0123456789abcdef0"]),
         "byoc:endpoints.privateLink.acceptedEndpoints", "[", "acceptanceRequired: true",
     ),
-    "private link from its own region": (
-        private_link(supportedRegions=["us-east-1"]),
-        "byoc:endpoints.privateLink.supportedRegions[0]", '"us-east-1"', "Remove it",
-    ),
     "private link from a region listed twice": (
         private_link(supportedRegions=["eu-west-1", "eu-west-1"]),
         "byoc:endpoints.privateLink.supportedRegions[1]", '"eu-west-1"', "once",

@@ -33,6 +33,12 @@ MADE = Recorded(
 OWN = replace(MADE, made_cidr=None, zones=(), own_vpc="vpc-0123456789abcdef0")
 ENCRYPTED = replace(MADE, tde_key_made=True)
 CMEK = replace(MADE, secrets_key_made=False)
+OFFERED = replace(MADE, private_link_regions=("eu-west-1", "us-east-1"))
+
+
+def offered_in(*regions: str) -> Document:
+    link = {"allowedPrincipals": ["arn:aws:iam::333333333333:root"], "supportedRegions": regions}
+    return changed("endpoints", {"domain": "db.example.com", "tlsSecret": "t", "privateLink": link})
 
 
 def with_zones(*zones: str) -> Document:
@@ -84,6 +90,14 @@ CASES: Mapping[str, tuple[Recorded, Document, list[str]]] = {
     ),
     "no own key any more": (CMEK, GOOD, ["encryption.secretsKeyArn"]),
     "the same own key": (CMEK, changed("encryption.secretsKeyArn", KEY.format(1)), []),
+    "private link no longer lists its other region": (
+        OFFERED, offered_in(), ["endpoints.privateLink.supportedRegions"],
+    ),
+    "private link closed to other regions": (OFFERED, offered_in("us-east-1"), []),
+    "private link removed": (OFFERED, GOOD, []),
+    "private link that never had another region": (
+        replace(MADE, private_link_regions=("us-east-1",)), offered_in(), [],
+    ),
     "half made: only what is recorded is fixed": (
         Recorded(name="acme"), changed("network.cidr", "10.21.0.0/16"), [],
     ),
