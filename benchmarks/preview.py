@@ -14,8 +14,9 @@ from pathlib import Path
 
 from benchmarks.measure import command, in_turn, report_ratio
 from benchmarks.stack_env import ROOT, env_with_own_state, local_instance
+from local.instance import Cloud
 
-GOAL = 1.25
+GOALS = {Cloud.AWS: 1.0, Cloud.GCP: 1.25}
 PLUGIN = (
     "from control.garbage_collection import collect_rarely; collect_rarely();"
     " import runpy; runpy.run_module('benchmarks.noop_plugin', run_name='__main__')"
@@ -42,7 +43,7 @@ def main() -> None:
             },
             runs=runs,
         )
-        report_ratio(subject, baseline, goal=GOAL)
+        report_ratio(subject, baseline, goal=GOALS[local_instance().cloud])
 
 
 def deployment(folder: Path, env: dict[str, str], *, stack: str = "bench") -> Path:

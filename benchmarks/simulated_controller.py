@@ -22,6 +22,7 @@ from control.controller.running import running
 from control.logs import configure_logs
 from control.object_cache.informer import Scope
 from control.scaling.time_limits import Limits
+from control.telemetry.program import cloud_of_pod
 from tests.control.controller.memory_databases import MemoryDatabases
 
 WRITES = "byoc_benchmark_writes"
@@ -56,7 +57,7 @@ class CountingKube(CachedKube):
 
 async def run() -> None:
     kube = CountingKube(Client(KubeConfig.from_env()), scopes(NAMESPACE))
-    world = build_world(kube, CollectorRegistry())
+    world = build_world(kube, CollectorRegistry(), cloud_of_pod())
     world = replace(world, databases=PacedDatabases(MemoryDatabases()), limits=QUICK)
     async with running(Operator(world), kube):
         while await asyncio.to_thread(sys.stdin.readline):
