@@ -16,6 +16,7 @@ LONGEST = (
     "tests/stack_gcp/",
     "tests/stack_complete/",
     "tests/package/test_first_deployment.py",
+    "tests/genuine_tools/",
     "tests/local/plugins/test_aws.py",
     "tests/control/cli/test_deploy.py",
     "tests/shapes/test_lives.py",
