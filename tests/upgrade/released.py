@@ -31,6 +31,7 @@ def released(folder: Path) -> Checkout:
     assert archive.returncode == 0, f"commit {RELEASED} is needed: {archive.stderr!r}"
     subprocess.run(["tar", "-x", "-C", str(folder)], input=archive.stdout, check=True)
     env = {name: value for name, value in os.environ.items() if not name.startswith(FOREIGN)}
+    env.pop("PYTHON", None)  # its kubelet does not run on conda's Python
     checkout = Checkout(folder=folder, env=env)
     text = (folder / STACK_FILE).read_text()
     for before, after in SIZES.items():

@@ -16,6 +16,7 @@ from local.kubelet.errors import StartError
 from local.kubelet.runtime.container_log import ContainerLog
 from local.kubelet.runtime.jail import Command, Isolation, Jail
 from local.kubelet.runtime.process_id import ProcessId, identify
+from local.kubelet.runtime.system_calls import memfd_create
 
 POLL_S = 0.002
 START_TIMEOUT_S = 30.0
@@ -85,7 +86,7 @@ async def start(jail: Jail, isolation: Isolation, log: ContainerLog) -> Containe
 def spawn(command: Command, jail: Jail, log: ContainerLog) -> int:
     """The environment is inherited, because arguments can be read by every user of the machine."""
     status = os.open(jail.status_file, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
-    options = os.memfd_create("options", 0)
+    options = memfd_create("options")
     output, errors = log.open_writers()
     try:
         os.write(options, command.options)

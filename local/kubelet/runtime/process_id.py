@@ -9,6 +9,8 @@ import signal
 from dataclasses import dataclass
 from pathlib import Path
 
+from local.kubelet.runtime.system_calls import pidfd_open
+
 
 @dataclass(frozen=True, kw_only=True)
 class ProcessId:
@@ -35,7 +37,7 @@ class ProcessId:
         if not self.is_alive:
             return
         try:
-            handle = os.pidfd_open(self.pid)
+            handle = pidfd_open(self.pid)
         except ProcessLookupError:
             return
         loop = asyncio.get_running_loop()
