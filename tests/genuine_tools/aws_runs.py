@@ -24,11 +24,7 @@ DRIFT = ("refresh", "--preview-only")
 DESTROY = ("destroy", "--yes", "--skip-preview")
 PARALLEL = "--parallel=256"
 """The provider mostly waits for fixed times."""
-ENGINE = {
-    "PULUMI_DEBUG_COMMANDS": "true",  # for --event-log
-    "PULUMI_SKIP_CHECKPOINTS": "true",  # this and the next save CPU time
-    "GOGC": "400",
-}
+ENGINE = {"PULUMI_DEBUG_COMMANDS": "true"}  # for --event-log
 
 
 @dataclass(frozen=True, kw_only=True)

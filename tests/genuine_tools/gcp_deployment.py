@@ -44,7 +44,7 @@ class GcpDeployment:
         self.project.configure(stack_config(document))
 
     def run(self, *command: str) -> str:
-        return self.project.run(*command, PULUMI_SKIP_CHECKPOINTS="true").check()
+        return self.project.run(*command).check()
 
     def up(self) -> str:
         return self.run("up", *AT_ONCE)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 import subprocess
 import sys
@@ -15,7 +14,7 @@ import yaml
 from tests.package.shell import Shell
 from tests.package.test_new_project import FILLED
 from tests.package.wheel import PROJECT, copy_sources
-from tests.stack.checkout import FOREIGN
+from tests.stack.checkout import shell_env
 
 pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("package"), pytest.mark.timeout(2400)]
 
@@ -64,7 +63,7 @@ def shell(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shell]:
     address = f"clickhouse-byoc[local] @ git+file://{checkout}"
     install = [uv, "pip", "install", "--quiet", "--python", python, "-c", "requirements.lock"]
     subprocess.run([*install, "setuptools", address], cwd=PROJECT, check=True)
-    env = {name: value for name, value in os.environ.items() if not name.startswith(FOREIGN)}
+    env = shell_env()
     quick = {"PIP_NO_COMPILE": "1", "PIP_NO_BUILD_ISOLATION": "0", "PIP_QUIET": "1"}
     shell = Shell.opened(folder / "shell", checkout, {**env, **quick})
     yield shell

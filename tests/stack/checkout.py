@@ -15,6 +15,7 @@ import boto3
 from lightkube import Client, KubeConfig
 
 from local.instance import STACKS, Cloud, Instance, find_instance
+from tests.local.plugins.project import ONE_CHECKPOINT
 
 PROJECT = Path(__file__).resolve().parents[2]
 COMMAND_TIMEOUT_S = 1800
@@ -132,6 +133,11 @@ def client_of(kubeconfig: Path, written_ns: int) -> Client:
     return Client(config=KubeConfig.from_file(kubeconfig), field_manager="stack-test")
 
 
+def shell_env() -> dict[str, str]:
+    own = {name: value for name, value in os.environ.items() if not name.startswith(FOREIGN)}
+    return own | ONE_CHECKPOINT
+
+
 def clone(folder: Path, cloud: Cloud = Cloud.AWS) -> Checkout:
     """Copy what git tracks or would track; the environment is installed as the README says."""
     listed = subprocess.run(
@@ -147,8 +153,7 @@ def clone(folder: Path, cloud: Cloud = Cloud.AWS) -> Checkout:
             target = folder / name
             target.parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(source, target)
-    env = {name: value for name, value in os.environ.items() if not name.startswith(FOREIGN)}
-    checkout = Checkout(folder=folder, env=env, cloud=cloud)
+    checkout = Checkout(folder=folder, env=shell_env(), cloud=cloud)
     checkout.run("make", "venv").ok()
     copy_bytecode(folder)
     return checkout

@@ -12,10 +12,6 @@ import pytest
 from local.instance import Cloud
 from tests.stack.checkout import PROJECT, Checkout
 
-ONE_CHECKPOINT = {"PULUMI_SKIP_CHECKPOINTS": "true"}
-"""For runs that are not interrupted. Writing the whole state after each step takes more CPU than
-the steps. test_second_checkout.py runs without it."""
-
 
 def mark_as_one_stack(items: list[pytest.Item], folder: Path) -> None:
     """The tests in the folder share a local cloud, so they run in one worker."""
@@ -30,7 +26,7 @@ def mark_as_one_stack(items: list[pytest.Item], folder: Path) -> None:
 def deployed(checkout: Checkout) -> Iterator[None]:
     """`make up` has been run; at the end `make down` must leave nothing."""
     options = [] if checkout.cloud is Cloud.AWS else [f"CLOUD={checkout.cloud}"]
-    checkout.run("make", "up", *options, env=checkout.env | ONE_CHECKPOINT).ok()
+    checkout.run("make", "up", *options).ok()
     yield
     checkout.run("make", "down", *options).ok()
     assert not checkout.state_dir.exists()

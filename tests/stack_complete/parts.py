@@ -16,7 +16,6 @@ from local.internet.acme import root_certificate
 from local.pki import INGRESS_DOMAIN
 from tests.stack.checkout import Checkout
 from tests.stack.clients import Caller, resolved
-from tests.stack.deployed import ONE_CHECKPOINT
 from tests.stack.sql import password
 from tests.waiting import wait_for
 
@@ -31,7 +30,6 @@ def build_programs() -> None:
 
 def enable_all(stack: Checkout, *settings: str) -> None:
     """Also applies the stack. As on a real account, that waits for all workloads."""
-    stack.env.update(ONE_CHECKPOINT)
     stack.byoc("local", "enable-all").ok()
     stack.pulumi(
         *("config", "set-all", "--path"),

@@ -12,7 +12,7 @@ import psutil
 
 from local.cache import cache_dir
 from local.go_tools import GO_TOOLS, ensure_built
-from tests.stack.checkout import FOREIGN, PROJECT, Checkout
+from tests.stack.checkout import PROJECT, Checkout, shell_env
 
 RELEASED = "f55375277565aa88d1c74fb49a9973c0ac2097bb"
 STACK_FILE = "Pulumi.local.yaml"
@@ -30,7 +30,7 @@ def released(folder: Path) -> Checkout:
         archive = git("archive", RELEASED)
     assert archive.returncode == 0, f"commit {RELEASED} is needed: {archive.stderr!r}"
     subprocess.run(["tar", "-x", "-C", str(folder)], input=archive.stdout, check=True)
-    env = {name: value for name, value in os.environ.items() if not name.startswith(FOREIGN)}
+    env = shell_env()
     env.pop("PYTHON", None)  # its kubelet does not run on conda's Python
     checkout = Checkout(folder=folder, env=env)
     text = (folder / STACK_FILE).read_text()

@@ -18,6 +18,9 @@ ROOT = Path(__file__).parents[3]
 WITHIN_S = 900
 STACK = "test"
 PASSPHRASE = "only for tests"
+ONE_CHECKPOINT = {"PULUMI_SKIP_CHECKPOINTS": "true"}
+"""For runs that are not interrupted. Writing the whole state after each step takes more CPU than
+the steps."""
 PLUGINS = {
     "pulumi-language-python": "local.plugins.language_host",
     "pulumi-analyzer-policy-python": "local.plugins.policy_runner",
@@ -63,7 +66,7 @@ class Project:
         done = subprocess.run(
             [str(self.cli), *args, "--non-interactive", "--color=never"],
             cwd=self.folder,
-            env=self.environment() | env,
+            env=ONE_CHECKPOINT | self.environment() | env,
             capture_output=True,
             text=True,
             check=False,
@@ -113,6 +116,7 @@ class Project:
             "PULUMI_BACKEND_URL": f"file://{self.folder / 'state'}",
             "PULUMI_CONFIG_PASSPHRASE": PASSPHRASE,
             "PULUMI_SKIP_UPDATE_CHECK": "1",
+            "GOGC": "400",  # the engine spends much of its time on garbage
             "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
             **self.env,
         }
