@@ -14,7 +14,7 @@ from lightkube import Client, KubeConfig
 from lightkube.core.exceptions import ApiError
 from lightkube.models.core_v1 import Secret, ServicePort, ServiceSpec
 from lightkube.models.meta_v1 import ObjectMeta
-from lightkube.resources.core_v1 import Namespace
+from lightkube.resources.core_v1 import Namespace, ServiceAccount
 from lightkube.resources.core_v1 import Secret as SecretResource
 from lightkube.resources.core_v1 import Service as ClientService
 from lightkube.types import PatchType
@@ -110,6 +110,9 @@ def play_on(api: KubeApi) -> Play:
     for document in crd_documents():
         ignoring_conflict(lambda document=document: create_crd(client, document))
     ignoring_conflict(lambda: client.create(Namespace(metadata=ObjectMeta(name=NAMESPACE))))
+    # Pods need it, and the controller that creates it may still be starting.
+    account = ServiceAccount(metadata=ObjectMeta(name="default", namespace=NAMESPACE))
+    ignoring_conflict(lambda: client.create(account))
     wait_for(lambda: serves(client), within_s=30, what="our kinds")
     ignoring_conflict(lambda: play.make(WAREHOUSE, "main", {}))
     ignoring_conflict(lambda: client.create(credentials()))
