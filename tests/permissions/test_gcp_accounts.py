@@ -139,3 +139,11 @@ def test_names_of_a_warehouse_are_short_enough() -> None:
     assert longest.bucket_name(BucketPurpose.DATA, "a") != longest.bucket_name(
         BucketPurpose.DATA, "b"
     )
+
+
+def test_gcloud_never_gives_grep_an_empty_pattern() -> None:
+    """With a grep that matches every line then, nothing would be revoked."""
+    account = replace(account_with_two_roles(), members=())
+    lines = gcloud((account,), SCOPE)["commands"]
+    kept = [shlex.split(line)[3] for line in lines if line.startswith("retry revoke_others")]
+    assert len(kept) == 2 and all(kept)
