@@ -147,3 +147,10 @@ def test_gcloud_never_gives_grep_an_empty_pattern() -> None:
     lines = gcloud((account,), SCOPE)["commands"]
     kept = [shlex.split(line)[3] for line in lines if line.startswith("retry revoke_others")]
     assert len(kept) == 2 and all(kept)
+
+
+def test_gcloud_removes_only_the_accounts_that_are_no_longer_wanted() -> None:
+    accounts = access_accounts(replace(WANTED, phases=frozenset({Phase.OPERATE})))
+    lines = [line for line in gcloud(accounts, SCOPE)["commands"] if line.startswith("retry rem")]
+    removed = {shlex.split(line)[2].partition("@")[0] for line in lines}
+    assert removed == {"acme-provision", "acme-deprovision", "acme-ci-preview", "acme-ci-apply"}
