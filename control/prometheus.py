@@ -57,16 +57,15 @@ class Prometheus:
         for each in result_of(found, "vector"):
             yield each["metric"], float(each["value"][1])
 
-    def latest(self, selector: str) -> Iterator[str]:
-        """The newest sample of each series, in Prometheus' text format. Line by line, because the
-        answer about 1,000 services has 60 MB."""
+    def latest(self, selector: str) -> str:
+        """The newest sample of each series, in Prometheus' text format."""
         url = f"{self.url}/federate"
         try:
             with self.client.stream("GET", url, params={"match[]": selector}) as reply:
+                text = bounded(reply).decode()
                 if reply.is_error:
-                    text = bounded(reply).decode()
                     raise MetricsError(f"{url} returned {reply.status_code}: {text[:300]}")
-                yield from reply.iter_lines()
+                return text
         except httpx.HTTPError as error:
             raise MetricsError(
                 f"Prometheus at {self.url} does not respond: {error or type(error).__name__}"

@@ -10,12 +10,13 @@ import os
 import signal
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
+import httpx
 import structlog
 from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, Counter
 
@@ -66,10 +67,21 @@ class Page:
         with self._lock:
             if self.clock() - self._made_at_s >= KEPT_S:
                 samples = ServiceSamples()
-                samples.add_each(self.prometheus.latest(selector(filtered=True)), service_labels)
+                samples.add_each(self.latest_lines(), service_labels)
                 self._text = samples.encoded
                 self._made_at_s = self.clock()
             return self._text
+
+    def latest_lines(self) -> Iterator[str]:
+        """Line by line, because the answer about 1,000 services has 60 MB."""
+        url, asked = f"{self.prometheus.url}/federate", {"match[]": selector(filtered=True)}
+        try:
+            with self.prometheus.client.stream("GET", url, params=asked) as reply:
+                if reply.is_error:
+                    raise MetricsError(f"{url} returned {reply.status_code}")
+                yield from reply.iter_lines()
+        except httpx.HTTPError as error:
+            raise MetricsError(f"{url} does not respond: {error!r}") from error
 
 
 def service_labels(warehouse: str, service: str) -> str:

@@ -85,9 +85,8 @@ def test_prometheus_discovers_and_scrapes_services(cluster_api: Api, tmp_path: P
         with prometheus_with(tmp_path / "outside", (), {"scrape_configs": [job]}) as outside_url:
             outside = Prometheus(outside_url)
             scraped = '{__name__=~"ClickHouse.+",hostname="metered-primary-0"}'
-            found = wait_for(
-                lambda: "\n".join(outside.latest(scraped)), within_s=60, what="the service scraped"
-            )
+            wait_for(lambda: outside.latest(scraped), within_s=60, what="the service scraped")
+            found = outside.latest(scraped)
         end = datetime.fromtimestamp(last_minute * 60, UTC)
         asked = {"panel": "queries", "to": end.isoformat(), "step": "300"}
         charts = cluster_api.client.get(f"{paths['primary']}/metrics", params=asked).json()
