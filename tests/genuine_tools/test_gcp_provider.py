@@ -11,6 +11,8 @@ from tests.shapes.gcp_life import put_objects
 
 IGNORED = ("cloudbilling/", "computeMetadata/", "openidconnect/", "/anywhereCaches")
 """The provider goes on when these calls fail."""
+RETRIED = ("running incompatible operation", "concurrent policy changes")
+"""Changes in parallel can meet, here as on Google Cloud. The provider tries again."""
 
 
 def test_a_deployment_is_created_changed_and_deleted(tmp_path: Path, pulumi_cli: Path) -> None:
@@ -26,6 +28,7 @@ def test_a_deployment_is_created_changed_and_deleted(tmp_path: Path, pulumi_cli:
         for request, answer in deployment.proxy.exchanges
         if answer.status >= 400 and answer.status != 404
         if not any(part in request.path for part in IGNORED)
+        if not any(text in str(answer.body) for text in RETRIED)
     ]
     assert refused == []
     callers = {call.caller.partition("@")[0] for call in deployment.proxy.cloud.gate.trace}
