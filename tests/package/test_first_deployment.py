@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import subprocess
 import sys
@@ -64,6 +65,8 @@ def shell(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shell]:
     install = [uv, "pip", "install", "--quiet", "--python", python, "-c", "requirements.lock"]
     subprocess.run([*install, "setuptools", address], cwd=PROJECT, check=True)
     env = shell_env()
+    # The page's `python3 -m venv` must be the Python that made the environment above.
+    env["PATH"] = os.pathsep.join([str(Path(sys.base_prefix, "bin")), env["PATH"]])
     quick = {"PIP_NO_COMPILE": "1", "PIP_NO_BUILD_ISOLATION": "0", "PIP_QUIET": "1"}
     shell = Shell.opened(folder / "shell", checkout, {**env, **quick})
     yield shell
