@@ -22,7 +22,7 @@ from local.accounts import aws_access
 from local.builds import ensure_building, stop_building
 from local.cache import GIB, cache_dir, require_disk_space
 from local.control_plane import EMAIL
-from local.environment import stack_environment
+from local.environment import stack_environment, turn_off_debug_log
 from local.errors import LocalError
 from local.genuine_node import servers as genuine
 from local.genuine_node.programs import NodePrograms
@@ -185,6 +185,7 @@ def prepare_files(instance: Instance, programs: Programs, env: Mapping[str, str]
     prepare_internet(instance)
     write_image_map(instance, programs, cache_dir(env))
     write_scripts(instance.bin_dir, instance.pulumi_home, env)
+    turn_off_debug_log(instance.pulumi_home)
     records = [program.to_record() for program in programs.listed()]
     write_atomically(instance.state_dir / "programs.json", json.dumps(records, indent=1))
 

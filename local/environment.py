@@ -7,7 +7,7 @@ import sys
 from collections.abc import Mapping
 from pathlib import Path
 
-from local.instance import Instance
+from local.instance import Instance, write_atomically
 from local.internet.acme import ADDRESS_VARIABLE
 
 
@@ -30,6 +30,14 @@ def stack_environment(
         ADDRESS_VARIABLE: instance.internet_address,
         **access,
     }
+
+
+def turn_off_debug_log(pulumi_home: Path) -> None:
+    """The Pulumi CLI writes a debug log of each run, which takes half of its CPU time. It has no
+    switch, but runs without the log if `logs` is a file. An existing folder is left alone."""
+    logs = pulumi_home / "logs"
+    if not logs.exists():
+        write_atomically(logs, "Replace this file with a folder to get Pulumi's debug logs.\n")
 
 
 def applied(variables: Mapping[str, str], env: Mapping[str, str]) -> dict[str, str]:

@@ -14,6 +14,8 @@ from typing import Any
 
 import yaml
 
+from local.environment import turn_off_debug_log
+
 ROOT = Path(__file__).parents[3]
 WITHIN_S = 900
 STACK = "test"
@@ -142,6 +144,7 @@ class Outcome:
 def new_project(folder: Path, cli: Path) -> Project:
     for name in ("bin", "state", "home"):
         (folder / name).mkdir()
+    turn_off_debug_log(folder / "home")
     for executable, module in PLUGINS.items():
         script = folder / "bin" / executable
         script.write_text(f'#!/bin/sh\nexec {sys.executable} -m {module} "$@"\n')
