@@ -107,17 +107,16 @@ class Cluster(pulumi.ComponentResource):
         self.late_addons = self._create_addons(needs_nodes=True, after=(identities, *groups))
         self.endpoint = cluster.endpoint
         self.issuer = cluster.identities.apply(issuer)
-        self.kubeconfig = pulumi.Output.secret(
-            pulumi.Output.all(cluster.endpoint, cluster.certificate_authority.data).apply(
-                self._kubeconfig
-            )
+        plain = pulumi.Output.all(cluster.endpoint, cluster.certificate_authority.data).apply(
+            self._kubeconfig
         )
+        self.kubeconfig = pulumi.Output.secret(plain)
         self.register_outputs(
             {
                 "cluster_name": self.cluster_name,
                 "endpoint": self.endpoint,
                 "issuer": self.issuer,
-                "kubeconfig": self.kubeconfig,
+                "kubeconfig": plain,  # commands read it without decrypting the state
             }
         )
 

@@ -60,12 +60,13 @@ class Cluster(pulumi.ComponentResource):
         self._create_pools()
         self.workload_pool = cluster.workload_identity_config.workload_pool
         self.endpoint = cluster.control_plane_endpoints_config.dns_endpoint_config.endpoint
-        self.kubeconfig = pulumi.Output.secret(self.endpoint.apply(self._kubeconfig))
+        plain = self.endpoint.apply(self._kubeconfig)
+        self.kubeconfig = pulumi.Output.secret(plain)
         self.register_outputs(
             {
                 "cluster_name": self.cluster_name,
                 "endpoint": self.endpoint,
-                "kubeconfig": self.kubeconfig,
+                "kubeconfig": plain,  # commands read it without decrypting the state
             }
         )
 

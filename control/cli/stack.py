@@ -58,7 +58,7 @@ def open_checked_stack(stack: str | None, acting: Acting | None = None) -> Deplo
 
 
 def exported(project: Path, name: str) -> dict[str, Any]:
-    """The recorded state, including secrets."""
+    """The recorded state, with encrypted secrets."""
     return recorded_state(project, name, os.environ)
 
 

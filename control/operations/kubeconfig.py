@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import ssl
-import sys
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -13,8 +12,7 @@ from lightkube import Client, KubeConfig
 
 from control.operations.cluster import MANAGER, TIMEOUT, Cluster, translated
 from control.operations.errors import OperationError
-
-EXEC_API = "client.authentication.k8s.io/"
+from control.operations.token_command import isolate_exec, prepare_exec
 
 
 def cluster_in(
@@ -39,31 +37,6 @@ def cluster_in(
         raise OperationError(
             f"The kubeconfig {file or 'of the stack'} has an invalid certificate: {error}."
         ) from error
-
-
-def prepare_exec(user: dict[str, Any]) -> None:
-    """Sets the older API version that the client supports, and replaces `byoc` with this program in
-    case it is not on PATH."""
-    command = user.get("exec")
-    if not command:
-        return
-    if command.get("apiVersion") == f"{EXEC_API}v1":
-        command["apiVersion"] = f"{EXEC_API}v1beta1"
-    own = Path(sys.executable).with_name("byoc")
-    if command.get("command") == "byoc" and own.exists():
-        command["command"] = str(own)
-
-
-def isolate_exec(user: dict[str, Any], environment: Mapping[str, str]) -> None:
-    """The client library adds variables to those of this process. So `env` removes the others."""
-    command = user.get("exec")
-    if not command:
-        return
-    others = [part for name in os.environ.keys() - environment.keys() for part in ("-u", name)]
-    command["args"] = [*others, command["command"], *(command.get("args") or ())]
-    command["command"] = "env"
-    given = [{"name": name, "value": value} for name, value in environment.items()]
-    command["env"] = [*given, *(command.get("env") or ())]
 
 
 def cluster_from_text(

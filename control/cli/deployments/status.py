@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from importlib import import_module
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from control.cli.errors import CliError
@@ -32,22 +34,22 @@ SLOW_IMPORTS = (
     "control.cli.services.tables",
     "rich.table",
 )
-"""Together they take as long as reading the state, and run beside it."""
+"""Together they take as long as reading the state and getting a token, and run beside that."""
 
 
 def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
     """Show the layers, cluster, workloads, warehouses and services."""
-    from control.cli.stack import choose, exported
+    from control.cli.stack import choose
     from control.operations.deployments.deployment_state import state_of
 
     project, name = choose(stack)
     with ThreadPoolExecutor(1) as thread:
-        export = thread.submit(exported, project, name)
+        reading = thread.submit(state_and_kubeconfig, project, name)
         for module in SLOW_IMPORTS:
             import_module(module)
-    deployment = export.result()
+    deployment, kubeconfig = reading.result()
     state = state_of(name, deployment)
-    cluster = cluster_of(name, deployment)
+    cluster = None if kubeconfig is None else cluster_of(name, kubeconfig)
     if as_json:
         print_json(document(state, cluster))
         return
@@ -56,16 +58,21 @@ def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
         print_cluster(cluster)
 
 
-def cluster_of(stack: str, deployment: Mapping[str, Any]) -> ClusterState | None:
-    """None if the stack has no cluster yet."""
+def state_and_kubeconfig(project: Path, stack: str) -> tuple[dict[str, Any], str | None]:
+    """No kubeconfig if the stack has no cluster yet."""
+    from control.cli.stack import exported
+    from control.operations.deployments.deployment import kubeconfig_of
+    from control.operations.token_command import with_token
+
+    deployment = exported(project, stack)
+    kubeconfig = kubeconfig_of(project, stack, os.environ, deployment)
+    return deployment, None if kubeconfig is None else with_token(kubeconfig)
+
+
+def cluster_of(stack: str, kubeconfig: str) -> ClusterState:
     from control.operations.deployments.cluster_state import ClusterState, read_cluster
-    from control.operations.deployments.deployment import KUBECONFIG
-    from control.operations.deployments.deployment_state import output_text
     from control.operations.kubeconfig import cluster_from_text
 
-    kubeconfig = output_text(deployment, KUBECONFIG)
-    if kubeconfig is None:
-        return None
     try:
         return read_cluster(cluster_from_text(kubeconfig, stack))
     except CliError as error:

@@ -56,8 +56,11 @@ class Deployment:
 
     def state(self) -> dict[str, Any]:
         """The recorded state, with encrypted secrets."""
-        with translated(self.name):
-            return dict(self.stack.export_stack().deployment or {})
+        return recorded_state(self.project, self.name, self._variables())
+
+    def decrypted_state(self) -> dict[str, Any]:
+        """Takes about a second longer, because Pulumi derives or fetches the key."""
+        return recorded_state(self.project, self.name, self._variables(), "--show-secrets")
 
     def read_ahead(self) -> dict[str, Any]:
         """The recorded state, which the next call of `first_state` then need not read again."""
@@ -70,6 +73,9 @@ class Deployment:
 
     def cluster(self) -> Cluster:
         return connect(self.project, self.name, self.environment)
+
+    def _variables(self) -> dict[str, str]:
+        return {**self.environment, **self.stack.workspace.env_vars}
 
 
 def stack_file(project: Path, stack: str) -> Path:
@@ -104,11 +110,13 @@ def remove_stack(deployment: Deployment) -> None:
         deployment.stack.workspace.remove_stack(deployment.name, preserve_config=True)
 
 
-def recorded_state(project: Path, stack: str, environment: Mapping[str, str]) -> dict[str, Any]:
-    """The recorded state, including secrets, from a single call of the Pulumi CLI."""
+def recorded_state(
+    project: Path, stack: str, environment: Mapping[str, str], *options: str
+) -> dict[str, Any]:
+    """The recorded state, from a single call of the Pulumi CLI."""
     repair_state(environment, stack)
     with translated(stack):
-        args = ["stack", "export", "--show-secrets", "--stack", stack]
+        args = ["stack", "export", *options, "--stack", stack]
         text = pulumi_cli.read(args, project, environment)
     return dict(json.loads(text).get("deployment") or {})
 
@@ -117,10 +125,28 @@ def connect(project: Path, stack: str, environment: Mapping[str, str]) -> Cluste
     """The cluster of a stack, signed in with the environment's credentials."""
     from control.operations.kubeconfig import cluster_from_text
 
+    text = kubeconfig_of(project, stack, environment, recorded_state(project, stack, environment))
+    if text is None:
+        raise OperationError(
+            f"Stack {stack} has no cluster yet.", f"Deploy it with `byoc up --stack {stack}`."
+        )
+    return cluster_from_text(text, stack, environment)
+
+
+def kubeconfig_of(
+    project: Path, stack: str, environment: Mapping[str, str], state: Mapping[str, Any]
+) -> str | None:
+    """None until the first update has finished. Decrypts the output only if the state has no
+    plain copy, as after an update by an earlier release."""
+    from control.operations.deployments.deployment_state import outputs_of, plain_kubeconfig
+
+    if KUBECONFIG not in outputs_of(state):
+        return None
+    if text := plain_kubeconfig(state):
+        return text
     with translated(stack):
         args = ["stack", "output", KUBECONFIG, "--show-secrets", "--stack", stack]
-        text = pulumi_cli.read(args, project, environment)
-    return cluster_from_text(text, stack, environment)
+        return pulumi_cli.read(args, project, environment)
 
 
 def stacks(project: Path, environment: Mapping[str, str]) -> dict[str, bool]:

@@ -38,13 +38,10 @@ def state_of(stack: str, deployment: Document) -> DeploymentState:
     found = [(resource_of(each["urn"]), each) for each in resources]
     counts = Counter(resource.layer for resource, _ in found if resource.counts)
     moments = [when for _, each in found if (when := optional_moment(each.get("modified")))]
-    outputs = next(
-        (each.get("outputs") or {} for resource, each in found if resource.type == STACK_TYPE), {}
-    )
     return DeploymentState(
         stack=stack,
         layers={name: counts[name] for name in ORDER if counts[name]},
-        outputs={name: shown(value) for name, value in sorted(outputs.items())},
+        outputs={name: shown(value) for name, value in sorted(outputs_of(deployment).items())},
         changed_at=max(moments, default=None),
         pending=tuple(
             f"{each['type']} {resource_of(each['resource']['urn'])}"
@@ -53,14 +50,27 @@ def state_of(stack: str, deployment: Document) -> DeploymentState:
     )
 
 
+def outputs_of(deployment: Document) -> Document:
+    resources = deployment.get("resources") or ()
+    stacks = (each for each in resources if resource_of(each["urn"]).type == STACK_TYPE)
+    return next((each.get("outputs") or {} for each in stacks), {})
+
+
 def output_text(deployment: Document, name: str) -> str | None:
     """The plain value of an output, even if it is a secret."""
-    resources = deployment.get("resources") or ()
-    for each in resources:
-        if resource_of(each["urn"]).type == STACK_TYPE:
-            held = plain((each.get("outputs") or {}).get(name))
-            return held if held is None or isinstance(held, str) else json.dumps(held)
-    return None
+    held = plain(outputs_of(deployment).get(name))
+    return held if held is None or isinstance(held, str) else json.dumps(held)
+
+
+def plain_kubeconfig(deployment: Document) -> str | None:
+    """The copy that the cluster's component records. None unless there is exactly one."""
+    found = [
+        text
+        for each in deployment.get("resources") or ()
+        if resource_of(each["urn"]).type.startswith("byoc:")
+        and isinstance(text := (each.get("outputs") or {}).get("kubeconfig"), str)
+    ]
+    return found[0] if len(found) == 1 else None
 
 
 def provider_kubeconfig(deployment: Document) -> str | None:

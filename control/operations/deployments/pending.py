@@ -35,10 +35,10 @@ def settle_pending(
     """
     from control.operations.deployments.pending_plan import lines, pending_creates, settled
 
-    state = deployment.state() if state is None else state
-    creates = pending_creates(state)
-    if not creates:
+    if not pending_creates(deployment.state() if state is None else state):
         return None
+    state = deployment.decrypted_state()
+    creates = pending_creates(state)
     refuse_concurrent_engine(deployment, listener)
     noun = "resource" if len(creates) == 1 else "resources"
     listener.tell(

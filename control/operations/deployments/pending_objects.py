@@ -53,12 +53,10 @@ def cluster_of(deployment: Deployment, pending: Pending) -> Cluster | None:
 
 def cluster_of_program(deployment: Deployment) -> Cluster:
     """Does not need outputs, which a deployment gets when it is complete for the first time."""
-    from control.operations.deployments.deployment import recorded_state
     from control.operations.deployments.deployment_state import provider_kubeconfig
     from control.operations.kubeconfig import cluster_from_text
 
-    state = recorded_state(deployment.project, deployment.name, deployment.environment)
-    text = provider_kubeconfig(state)
+    text = provider_kubeconfig(deployment.decrypted_state())
     if text is None:
         return deployment.cluster()
     return cluster_from_text(text, deployment.name, deployment.environment)

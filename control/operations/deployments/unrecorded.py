@@ -35,7 +35,7 @@ def take_in_lost(deployment: Deployment, creates: Sequence[Create], listener: Li
     from control.operations.deployments.pending import RECORD, once_made, record
     from control.operations.deployments.pending_plan import settled
 
-    state = deployment.state()
+    state = deployment.decrypted_state()
     pending = as_pending(state, creates)
     since = not_before(attempts(deployment), state, otherwise=datetime.now(UTC))
     wanted = looked_for(pending, since)

@@ -66,12 +66,12 @@ class Projects:
         shutil.rmtree(self._own_folder(infrastructure), ignore_errors=True)
 
     def connect(self, infrastructure: Infrastructure) -> Cluster:
-        """Reads the kubeconfig from the stack's outputs, which takes a second or two."""
+        """Reads the kubeconfig from the stack's state, which takes about a second."""
         return self._open(infrastructure).cluster()
 
     def output(self, infrastructure: Infrastructure, name: str) -> Any:
         """None if the stack has no such output."""
-        found = output_text(self._open(infrastructure).state(), name)
+        found = output_text(self._open(infrastructure).decrypted_state(), name)
         return None if found is None else json.loads(found)
 
     def _open(self, infrastructure: Infrastructure) -> Deployment:

@@ -16,7 +16,8 @@ from control.cli.connection import connect
 from control.cli.errors import CliError
 from control.cli.local_environment import find_local_environment
 from control.operations.deployments.environment import applied
-from control.operations.kubeconfig import cluster_from_text, prepare_exec
+from control.operations.kubeconfig import cluster_from_text
+from control.operations.token_command import prepare_exec, with_token
 
 
 def kubeconfig(server: str) -> str:
@@ -173,3 +174,18 @@ def test_a_broken_local_environment_is_told(local: Path) -> None:
     with pytest.raises(CliError, match="Cannot read") as caught:
         find_local_environment(local)
     assert "byoc local up" in caught.value.remedy
+
+
+@pytest.mark.parametrize(
+    ("script", "token"),
+    [
+        ("""echo '{"status": {"token": "'$WORD'"}}'""", "given"),
+        ("echo not json", None),
+        ("exit 1", None),
+    ],
+)
+def test_a_token_is_fetched_ahead_or_left_to_the_client(script: str, token: str | None) -> None:
+    command = {"command": "sh", "args": ["-c", script], "env": [{"name": "WORD", "value": "given"}]}
+    text = json.dumps({"users": [{"name": "u", "user": {"exec": command}}]})
+    [entry] = json.loads(with_token(text))["users"]
+    assert entry["user"] == ({"token": token} if token else {"exec": command})

@@ -11,6 +11,7 @@ import pytest
 from control.cli import stack
 from control.contract.names import POOL_LABEL
 from control.operations.cluster import DEPLOYMENT, SERVICE
+from control.operations.deployments import pulumi_cli
 from control.operations.deployments.cluster_state import first_reason, node_view, workload_view
 from control.operations.deployments.deployment_state import SECRET_MARK, state_of
 from tests.control.cli.conftest import Byoc
@@ -124,10 +125,24 @@ def opened(folder: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     return deployment
 
 
-def set_kubeconfig(deployment: dict[str, Any], text: str) -> None:
-    """As the engine exports a secret."""
-    held = {SECRET_MARK: "1b47061264138c4ac30d75fd1eb44270", "plaintext": json.dumps(text)}
-    deployment["resources"][0]["outputs"]["kubeconfig"] = held
+def set_kubeconfig(deployment: dict[str, Any], text: Any) -> None:
+    """The output is encrypted; the component has a plain copy."""
+    deployment["resources"][0]["outputs"]["kubeconfig"] = SEALED
+    component = {"urn": f"{URN}byoc:aws:Cluster::cluster", "outputs": {"kubeconfig": text}}
+    deployment["resources"].append(component)
+
+
+def test_the_state_of_an_earlier_release_is_decrypted(
+    opened: dict[str, Any], byoc: Byoc, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def decrypt(arguments: list[str], *_: object) -> str:
+        assert arguments[:4] == ["stack", "output", "kubeconfig", "--show-secrets"]
+        return "not a kubeconfig"
+
+    set_kubeconfig(opened, SEALED)
+    monkeypatch.setattr(pulumi_cli, "read", decrypt)
+    document = json.loads(byoc("status", "--stack", "local", "--json").ok().out)
+    assert "is not a valid kubeconfig" in document["cluster"]["problem"]
 
 
 def test_a_stack_without_a_cluster_is_told_alone(opened: dict[str, Any], byoc: Byoc) -> None:

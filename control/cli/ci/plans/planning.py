@@ -46,7 +46,7 @@ def facts_of(deployment: Deployment, source: Source, base: str) -> Facts:
         base=base,
         commit=source.commit,
         tree=source.tree,
-        state=state_digest(deployment.state()),
+        state=state_digest(deployment.decrypted_state()),
     )
 
 
