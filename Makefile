@@ -25,8 +25,9 @@ down: venv
 check: venv lint
 	$(VENV)/bin/pytest -n $(JOBS) --dist loadgroup -m "not engine and not cluster and not stack" @tests/slow.txt tests
 
+# One worker more than cores: tests on a local cloud spend part of their time waiting.
 test: venv lint
-	$(VENV)/bin/pytest -n $(JOBS) --dist loadgroup --no-loadscope-reorder tests
+	$(VENV)/bin/pytest -n $$(($(JOBS) + 1)) --dist loadgroup --no-loadscope-reorder tests
 
 lint: venv
 	$(VENV)/bin/ruff format --check .

@@ -25,7 +25,10 @@ def local_env() -> dict[str, str]:
 
 
 def env_with_own_state(folder: Path) -> dict[str, str]:
-    """As the local stack's, with an empty backend in `folder`."""
-    backend = folder / "state"
+    """As the local stack's, with an empty backend in `folder`. Pulumi writes its debug log, as it
+    does for a real stack."""
+    backend, home = folder / "state", folder / "home"
     backend.mkdir()
-    return {**local_env(), "PULUMI_BACKEND_URL": f"file://{backend}"}
+    home.mkdir()
+    (home / "plugins").symlink_to(local_instance().pulumi_home / "plugins")
+    return {**local_env(), "PULUMI_BACKEND_URL": f"file://{backend}", "PULUMI_HOME": str(home)}

@@ -11,7 +11,7 @@ GOAL, RUNS = 3.0, 10
 def main() -> None:
     commands = {
         text: command(text.split(), folder=ROOT, env=local_env())
-        for text in ("byoc status", "pulumi stack export --show-secrets")
+        for text in ("byoc status", "pulumi stack export")
     }
     report_ratio(*in_turn(commands, runs=RUNS), goal=GOAL)
 

@@ -237,7 +237,6 @@ def server_env(env: Mapping[str, str]) -> dict[str, str]:
     """None of the caller's cloud settings may leak in."""
     return {
         **process.without_cloud_settings(env),
-        "GOGC": "100",
         "PYTHONUNBUFFERED": "1",
         "MALLOC_ARENA_MAX": "2",
         "MOTO_ACM_VALIDATION_WAIT": "0",

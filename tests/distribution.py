@@ -1,21 +1,27 @@
 """How `make test` distributes tests to its workers: the longest start first, and the tests of one
-file, which share its fixtures, stay together."""
+file, which share its fixtures, stay together. One worker leaves the local clouds to the others and
+uses the CPU while they wait."""
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 import pytest
 from xdist.scheduler.loadgroup import LoadGroupScheduling
 
-LONGEST = (
+ON_A_CLOUD = (
     "tests/stack/",
-    "tests/upgrade/",
     "tests/stack_gcp/",
     "tests/stack_complete/",
+    "tests/upgrade/",
     "tests/package/test_first_deployment.py",
+    "tests/genuine_node/",
+)
+"""Each running cloud takes CPU even while its test waits, so there is at most one for each core."""
+LONGEST = (
+    *ON_A_CLOUD,
     "tests/genuine_tools/",
     "tests/local/plugins/test_aws.py",
     "tests/control/cli/test_deploy.py",
@@ -39,6 +45,18 @@ class FilesTogether(LoadGroupScheduling):
     def _split_scope(self, nodeid: str) -> str:
         group = str(super()._split_scope(nodeid))
         return nodeid.partition("::")[0] if group == nodeid else group
+
+    def _assign_work_unit(self, node: Any) -> None:
+        if len(self.nodes) > 1 and node is self.nodes[-1]:
+            scope = first_without_cloud(self.workqueue)
+            self.workqueue.move_to_end(scope, last=False)
+        super()._assign_work_unit(node)
+
+
+def first_without_cloud(queue: Mapping[str, Iterable[str]]) -> str:
+    """The first of all if nothing else is left."""
+    free = (scope for scope, ids in queue.items() if not next(iter(ids)).startswith(ON_A_CLOUD))
+    return next(free, next(iter(queue)))
 
 
 def long_files(reports: Iterable[Any]) -> Iterator[str]:

@@ -27,9 +27,7 @@ class ApiProcess:
 
     def start(self) -> None:
         with self.log.open("ab") as log:
-            self.process = subprocess.Popen(
-                self.argv, stdout=log, stderr=log, env={**os.environ, "GOGC": "100"}
-            )
+            self.process = subprocess.Popen(self.argv, stdout=log, stderr=log)
 
     def stop(self) -> None:
         self.process.terminate()

@@ -16,10 +16,11 @@ from control.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
 from control.scaling.time_limits import Limits
 from tests.stack.checkout import Checkout
 from tests.stack.sql import NAMESPACE, WAREHOUSE, cell, connect, replica_addresses, service_address
-from tests.stack.traffic import TABLE
 from tests.waiting import wait_for
 
 TINY = "64Mi"
+DOOMED = "reports"
+"""The service whose changes fail. It has one replica, so each attempt starts only one server."""
 
 
 def made_pods(stack: Checkout, service: str, old: set[str]) -> list[Pod]:
@@ -81,7 +82,7 @@ def made_servers(stack: Checkout, old: set[str]) -> list[psutil.Process]:
     """As soon as each of the made pods has one."""
 
     def look() -> list[psutil.Process]:
-        found = [processes_of(uid_of(pod)) for pod in made_pods(stack, "primary", old)]
+        found = [processes_of(uid_of(pod)) for pod in made_pods(stack, DOOMED, old)]
         return [process for each in found for process in each] if found and all(found) else []
 
     return wait_for(look, within_s=60, what="servers of made pods")
@@ -91,7 +92,7 @@ def made_servers(stack: Checkout, old: set[str]) -> list[psutil.Process]:
 def starved(stack: Checkout, old: set[str]) -> Iterator[None]:
     """The limit of the made pods falls below what a server needs to start."""
     made_servers(stack, old)
-    for pod in made_pods(stack, "primary", old):
+    for pod in made_pods(stack, DOOMED, old):
         starve(stack, pod)
     yield
 
@@ -107,26 +108,21 @@ def starve(stack: Checkout, pod: Pod) -> None:
 @contextmanager
 def unsent(stack: Checkout, _: set[str]) -> Iterator[None]:
     """The replicas of before hand out no parts, and have more than a new one may lack."""
-    clients = [
-        connect(stack, address, lets_go=True) for address in replica_addresses(stack, "primary")
-    ]
-    for client in clients:
-        client.command(f"SYSTEM STOP MERGES {TABLE}")
-        client.command(f"SYSTEM STOP REPLICATED SENDS {TABLE}")
-    parts = f"SELECT count() FROM system.parts WHERE active AND table = '{TABLE}'"
-    enough = Limits().synced_queue * 2
+    addresses = [*replica_addresses(stack, "primary"), *replica_addresses(stack, DOOMED)]
+    clients = [connect(stack, address, lets_go=True) for address in addresses]
+    writer = clients[0]
+    writer.command(
+        "CREATE TABLE unsent (n UInt8) PARTITION BY n ORDER BY n"
+        " SETTINGS storage_policy = 'default'"
+    )
     try:
-        # Both writers may have come to the same replica.
-        wait_for(
-            lambda: max(cell(client, parts) for client in clients) > enough,
-            within_s=60,
-            what=f"{enough} parts",
-        )
+        writer.command(f"INSERT INTO unsent SELECT * FROM numbers({Limits().synced_queue * 2})")
+        for client in clients:
+            wait_for(lambda c=client: cell(c, "EXISTS unsent"), within_s=30, what="the table")
+            client.command("SYSTEM STOP REPLICATED SENDS unsent")
         yield
     finally:
-        for client in clients:
-            client.command(f"SYSTEM START REPLICATED SENDS {TABLE}")
-            client.command(f"SYSTEM START MERGES {TABLE}")
+        writer.command("DROP TABLE unsent SYNC")
 
 
 @contextmanager

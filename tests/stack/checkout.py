@@ -6,6 +6,7 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 from dataclasses import dataclass, field
 from functools import cache
 from pathlib import Path
@@ -19,6 +20,7 @@ from tests.local.plugins.project import ONE_CHECKPOINT
 
 PROJECT = Path(__file__).resolve().parents[2]
 COMMAND_TIMEOUT_S = 1800
+LOCKS = ("requirements.lock", "bootstrap.lock")
 REGION = "us-east-1"
 FOREIGN = (
     "AWS_",
@@ -139,7 +141,7 @@ def shell_env() -> dict[str, str]:
 
 
 def clone(folder: Path, cloud: Cloud = Cloud.AWS) -> Checkout:
-    """Copy what git tracks or would track; the environment is installed as the README says."""
+    """Copy what git tracks or would track, and install its environment."""
     listed = subprocess.run(
         ["git", "ls-files", "--cached", "--others", "--exclude-standard", "-z"],
         cwd=PROJECT,
@@ -154,15 +156,27 @@ def clone(folder: Path, cloud: Cloud = Cloud.AWS) -> Checkout:
             target.parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(source, target)
     checkout = Checkout(folder=folder, env=shell_env(), cloud=cloud)
-    checkout.run("make", "venv").ok()
-    copy_bytecode(folder)
+    install(checkout)
+    link_bytecode(folder)
     return checkout
 
 
-def copy_bytecode(folder: Path) -> None:
+def install(checkout: Checkout) -> None:
+    """Like `make venv`, but with the tests' own uv: installing pip first takes most of its time."""
+    uv, python = str(Path(sys.executable).with_name("uv")), ("--python", ".venv/bin/python")
+    checkout.run(sys.executable, "-m", "venv", "--without-pip", ".venv").ok()
+    checkout.run(uv, "pip", "sync", *python, "--require-hashes", *LOCKS).ok()
+    checkout.run(uv, "pip", "install", *python, "--no-deps", "--no-build-isolation", "-e", ".").ok()
+    (checkout.folder / ".venv" / "ready").touch()
+
+
+def link_bytecode(folder: Path) -> None:
     """Saves compiling the same modules in each clone. Python ignores bytecode of other sources."""
     for compiled in PROJECT.glob("**/__pycache__/*.pyc"):
         target = folder / compiled.relative_to(PROJECT)
-        if target.parents[1].is_dir():
+        if target.parents[1].is_dir() and not target.exists():
             target.parent.mkdir(exist_ok=True)
-            shutil.copyfile(compiled, target)
+            try:
+                target.hardlink_to(compiled)  # Python replaces these files and never edits them
+            except OSError:
+                shutil.copyfile(compiled, target)

@@ -2,7 +2,8 @@
 
 What was used is a past written into a Prometheus of the test's own, and the clock of decisions is
 set: nobody waits for hours. All else is the stack's: objects, rights, replicas that come and go.
-Every service has a story of its own; as many are played at once as the warehouse has room for.
+Each service has a story of its own, and they play at the same time.
+tests/control/controller/test_autoscaler.py has the other decisions.
 """
 
 from __future__ import annotations
@@ -22,7 +23,6 @@ from lightkube.types import PatchType
 from control.contract.objects import moment_text
 from control.controller.autoscaler.samples import CPU, fetch
 from control.prometheus import Prometheus
-from control.warehouses.admission import MOST_SERVICES
 from tests.genuine_prometheus import prometheus_with
 from tests.stack.checkout import Checkout
 from tests.stack.operating import (
@@ -52,36 +52,36 @@ QUIET, BUSY = 1.0, 2.1
 LOAD_CORES = 0.15
 LOADS: dict[str, Load] = {
     "grown": lambda since: BUSY if -HOUR / 2 < since <= timedelta(0) else QUIET,
-    "pinned": lambda since: BUSY,
     "crashed": lambda since: QUIET,
-    "asked": lambda since: BUSY,
-    "planned": lambda since: 2.9 if since >= 35 * MINUTE else QUIET,
 }
 
 Story = Callable[[Sizing], None]
 
 
-def load_makes_it_grow_and_after_the_short_window_shrink(grown: Sizing) -> None:
+def load_makes_it_grow_a_person_wins_and_later_it_shrinks(grown: Sizing) -> None:
     grown.reach("grow", 16)
-    assert grown.settled_gib() == 16
-    assert (grown.tick(2 * HOUR), grown.wanted_gib) == ("steady", 16)
-    grown.reach("shrink", 8, at=3 * HOUR + 2 * MINUTE)
-    assert grown.settled_gib() == 8
+    wait_for(
+        lambda: target_gib(grown) == 16, within_s=PATIENCE_S, what="the automatic change begins"
+    )
+    grown.edit(memory={"gib": 12})
+    grown.tick(MINUTE)
+    assert grown.settled_gib() == 12
+    grown.tick(2 * HOUR)
+    assert grown.wanted_gib == 12
+    assert grown.document["status"]["scaling"]["askedBy"] == "person"
+    grown.reach("shrink", 8, at=4 * HOUR)
 
 
-def equal_bounds_pin_it_whatever_its_load(pinned: Sizing) -> None:
-    pinned.edit(memory={"minGib": 12, "maxGib": 12})
-    pinned.reach("pinned", 12)
-    assert pinned.settled_gib() == 12
-    assert (pinned.tick(HOUR), pinned.wanted_gib) == ("pinned", 12)
-
-
-def killed_for_want_of_memory_it_comes_back_larger(crashed: Sizing) -> None:
-    assert crashed.tick() == "steady"
+def out_of_memory_it_comes_back_larger_and_then_follows_its_schedule(crashed: Sizing) -> None:
+    at = BEGIN + 2 * HOUR
+    rule = {"name": "opening", "at": f"{at:%H:%M}", "timeZone": "UTC", "memoryGib": 16}
+    crashed.edit(schedule=[rule])
+    crashed.reach("steady", 8)
     kill_for_want_of_memory(crashed)
     crashed.reach("grow", 12, at=MINUTE)
     assert crashed.document["status"]["recommendation"]["figures"]["driver"] == "out_of_memory"
     assert crashed.settled_gib() == 12
+    crashed.reach("schedule_began", 16, at=2 * HOUR)
 
 
 def kill_for_want_of_memory(sizing: Sizing) -> None:
@@ -105,43 +105,14 @@ def kill_for_want_of_memory(sizing: Sizing) -> None:
     )
 
 
-def a_person_wins_over_an_automatic_change_under_way(asked: Sizing) -> None:
-    asked.reach("grow", 16)
-    wait_for(
-        lambda: target_gib(asked) == 16, within_s=PATIENCE_S, what="the automatic change begins"
-    )
-    asked.edit(memory={"gib": 12})
-    asked.tick(MINUTE)
-    assert asked.settled_gib() == 12
-    asked.tick(2 * HOUR)
-    assert asked.wanted_gib == 12
-    assert asked.document["status"]["scaling"]["askedBy"] == "person"
-
-
 def target_gib(sizing: Sizing) -> int:
     op = sizing.document["status"].get("op") or {}
     return int((op.get("target") or {}).get("memoryGib", 0))
 
 
-def a_schedule_is_there_before_the_spike(planned: Sizing) -> None:
-    at = (BEGIN + HOUR / 2).astimezone(UTC)
-    rule = {"name": "opening", "at": f"{at:%H:%M}", "timeZone": "UTC", "memoryGib": 16}
-    planned.edit(schedule=[rule])
-    planned.tick()
-    planned.tick(29 * MINUTE)
-    assert planned.wanted_gib == 8
-    planned.reach("schedule_began", 16, at=30 * MINUTE)
-    assert planned.settled_gib() == 16
-    # The spike, which 8 GiB and their 2 CPUs would not have carried.
-    assert (planned.tick(40 * MINUTE), planned.wanted_gib) == ("steady", 16)
-
-
 STORIES: dict[str, Story] = {
-    "grown": load_makes_it_grow_and_after_the_short_window_shrink,
-    "pinned": equal_bounds_pin_it_whatever_its_load,
-    "crashed": killed_for_want_of_memory_it_comes_back_larger,
-    "asked": a_person_wins_over_an_automatic_change_under_way,
-    "planned": a_schedule_is_there_before_the_spike,
+    "grown": load_makes_it_grow_a_person_wins_and_later_it_shrinks,
+    "crashed": out_of_memory_it_comes_back_larger_and_then_follows_its_schedule,
 }
 
 
@@ -157,27 +128,23 @@ def played(
 ) -> Iterator[dict[str, Future[None]]]:
     """Replicas are changed by a controller with short waits; sizes by the test, with its rights."""
     log = tmp_path_factory.mktemp("controller") / "log"
-    room = MOST_SERVICES - len(services(stack))
     kube = as_the_controller(stack)
 
     def play(name: str, story: Story) -> None:
-        wait_for(
-            lambda: len(services(stack)) < MOST_SERVICES, within_s=PATIENCE_S, what="room for it"
-        )
         try:
             story(create(stack, name, prometheus_url, kube))
         finally:
             stack.kube().delete(SERVICES, name, namespace=NAMESPACE)
 
-    with own_controller(stack, log), ThreadPoolExecutor(room + 1) as pool:
+    with own_controller(stack, log), ThreadPoolExecutor(len(STORIES) + 1) as pool:
         load = pool.submit(real_load_is_measured, stack)
         told = {name: pool.submit(play, name, story) for name, story in STORIES.items()}
         wait([*told.values(), load])
+        wait_for(lambda: not services(stack) & set(LOADS), within_s=PATIENCE_S, what="all are gone")
         # The deployed controller, when it comes back, looks at it first of all.
         edit_service(stack, "reports", scaling={"mode": "recommend"}, memory={"maxGib": 12})
     yield told | {"real": load}
     edit_service(stack, "reports", scaling=None, memory={"maxGib": 8})
-    wait_for(lambda: not services(stack) & set(LOADS), within_s=PATIENCE_S, what="all are gone")
 
 
 @pytest.mark.parametrize("name", STORIES, ids=lambda name: STORIES[name].__name__)

@@ -5,7 +5,9 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from pathlib import Path
 from typing import Any
+from zipfile import ZipFile
 
 import pytest
 from clickhouse_connect.driver.client import Client
@@ -38,6 +40,8 @@ WRITTEN_BEFORE, WRITTEN_AFTER = 20, 5
 RESTORED, ELSEWHERE = "again", "elsewhere"
 OWN_BUCKET, KEYS = "a-bucket-of-our-own", "own-bucket-keys"
 WITHIN_S = 300
+CARRIED = Path(__file__).with_name("backup_of_another_cloud.zip")
+"""The objects that `byoc backup create` wrote on another local cloud: a table of 1,000 numbers."""
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +66,9 @@ def under_load(stack: Checkout, ledger: Client) -> dict[str, Any]:
         return Connection(address=lambda: address, password=secret)
 
     addresses = replica_addresses(stack, "primary")
-    writers = [Writer(name=each, connection=to(each), table=TABLE) for each in addresses]
+    writers = [
+        Writer(name=each, connection=to(each), table=TABLE, pause_s=0.5) for each in addresses
+    ]
     with Traffic(writers) as load:
         wait_for(lambda: load.queries > WRITTEN_BEFORE, within_s=60, what="rows")
         before = load.queries
@@ -114,11 +120,21 @@ def refused(stack: Checkout, backup: Mapping[str, Any]) -> Iterator[None]:
 
 
 @pytest.fixture(scope="module")
-def elsewhere(stack: Checkout, under_load: dict[str, Any]) -> Iterator[Client]:
+def carried(stack: Checkout, under_load: dict[str, Any]) -> Iterator[dict[str, str]]:
+    """The location of a backup from another account, copied into the bucket of this one."""
+    s3, (bucket, _) = stack.aws("s3"), place_of(under_load)
+    with ZipFile(CARRIED) as objects:
+        keys = objects.namelist()
+        for key in keys:
+            s3.put_object(Bucket=bucket, Key=key, Body=objects.read(key))
+    yield {"bucket": bucket, "prefix": "ch-s3-main-35ab45ff/backups/", "path": "carried-98bb16cd/1"}
+    for key in keys:
+        s3.delete_object(Bucket=bucket, Key=key)
+
+
+@pytest.fixture(scope="module")
+def elsewhere(stack: Checkout, carried: dict[str, str]) -> Iterator[Client]:
     """A warehouse filled from a place in a bucket, with a bucket of its own for its backups."""
-    bucket, _ = place_of(under_load)
-    known = status(stack, under_load["name"])
-    location = {"bucket": bucket, "prefix": known["place"]["prefix"], "path": known["path"]}
     own = {"name": OWN_BUCKET, "path": "clickhouse", "credentialsSecret": KEYS}
     source = dict(stack.kube().get(WAREHOUSES, "main", namespace=NAMESPACE))["spec"]
     spec = {key: source[key] for key in ("version", "image", "storageProfile") if key in source}
@@ -132,7 +148,7 @@ def elsewhere(stack: Checkout, under_load: dict[str, Any]) -> Iterator[Client]:
                     **spec,
                     "keeper": {"replicas": 1},
                     "dataRetention": "delete",
-                    "restoreFrom": {"location": location},
+                    "restoreFrom": {"location": carried},
                     "backup": {"enabled": False, "bucket": own},
                 },
             )
@@ -279,11 +295,16 @@ def test_users_come_along(stack: Checkout, restored: Client) -> None:
     assert cell(auditor, count) == cell(restored, count)
 
 
-def test_a_warehouse_is_filled_from_a_place_and_backed_up_to_a_bucket_of_its_own(
-    stack: Checkout, restored: Client, elsewhere: Client
+def test_a_backup_of_another_cloud_is_restored(elsewhere: Client) -> None:
+    """That cloud had other identities, warehouses and prefixes, and no longer exists."""
+    figures = "SELECT (count(), sum(cityHash64(n))) FROM {}"
+    expected = cell(elsewhere, figures.format("(SELECT number AS n FROM numbers(1000))"))
+    assert cell(elsewhere, figures.format("kept")) == expected
+
+
+def test_a_warehouse_is_backed_up_to_a_bucket_of_its_own(
+    stack: Checkout, elsewhere: Client
 ) -> None:
-    batches = set(restored.query(f"SELECT DISTINCT writer, batch FROM {TABLE}").result_rows)
-    assert counted(elsewhere, batches) == counted(restored, batches)
     done = stack.byoc("backup", "create", ELSEWHERE, "--name", "own", "--json").ok()
     assert json.loads(done.out)["location"].startswith(f"s3://{OWN_BUCKET}/clickhouse/")
     assert len(keys_below(stack, OWN_BUCKET, "clickhouse/")) > 1

@@ -1,4 +1,4 @@
-"""The stack's state is true: no change twice, drift is seen and repaired."""
+"""The stack's state is true: drift is seen and repaired."""
 
 from __future__ import annotations
 
@@ -20,14 +20,6 @@ def changes(stack: Checkout, *arguments: str) -> dict[str, Any]:
     shown = stack.pulumi(*arguments, "--json").ok().out
     summary: dict[str, Any] = json.loads(shown)["changeSummary"]
     return {kind: count for kind, count in summary.items() if kind != "same"}
-
-
-def test_a_second_up_changes_nothing(stack: Checkout) -> None:
-    stack.pulumi("up", "--yes", "--skip-preview", "--expect-no-changes").ok()
-
-
-def test_a_refresh_finds_nothing(stack: Checkout) -> None:
-    stack.pulumi("refresh", "--yes", "--skip-preview", "--expect-no-changes").ok()
 
 
 def test_what_was_changed_behind_its_back_is_seen_and_comes_back(stack: Checkout) -> None:

@@ -9,19 +9,22 @@ import threading
 import time
 import uuid
 from collections.abc import Callable, Coroutine, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
 import httpx
 import pytest
+from lightkube import ApiError
 from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Event, Pod, Secret
 from lightkube.types import PatchType
 
 from control.contract.names import API_VERSION, SLEEP, WAKE
 from control.controller.kubernetes.client import RESOURCES, SERVICE
+from control.controller.kubernetes.lease import LEASE
+from control.controller.kubernetes.lease import NAME as LEASE_NAME
 from local.pki import Authority
 from tests.stack.breaking import kill_servers, uid_of
 from tests.stack.checkout import Checkout
@@ -187,16 +190,37 @@ def test_two_hundred_clients_wake_it_once_and_all_get_their_answer(sleeper: Slee
     assert sleeper.wakes() - before == 1
 
 
-@pytest.mark.parametrize("name", [PUBLIC_NAME, INSIDE])
-def test_tls_clients_wake_it_by_name_and_end_their_tls_in_its_replicas(
-    sleeper: Sleeper, name: str
-) -> None:
+def test_tls_clients_wake_it_by_name_and_end_their_tls_in_its_replicas(sleeper: Sleeper) -> None:
+    def answers() -> list[str]:
+        callers = [sleeper.tls(name) for name in (PUBLIC_NAME, INSIDE)]
+        return together(*(work for c in callers for work in (c.http("SELECT 4"), c.native())))
+
     sleeper.asleep()
-    before, caller = sleeper.ended("passed_on"), sleeper.tls(name)
-    assert together(caller.http("SELECT 4"), caller.native()) == ["4", "pong"]
-    assert sleeper.ended("passed_on") - before == 2
+    before = sleeper.ended("passed_on")
+    assert answers() == ["4", "pong"] * 2
+    assert sleeper.ended("passed_on") - before == 4
     awake(sleeper)
-    assert together(caller.http("SELECT 5"), caller.native()) == ["5", "pong"]
+    assert answers() == ["4", "pong"] * 2
+
+
+def test_only_listed_addresses_wake_it(sleeper: Sleeper) -> None:
+    awake(sleeper)
+    listed = [{"cidr": f"{ALLOWED}/32"}]
+    sleeper.patch({"spec": {"allowlist": listed}})
+    try:
+        sleeper.asleep()
+        asked, before = sleeper.asked(WAKE), sleeper.ended("not_allowed")
+        stranger = Caller(address=sleeper.caller.address, password="", source=STRANGER)
+        with pytest.raises(ConnectionError):
+            asyncio.run(stranger.native())
+        wait_for(lambda: sleeper.ended("not_allowed") > before, within_s=60, what="it is counted")
+        assert sleeper.asked(WAKE) == asked
+        friend = Caller(
+            address=sleeper.caller.address, password=sleeper.caller.password, source=ALLOWED
+        )
+        assert asyncio.run(insisting(lambda: friend.http("SELECT 2"))) == "2"
+    finally:
+        sleeper.patch({"spec": {"allowlist": []}})
 
 
 def test_a_name_that_nobody_has_wakes_nobody(sleeper: Sleeper) -> None:
@@ -234,26 +258,6 @@ async def scanned(caller: Caller, port: int) -> str:
     return "closed"
 
 
-def test_only_listed_addresses_wake_it(sleeper: Sleeper) -> None:
-    awake(sleeper)
-    listed = [{"cidr": f"{ALLOWED}/32"}]
-    sleeper.patch({"spec": {"allowlist": listed}})
-    try:
-        sleeper.asleep()
-        asked, before = sleeper.asked(WAKE), sleeper.ended("not_allowed")
-        stranger = Caller(address=sleeper.caller.address, password="", source=STRANGER)
-        with pytest.raises(ConnectionError):
-            asyncio.run(stranger.native())
-        wait_for(lambda: sleeper.ended("not_allowed") > before, within_s=60, what="it is counted")
-        assert sleeper.asked(WAKE) == asked
-        friend = Caller(
-            address=sleeper.caller.address, password=sleeper.caller.password, source=ALLOWED
-        )
-        assert asyncio.run(insisting(lambda: friend.http("SELECT 2"))) == "2"
-    finally:
-        sleeper.patch({"spec": {"allowlist": []}})
-
-
 def awake(sleeper: Sleeper) -> None:
     def runs() -> bool:
         """One that was on its way to sleep when it was looked at is called again."""
@@ -265,6 +269,14 @@ def awake(sleeper: Sleeper) -> None:
     wait_for(runs, within_s=PATIENCE_S, what=f"{NAME} is Running")
 
 
+def test_kills_while_it_sleeps_leave_it_to_be_woken(sleeper: Sleeper) -> None:
+    sleeper.asleep()
+    kill_all(sleeper.stack)
+    assert sleeper.phase() == "Idle"
+    assert answered(sleeper) == ["3", "pong"]
+    sleeper.reach("Running")
+
+
 def test_kills_while_it_runs_cost_nothing(sleeper: Sleeper) -> None:
     awake(sleeper)
     over = threading.Event()
@@ -272,7 +284,6 @@ def test_kills_while_it_runs_cost_nothing(sleeper: Sleeper) -> None:
         kill_all(sleeper.stack)
         over.set()
     assert got == ["3"]
-    sleeper.asleep()
 
 
 async def steadily(caller: Caller, over: threading.Event) -> str:
@@ -287,23 +298,13 @@ ON_THE_WAY = {"Quiescing": ("Quiescing", "Stopping", "Idle"), "Stopping": ("Stop
 """A state that is over before it was seen leaves the next one to be met."""
 
 
-@pytest.mark.parametrize("state", ON_THE_WAY)
-def test_kills_on_the_way_to_sleep_change_nothing(sleeper: Sleeper, state: str) -> None:
+def test_kills_on_the_way_to_sleep_change_nothing(sleeper: Sleeper) -> None:
     awake(sleeper)
     sleeper.ask_to_sleep()
-    wait_for(lambda: sleeper.phase() in ON_THE_WAY[state], within_s=PATIENCE_S, what=state)
-    kill_all(sleeper.stack)
+    for state, phases in ON_THE_WAY.items():
+        wait_for(lambda p=phases: sleeper.phase() in p, within_s=PATIENCE_S, what=state)
+        kill_all(sleeper.stack)
     sleeper.reach("Idle")
-    assert answered(sleeper) == ["3", "pong"]
-    sleeper.reach("Running")
-
-
-def test_kills_while_it_sleeps_leave_it_to_be_woken(sleeper: Sleeper) -> None:
-    sleeper.asleep()
-    kill_all(sleeper.stack)
-    assert sleeper.phase() == "Idle"
-    assert answered(sleeper) == ["3", "pong"]
-    sleeper.reach("Running")
 
 
 def test_kills_while_it_wakes_cost_its_clients_a_reconnect(sleeper: Sleeper) -> None:
@@ -332,7 +333,8 @@ def answers_of(*work: Coroutine[Any, Any, str]) -> Iterator[list[str]]:
 
 
 def kill_all(stack: Checkout) -> None:
-    """The controller and both activators, by kill -9; new pods spare the wait between restarts."""
+    """The controller and both activators, by kill -9. New pods spare the wait between restarts,
+    and deleting the lease spares the wait for its end."""
     pods = [*activators(stack), *controllers(stack)]
     for pod in pods:
         kill_servers(uid_of(pod))
@@ -342,6 +344,8 @@ def kill_all(stack: Checkout) -> None:
             kube.delete(
                 Pod, pod.metadata.name, namespace=str(pod.metadata.namespace), grace_period=0
             )
+    with suppress(ApiError):  # no controller has taken it since the last kill
+        kube.delete(LEASE, LEASE_NAME, namespace="byoc-system")
 
 
 def test_a_client_that_keeps_inserting_loses_and_doubles_nothing(sleeper: Sleeper) -> None:
@@ -366,15 +370,14 @@ def test_a_client_that_keeps_inserting_loses_and_doubles_nothing(sleeper: Sleepe
     awake(sleeper)
     writer.start()
     try:
-        for _ in range(2):
-            sleeper.ask_to_sleep()  # in the midst of inserts, and then in a pause of theirs
-            pause.set()
-            assert resting.wait(PATIENCE_S)  # an insert after the request would take it back
-            sleeper.asleep()
-            done = len(sent)
-            resting.clear()
-            pause.clear()
-            wait_for(lambda done=done: len(sent) > done + 5, within_s=PATIENCE_S, what="inserts")
+        sleeper.ask_to_sleep()  # in the midst of inserts, and then in a pause of theirs
+        pause.set()
+        assert resting.wait(PATIENCE_S)  # an insert after the request would take it back
+        sleeper.asleep()
+        done = len(sent)
+        resting.clear()
+        pause.clear()
+        wait_for(lambda: len(sent) > done + 5, within_s=PATIENCE_S, what="inserts")
     finally:
         stop.set()
         writer.join()

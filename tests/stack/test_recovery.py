@@ -13,6 +13,32 @@ from tests.stack.checkout import Checkout
 from tests.stack.sql import cell, connect, service_address
 from tests.waiting import wait_for
 
+STARTED_AT_ONCE = {"aws", "control-plane", "kubernetes", "kubelet"}
+"""The programs of the other servers may still be building."""
+
+
+def servers_of(checkout: Checkout) -> dict[str, dict[str, str]]:
+    rows = json.loads(checkout.byoc("local", "status", "--json").ok().out)
+    listening = [row for row in rows if row["address"].startswith("127.")]
+    return {row["part"]: row for row in listening if not row["part"].startswith("pod ")}
+
+
+def test_it_has_addresses_of_its_own(stack: Checkout) -> None:
+    servers = servers_of(stack)
+    block = json.loads((stack.state_dir / "instance.json").read_text())["block"]
+    assert set(servers) == STARTED_AT_ONCE | {"tailnet", "acme", "name-server"}
+    assert all(row["address"].startswith(f"127.{block}.") for row in servers.values())
+
+
+def test_all_its_servers_answer(stack: Checkout) -> None:
+    """A busy machine may leave one of the answers out."""
+
+    def are_ready() -> bool:
+        servers = servers_of(stack)
+        return {servers[name]["health"] for name in STARTED_AT_ONCE} == {"ready"}
+
+    wait_for(are_ready, within_s=60, what="all servers to answer")
+
 
 def server_pid(stack: Checkout, name: str) -> int:
     record = json.loads((stack.state_dir / "run" / f"{name}.json").read_text())

@@ -6,6 +6,7 @@ import itertools
 from collections.abc import Iterator
 
 import pytest
+from lightkube.models.core_v1 import Container
 from lightkube.resources.core_v1 import Pod
 
 from control.contract.names import SERVICE_LABEL
@@ -21,12 +22,13 @@ from tests.stack.operating import (
 )
 from tests.stack.sql import NAMESPACE, connect, replica_addresses, service_address
 from tests.stack.traffic import Traffic
+from tests.waiting import wait_for
 
 pytestmark = pytest.mark.timeout(3600)
 
 CHANGES_IN_EACH_LIFE = (4, 1, 7, 2, 12, 3)
 """And then it lives on: what it costs to start one is no part of what is tested."""
-SMALL = {"gib": 8, "minGib": 8, "maxGib": 8}
+MEDIUM = {"gib": 12, "minGib": 12, "maxGib": 12}
 LARGE = {"gib": 16, "minGib": 16, "maxGib": 16}
 WITHIN_S = 300
 VERSIONED = "clickhouse/clickhouse-server:26.9.1"
@@ -50,42 +52,37 @@ def traffic(stack: Checkout, request: pytest.FixtureRequest) -> Iterator[Traffic
     drop_table(stack)
 
 
-def images(stack: Checkout, service: str) -> set[str]:
+def containers(stack: Checkout, service: str) -> list[Container]:
     pods = stack.kube().list(Pod, namespace=NAMESPACE, labels={SERVICE_LABEL: service})
-    return {c.image or "" for pod in pods if pod.spec for c in pod.spec.containers}
+    return [each for pod in pods for each in pod.spec.containers]
 
 
 def test_changes_cost_no_row_no_query_and_no_history(
     stack: Checkout, controller: MortalController, traffic: Traffic
 ) -> None:
-    """Size and count; back again, with a change of mind on the way and in another version; and then
-    the configuration."""
-    before = rids(stack, "primary")
+    """The primary gets another version and one replica more, and gives that one back. Meanwhile
+    the other service grows, with a change of mind on the way."""
+    before = rids(stack, "primary") | rids(stack, "reports")
     old_hosts = replica_addresses(stack, "primary")
-    primary = service_address(stack, "primary")
-    with Capacity(stack, "primary") as growing:
-        edit_service(stack, "primary", replicas=3, memory=LARGE)
+    with Capacity(stack, "primary") as writing, Capacity(stack, "reports") as reading:
+        edit_service(stack, "primary", replicas=3, image=VERSIONED)
+        edit_service(stack, "reports", memory=LARGE)
+        wait_for(lambda: rids(stack, "reports") - before, within_s=WITHIN_S, what="a new replica")
+        edit_service(stack, "reports", memory=MEDIUM)
         settle(stack, "primary", within_s=WITHIN_S)
-    assert not rids(stack, "primary") & before
-    assert len(rids(stack, "primary")) == 3
-    logs = "clusterAllReplicas('default', system.query_log)"
-    hosts = (
-        connect(stack, primary, lets_go=True)
-        .query(f"SELECT DISTINCT hostname FROM {logs}")
-        .result_columns
-    )
-    assert set(old_hosts) <= set(hosts[0])
-    with Capacity(stack, "primary") as shrinking:
-        edit_service(stack, "primary", replicas=2, memory=LARGE)
-        edit_service(stack, "primary", replicas=2, memory=SMALL, image=VERSIONED)
-        settle(stack, "primary", within_s=WITHIN_S)
+        assert len(rids(stack, "primary")) == 3
+        edit_service(stack, "primary", replicas=2)
+        settle(stack, "primary", "reports", within_s=WITHIN_S)
+    assert not (rids(stack, "primary") | rids(stack, "reports")) & before
     assert len(rids(stack, "primary")) == 2
-    assert images(stack, "primary") == {VERSIONED}
-    with Capacity(stack, "reports") as reading:
-        edit_service(stack, "reports", restartToken="anew")
-        settle(stack, "reports", within_s=WITHIN_S)
+    assert {each.image for each in containers(stack, "primary")} == {VERSIONED}
+    assert [each.resources.limits["memory"] for each in containers(stack, "reports")] == ["12Gi"]
+    primary = connect(stack, service_address(stack, "primary"), lets_go=True)
+    logs = "clusterAllReplicas('default', system.query_log)"
+    [hosts] = primary.query(f"SELECT DISTINCT hostname FROM {logs}").result_columns
+    assert set(old_hosts) <= set(hosts)
     every_row_is_there_once(stack, traffic)
     assert traffic.failures == []
     assert controller.deaths == len(CHANGES_IN_EACH_LIFE)
-    assert [min(each.serving) for each in (growing, shrinking, reading)] == [2, 2, 1]
-    assert max(growing.present) <= 9
+    assert [min(each.serving) for each in (writing, reading)] == [2, 1]
+    assert max(writing.present) <= 9

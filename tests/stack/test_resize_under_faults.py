@@ -11,6 +11,7 @@ import pytest
 
 from control.scaling.steps import State
 from tests.stack.breaking import (
+    DOOMED,
     Harm,
     frozen,
     kill_keeper,
@@ -37,7 +38,6 @@ from tests.stack.traffic import Reader, Traffic
 from tests.waiting import wait_for
 
 WITHIN_S = 300
-SMALL = {"gib": 8, "minGib": 8, "maxGib": 8}
 HUGE = {"gib": 120, "minGib": 120, "maxGib": 120}
 NEVER_S = 3600
 WAITS_S = {"look_again": 3, "first_backoff": NEVER_S}
@@ -94,83 +94,70 @@ def load(stack: Checkout, request: pytest.FixtureRequest) -> Iterator[Traffic]:
 def test_what_cannot_succeed_ends_with_the_old_replicas(
     stack: Checkout, controller: MortalController, load: Traffic
 ) -> None:
-    settle(stack, "primary", within_s=WITHIN_S)
-    old, plain = rids(stack, "primary"), as_it_is(stack)
-    with Capacity(stack, "primary") as capacity:
+    settle(stack, DOOMED, within_s=WITHIN_S)
+    old, plain = rids(stack, DOOMED), as_it_is(stack)
+    with Capacity(stack, DOOMED) as capacity:
         for name, hopeless in HOPELESS.items():
             controller.live_again(WAITS_S | hopeless.waits_s)
-            known = op(stack).get("id")
+            known = op(stack, DOOMED).get("id")
             with hopeless.before(stack, old):
-                edit_service(stack, "primary", **plain | {"restartToken": name} | hopeless.change)
+                edit_service(stack, DOOMED, **plain | {"restartToken": name} | hopeless.change)
                 with hopeless.after(stack, old):
                     wait_for(
                         lambda known=known: given_up(stack, known),
                         within_s=WITHIN_S,
                         what=f"{name}: given up",
                     )
-            wait_for(lambda: op(stack)["state"] == "Failed", within_s=WITHIN_S, what=name)
-            assert op(stack)["reason"] == hopeless.reason
-            assert rids(stack, "primary") == old
+            wait_for(lambda: op(stack, DOOMED)["state"] == "Failed", within_s=WITHIN_S, what=name)
+            assert op(stack, DOOMED)["reason"] == hopeless.reason
+            assert rids(stack, DOOMED) == old
         controller.live_again(WAITS_S)
-        edit_service(stack, "primary", **plain)
-        settle(stack, "primary", within_s=WITHIN_S)
+        edit_service(stack, DOOMED, **plain)
+        settle(stack, DOOMED, within_s=WITHIN_S)
     every_row_is_there_once(stack, load)
     assert load.failures == []
-    assert rids(stack, "primary") == old
+    assert rids(stack, DOOMED) == old
     assert min(capacity.serving) == len(old)
 
 
 def as_it_is(stack: Checkout) -> dict[str, Any]:
-    """What takes a change back: earlier tests may have left another image."""
-    spec = service(stack, "primary")["spec"]
-    return {"memory": SMALL} | {key: spec.get(key) for key in ("image", "restartToken")}
+    """What takes a change back: earlier tests may have left another image or size."""
+    spec = service(stack, DOOMED)["spec"]
+    memory = {key: spec["memory"].get(key) for key in HUGE}
+    return {"memory": memory} | {key: spec.get(key) for key in ("image", "restartToken")}
 
 
-def op(stack: Checkout) -> dict[str, Any]:
-    found: dict[str, Any] = (service(stack, "primary").get("status") or {}).get("op") or {}
+def op(stack: Checkout, name: str = "primary") -> dict[str, Any]:
+    found: dict[str, Any] = (service(stack, name).get("status") or {}).get("op") or {}
     return found
 
 
 def given_up(stack: Checkout, known: str | None) -> bool:
     """Another operation than the one that was known has failed."""
-    seen = op(stack)
+    seen = op(stack, DOOMED)
     return seen.get("id") != known and seen.get("state") in ("Abort", "Failed")
 
 
-def test_a_change_outlives_its_keeper_its_storage_and_the_api_server(
+def test_a_change_outlives_all_that_it_stands_on(
     stack: Checkout, controller: MortalController, load: Traffic
 ) -> None:
-    """It waits, and no query fails: inserts wait as well."""
+    """Without storage, Keeper or the API server it waits, and no read fails. A node and a killed
+    server take their own replicas with them, and no more. Nothing that was written is lost."""
     controller.live_again(PATIENT_S)
     settle(stack, "primary", within_s=WITHIN_S)
     old, known = rids(stack, "primary"), op(stack).get("id")
     with Capacity(stack, "primary") as capacity:
-        edit_service(stack, "primary", restartToken="while S3, Keeper and the API are away")
+        edit_service(stack, "primary", restartToken="under faults")
         with storage_away(stack):
             reached(stack, known, State.SYNC)
         kill_keeper(stack)
         reached(stack, known, State.DRAIN)
         restart_api(stack)
-        settle(stack, "primary", within_s=WITHIN_S)
-    every_row_is_there_once(stack, load)
-    assert failed_reads(load) == []
-    assert min(capacity.serving) == len(old)
-    assert not rids(stack, "primary") & old
-
-
-def test_a_change_outlives_a_node_and_a_killed_server(
-    stack: Checkout, controller: MortalController, load: Traffic
-) -> None:
-    """They take their own replicas with them, and no more; nothing that was written goes."""
-    controller.live_again(PATIENT_S)
-    settle(stack, "primary", within_s=WITHIN_S)
-    old, known = rids(stack, "primary"), op(stack).get("id")
-    with Capacity(stack, "primary") as capacity:
-        edit_service(stack, "primary", restartToken="while a node and a server go")
-        reached(stack, known, State.START)
-        node_away(stack)
-        reached(stack, known, State.DRAIN)
+        assert failed_reads(load) == []
+        assert min(capacity.serving) >= len(old)
+        assert op(stack)["state"] != "Done"
         kill_replica(stack, min(rids(stack, "primary") - old))
+        node_away(stack)
         settle(stack, "primary", within_s=WITHIN_S)
     every_row_is_there_once(stack, load)
     assert min(capacity.serving) >= len(old) - 1

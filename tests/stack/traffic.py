@@ -95,7 +95,7 @@ class Writer(Client):
     """Every batch is its own: one that had no answer is said again, and the server knows it."""
 
     table: str = TABLE
-    pause_s: float = 3 * PAUSE_S
+    pause_s: float = 5 * PAUSE_S
     """Every replica fetches and merges each insert."""
 
     def statement(self) -> str:

@@ -24,7 +24,7 @@ from tests.stack.sql import NAMESPACE, cell, connect, replica_addresses
 from tests.waiting import wait_for
 
 Fault = Callable[[Checkout], AbstractContextManager[None]]
-PARTS = 1010
+PARTS = 110
 OLD_BLOCKS = ("01HZZZZZZZ0000000000000001", "01HZZZZZZZ0000000000000002")
 """The compactor ignores blocks whose ID is from the last half hour."""
 

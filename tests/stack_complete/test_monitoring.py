@@ -15,11 +15,8 @@ from tests.components.kubernetes.test_thanos_runs import LAST_YEAR, PAST, write_
 from tests.stack.breaking import kill_servers, uid_of
 from tests.stack.checkout import Checkout
 from tests.stack.sql import cell, connect, service_address
-from tests.stack.test_engine_truth import test_a_second_up_changes_nothing
 from tests.stack_complete.parts import ADD_ONS, monitoring_address, workloads
 from tests.waiting import wait_for
-
-__all__ = ["test_a_second_up_changes_nothing"]
 
 
 def wait_until_stored(stack: Checkout, condition: str) -> None:
@@ -36,6 +33,10 @@ def logged_word(stack: Checkout) -> str:
             f"FROM {word} SELECT 1"
         )
     return word
+
+
+def test_a_second_up_changes_nothing(stack: Checkout) -> None:
+    stack.pulumi("up", "--yes", "--skip-preview", "--expect-no-changes").ok()
 
 
 def test_every_workload_is_ready(stack: Checkout) -> None:

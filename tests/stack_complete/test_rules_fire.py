@@ -57,7 +57,12 @@ ROUNDS: dict[str, dict[Fault, set[str]]] = {
 }
 """The faults of a round happen together."""
 BY_CONFIGURATION = {"NotificationsFail", "RuleFailures", "Watchdog"}
-SOONER = {"ReplicationLag": ("> 300", "> 10"), "PodCrashLooping": ("> 3", "> 1.5")}
+SOONER = {
+    "ReplicationLag": ("> 300", "> 10"),
+    "PodCrashLooping": ("> 3", "> 1.5"),
+    "ManyParts": ("> 1000", "> 100"),
+    "ReplicationQueueLong": ("> 500", "> 100"),
+}
 WITHOUT_FAULT = {
     "DiskNearFull": ("< 0.15", "<= 1"),
     "ServerDiskNearFull": ("< 0.10", "<= 1"),

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
 import pytest
 
+from local.environment import turn_off_debug_log
 from tests.stack.checkout import Checkout, clone
 from tests.stack.load import SERVICES, every_row_is_there_once, steady_load
 from tests.stack.operating import controllers, edit_service, settle
@@ -35,6 +37,8 @@ def old(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Deployed]:
     checkout = released(tmp_path_factory.mktemp("released") / "clone")
     try:
         checkout.byoc("local", "up").ok()
+        shutil.rmtree(checkout.state_dir / "pulumi" / "logs", ignore_errors=True)
+        turn_off_debug_log(checkout.state_dir / "pulumi")
         checkout.byoc("up", "--stack", "local", "--yes").ok()
         create(connect(checkout, service_address(checkout, "primary")))
         checkout.byoc("backup", "create", "main", "--name", BACKUP).ok()

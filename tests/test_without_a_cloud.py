@@ -9,22 +9,23 @@ from pathlib import Path
 import pytest
 import yaml
 
+from local.environment import turn_off_debug_log
+from local.plugin_scripts import write_scripts
 from tests.stack.checkout import Checkout, clone
 
-pytestmark = pytest.mark.xdist_group("offline")
+pytestmark = pytest.mark.engine
 EXAMPLES = ["aws-example", "local"]
 
 
 @pytest.fixture(scope="module")
 def offline(tmp_path_factory: pytest.TempPathFactory, pulumi_cli: Path) -> Checkout:
     """A clone with plugins on PATH, a state of its own, no AWS endpoint and no credentials."""
-    from local.plugin_scripts import write_scripts
-
     checkout = clone(tmp_path_factory.mktemp("offline") / "clone")
     folder = checkout.folder / "offline"
     (folder / "state").mkdir(parents=True)
     (folder / "passphrase").write_text("offline tests only")
     write_scripts(folder / "bin", folder / "pulumi", os.environ)
+    turn_off_debug_log(folder / "pulumi")
     env = {
         **checkout.env,
         "PATH": f"{folder / 'bin'}:{pulumi_cli.parent}:{checkout.env['PATH']}",
