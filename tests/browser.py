@@ -15,8 +15,9 @@ PACKAGES = ("chromium", "fonts-dejavu-core")
 OWN = ("dev", "proc", "run", "tmp")
 SHARED = ("/tmp", "/dev/shm")
 """Playwright's profile is there."""
-OPTIONS = ("--no-sandbox", "--disable-gpu")
-"""Its own sandbox does not work for root, nor inside of another one."""
+OPTIONS = ("--no-sandbox", "--disable-gpu", "--force-prefers-reduced-motion")
+"""Its own sandbox does not work for root, nor inside of another one. Without a GPU, the console's
+animation takes a fifth of a core."""
 
 
 def browser(folder: Path) -> Path:
