@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 
+from control.cli.unused_imports import block_unused_imports
 from control.garbage_collection import collect_rarely
 
 
@@ -21,6 +22,7 @@ def main() -> None:
         from control.cli.aws.session import main as aws_session
 
         sys.exit(aws_session(sys.argv[2:]))
+    block_unused_imports()
     from control.cli.root import app
 
     app(prog_name="byoc")

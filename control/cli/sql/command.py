@@ -8,7 +8,6 @@ import typer
 
 from control.cli.options import NamespaceOption
 from control.cli.sql.argument import SqlCommand
-from control.cli.sql.imports import load_http_client
 from control.cli.stack import StackOption
 from control.contract.names import NAMESPACE
 
@@ -59,7 +58,6 @@ def send_sql(
 
     All statements share one session, so USE, SET and temporary tables apply to the following ones.
     """
-    load_http_client()
     from control.cli.connection import services_of
     from control.cli.sql.input import STDIN, RowSource, wanted
     from control.cli.sql.password import password

@@ -280,8 +280,8 @@ def test_a_comment_is_no_option(typed: list[str], expected: list[str]) -> None:
 
 def test_the_client_for_http_loads_without_what_is_not_used() -> None:
     program = (
-        "import sys; from control.cli.sql.imports import load_http_client; load_http_client();"
-        " import httpx, httpcore; print(*{'h2', 'rich', 'httpx._main'} & set(sys.modules))"
+        "import sys; from control.cli.unused_imports import block_unused_imports as block; block();"
+        " import httpx, httpcore; print(*{'hpack', 'rich'} & set(sys.modules))"
     )
     told = subprocess.run([sys.executable, "-c", program], capture_output=True, check=True)
     assert told.stdout == b"\n"
