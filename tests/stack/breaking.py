@@ -176,8 +176,16 @@ def restart_api(stack: Checkout) -> None:
 
 
 def kill_replica(stack: Checkout, rid: str) -> None:
-    [pod] = stack.kube().list(Pod, namespace=NAMESPACE, labels={REPLICA_LABEL: rid})
+    """Returns when it is ready again."""
+
+    def is_back() -> bool:
+        [now] = kube.get(Pod, pod.metadata.name, namespace=NAMESPACE).status.containerStatuses
+        return now.ready and now.restartCount > pod.status.containerStatuses[0].restartCount
+
+    kube = stack.kube()
+    [pod] = kube.list(Pod, namespace=NAMESPACE, labels={REPLICA_LABEL: rid})
     kill_servers(uid_of(pod))
+    wait_for(is_back, within_s=60, what="the killed replica")
 
 
 def node_away(stack: Checkout) -> None:
