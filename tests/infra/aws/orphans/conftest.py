@@ -3,12 +3,11 @@
 from collections.abc import Iterator
 
 import pytest
-from moto import mock_aws
+
+from tests.moto_account import moto_account
 
 
 @pytest.fixture(autouse=True)
-def aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    for name in ("AWS_ENDPOINT_URL", "AWS_PROFILE"):
-        monkeypatch.delenv(name, raising=False)
-    with mock_aws():
+def aws() -> Iterator[None]:
+    with moto_account():
         yield

@@ -4,17 +4,16 @@ from collections.abc import Iterator
 from ipaddress import IPv4Address
 
 import pytest
-from moto import mock_aws
+
+from tests.moto_account import moto_account
 
 PEER = IPv4Address("192.168.0.9")
 
 
 @pytest.fixture(autouse=True)
 def aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    monkeypatch.delenv("AWS_ENDPOINT_URL", raising=False)
-    monkeypatch.delenv("AWS_PROFILE", raising=False)
     monkeypatch.setattr("infra.aws.preflight.cluster.own_addresses", lambda: [PEER])
-    with mock_aws():
+    with moto_account():
         yield
 
 
