@@ -7,11 +7,11 @@ from pathlib import Path
 from uuid import UUID, uuid4
 
 import pytest
+from argon2 import PasswordHasher, profiles
 from lightkube import Client
 from starlette.testclient import TestClient
 
 from control.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster
-from control.server.app import create_app
 from control.server.clusters.clusters import Clusters
 from control.server.control_plane import ControlPlane
 from control.server.database.database import Database
@@ -21,6 +21,7 @@ from control.server.identity.founding import Founded, found_organization
 from control.server.provisioning.workers import Workers
 from control.server.settings import RateLimit, Settings
 from tests.control.server.postgres import postgres_server
+from tests.control.server.shared_routes import app_of
 
 PASSWORD = "correct horse battery staple"
 
@@ -63,6 +64,13 @@ def found(plane: ControlPlane, name: str = "Acme") -> Founded:
         )
 
 
+@pytest.fixture(autouse=True)
+def cheap_hashes(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A hash names its own cost, so those of other processes stay valid."""
+    cheapest = PasswordHasher.from_parameters(profiles.CHEAPEST)
+    monkeypatch.setattr("control.server.identity.secrets.HASHER", cheapest)
+
+
 @pytest.fixture(scope="session")
 def empty_database(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """With all tables, for copies."""
@@ -97,7 +105,7 @@ def opened(folder: Path, empty_database: Path, connect: object) -> Iterator[Api]
 
 def serving(plane: ControlPlane) -> Iterator[Api]:
     founded = found(plane)
-    with TestClient(create_app(plane), raise_server_exceptions=False) as client:
+    with TestClient(app_of(plane), raise_server_exceptions=False) as client:
         client.auth = (founded.key_id, founded.key_secret)
         yield Api(plane=plane, client=client, founded=founded)
 

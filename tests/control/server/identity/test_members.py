@@ -1,12 +1,12 @@
 import pytest
 from starlette.testclient import TestClient
 
-from control.server.app import create_app
 from control.server.identity.founding import found_organization
 from control.server.settings import Mail
 from tests.control.server.conftest import PASSWORD, Api, no_cluster, open_plane
 from tests.control.server.identity.holders import activities, error, new_role, result, role_id
 from tests.control.server.identity.mail_server import MailServer
+from tests.control.server.shared_routes import app_of
 
 JOIN = {"name": "Grace", "password": "a password of my own"}
 
@@ -112,7 +112,7 @@ def test_an_invitation_is_delivered_by_mail(api: Api) -> None:
     with MailServer() as server:
         mail = Mail(host="127.0.0.1", port=server.port, encryption="none", sender="a@b.example")
         plane = open_plane(api.plane.settings.data_folder, no_cluster, mail=mail)
-        with TestClient(create_app(plane), raise_server_exceptions=False) as client:
+        with TestClient(app_of(plane), raise_server_exceptions=False) as client:
             place = f"{api.organization}/invitations"
             auth = api.founded.key_id, api.founded.key_secret
             answer = client.post(place, json={"email": "grace@example.com"}, auth=auth)

@@ -8,7 +8,6 @@ from joserfc.jwk import RSAKey
 from starlette.testclient import TestClient
 
 from control.server import settings
-from control.server.app import create_app
 from tests.control.server.conftest import PASSWORD, Api, no_cluster, open_plane
 from tests.control.server.identity.holders import result, role_id
 from tests.control.server.identity.open_id_provider import (
@@ -16,6 +15,7 @@ from tests.control.server.identity.open_id_provider import (
     CLIENT_SECRET,
     OpenIdProvider,
 )
+from tests.control.server.shared_routes import app_of
 
 SITE = "http://testserver"
 
@@ -34,7 +34,7 @@ def browser(api: Api, provider: OpenIdProvider) -> Iterator[TestClient]:
         issuer=provider.issuer, client_id=CLIENT_ID, client_secret_file=folder / "secret"
     )
     plane = open_plane(folder, no_cluster, open_id=known, public_url=SITE)
-    with TestClient(create_app(plane), follow_redirects=False) as client:
+    with TestClient(app_of(plane), follow_redirects=False) as client:
         yield client
 
 

@@ -3,12 +3,12 @@ from datetime import timedelta
 import pytest
 from starlette.testclient import TestClient
 
-from control.server.app import create_app
 from control.server.database.tables.sign_in import BrowserSession, FailedSignIns
 from control.server.identity import password_throttling
 from control.server.identity.password_throttling import Subject, wait_after
 from tests.control.server.conftest import PASSWORD, Api, no_cluster, open_plane
 from tests.control.server.identity.holders import activities, error, result
+from tests.control.server.shared_routes import app_of
 
 ADA = {"email": "Ada@Acme.example", "password": PASSWORD}
 SITE = "http://testserver"
@@ -37,7 +37,7 @@ def test_a_person_signs_in_and_out(api: Api, browser: TestClient) -> None:
 def test_with_https_only_this_very_host_gets_the_cookie(api: Api) -> None:
     folder = api.plane.settings.data_folder
     plane = open_plane(folder, no_cluster, public_url="https://byoc.example")
-    with TestClient(create_app(plane), base_url="https://byoc.example") as client:
+    with TestClient(app_of(plane), base_url="https://byoc.example") as client:
         cookie = client.post("/auth/sign-in", json=ADA).headers["set-cookie"]
         assert cookie.startswith("__Host-byoc_session=")
         assert "Secure" in cookie and "Path=/" in cookie and "Domain" not in cookie
