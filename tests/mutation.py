@@ -184,7 +184,7 @@ def survivors(
         asked = list(itertools.islice(turns(package, chosen), every // 2, None, every))
         if not asked:
             continue
-        for library in package.libraries:
+        for library in ("pytest", *package.libraries):
             importlib.import_module(library)
         for name in [n for n in sys.modules if n.partition(".")[0] == package.name]:
             del sys.modules[name]

@@ -1,6 +1,7 @@
 """Names and ARNs of a deployment in an account and region, as used in permissions."""
 
 from dataclasses import dataclass
+from functools import cached_property
 
 from permissions.names import BucketPurpose
 
@@ -93,10 +94,11 @@ class Scope:
     def fill(self, pattern: str) -> str:
         """Fills a pattern such as arn:{partition}:s3:::{data_bucket} with this deployment's
         values."""
-        for key, value in self.placeholders().items():
+        for key, value in self.placeholders.items():
             pattern = pattern.replace(f"{{{key}}}", value)
         return pattern
 
+    @cached_property
     def placeholders(self) -> dict[str, str]:
         return {
             "partition": self.partition,
