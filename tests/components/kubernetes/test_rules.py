@@ -11,7 +11,7 @@ import yaml
 
 from components.kubernetes.monitoring.alerts import ALERTS
 from components.kubernetes.monitoring.recordings import RECORDINGS, STEP
-from components.kubernetes.monitoring.rules import Severity, rules_document
+from components.kubernetes.monitoring.rules import Alert, Severity, rules_document
 from control.panels.boards import BOARDS
 from tests.components.kubernetes.programs import checked
 
@@ -481,7 +481,10 @@ CASES = {
         firing={"SamplesNotUploaded": 1},
     ),
     "samples of a Thanos that has just started": Case(
-        series={f"process_start_time_seconds{{{THANOS}}}": "7200x2000"}, at="5h", firing={}
+        series={f"process_start_time_seconds{{{THANOS}}}": "7200x2000"},
+        at="5h",
+        firing={},
+        watched=("SamplesNotUploaded",),
     ),
     "a store gateway that does not answer": Case(
         series={'up{job="pods", app="thanos-store"}': "0x60"},
@@ -596,8 +599,11 @@ def alert_test(case: Case) -> dict[str, Any]:
     }
 
 
-def run_tests(folder, tests: list[dict[str, Any]]) -> None:
-    (folder / "rules.yaml").write_text(rules_document(RECORDINGS, ALERTS, step=STEP))
+def run_tests(folder, tests: list[dict[str, Any]], alerts: tuple[Alert, ...] = ()) -> None:
+    """Only with the alerts that are asked about: no rule reads the state of an alert."""
+    is_recorded = not alerts or any("byoc:" in alert.expression for alert in alerts)
+    recordings = RECORDINGS if is_recorded else ()
+    (folder / "rules.yaml").write_text(rules_document(recordings, alerts, step=STEP))
     document = {
         "rule_files": ["rules.yaml"],
         "evaluation_interval": "15s",
@@ -609,7 +615,10 @@ def run_tests(folder, tests: list[dict[str, Any]]) -> None:
 
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES.keys())
 def test_alert(case: Case, tmp_path):
-    run_tests(tmp_path, [alert_test(case)])
+    by_name = {alert.name: alert for alert in ALERTS}
+    alerts = tuple(by_name[name] for name in {*case.firing, *case.watched})
+    assert alerts
+    run_tests(tmp_path, [alert_test(case)], alerts)
 
 
 @pytest.mark.parametrize(("series", "name", "value"), RECORDED.values(), ids=RECORDED.keys())
@@ -645,6 +654,10 @@ def test_rules_and_dashboards_use_recordings_that_exist():
     ]
     used = {name for text in expressions for name in re.findall(r"byoc:[a-z0-9_:]+", text)}
     assert used <= recorded
+
+
+def test_no_rule_reads_the_state_of_an_alert():
+    assert not [row.name for row in (*RECORDINGS, *ALERTS) if "ALERTS" in row.expression]
 
 
 def test_sizing_gets_a_sample_a_minute():
