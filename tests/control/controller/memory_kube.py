@@ -1,8 +1,8 @@
 """A Kubernetes API, StatefulSet controller and kubelet in memory."""
 
-import copy
 import itertools
-from collections.abc import Callable, Mapping, Sequence
+import pickle
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
@@ -42,15 +42,10 @@ class MemoryKube(KubeClient):
     # What the controller calls
 
     def find(self, kind: str, namespace: str, name: str) -> dict[str, Any] | None:
-        return copy.deepcopy(self.documents.get((kind, namespace, name)))
+        return copied(self.documents.get((kind, namespace, name)))
 
     def list(self, kind: str, namespace: str, labels: Mapping[str, str]) -> list[dict[str, Any]]:
-        return [
-            copy.deepcopy(document)
-            for (a_kind, a_namespace, _), document in sorted(self.documents.items())
-            if (a_kind, a_namespace) == (kind, namespace)
-            and labels.items() <= (document["metadata"].get("labels") or {}).items()
-        ]
+        return [copied(document) for document in self.stored(kind, namespace, labels)]
 
     def stream(self, kind, namespace):
         return iter(self.list(kind, namespace, {}))
@@ -69,8 +64,8 @@ class MemoryKube(KubeClient):
         if current is None:
             self.put(document)
         else:
-            merge(current, copy.deepcopy(document))
-        return copy.deepcopy(self.documents[identity])
+            merge(current, copied(document))
+        return copied(self.documents[identity])
 
     def create(self, document: dict[str, Any]) -> dict[str, Any]:
         if document["kind"] == "Event":
@@ -80,7 +75,7 @@ class MemoryKube(KubeClient):
         if self.identity(document) in self.documents:
             raise KubeConflictError(f"{self.identity(document)} exists already")
         self.put(document)
-        return copy.deepcopy(self.documents[self.identity(document)])
+        return copied(self.documents[self.identity(document)])
 
     def patch(self, kind: str, namespace: str, name: str, change: dict[str, Any]) -> dict[str, Any]:
         self.write()
@@ -88,22 +83,22 @@ class MemoryKube(KubeClient):
         read = change.get("metadata", {}).get("resourceVersion")
         if read not in (None, document["metadata"]["resourceVersion"]):
             raise KubeConflictError(f"{kind} {namespace}/{name} has been modified")
-        merge(document, copy.deepcopy(change))
+        merge(document, copied(change))
         self.version(document)
         if "spec" in change:
             document["metadata"]["generation"] += 1
         if "deletionTimestamp" in document["metadata"] and not document["metadata"]["finalizers"]:
             self.forget((kind, namespace, name))
-        return copy.deepcopy(document)
+        return copied(document)
 
     def patch_status(
         self, kind: str, namespace: str, name: str, status: dict[str, Any]
     ) -> dict[str, Any]:
         self.write()
         document = self.present(kind, namespace, name)
-        merge(document, {"status": copy.deepcopy(status)})
+        merge(document, {"status": copied(status)})
         self.version(document)
-        return copy.deepcopy(document)
+        return copied(document)
 
     def delete(self, kind: str, namespace: str, name: str) -> None:
         self.write()
@@ -124,6 +119,15 @@ class MemoryKube(KubeClient):
         return f"token-{next(self.numbers)}", self.now + min(lifetime, self.longest_token)
 
     # What the rest of the cluster does
+
+    def stored(
+        self, kind: str, namespace: str, labels: Mapping[str, str]
+    ) -> Iterator[dict[str, Any]]:
+        """The documents themselves, for reading only."""
+        for key in sorted(key for key in self.documents if key[:2] == (kind, namespace)):
+            document = self.documents[key]
+            if labels.items() <= (document["metadata"].get("labels") or {}).items():
+                yield document
 
     def write(self) -> None:
         self.writes += 1
@@ -147,7 +151,7 @@ class MemoryKube(KubeClient):
         return found
 
     def put(self, document: dict[str, Any]) -> None:
-        made = copy.deepcopy(document)
+        made = copied(document)
         meta = made["metadata"]
         meta.setdefault("uid", f"uid-{next(self.numbers)}")
         meta.setdefault("generation", 1)
@@ -236,6 +240,11 @@ class MemoryKube(KubeClient):
                 labels = dict(claim["metadata"]["labels"])
                 named = {"name": claim_name, "namespace": meta["namespace"], "labels": labels}
                 self.put(claim | {"metadata": named})
+
+
+def copied(document: Any) -> Any:
+    """A deep copy, several times faster than `copy.deepcopy`."""
+    return pickle.loads(pickle.dumps(document))
 
 
 def pod_names(made_by: dict[str, Any]) -> list[str]:

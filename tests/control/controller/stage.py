@@ -106,7 +106,9 @@ class Stage:
         return next(c for c in self.status(name)["conditions"] if c["type"] == kind)
 
     def serving(self, service: str) -> set[str]:
-        pods = self.kube.list("Pod", "clickhouse", {SERVICE_LABEL: service, SERVING_LABEL: "true"})
+        pods = self.kube.stored(
+            "Pod", "clickhouse", {SERVICE_LABEL: service, SERVING_LABEL: "true"}
+        )
         return {
             pod["metadata"]["labels"][REPLICA_LABEL]
             for pod in pods
@@ -135,7 +137,7 @@ class Stage:
         warehouses = self.names("Warehouse")
         backed_up = {
             document["spec"]["warehouse"]
-            for document in self.kube.list(f"{GROUP}/Backup", "clickhouse", {})
+            for document in self.kube.stored(f"{GROUP}/Backup", "clickhouse", {})
         }
         return [
             *((name, reconcile_warehouse) for name in warehouses),
@@ -144,7 +146,7 @@ class Stage:
         ]
 
     def names(self, kind: str) -> list[str]:
-        found = self.kube.list(f"{GROUP}/{kind}", "clickhouse", {})
+        found = self.kube.stored(f"{GROUP}/{kind}", "clickhouse", {})
         return [document["metadata"]["name"] for document in found]
 
     def run(self, until: Callable[[], bool], rounds: int = 300) -> "Stage":

@@ -33,12 +33,13 @@ class SteadyWriters:
                 stage.databases.parts.setdefault(rid, set()).add(part)
                 self.inserted.add(part)
         self.serving.append(len(stage.serving(self.service)))
-        self.sets.append(len(stage.sets(self.service)))
+        sets = stage.kube.stored("StatefulSet", "clickhouse", {SERVICE_LABEL: self.service})
+        self.sets.append(len(list(sets)))
 
     def alive(self, stage: Stage) -> dict[str, str]:
         """The pods that answer, by replica; clients connect to those that serve."""
         found = {}
-        for pod in stage.kube.list("Pod", "clickhouse", {SERVICE_LABEL: self.service}):
+        for pod in stage.kube.stored("Pod", "clickhouse", {SERVICE_LABEL: self.service}):
             meta = pod["metadata"]
             if "podIP" not in pod["status"] or "deletionTimestamp" in meta:
                 continue
