@@ -1,6 +1,7 @@
 """One deployment with everything switched on, and what its layers register."""
 
 import functools
+from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
@@ -104,15 +105,28 @@ WORKLOADS = ("kubernetes:apps/v1:Deployment", "kubernetes:apps/v1:StatefulSet")
 
 
 def platform(args: PlatformArgs = PLATFORM) -> Run:
-    return run(lambda: Platform("platform", args))
+    return run_once(Platform, "platform", args)
 
 
 def monitoring(args: MonitoringArgs = MONITORING) -> Run:
-    return run(lambda: Monitoring("monitoring", args))
+    return run_once(Monitoring, "monitoring", args)
 
 
 def router(args: SubnetRouterArgs = ROUTER) -> Run:
-    return run(lambda: SubnetRouter("tailscale", args))
+    return run_once(SubnetRouter, "tailscale", args)
+
+
+RUNS: list[tuple[object, Run]] = []
+"""By their arguments, which can be compared but not hashed."""
+
+
+def run_once(layer: Callable[[str, Any], object], name: str, args: object) -> Run:
+    for known, seen in RUNS:
+        if known == args:
+            return seen
+    seen = run(lambda: layer(name, args))
+    RUNS.append((args, seen))
+    return seen
 
 
 def with_logs() -> Run:
