@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import signal
 import subprocess
 import tempfile
 from collections.abc import Callable, Mapping
+from pathlib import Path
 from typing import IO, Any
 
 from pulumi.automation import CommandResult, LocalWorkspace, OutputMap, OutputValue, PulumiCommand
@@ -18,6 +20,7 @@ OnOutput = Callable[[str], Any]
 HIDDEN = "[secret]"
 SKIP_VERSION_CHECK = "PULUMI_AUTOMATION_API_SKIP_VERSION_CHECK"
 INTERRUPTIBLE = ("up", "preview", "refresh", "destroy")
+_versions: dict[tuple[str, int], str] = {}
 
 
 class Engine(PulumiCommand):
@@ -30,11 +33,9 @@ class Engine(PulumiCommand):
         self.command = "pulumi"
         self._process: subprocess.Popen[bytes] | None = None
         self._interrupted = False
-        env = {**self.environment, "PULUMI_SKIP_UPDATE_CHECK": "true"}
-        version = subprocess.check_output([self.command, "version"], env=env, text=True)
         self.version = _parse_and_validate_pulumi_version(
             min_version=_MINIMUM_VERSION,
-            current_version=version.strip().removeprefix("v"),
+            current_version=version_of(self.command, environment),
             opt_out=SKIP_VERSION_CHECK in environment,
         )
 
@@ -77,6 +78,19 @@ class Engine(PulumiCommand):
         self._process = process
         if self._interrupted:  # interrupted during startup
             process.send_signal(signal.SIGINT)
+
+
+def version_of(command: str, environment: Mapping[str, str]) -> str:
+    """Asks each executable once, because it takes half a second to start."""
+    path = shutil.which(command, path=os.pathsep.join(os.get_exec_path(environment)))
+    if path is None:
+        raise FileNotFoundError(command)
+    key = (path, Path(path).stat().st_mtime_ns)
+    if key not in _versions:
+        env = {**environment, "PULUMI_SKIP_UPDATE_CHECK": "true"}
+        printed = subprocess.check_output([path, "version"], env=env, text=True)
+        _versions[key] = printed.strip().removeprefix("v")
+    return _versions[key]
 
 
 def ending_with_us() -> list[str]:
