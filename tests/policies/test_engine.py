@@ -1,6 +1,5 @@
 """The pack as the genuine engine runs it, through the local policy runner."""
 
-import sys
 from pathlib import Path
 
 import pytest
@@ -24,9 +23,7 @@ PROGRAM = """
 @pytest.fixture
 def project(tmp_path: Path, pulumi_cli: Path) -> Project:
     made = new_project(tmp_path, pulumi_cli)
-    plugin = tmp_path / "bin" / "pulumi-resource-aws"
-    plugin.write_text(f'#!/bin/sh\nexec {sys.executable} -m local.plugins.aws "$@"\n')
-    plugin.chmod(0o755)
+    made.add_plugin("pulumi-resource-aws", "local.plugins.aws")
     return made
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import sys
 from pathlib import Path
 from typing import Any
 
@@ -21,9 +20,7 @@ DEFAULT_TAGS = {"clickhouse-byoc": "true"}
 def aws_project(folder: Path, cli: Path, aws: LocalAws, key: Key) -> Project:
     folder.mkdir(exist_ok=True)
     project = new_project(folder, cli)
-    script = folder / "bin" / "pulumi-resource-aws"
-    script.write_text(f'#!/bin/sh\nexec {sys.executable} -m local.plugins.aws "$@"\n')
-    script.chmod(0o755)
+    project.add_plugin("pulumi-resource-aws", "local.plugins.aws")
     project.env = {
         "AWS_ENDPOINT_URL": aws.url,
         "AWS_ACCESS_KEY_ID": key.id,

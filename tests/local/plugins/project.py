@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 import subprocess
 import sys
 import textwrap
@@ -15,6 +16,8 @@ from typing import Any
 import yaml
 
 from local.environment import turn_off_debug_log
+from tests.local.plugins.fake_vault import SECRETS_PROVIDER, fake_vault_url
+from tests.local.plugins.warm_python.environment import warm_environment
 
 ROOT = Path(__file__).parents[3]
 WITHIN_S = 900
@@ -35,12 +38,24 @@ PLUGINS = {
 class Project:
     folder: Path
     cli: Path
+    quick: bool
+    """With the fake Vault and the warm Python; else with a passphrase and our own Python."""
     env: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def virtualenv(self) -> Path:
+        return warm_environment(ROOT) if self.quick else Path(sys.prefix)
+
+    def add_plugin(self, executable: str, module: str, *args: str) -> None:
+        command = shlex.join([str(self.virtualenv / "bin/python"), "-m", module, *args])
+        script = self.folder / "bin" / executable
+        script.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
+        script.chmod(0o755)
 
     def write(self, program: str, *, main: str | None = None, options: Any = None) -> None:
         """Write the project and its program, `main` being the folder or file that Pulumi.yaml
         names."""
-        options = {"virtualenv": sys.prefix} if options is None else options
+        options = {"virtualenv": str(self.virtualenv)} if options is None else options
         document: dict[str, Any] = {
             "name": "plugins",
             "runtime": {"name": "python", "options": options},
@@ -54,11 +69,13 @@ class Project:
 
     def configure(self, config: Mapping[str, Any]) -> None:
         file = self.folder / f"Pulumi.{STACK}.yaml"
-        file.write_text(yaml.safe_dump({"config": dict(config)}))
+        with_keys = yaml.safe_load(file.read_text()) if file.exists() else {}
+        file.write_text(yaml.safe_dump(with_keys | {"config": dict(config)}))
 
     def init(self) -> None:
         if not self.state_file.exists():
-            self.run("stack", "init", STACK).check()
+            provider = SECRETS_PROVIDER if self.quick else "passphrase"
+            self.run("stack", "init", STACK, f"--secrets-provider={provider}").check()
 
     @property
     def state_file(self) -> Path:
@@ -120,6 +137,7 @@ class Project:
             "PULUMI_SKIP_UPDATE_CHECK": "1",
             "GOGC": "400",  # the engine spends much of its time on garbage
             "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
+            **({"VAULT_SERVER_URL": fake_vault_url()} if self.quick else {}),
             **self.env,
         }
 
@@ -141,12 +159,12 @@ class Outcome:
         return self.text
 
 
-def new_project(folder: Path, cli: Path) -> Project:
+def new_project(folder: Path, cli: Path, *, quick: bool = True) -> Project:
+    """Never quick outside of pytest, because benchmarks measure what users get."""
     for name in ("bin", "state", "home"):
         (folder / name).mkdir()
     turn_off_debug_log(folder / "home")
+    project = Project(folder=folder, cli=cli, quick=quick and "PYTEST_VERSION" in os.environ)
     for executable, module in PLUGINS.items():
-        script = folder / "bin" / executable
-        script.write_text(f'#!/bin/sh\nexec {sys.executable} -m {module} "$@"\n')
-        script.chmod(0o755)
-    return Project(folder=folder, cli=cli)
+        project.add_plugin(executable, module)
+    return project

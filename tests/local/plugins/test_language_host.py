@@ -8,10 +8,17 @@ from pathlib import Path
 
 import pytest
 
-from tests.local.plugins.project import Project
+from tests.local.plugins.project import Project, new_project
 from tests.waiting import wait_for
 
 pytestmark = pytest.mark.engine
+
+
+@pytest.fixture
+def project(tmp_path: Path, pulumi_cli: Path) -> Project:
+    """With a passphrase, and with processes as they start for a user."""
+    return new_project(tmp_path, pulumi_cli, quick=False)
+
 
 SEES = """
     import os, sys, pulumi

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import sys
 from pathlib import Path
 from typing import Any
 
@@ -19,9 +18,7 @@ DEFAULT_LABELS = {"clickhouse-byoc": "true"}
 def gcp_project(folder: Path, cli: Path, gcp: LocalGcp) -> Project:
     folder.mkdir(exist_ok=True)
     project = new_project(folder, cli)
-    script = folder / "bin" / "pulumi-resource-gcp"
-    script.write_text(f'#!/bin/sh\nexec {sys.executable} -m local.plugins.gcp "$@"\n')
-    script.chmod(0o755)
+    project.add_plugin("pulumi-resource-gcp", "local.plugins.gcp")
     project.env = environment(gcp.url, DEFAULT_PROJECT, REGION)
     configure(project)
     return project
