@@ -164,6 +164,7 @@ def test_interrupted_wait_keeps_the_object_and_the_next_up_goes_on(
     output, _ = process.communicate(timeout=120)
     assert "interrupted while waiting for web" in output
     assert project.resources()["web"]["id"] == f"{space}/web"
+    wait_for(lambda: kube.get(path)["status"].get("updatedReplicas"), within_s=30, what="its pod")
     assert "0 of 1 replicas are available" in project.refresh().check(), "it is still not healthy"
     kept = project.resources()["web"]["inputs"]["spec"]
     assert kept["selector"] == {"matchLabels": {"app": "web"}}
