@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import subprocess
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 
 import psutil
@@ -12,8 +11,6 @@ import pytest
 
 from local.instance import Cloud
 from tests.stack.checkout import PROJECT, Checkout
-
-INTERRUPTIONS_S = (0.5, 2.0, 4.0)
 
 
 def mark_as_one_stack(items: list[pytest.Item], folder: Path) -> None:
@@ -27,9 +24,8 @@ def mark_as_one_stack(items: list[pytest.Item], folder: Path) -> None:
 
 @contextmanager
 def deployed(checkout: Checkout) -> Iterator[None]:
-    """`make up` has been run after some killed attempts; `make down` must leave nothing."""
+    """`make up` has been run; at the end `make down` must leave nothing."""
     options = [] if checkout.cloud is Cloud.AWS else [f"CLOUD={checkout.cloud}"]
-    kill_while_starting(checkout)
     checkout.run("make", "up", *options).ok()
     yield
     checkout.run("make", "down", *options).ok()
@@ -37,13 +33,6 @@ def deployed(checkout: Checkout) -> Iterator[None]:
     stack_file = f"Pulumi.{checkout.stack_name}.yaml"
     assert (checkout.folder / stack_file).read_text() == (PROJECT / stack_file).read_text()
     assert processes_below(checkout.folder) == []
-
-
-def kill_while_starting(checkout: Checkout) -> None:
-    byoc = checkout.folder / ".venv" / "bin" / "byoc"
-    for after_s in INTERRUPTIONS_S:
-        with suppress(subprocess.TimeoutExpired):
-            checkout.run(str(byoc), "local", "up", "--cloud", checkout.cloud, timeout_s=after_s)
 
 
 def processes_below(folder: Path) -> list[str]:

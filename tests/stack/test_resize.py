@@ -28,6 +28,7 @@ pytestmark = pytest.mark.timeout(3600)
 
 CHANGES_IN_EACH_LIFE = (4, 1, 7, 2, 12, 3)
 """And then it lives on: what it costs to start one is no part of what is tested."""
+SMALL = {"gib": 8, "minGib": 8, "maxGib": 8}
 MEDIUM = {"gib": 12, "minGib": 12, "maxGib": 12}
 LARGE = {"gib": 16, "minGib": 16, "maxGib": 16}
 WITHIN_S = 300
@@ -57,26 +58,38 @@ def containers(stack: Checkout, service: str) -> list[Container]:
     return [each for pod in pods for each in pod.spec.containers]
 
 
+def memory(stack: Checkout, service: str) -> list[str]:
+    return [each.resources.limits["memory"] for each in containers(stack, service)]
+
+
+def begin_resize(stack: Checkout, service: str, size: dict[str, int]) -> None:
+    edit_service(stack, service, memory=size)
+    wait_for(
+        lambda: f"{size['gib']}Gi" in memory(stack, service), within_s=WITHIN_S, what="a new pod"
+    )
+
+
 def test_changes_cost_no_row_no_query_and_no_history(
     stack: Checkout, controller: MortalController, traffic: Traffic
 ) -> None:
     """The primary gets another version and one replica more, and gives that one back. Meanwhile
-    the other service grows, with a change of mind on the way."""
+    the other service grows, and shrinks again with a change of mind on the way."""
     before = rids(stack, "primary") | rids(stack, "reports")
     old_hosts = replica_addresses(stack, "primary")
     with Capacity(stack, "primary") as writing, Capacity(stack, "reports") as reading:
+        begin_resize(stack, "reports", MEDIUM)  # first, while a node has room for it
         edit_service(stack, "primary", replicas=3, image=VERSIONED)
-        edit_service(stack, "reports", memory=LARGE)
-        wait_for(lambda: rids(stack, "reports") - before, within_s=WITHIN_S, what="a new replica")
-        edit_service(stack, "reports", memory=MEDIUM)
-        settle(stack, "primary", within_s=WITHIN_S)
+        settle(stack, "primary", "reports", within_s=WITHIN_S)
         assert len(rids(stack, "primary")) == 3
+        assert memory(stack, "reports") == ["12Gi"]
         edit_service(stack, "primary", replicas=2)
+        begin_resize(stack, "reports", LARGE)
+        edit_service(stack, "reports", memory=SMALL)
         settle(stack, "primary", "reports", within_s=WITHIN_S)
     assert not (rids(stack, "primary") | rids(stack, "reports")) & before
     assert len(rids(stack, "primary")) == 2
     assert {each.image for each in containers(stack, "primary")} == {VERSIONED}
-    assert [each.resources.limits["memory"] for each in containers(stack, "reports")] == ["12Gi"]
+    assert memory(stack, "reports") == ["8Gi"]
     primary = connect(stack, service_address(stack, "primary"), lets_go=True)
     logs = "clusterAllReplicas('default', system.query_log)"
     [hosts] = primary.query(f"SELECT DISTINCT hostname FROM {logs}").result_columns
