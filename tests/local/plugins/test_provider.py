@@ -216,7 +216,8 @@ def test_failure_after_creation_keeps_the_resource(project: Project, books: Path
     Book("refused", {"title": "refused"})
 """
     write(project, program % "True")
-    project.up().failed("the book is still at the printer's", "the shelf does not take refused")
+    both = project.up("--continue-on-error")  # else the first failure can cancel the other step
+    both.failed("the book is still at the printer's", "the shelf does not take refused")
     assert set(project.resources()) >= {"late"}
     assert "refused" not in project.resources()
     write(project, (program % "False").replace('"refused"}', '"taken"}'))
