@@ -25,7 +25,7 @@ down: venv
 check: venv lint
 	$(VENV)/bin/pytest -n $(JOBS) --dist loadgroup -m "not engine and not cluster and not stack" @tests/slow.txt tests
 
-# One worker more than cores: tests on a local cloud spend part of their time waiting.
+# One worker more than cores; tests/distribution.py says why.
 test: venv lint
 	$(VENV)/bin/pytest -n $$(($(JOBS) + 1)) --dist loadgroup --no-loadscope-reorder tests
 

@@ -19,7 +19,7 @@ from control.garbage_collection import collect_rarely
 from local.cache import cache_dir
 from local.genuine_node.requirements import missing_parts
 from local.go_tools import KUBERNETES, PULUMI, ensure_built
-from tests.distribution import FilesTogether, long_files, place, timed
+from tests.distribution import EXTRA_NICENESS, FilesTogether, is_extra, long_files, place, timed
 from tests.genuine_tools.packages import CLIENTS, conda_client
 from tests.kube_api import KubeApi, started_kube_api
 
@@ -27,10 +27,12 @@ settings.register_profile("no clock", deadline=None)
 settings.load_profile("no clock")
 
 
-def pytest_configure() -> None:
+def pytest_configure(config: pytest.Config) -> None:
     """A job that a script started with `&` ignores SIGINT, and so would every program that a test
     starts to interrupt it."""
     collect_rarely()
+    if hasattr(config, "workerinput") and is_extra(config.workerinput["workerid"]):
+        os.nice(EXTRA_NICENESS)
     os.environ.setdefault("GOGC", "300")  # the Pulumi CLI spends much of its time on garbage
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)

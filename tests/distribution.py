@@ -1,32 +1,36 @@
 """How `make test` distributes tests to its workers: the longest start first, and the tests of one
-file, which share its fixtures, stay together. One worker leaves the local clouds to the others and
-uses the CPU while they wait."""
+file, which share its fixtures, stay together.
+
+A local cloud takes 0.4 cores for as long as it runs, so its tests should not be slowed down. They
+still leave a sixth of the CPU idle. One worker more than there are cores uses that: it has a low
+priority, and takes the short tests from the end of the queue.
+"""
 
 from __future__ import annotations
 
+import os
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 import pytest
 from xdist.scheduler.loadgroup import LoadGroupScheduling
 
-ON_A_CLOUD = (
+LONGEST = (
     "tests/stack/",
     "tests/stack_gcp/",
     "tests/stack_complete/",
     "tests/upgrade/",
     "tests/package/test_first_deployment.py",
     "tests/genuine_node/",
-)
-"""Each running cloud takes CPU even while its test waits, so there is at most one for each core."""
-LONGEST = (
-    *ON_A_CLOUD,
     "tests/genuine_tools/",
     "tests/local/plugins/test_aws.py",
     "tests/control/cli/test_deploy.py",
     "tests/shapes/test_lives.py",
     "tests/faults/",
+    "tests/control/server/provisioning/test_wizard.py",
+    "tests/control/server/provisioning/test_worker.py",
+    "tests/test_without_a_cloud.py",
     "tests/local/clickhouse/",
     "tests/access_proof/",
     "tests/infra/test_network_life.py",
@@ -35,6 +39,7 @@ LONGEST = (
 )
 """The beginnings of their names. A run prints the files that take long at its end."""
 LONG_S = 20
+EXTRA_NICENESS = 5
 
 
 def place(nodeid: str) -> int:
@@ -47,16 +52,13 @@ class FilesTogether(LoadGroupScheduling):
         return nodeid.partition("::")[0] if group == nodeid else group
 
     def _assign_work_unit(self, node: Any) -> None:
-        if len(self.nodes) > 1 and node is self.nodes[-1]:
-            scope = first_without_cloud(self.workqueue)
-            self.workqueue.move_to_end(scope, last=False)
+        if is_extra(node.gateway.id):
+            self.workqueue.move_to_end(next(reversed(self.workqueue)), last=False)
         super()._assign_work_unit(node)
 
 
-def first_without_cloud(queue: Mapping[str, Iterable[str]]) -> str:
-    """The first of all if nothing else is left."""
-    free = (scope for scope, ids in queue.items() if not next(iter(ids)).startswith(ON_A_CLOUD))
-    return next(free, next(iter(queue)))
+def is_extra(worker: str) -> bool:
+    return int(worker.removeprefix("gw")) >= len(os.sched_getaffinity(0))
 
 
 def long_files(reports: Iterable[Any]) -> Iterator[str]:

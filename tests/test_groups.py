@@ -1,11 +1,12 @@
 """Tests that share a local cloud must run in one process: xdist keeps a group together by its name
 in the test's id, and versions of pytest exist with which it does not get there."""
 
+import os
 from pathlib import Path
 
 import pytest
 
-from tests.distribution import LONGEST, first_without_cloud, place
+from tests.distribution import LONGEST, is_extra, place
 
 ROOT = Path(__file__).parents[1]
 
@@ -21,7 +22,6 @@ def test_the_longest_tests_exist_and_start_first() -> None:
     assert place("tests/stack/test_access.py::test") < place("tests/test_groups.py::test")
 
 
-def test_the_last_worker_starts_a_cloud_only_when_nothing_else_is_left() -> None:
-    clouds = {"stack": ["tests/stack/test_a.py::a"], "upgrade": ["tests/upgrade/test_a.py::a"]}
-    assert first_without_cloud(clouds | {"other": ["tests/infra/test_a.py::a"]}) == "other"
-    assert first_without_cloud(clouds) == "stack"
+def test_only_a_worker_without_a_core_is_extra() -> None:
+    cores = len(os.sched_getaffinity(0))
+    assert [is_extra(f"gw{number}") for number in (0, cores - 1, cores)] == [False, False, True]

@@ -1,4 +1,7 @@
-"""Backups on the running stack: made under load, restored elsewhere, and let go in their order."""
+"""Backups on the running stack: made under load, restored elsewhere, and let go in their order.
+
+A drill is the same on every cloud. tests/stack_gcp/test_storage.py runs one.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ from lightkube.resources.core_v1 import Secret
 
 from control.contract.names import API_VERSION
 from tests.stack.checkout import Checkout
-from tests.stack.drill import drilled, names
+from tests.stack.drill import names
 from tests.stack.operating import (
     BACKUPS,
     SERVICES,
@@ -241,12 +244,6 @@ def counted(client: Client, batches: set[tuple[str, int]]) -> Any:
     WHERE (writer, batch) IN {{batches:Array(Tuple(String, UInt32))}}
     """
     return client.query(query, parameters={"batches": sorted(batches)}).result_rows
-
-
-def test_a_drill_restores_compares_and_leaves_nothing(
-    stack: Checkout, under_load: dict[str, Any]
-) -> None:
-    assert drilled(stack)["backup"] == under_load["name"]
 
 
 def test_a_backup_under_load_restores_to_equal_checksums(
