@@ -3,14 +3,14 @@ file, which share its fixtures, stay together.
 
 A local cloud takes 0.4 cores for as long as it runs, so its tests should not be slowed down. They
 still leave a sixth of the CPU idle. One worker more than there are cores uses that: it has a low
-priority, and takes the short tests from the end of the queue.
+priority, so it takes only tests that do not depend on timing.
 """
 
 from __future__ import annotations
 
 import os
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 import pytest
@@ -26,24 +26,42 @@ LONGEST = (
     "tests/genuine_tools/",
     "tests/local/plugins/test_aws.py",
     "tests/control/cli/test_deploy.py",
-    "tests/shapes/test_lives.py",
     "tests/faults/",
     "tests/control/server/provisioning/test_wizard.py",
     "tests/control/server/provisioning/test_worker.py",
-    "tests/test_without_a_cloud.py",
     "tests/local/clickhouse/",
-    "tests/access_proof/",
-    "tests/infra/test_network_life.py",
-    "tests/policies/",
-    "tests/test_mutation.py",
 )
 """The beginnings of their names. A run prints the files that take long at its end."""
+UNTIMED = (
+    "tests/shapes/",
+    "tests/test_without_a_cloud.py",
+    "tests/access_proof/",
+    "tests/test_mutation.py",
+    "tests/policies/",
+    "tests/infra/",
+    "tests/components/aws/",
+    "tests/components/gcp/",
+    "tests/control/simulate/",
+    "tests/control/scaling/",
+    "tests/local/aws/",
+    "tests/local/gcp/",
+    "tests/permissions/",
+    "tests/inputs/",
+)
+"""Tests that only compute, longest first. The other workers take them last."""
 LONG_S = 20
 EXTRA_NICENESS = 5
 
 
 def place(nodeid: str) -> int:
-    return next((n for n, start in enumerate(LONGEST) if nodeid.startswith(start)), len(LONGEST))
+    places = [*enumerate(LONGEST, -len(LONGEST)), *enumerate(UNTIMED, 1)]
+    return next((number for number, start in places if nodeid.startswith(start)), 0)
+
+
+def first_untimed(queue: Mapping[str, Iterable[str]]) -> str | None:
+    """The first unit of work that the extra worker may take."""
+    units = queue.items()
+    return next((unit for unit, ids in units if all(i.startswith(UNTIMED) for i in ids)), None)
 
 
 class FilesTogether(LoadGroupScheduling):
@@ -53,7 +71,11 @@ class FilesTogether(LoadGroupScheduling):
 
     def _assign_work_unit(self, node: Any) -> None:
         if is_extra(node.gateway.id):
-            self.workqueue.move_to_end(next(reversed(self.workqueue)), last=False)
+            unit = first_untimed(self.workqueue)
+            if unit is None:
+                node.shutdown()
+                return
+            self.workqueue.move_to_end(unit, last=False)
         super()._assign_work_unit(node)
 
 

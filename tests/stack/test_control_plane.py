@@ -3,12 +3,25 @@
 from __future__ import annotations
 
 import shlex
+import time
 
 import httpx
 import pytest
 
 from tests.stack.checkout import Checkout
 from tests.waiting import wait_for
+
+
+class PatientTransport(httpx.HTTPTransport):
+    """Waits as long as the API asks when the key has reached its rate limit."""
+
+    def handle_request(self, request: httpx.Request) -> httpx.Response:
+        answer = super().handle_request(request)
+        if answer.status_code != httpx.codes.TOO_MANY_REQUESTS:
+            return answer
+        answer.close()
+        time.sleep(int(answer.headers["X-RateLimit-Reset"]))
+        return super().handle_request(request)
 
 
 @pytest.fixture
@@ -19,6 +32,7 @@ def api(stack: Checkout) -> httpx.Client:
         base_url=found["CLICKHOUSE_API_URL"],
         auth=(found["CLICKHOUSE_CLOUD_API_KEY"], found["CLICKHOUSE_CLOUD_API_SECRET"]),
         timeout=30,
+        transport=PatientTransport(),
     )
 
 

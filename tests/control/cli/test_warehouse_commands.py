@@ -145,7 +145,9 @@ def test_events_are_those_of_the_warehouse_and_its_keeper(play: Play, byoc: Byoc
             )
         )
     told = json.loads(byoc("warehouse", "events", "lake", "--json").ok().out)
-    assert {each["reason"] for each in told} == {"Told0", "Told2"}
+    # The API server also holds the events of earlier tests.
+    ours = {each["reason"] for each in told if each["message"] == "something happened"}
+    assert ours == {"Told0", "Told2"}
     for number in range(len(objects)):
         play.client.delete(Event, f"told-{number}", namespace=SPACE)
 

@@ -15,8 +15,8 @@ from tests.local.aws.cloud import CUSTOMER, OPERATOR, LocalAws, started_local_aw
 def test_it_starts_and_stops_in_order(tmp_path: Path) -> None:
     with started_local_aws(tmp_path) as aws:
         port = aws.url.rsplit(":", 1)[-1]
-        children = psutil.Process().children()
-        child = next(p for p in children if f"--port={port}" in p.cmdline())
+        processes = psutil.process_iter(["cmdline"], ad_value=[])
+        child = next(p for p in processes if f"--port={port}" in p.info["cmdline"])
     assert not child.is_running()
     assert aws.log.read_text() == ""
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 import socket
 import subprocess
 
@@ -48,14 +49,16 @@ def test_pods_live_through_the_death_of_their_kubelet(new_kubelet):
 
 def test_what_ended_while_no_kubelet_ran_is_noticed(new_kubelet):
     kubelet, cluster = new_kubelet()
-    cluster.run("ends", shell("sleep 1; exit 3"), restartPolicy="Never")
+    cluster.run("ends", shell(f"trap 'exit 3' USR1; echo ready; {FOREVER}"), restartPolicy="Never")
     cluster.run("deleted", shell(FOREVER))
     cluster.run("killed", shell(FOREVER))
-    cluster.wait_ready("deleted", "killed")
+    cluster.wait_ready("ends", "deleted", "killed")
+    cluster.wait_logs("ends", "ready")
     known = pids(kubelet, cluster)
     kubelet.kill()
     cluster.delete("Pod", "deleted", grace_s=0)
     psutil.Process(known["killed"]).kill()
+    psutil.Process(known["ends"]).send_signal(signal.SIGUSR1)
     wait_for(lambda: not psutil.pid_exists(known["ends"]), within_s=10, what="it has ended")
     kubelet.start()
     cluster.wait_phase("ends", "Failed")
