@@ -1,0 +1,87 @@
+"""Prometheus and Thanos while they answer for a chart over many days."""
+
+from __future__ import annotations
+
+import random
+import shutil
+from collections.abc import Iterator
+from itertools import accumulate
+from pathlib import Path
+
+from benchmarks.monitoring_memory.bucket import (
+    name_bucket,
+    querier,
+    write_blocks,
+)
+from benchmarks.monitoring_memory.measuring import (
+    built,
+    container_of,
+    measured,
+    wait_until_ready,
+)
+from benchmarks.monitoring_memory.scraping import prometheus
+from benchmarks.monitoring_memory.series import (
+    DAY_S,
+    REPLICAS,
+    START_S,
+)
+from components.kubernetes.monitoring.scrape_config import SCRAPE_INTERVAL
+from control.prometheus import Prometheus
+from local.go_tools import THANOS
+from tests.components.kubernetes.test_prometheus_runs import in_folder
+from tests.control.ingress.proxy import free_address
+from tests.engine import Run
+from tests.waiting import wait_for
+
+CHART, POINTS = "sum by (service) (rate(work[5m]))", 200
+
+
+def measure_chart(plan: Run, services: int, folder: Path, days: int) -> None:
+    """One metric of all services. Prometheus and the bucket both have all of its samples."""
+    fill_history(services, folder, days)
+    name_bucket(folder)
+    shutil.copytree(folder / "bucket", folder / "prometheus")
+    address = f"{free_address().rpartition('.')[0]}.3"
+    values = {"LISTEN_ADDRESS": address, "POD_IP": address}
+    flags = in_folder(container_of(plan, "prometheus/thanos")["args"], folder, values)
+    with measured(plan, "prometheus", prometheus(plan, folder, address, ())):
+        wait_until_ready(f"http://{address}:9090")
+        with measured(plan, "prometheus/thanos", [built(THANOS), *flags]):
+            wait_until_ready(f"http://{address}:10902")
+            with querier(plan, folder, address) as thanos:
+                draw_chart(thanos, services, days)
+
+
+def counter_samples(services: int, moments_s: range) -> Iterator[str]:
+    """A counter that grows irregularly, so that it does not compress to nothing."""
+    chance = random.Random(1)
+    for service in range(services):
+        for replica in range(REPLICAS):
+            name = f'work{{pod="{replica}",service="s{service}"}}'
+            values = accumulate(chance.choices(range(1000), k=len(moments_s)))
+            yield "".join(f"{name} {n} {at}\n" for n, at in zip(values, moments_s, strict=True))
+
+
+def fill_history(services: int, folder: Path, days: int) -> None:
+    for start_s in range(START_S - days * DAY_S, START_S, DAY_S):
+        day = range(start_s, start_s + DAY_S, SCRAPE_INTERVAL.seconds)
+        write_blocks(folder, counter_samples(services, day))
+
+
+def draw_chart(thanos: Prometheus, services: int, days: int) -> None:
+    """Three times, as a dashboard that is refreshed."""
+    form = {
+        "query": CHART,
+        "start": str(START_S - days * DAY_S),
+        "end": str(START_S),
+        "step": str(days * DAY_S // POINTS),
+        "partial_response": "false",
+    }
+    wait_for(
+        lambda: len(thanos.client.get(f"{thanos.url}/api/v1/stores").json()["data"]) == 2,
+        within_s=30,
+        what="the sidecar and the store gateway",
+    )
+    for _ in range(3):
+        if len(thanos.ask("/api/v1/query_range", form)["data"]["result"]) != services:
+            raise SystemExit("the chart lacks services")
