@@ -60,7 +60,7 @@ class Deployment:
 
     def decrypted_state(self) -> dict[str, Any]:
         """Takes about a second longer, because Pulumi derives or fetches the key."""
-        return recorded_state(self.project, self.name, self._variables(), "--show-secrets")
+        return recorded_state(self.project, self.name, self._variables(), decrypted=True)
 
     def read_ahead(self) -> dict[str, Any]:
         """The recorded state, which the next call of `first_state` then need not read again."""
@@ -111,11 +111,12 @@ def remove_stack(deployment: Deployment) -> None:
 
 
 def recorded_state(
-    project: Path, stack: str, environment: Mapping[str, str], *options: str
+    project: Path, stack: str, environment: Mapping[str, str], *, decrypted: bool = False
 ) -> dict[str, Any]:
     """The recorded state, from a single call of the Pulumi CLI."""
     repair_state(environment, stack)
     with translated(stack):
+        options = ["--show-secrets"] if decrypted else []
         args = ["stack", "export", *options, "--stack", stack]
         text = pulumi_cli.read(args, project, environment)
     return dict(json.loads(text).get("deployment") or {})
