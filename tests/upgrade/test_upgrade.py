@@ -11,6 +11,7 @@ import pytest
 
 from local.environment import turn_off_debug_log
 from tests.stack.checkout import Checkout, clone
+from tests.stack.deployed import processes_below
 from tests.stack.load import SERVICES, every_row_is_there_once, steady_load
 from tests.stack.operating import controllers, edit_service, settle
 from tests.stack.sql import connect, service_address
@@ -59,8 +60,16 @@ class Upgraded:
 
 
 @pytest.fixture(scope="module")
-def upgraded(old: Deployed, tmp_path_factory: pytest.TempPathFactory) -> Upgraded:
-    present = clone(tmp_path_factory.mktemp("present") / "clone")
+def present(old: Deployed, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Checkout]:
+    """Stops the local cloud itself, because the old release does not know all of its servers."""
+    checkout = clone(tmp_path_factory.mktemp("present") / "clone")
+    yield checkout
+    checkout.byoc("local", "down").ok()
+    assert processes_below(checkout.folder) == []
+
+
+@pytest.fixture(scope="module")
+def upgraded(old: Deployed, present: Checkout) -> Upgraded:
     take_over(present, old.checkout)
     with steady_load(present, "upgrade") as load:
         wait_for(lambda: load.queries > 20, within_s=60, what="clients at work")
