@@ -48,7 +48,7 @@ UNTIMED = (
     "tests/permissions/",
     "tests/inputs/",
 )
-"""Tests that only compute, longest first. The other workers take them last."""
+"""Tests that mostly compute, longest first. The other workers take them last."""
 LONG_S = 20
 EXTRA_NICENESS = 5
 

@@ -15,7 +15,6 @@ from benchmarks.monitoring_memory.measuring import (
 from benchmarks.monitoring_memory.series import (
     START_S,
     replica_labels,
-    serving,
 )
 from control.contract.ports import METRICS_ENDPOINT_PORT
 from control.telemetry.metrics_endpoint import KEPT_S
@@ -23,6 +22,7 @@ from tests.components.kubernetes.baseline import (
     everything,
 )
 from tests.control.ingress.proxy import free_address
+from tests.metrics_server import metrics_server
 
 OFFERED_OF_REPLICA = 85
 """Series at the metrics endpoint, with the replica's share of the service's query durations."""
@@ -42,7 +42,7 @@ def measure_endpoint(services: int, folder: Path) -> None:
     page = page.replace('node="', 'node="ip-10-0-100-100.eu-central-1.compute.internal')
     (folder / "tokens").write_text("token")
     argv = [sys.executable, "-m", "control.telemetry.metrics_endpoint", f"--address={address}"]
-    with serving(address, page.encode()) as source:
+    with metrics_server(address, page.encode()) as source:
         env = {"PROMETHEUS_URL": f"http://{source}", "TOKENS_FILE": str(folder / "tokens")}
         with measured(everything(), "metrics-endpoint", argv, **env):
             wait_for_series(f"http://{address}:8080/metrics", "byoc_metrics_endpoint")

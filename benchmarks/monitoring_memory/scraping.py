@@ -16,7 +16,6 @@ from benchmarks.monitoring_memory.series import (
     REPLICA_LABEL,
     SERIES_OF_REPLICA,
     replica_labels,
-    serving,
 )
 from components.kubernetes.monitoring.scrape_config import SCRAPE_INTERVAL
 from control.prometheus import Prometheus
@@ -24,6 +23,7 @@ from control.telemetry.service_samples import LABEL
 from tests.components.kubernetes.test_prometheus_runs import in_folder
 from tests.control.ingress.proxy import free_address
 from tests.engine import Run
+from tests.metrics_server import metrics_server
 from tests.programs import program
 
 SCRAPES = 8
@@ -47,7 +47,7 @@ def measure_prometheus(plan: Run, services: int, folder: Path) -> None:
     address, interval_s = free_address(), SCRAPE_INTERVAL.seconds
     names = (f"ClickHouseProfileEvents_SomethingCounted{n}" for n in range(SERIES_OF_REPLICA))
     page = "".join(f"# HELP {n} {'word ' * 20}\n# TYPE {n} counter\n{n} 1\n" for n in names)
-    with serving(address, page.encode()) as target:
+    with metrics_server(address, page.encode()) as target:
         groups = [
             {"targets": [target], "labels": dict(LABEL.findall(labels))}
             for labels in replica_labels(range(services))

@@ -6,11 +6,9 @@ import os
 import signal
 import subprocess
 import sys
-import threading
 import urllib.request
 from collections.abc import Iterator
 from contextlib import contextmanager
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
@@ -19,32 +17,13 @@ import yaml
 from tests.components.kubernetes.baseline import containers, everything, found
 from tests.components.kubernetes.cluster import Cluster, collection
 from tests.kube_api import KubeApi
+from tests.metrics_server import metrics_server
 from tests.programs import program
 from tests.waiting import wait_for
 
 pytestmark = pytest.mark.cluster
 
 METRICS = b"# TYPE ClickHouseMetrics_Query gauge\nClickHouseMetrics_Query 3\n"
-
-
-@contextmanager
-def metrics_server(address: str, port: int) -> Iterator[None]:
-    class Handler(BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            self.send_response(200)
-            self.send_header("Content-Type", "text/plain; version=0.0.4")
-            self.end_headers()
-            self.wfile.write(METRICS)
-
-        def log_message(self, format: str, *args: object) -> None: ...
-
-    server = ThreadingHTTPServer((address, port), Handler)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
-    try:
-        yield
-    finally:
-        server.shutdown()
-        server.server_close()
 
 
 @contextmanager
@@ -126,7 +105,7 @@ def test_a_genuine_prometheus_finds_a_server_with_its_own_rights(cluster, kube_a
         return result[0]["metric"] if result else None
 
     log = tmp_path / "log"
-    with metrics_server(pod_address, 9363), started(argv, env, log):
+    with metrics_server(pod_address, METRICS, port=9363), started(argv, env, log):
         seen = wait_for(labels_of_server, within_s=60, what="a sample of the server")
         rules = answer(f"http://{address}:9090/api/v1/rules")
         config = answer(f"http://{address}:9090/api/v1/status/config")
