@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Sequence
+from importlib import import_module
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
+from control.cli import kube_token
 from control.cli.errors import CliError
 from control.cli.local_environment import find_local_environment, stack_of
 from control.operations.deployments.environment import applied
@@ -72,7 +75,38 @@ def cluster_from_file() -> Cluster:
 
 def cluster_of_stack(stack: str | None) -> Cluster:
     from control.cli.stack import choose
-    from control.operations.deployments.deployment import connect
+    from control.operations.deployments.deployment import no_cluster
 
     project, name = choose(stack)
-    return connect(project, name, os.environ)
+    _, kubeconfig = state_and_kubeconfig(project, name)
+    if kubeconfig is None:
+        raise no_cluster(name)
+    return signed_in(kubeconfig, name)
+
+
+def state_and_kubeconfig(
+    project: Path, stack: str, modules: Sequence[str] = ()
+) -> tuple[dict[str, Any], str | None]:
+    """No kubeconfig if the stack has no cluster yet. While Pulumi exports the state, imports the
+    modules and what `signed_in` needs, which takes about as long."""
+    from concurrent.futures import ThreadPoolExecutor
+
+    from control.cli.stack import exported
+    from control.operations.deployments.deployment import kubeconfig_of, stack_file
+
+    with ThreadPoolExecutor(1) as thread:
+        export = thread.submit(exported, project, stack)
+        for module in ("control.operations.kubeconfig", *modules):
+            import_module(module)
+        kube_token.preload(stack_file(project, stack))
+    state = export.result()
+    return state, kubeconfig_of(project, stack, os.environ, state)
+
+
+def signed_in(kubeconfig: str, stack: str) -> Cluster:
+    from control.operations.kubeconfig import cluster_from_text
+
+    cluster = cluster_from_text(kubeconfig, stack)
+    if token := kube_token.first_token(kubeconfig):
+        cluster.start_with(token)
+    return cluster

@@ -11,11 +11,7 @@ from control.garbage_collection import collect_rarely
 def main() -> None:
     collect_rarely()
     if sys.argv[1:2] == ["kube-token"]:  # kubectl runs it often: skip the slow imports
-        if "--google" in sys.argv:
-            from control.cli.gcp.kube_token import main as google_token
-
-            sys.exit(google_token(sys.argv[2:]))
-        from control.cli.aws.kube_token import main as kube_token
+        from control.cli.kube_token import main as kube_token
 
         sys.exit(kube_token(sys.argv[2:]))
     if sys.argv[1:2] == ["aws-session"]:  # run by AWS SDKs: likewise

@@ -246,6 +246,10 @@ class Cluster:
         """Reuses the token of other requests, since creating one takes longer than a request."""
         return getattr(self._requests, "auth", None)
 
+    def start_with(self, token: str) -> None:
+        """The kubeconfig's command then runs only when the API server rejects this token."""
+        self._requests.auth._last_bearer = f"Bearer {token}"  # lightkube has no public way
+
     @property
     def _requests(self) -> Any:
         """The HTTP client inside lightkube's."""

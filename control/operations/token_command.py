@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import json
 import os
-import subprocess
 import sys
 from collections.abc import Mapping
 from pathlib import Path
@@ -36,25 +34,3 @@ def isolate_exec(user: dict[str, Any], environment: Mapping[str, str]) -> None:
     command["command"] = "env"
     given = [{"name": name, "value": value} for name, value in environment.items()]
     command["env"] = [*given, *(command.get("env") or ())]
-
-
-def with_token(kubeconfig: str) -> str:
-    """Runs the command now, so that a short-lived caller can do other work meanwhile. If that
-    fails, returns the text unchanged: the client then runs the command and reports the error."""
-    try:
-        document = json.loads(kubeconfig)
-        [entry] = document["users"]
-        prepare_exec(entry["user"])
-        command = entry["user"]["exec"]
-        given = {each["name"]: each["value"] for each in command.get("env") or ()}
-        done = subprocess.run(
-            [command["command"], *(command.get("args") or ())],
-            env=os.environ | given,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            check=True,
-        )
-        entry["user"] = {"token": json.loads(done.stdout)["status"]["token"]}
-    except (ValueError, KeyError, TypeError, OSError, subprocess.CalledProcessError):
-        return kubeconfig
-    return json.dumps(document)

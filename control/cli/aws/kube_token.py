@@ -5,9 +5,12 @@ from __future__ import annotations
 import argparse
 import base64
 import json
+import os
 import sys
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
+from functools import cache
+from importlib import import_module
 from typing import Any
 
 from control.cli.errors import CliError, exit_code, report
@@ -21,15 +24,43 @@ SESSION_NAME = "byoc"
 
 def main(arguments: Sequence[str]) -> int:
     """Prints the token and returns the exit code."""
-    asked = parser().parse_args(arguments)
     try:
-        client = sts_client(asked.region, asked.role_arn, asked.external_id, asked.profile)
-        token = signed_token(client, asked.cluster)
+        made = token(arguments)
     except CliError as error:
         report(error)
         return exit_code(error)
-    sys.stdout.write(json.dumps(credential(token, datetime.now(UTC), requested_version())) + "\n")
+    sys.stdout.write(json.dumps(credential(made, datetime.now(UTC), requested_version())) + "\n")
     return 0
+
+
+def token(arguments: Sequence[str]) -> str:
+    asked = parser().parse_args(arguments)
+    client = sts_client(asked.region, asked.role_arn, asked.external_id, asked.profile)
+    return signed_token(client, asked.cluster)
+
+
+def preload() -> None:
+    """Does the slow part of `token`, which needs no arguments and no credentials."""
+    import_module("botocore.session")
+    data_loader().load_data_with_path("endpoints")
+    data_loader().list_available_services("service-2")
+    data_loader().list_available_services("endpoint-rule-set-1")
+
+
+@cache
+def data_loader() -> Any:
+    """Keeps the files that it has read."""
+    from botocore.loaders import create_loader
+
+    return create_loader(os.environ.get("AWS_DATA_PATH"))
+
+
+def new_session(profile: str | None = None) -> Any:
+    from botocore.session import Session
+
+    session = Session(profile=profile)
+    session.register_component("data_loader", data_loader())
+    return session
 
 
 def parser() -> argparse.ArgumentParser:
@@ -55,15 +86,12 @@ def sts_client(
     external_id: str | None = None,
     profile: str | None = None,
 ) -> Any:
-    import botocore.session
     from botocore.exceptions import BotoCoreError
 
-    session = botocore.session.Session()
+    session = new_session()
     try:
         if profile is not None and profile in session.available_profiles:
-            return botocore.session.Session(profile=profile).create_client(
-                "sts", region_name=region
-            )
+            return new_session(profile).create_client("sts", region_name=region)
         if role_arn is None:
             return session.create_client("sts", region_name=region)
         keys = assume_role(session, region, role_arn, external_id)

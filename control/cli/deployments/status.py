@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Mapping
-from concurrent.futures import ThreadPoolExecutor
-from importlib import import_module
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from control.cli.connection import signed_in, state_and_kubeconfig
 from control.cli.errors import CliError
 from control.cli.options import JsonOption
 from control.cli.output import (
@@ -29,12 +26,10 @@ if TYPE_CHECKING:
 
 
 SLOW_IMPORTS = (
-    "control.operations.kubeconfig",
     "control.operations.deployments.cluster_state",
     "control.cli.services.tables",
     "rich.table",
 )
-"""Together they take as long as reading the state and getting a token, and run beside that."""
 
 
 def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
@@ -43,11 +38,7 @@ def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
     from control.operations.deployments.deployment_state import state_of
 
     project, name = choose(stack)
-    with ThreadPoolExecutor(1) as thread:
-        reading = thread.submit(state_and_kubeconfig, project, name)
-        for module in SLOW_IMPORTS:
-            import_module(module)
-    deployment, kubeconfig = reading.result()
+    deployment, kubeconfig = state_and_kubeconfig(project, name, SLOW_IMPORTS)
     state = state_of(name, deployment)
     cluster = None if kubeconfig is None else cluster_of(name, kubeconfig)
     if as_json:
@@ -58,23 +49,11 @@ def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
         print_cluster(cluster)
 
 
-def state_and_kubeconfig(project: Path, stack: str) -> tuple[dict[str, Any], str | None]:
-    """No kubeconfig if the stack has no cluster yet."""
-    from control.cli.stack import exported
-    from control.operations.deployments.deployment import kubeconfig_of
-    from control.operations.token_command import with_token
-
-    deployment = exported(project, stack)
-    kubeconfig = kubeconfig_of(project, stack, os.environ, deployment)
-    return deployment, None if kubeconfig is None else with_token(kubeconfig)
-
-
 def cluster_of(stack: str, kubeconfig: str) -> ClusterState:
     from control.operations.deployments.cluster_state import ClusterState, read_cluster
-    from control.operations.kubeconfig import cluster_from_text
 
     try:
-        return read_cluster(cluster_from_text(kubeconfig, stack))
+        return read_cluster(signed_in(kubeconfig, stack))
     except CliError as error:
         return ClusterState(server=UNKNOWN, reachable=False, problem=error.problem)
 

@@ -8,7 +8,9 @@ import json
 import os
 import sys
 from collections.abc import Sequence
+from contextlib import suppress
 from datetime import UTC, datetime
+from importlib import import_module
 from typing import TYPE_CHECKING
 
 from control.cli.errors import CliError, exit_code, report
@@ -24,14 +26,23 @@ LOG_IN = "Log in (`gcloud auth application-default login`), or set GOOGLE_APPLIC
 
 def main(arguments: Sequence[str]) -> int:
     """Prints the token and returns the exit code."""
-    asked = parser().parse_args(arguments)
     try:
-        token = access_token(asked.service_account)
+        made = token(arguments)
     except CliError as error:
         report(error)
         return exit_code(error)
-    sys.stdout.write(json.dumps(credential(token, datetime.now(UTC), requested_version())) + "\n")
+    sys.stdout.write(json.dumps(credential(made, datetime.now(UTC), requested_version())) + "\n")
     return 0
+
+
+def token(arguments: Sequence[str]) -> str:
+    return access_token(parser().parse_args(arguments).service_account)
+
+
+def preload() -> None:
+    """Does the slow part of `token`, which reports a missing library."""
+    with suppress(ImportError):
+        import_module("control.clouds.gcp.identity")
 
 
 def parser() -> argparse.ArgumentParser:

@@ -128,10 +128,14 @@ def connect(project: Path, stack: str, environment: Mapping[str, str]) -> Cluste
 
     text = kubeconfig_of(project, stack, environment, recorded_state(project, stack, environment))
     if text is None:
-        raise OperationError(
-            f"Stack {stack} has no cluster yet.", f"Deploy it with `byoc up --stack {stack}`."
-        )
+        raise no_cluster(stack)
     return cluster_from_text(text, stack, environment)
+
+
+def no_cluster(stack: str) -> OperationError:
+    return OperationError(
+        f"Stack {stack} has no cluster yet.", f"Deploy it with `byoc up --stack {stack}`."
+    )
 
 
 def kubeconfig_of(

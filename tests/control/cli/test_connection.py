@@ -17,7 +17,7 @@ from control.cli.errors import CliError
 from control.cli.local_environment import find_local_environment
 from control.operations.deployments.environment import applied
 from control.operations.kubeconfig import cluster_from_text
-from control.operations.token_command import prepare_exec, with_token
+from control.operations.token_command import prepare_exec
 
 
 def kubeconfig(server: str) -> str:
@@ -176,16 +176,25 @@ def test_a_broken_local_environment_is_told(local: Path) -> None:
     assert "byoc local up" in caught.value.remedy
 
 
-@pytest.mark.parametrize(
-    ("script", "token"),
-    [
-        ("""echo '{"status": {"token": "'$WORD'"}}'""", "given"),
-        ("echo not json", None),
-        ("exit 1", None),
-    ],
-)
-def test_a_token_is_fetched_ahead_or_left_to_the_client(script: str, token: str | None) -> None:
-    command = {"command": "sh", "args": ["-c", script], "env": [{"name": "WORD", "value": "given"}]}
-    text = json.dumps({"users": [{"name": "u", "user": {"exec": command}}]})
-    [entry] = json.loads(with_token(text))["users"]
-    assert entry["user"] == ({"token": token} if token else {"exec": command})
+def test_the_token_command_runs_only_after_the_first_token_is_rejected(tmp_path: Path) -> None:
+    ran = tmp_path / "ran"
+    document = json.loads(kubeconfig("https://stack"))
+    document["users"][0]["user"] = {
+        "exec": {
+            "apiVersion": "client.authentication.k8s.io/v1",
+            "command": "sh",
+            "args": ["-c", f"""touch {ran}; echo '{{"status": {{"token": "second"}}}}'"""],
+        }
+    }
+    cluster = cluster_from_text(json.dumps(document), "acme")
+    cluster.start_with("first")
+    valid = ["Bearer first"]
+
+    def api_server(request: httpx.Request) -> httpx.Response:
+        return httpx.Response(200 if request.headers["Authorization"] in valid else 401)
+
+    client = httpx.Client(transport=httpx.MockTransport(api_server), auth=cluster.auth)
+    assert client.get("https://stack").status_code == 200
+    assert not ran.exists()
+    valid[:] = ["Bearer second"]
+    assert client.get("https://stack").status_code == 200

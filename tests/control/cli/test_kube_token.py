@@ -16,8 +16,9 @@ from urllib.parse import parse_qsl, urlsplit
 
 import pytest
 
-from control.cli.aws.kube_token import main
+from components.aws.kubeconfig import kubeconfig
 from control.cli.exec_credential import VALID_FOR
+from control.cli.kube_token import first_token, main
 
 ASKED = ["--cluster", "acme", "--region", "eu-central-1"]
 
@@ -32,7 +33,10 @@ def credentials(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def signed_url(printed: str) -> str:
-    token = json.loads(printed)["status"]["token"]
+    return url_in(json.loads(printed)["status"]["token"])
+
+
+def url_in(token: str) -> str:
     prefix, _, body = token.partition(".")
     assert prefix == "k8s-aws-v1"
     assert "=" not in body
@@ -153,8 +157,64 @@ def test_nothing_but_what_signing_needs_is_imported() -> None:
 def test_a_given_google_token_is_passed_on(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    from control.cli.gcp.kube_token import main as google_token
-
     monkeypatch.setenv("GOOGLE_OAUTH_ACCESS_TOKEN", "ya29.given")
-    assert google_token(["--google"]) == 0
+    assert main(["--google"]) == 0
     assert json.loads(capsys.readouterr().out)["status"]["token"] == "ya29.given"
+
+
+def stack_kubeconfig(**changes: object) -> str:
+    text = kubeconfig(
+        cluster="acme",
+        region="eu-central-1",
+        endpoint="https://acme",
+        certificate_authority="",
+        role_arn="arn:aws:iam::111111111111:role/admin",
+    )
+    document = json.loads(text)
+    document["users"][0]["user"]["exec"] |= changes
+    return json.dumps(document)
+
+
+def test_the_first_token_has_the_identity_of_the_kubeconfig(sts: list[dict[str, str]]) -> None:
+    assert "X-Amz-Credential=ASIAROLE" in url_in(first_token(stack_kubeconfig()))
+    assert [each["RoleArn"] for each in sts] == ["arn:aws:iam::111111111111:role/admin"]
+
+
+def test_the_first_token_on_google_cloud(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("GOOGLE_OAUTH_ACCESS_TOKEN", "ya29.given")
+    assert first_token(stack_kubeconfig(args=["kube-token", "--google"])) == "ya29.given"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        stack_kubeconfig(command="aws"),
+        stack_kubeconfig(args=["aws-session"]),
+        stack_kubeconfig(args=[]),
+        stack_kubeconfig(env=[{"name": "AWS_PROFILE", "value": "other"}]),
+        "users: []",
+    ],
+    ids=["program", "command", "no arguments", "environment", "YAML"],
+)
+def test_other_token_commands_are_left_to_the_client(text: str, sts: list[dict[str, str]]) -> None:
+    assert first_token(text) is None
+    assert sts == []
+
+
+@pytest.mark.usefixtures("sts")
+def test_a_failed_sign_in_is_left_to_the_client(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("AWS_ACCESS_KEY_ID")
+    assert first_token(stack_kubeconfig()) is None
+
+
+@pytest.mark.parametrize(
+    ("stack", "library"), [("local", "botocore.session"), ("local-gcp", "google.auth")]
+)
+def test_only_the_library_of_the_stacks_cloud_is_preloaded(stack: str, library: str) -> None:
+    file = Path(__file__).parents[3] / f"Pulumi.{stack}.yaml"
+    code = (
+        "import pathlib, sys; from control.cli.kube_token import preload\n"
+        "preload(pathlib.Path(sys.argv[1]))\n"
+        "print(*{'botocore.session', 'google.auth'} & set(sys.modules))"
+    )
+    assert subprocess.check_output([sys.executable, "-c", code, file], text=True) == f"{library}\n"

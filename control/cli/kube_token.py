@@ -1,0 +1,59 @@
+"""`byoc kube-token` for any cloud. Other commands get their first token here, in process."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Sequence
+from importlib import import_module
+from pathlib import Path
+from typing import Protocol, cast
+
+from control.cli.errors import CliError
+
+COMMAND = "kube-token"
+NAMES_GCP = re.compile(rb"cloud\W+gcp\b")
+
+
+class Tokens(Protocol):
+    """The module of a cloud."""
+
+    def main(self, arguments: Sequence[str]) -> int: ...
+
+    def token(self, arguments: Sequence[str]) -> str: ...
+
+    def preload(self) -> None: ...
+
+
+def tokens(*, google: bool) -> Tokens:
+    return cast("Tokens", import_module(f"control.cli.{'gcp' if google else 'aws'}.kube_token"))
+
+
+def main(arguments: Sequence[str]) -> int:
+    return tokens(google="--google" in arguments).main(arguments)
+
+
+def preload(stack_file: Path) -> None:
+    """Loads the libraries of the stack's cloud. A wrong guess only costs time."""
+    try:
+        google = NAMES_GCP.search(stack_file.read_bytes()) is not None
+    except OSError:
+        return
+    tokens(google=google).preload()
+
+
+def first_token(kubeconfig: str) -> str | None:
+    """None if the kubeconfig has another command, or if signing in fails. The client then runs the
+    command and reports its error."""
+    try:
+        [user] = json.loads(kubeconfig)["users"]
+        command = user["user"]["exec"]
+        program, name, *arguments = command["command"], *command["args"]
+    except (ValueError, KeyError, TypeError):
+        return None
+    if (program, name) != ("byoc", COMMAND) or command.get("env"):
+        return None
+    try:
+        return tokens(google="--google" in arguments).token(arguments)
+    except CliError:
+        return None
