@@ -5,7 +5,12 @@ import os
 import pulumi
 
 from control.garbage_collection import collect_rarely
-from infra.preview_speed import collector_at_rest, drop_debug_lines, registrations
+from infra.preview_speed import (
+    collector_at_rest,
+    drop_debug_lines,
+    registrations,
+    shorten_stack_traces,
+)
 
 OPERATION = "BYOC_OPERATION"
 """Set by `byoc destroy`, because Pulumi does not tell a program which command runs it."""
@@ -14,6 +19,7 @@ OPERATION = "BYOC_OPERATION"
 async def main() -> None:
     collect_rarely()
     drop_debug_lines()
+    shorten_stack_traces()
     with collector_at_rest():
         answered = registrations()
         create()

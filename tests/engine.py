@@ -23,7 +23,7 @@ from pulumi.runtime.proto import engine_pb2, provider_pb2, resource_pb2
 from pulumi.runtime.settings import Settings, configure
 from pulumi.runtime.stack import run_in_stack
 
-from infra.preview_speed import registrations
+from infra.preview_speed import registrations, shorten_stack_traces
 from tests.engine_outputs import computed_outputs
 
 UNKNOWN = rpc.UNKNOWN
@@ -145,6 +145,7 @@ def _run_isolated(
         )
     )
     pulumi.runtime.set_all_config(config, secret_config)
+    shorten_stack_traces()
 
     async def call() -> None:
         answered = registrations()
