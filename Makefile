@@ -10,7 +10,7 @@ STACK := $(if $(filter gcp,$(CLOUD)),local-gcp,local)
 # Every command starts many short Python processes: they read what the first of them compiled.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: up down test check lint venv lock clean
+.PHONY: up down test check programs lint venv lock clean
 
 up: venv
 	$(BYOC) local up --cloud $(CLOUD)
@@ -26,8 +26,12 @@ check: venv lint
 	$(VENV)/bin/pytest -n $(JOBS) --dist loadgroup -m "not engine and not cluster and not stack" @tests/slow.txt tests
 
 # One worker more than cores; tests/distribution.py says why.
-test: venv lint
+test: venv
+	$(MAKE) --no-print-directory --jobs=2 lint programs
 	$(VENV)/bin/pytest -n $$(($(JOBS) + 1)) --dist loadgroup --no-loadscope-reorder tests
+
+programs: venv
+	$(VENV)/bin/python -m tests.build_programs
 
 lint: venv
 	$(VENV)/bin/ruff format --check .

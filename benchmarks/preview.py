@@ -10,10 +10,11 @@ import subprocess
 import sys
 import tempfile
 from collections import Counter
+from contextlib import ExitStack
 from pathlib import Path
 
 from benchmarks.measure import command, in_turn, report_ratio
-from benchmarks.stack_env import ROOT, env_with_own_state, local_instance
+from benchmarks.stack_env import ROOT, env_with_own_state, local_instance, s3_backend
 from local.instance import Cloud
 
 GOALS = {Cloud.AWS: 1.0, Cloud.GCP: 1.25}
@@ -27,10 +28,13 @@ PLUGIN = (
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--runs", type=int, default=5)
-    runs = parser.parse_args().runs
-    with tempfile.TemporaryDirectory() as name:
+    parser.add_argument("--s3", action="store_true", help="keep the state in the local AWS's S3")
+    given = parser.parse_args()
+    with tempfile.TemporaryDirectory() as name, ExitStack() as cleanup:
         folder = Path(name)
         env = env_with_own_state(folder)
+        if given.s3:
+            env["PULUMI_BACKEND_URL"] = cleanup.enter_context(s3_backend(env))
         project = deployment(folder, env)
         counted = count_resources(project, env)
         floor = floor_program(folder, counted, env)
@@ -41,7 +45,7 @@ def main() -> None:
                 "preview of the deployment": command(preview, folder=project, env=env),
                 "preview of no-op resources": command(preview, folder=floor, env=env),
             },
-            runs=runs,
+            runs=given.runs,
         )
         report_ratio(subject, baseline, goal=GOALS[local_instance().cloud])
 

@@ -5,10 +5,15 @@ from __future__ import annotations
 import json
 import os
 import sys
+import uuid
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from pathlib import Path
 
+import boto3
+
 from local.environment import applied
-from local.instance import Instance, find_instance
+from local.instance import Cloud, Instance, find_instance
 
 ROOT = Path(__file__).resolve().parent.parent
 
@@ -32,3 +37,21 @@ def env_with_own_state(folder: Path) -> dict[str, str]:
     home.mkdir()
     (home / "plugins").symlink_to(local_instance().pulumi_home / "plugins")
     return {**local_env(), "PULUMI_BACKEND_URL": f"file://{backend}", "PULUMI_HOME": str(home)}
+
+
+@contextmanager
+def s3_backend(env: Mapping[str, str]) -> Iterator[str]:
+    """The URL of a backend in a new bucket of the local AWS."""
+    if local_instance().cloud is not Cloud.AWS:
+        sys.exit("The local cloud has no S3: run `make down` and `make up`.")
+    endpoint, region = env["AWS_ENDPOINT_URL"], "us-east-1"
+    session = boto3.Session(
+        env["AWS_ACCESS_KEY_ID"], env["AWS_SECRET_ACCESS_KEY"], region_name=region
+    )
+    bucket = session.resource("s3", endpoint_url=endpoint).Bucket(f"state-{uuid.uuid4().hex}")
+    bucket.create()
+    try:
+        yield f"s3://{bucket.name}?region={region}&endpoint={endpoint}&use_path_style=true"
+    finally:
+        bucket.objects.delete()
+        bucket.delete()

@@ -44,17 +44,25 @@ class GoTool:
     build_tags: str = ""
     companions: tuple[str, ...] = ()
     """Other programs that are built into the same folder. All are named after their packages."""
-    inlines: bool = True
-    """False builds about a quarter faster, for programs that have little to do."""
+    hot_packages: tuple[str, ...] = ()
+    """Where the program spends its time. Only these and the standard library are compiled with
+    inlining, which takes almost twice as long."""
 
     def digest(self) -> str:
         """Changes with anything that changes the binary."""
         digest = hashlib.sha256(f"{self.package}\n{self.link_flags}\n".encode())
-        digest.update("".join((self.build_tags, *self.companions)).encode())
-        digest.update(b"" if self.inlines else b"-l")
+        digest.update("".join((self.build_tags, *self.companions, *self.compiler_flags())).encode())
         for file in self.sources():
             digest.update(file.name.encode() + b"\0" + file.read_bytes())
         return digest.hexdigest()[:12]
+
+    def compiler_flags(self) -> list[str]:
+        """The last pattern that matches a package applies."""
+        inlined = ["std", *(f"{package}/..." for package in self.hot_packages)]
+        return [
+            f"-gcflags=all={COMPILER_FLAGS} -l",
+            *(f"-gcflags={pattern}={COMPILER_FLAGS}" for pattern in inlined),
+        ]
 
     def sources(self) -> list[Path]:
         """Several programs of one module are built each for itself."""
@@ -71,6 +79,7 @@ def version_flags(package: str, **values: str) -> str:
     return " ".join(["-s -w", *(f"-X {package}.{name}={value}" for name, value in values.items())])
 
 
+GRPC = ("golang.org/x/net", "google.golang.org/grpc", "google.golang.org/protobuf")
 PULUMI = GoTool(
     name="pulumi",
     version="3.255.0",
@@ -81,6 +90,15 @@ PULUMI = GoTool(
         "github.com/pulumi/pulumi/sdk/v3/go/common/version", Version="v3.255.0"
     ),
     expected_s=240,
+    hot_packages=(
+        *GRPC,
+        "github.com/json-iterator/go",
+        "github.com/pulumi/pulumi/pkg/v3/resource",
+        "github.com/pulumi/pulumi/sdk/v3/go",
+        "github.com/rivo/uniseg",
+        "golang.org/x/crypto/pbkdf2",
+        "gopkg.in/yaml.v3",
+    ),
 )
 KUBERNETES = GoTool(
     name="byoc-kubernetes",
@@ -91,6 +109,16 @@ KUBERNETES = GoTool(
         "k8s.io/component-base/version", gitVersion="v1.35.4", gitMajor="1", gitMinor="35"
     ),
     expected_s=240,
+    hot_packages=(
+        *GRPC,
+        "github.com/json-iterator/go",
+        "go.etcd.io/bbolt",
+        "go.yaml.in/yaml",
+        "k8s.io/apimachinery",
+        "k8s.io/kube-openapi",
+        "sigs.k8s.io/json",
+        "sigs.k8s.io/structured-merge-diff",
+    ),
 )
 NODE = replace(KUBERNETES, name="byoc-node", package="./node", expected_s=120)
 COREDNS = GoTool(
@@ -100,6 +128,7 @@ COREDNS = GoTool(
     package="./coredns",
     link_flags="-s -w",
     expected_s=60,
+    hot_packages=KUBERNETES.hot_packages,  # so that they share compiled packages
 )
 PAUSE = replace(COREDNS, name="pause", version="1", package="./pause", expected_s=60)
 """These three are for genuine nodes alone."""
@@ -107,7 +136,6 @@ ACTIONLINT = GoTool(
     name="actionlint",
     version="1.7.12",
     folder="actionlint",
-    inlines=False,
     package="github.com/rhysd/actionlint/cmd/actionlint",
     link_flags="-s -w",
     expected_s=60,
@@ -117,7 +145,6 @@ KUBE_STATE_METRICS = GoTool(
     name="kube-state-metrics",
     version="2.20.0",
     folder="addons",
-    inlines=False,
     package="k8s.io/kube-state-metrics/v2",
     link_flags=version_flags("github.com/prometheus/common/version", Version="v2.20.0"),
     expected_s=60,
@@ -127,7 +154,6 @@ CERT_MANAGER = GoTool(
     name="cert-manager",
     version="1.21.3",
     folder="addons",
-    inlines=False,
     package="./cert-manager",
     companions=("github.com/letsencrypt/pebble/v2/cmd/pebble", "./name-server"),
     link_flags="-s -w",
@@ -137,7 +163,6 @@ EXTERNAL_DNS = GoTool(
     name="external-dns",
     version="0.21.0",
     folder="addons",
-    inlines=False,
     package="./external-dns",
     link_flags="-s -w",
     expected_s=60,
@@ -154,7 +179,6 @@ TAILSCALE = GoTool(
     name="tailscale",
     version="1.102.5",
     folder="tailscale",
-    inlines=False,
     package="tailscale.com/cmd/tailscale",
     companions=(
         "tailscale.com/cmd/tailscaled",
@@ -170,18 +194,17 @@ THANOS = GoTool(
     name="thanos",
     version="0.42.0",
     folder="thanos",
-    inlines=False,
     package="github.com/thanos-io/thanos/cmd/thanos",
     link_flags=version_flags("github.com/prometheus/common/version", Version="0.42.0"),
     expected_s=300,
-    # Without it everything compiles, and the first query ends the program.
-    build_tags="slicelabels",
+    # Without slicelabels everything compiles, and the first query ends the program.
+    # The second tag leaves out Envoy's API, which only gRPC inside Google Cloud uses.
+    build_tags="slicelabels,disable_grpc_modules",
 )
 OTEL_COLLECTOR = GoTool(
     name="otelcol",
     version="0.165.0",
     folder="otelcol",
-    inlines=False,
     package=".",
     link_flags="-s -w -X main.version=0.165.0",
     expected_s=240,
@@ -279,8 +302,7 @@ def build(
     )
     binary = draft if tool.companions else draft / tool.name
     argv = ["go", "build", "-trimpath", "-mod=readonly", "-o", str(binary)]
-    argv += [f"-gcflags=all={COMPILER_FLAGS}{'' if tool.inlines else ' -l'}"]
-    argv += [f"-gcflags=std={COMPILER_FLAGS}"]  # compiled once for all tools
+    argv += tool.compiler_flags()
     argv += ["-tags", tool.build_tags, "-ldflags", tool.link_flags, tool.package, *tool.companions]
     build_env = {**env, **BUILD_ENVIRONMENT}
     output = draft / "build.log"
