@@ -48,10 +48,10 @@ def first_token(kubeconfig: str) -> str | None:
     try:
         [user] = json.loads(kubeconfig)["users"]
         command = user["user"]["exec"]
-        program, name, *arguments = command["command"], *command["args"]
+        name, *arguments = command["args"]
     except (ValueError, KeyError, TypeError):
         return None
-    if (program, name) != ("byoc", COMMAND) or command.get("env"):
+    if (command.get("command"), name) != ("byoc", COMMAND) or command.get("env"):
         return None
     try:
         return tokens(google="--google" in arguments).token(arguments)

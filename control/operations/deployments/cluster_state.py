@@ -117,12 +117,16 @@ def workloads(cluster: Cluster) -> list[WorkloadView]:
     """The product's workloads except service replicas, which are listed with their service."""
     from control.operations.cluster import DAEMON_SET, DEPLOYMENT, EVERYWHERE, POD, STATEFUL_SET
 
-    pods = cluster.list(POD, EVERYWHERE, labels=PART_OF)
-    found = []
-    for kind in (DEPLOYMENT, STATEFUL_SET, DAEMON_SET):
-        for each in cluster.list(kind, EVERYWHERE, labels=PART_OF):
-            if SERVICE_LABEL not in (each["metadata"].get("labels") or {}):
-                found.append(workload_view(kind, each, pods))
+    kinds = (DEPLOYMENT, STATEFUL_SET, DAEMON_SET)
+    listed = partial(cluster.list, namespace=EVERYWHERE, labels=PART_OF)
+    with ThreadPoolExecutor(len(kinds) + 1) as threads:
+        pods, *lists = threads.map(listed, (POD, *kinds))
+    found = [
+        workload_view(kind, each, pods)
+        for kind, documents in zip(kinds, lists, strict=True)
+        for each in documents
+        if SERVICE_LABEL not in (each["metadata"].get("labels") or {})
+    ]
     return sorted(found, key=lambda each: (each.namespace, each.name))
 
 

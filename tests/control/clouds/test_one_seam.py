@@ -22,7 +22,8 @@ CLOUD_FACT = re.compile(
 )
 LISTS_OF_CLOUDS = {
     "control/cli/ci/clouds.py",
-    "control/cli/main.py",  # the credential helpers, which must start without the CLI's imports
+    "control/cli/kube_token.py",
+    "control/cli/main.py",  # a credential helper, which must start without the CLI's imports
     "control/clouds/cloud.py",
     "control/operations/clouds.py",
     "control/server/console/wizard/clouds.py",
