@@ -23,8 +23,6 @@ LONGEST = (
     "tests/upgrade/",
     "tests/package/test_first_deployment.py",
     "tests/genuine_node/",
-    "tests/genuine_tools/",
-    "tests/local/plugins/test_aws.py",
     "tests/control/cli/test_deploy.py",
     "tests/faults/",
     "tests/control/server/provisioning/test_wizard.py",
@@ -33,7 +31,10 @@ LONGEST = (
 )
 """The beginnings of their names. A run prints the files that take long at its end."""
 UNTIMED = (
+    "tests/genuine_tools/",
+    "tests/local/plugins/test_aws.py",
     "tests/shapes/",
+    "tests/local/plugins/gcp/",
     "tests/test_without_a_cloud.py",
     "tests/access_proof/",
     "tests/test_mutation.py",
@@ -43,6 +44,7 @@ UNTIMED = (
     "tests/components/gcp/",
     "tests/control/simulate/",
     "tests/control/scaling/",
+    "tests/control/warehouses/",
     "tests/local/aws/",
     "tests/local/gcp/",
     "tests/permissions/",
