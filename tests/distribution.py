@@ -23,6 +23,7 @@ LONGEST = (
     "tests/upgrade/",
     "tests/package/test_first_deployment.py",
     "tests/genuine_node/",
+    "tests/genuine_tools/",
     "tests/control/cli/test_deploy.py",
     "tests/faults/",
     "tests/control/server/provisioning/test_wizard.py",
@@ -31,7 +32,6 @@ LONGEST = (
 )
 """The beginnings of their names. A run prints the files that take long at its end."""
 UNTIMED = (
-    "tests/genuine_tools/",
     "tests/local/plugins/test_aws.py",
     "tests/shapes/",
     "tests/local/plugins/gcp/",

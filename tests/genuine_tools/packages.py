@@ -24,14 +24,22 @@ def conda_client() -> str | None:
 
 
 def package(name: str) -> Path:
-    """The folder with its files, without those of its dependencies."""
+    """The folder with its files, without those of its dependencies. The package is only unpacked:
+    installing the 50,000 files of gcloud takes minutes."""
     target = cache_dir(os.environ) / "conda-forge" / f"{name}-{VERSIONS[name]}"
     with building(target) as draft:
         if draft is not None:
-            install = ["create", "--yes", "--quiet", "--no-deps", "--prefix", draft / "files"]
+            fetch = ["create", "--yes", "--quiet", "--no-deps", "--download-only"]
             wanted = ["--override-channels", "-c", "conda-forge", f"{name}={VERSIONS[name]}"]
-            env = os.environ | {"CONDA_PKGS_DIRS": str(target.parent / "downloads")}
-            subprocess.run([conda_client(), *install, *wanted], env=env, check=True)
+            downloads = draft / "downloads"
+            subprocess.run(
+                [conda_client(), *fetch, "--prefix", draft / "unused", *wanted],
+                env=os.environ | {"CONDA_PKGS_DIRS": str(downloads)},
+                check=True,
+            )
+            unpacked = next(downloads.glob(f"**/{target.name}-*/info")).parent
+            unpacked.rename(draft / "files")
+            shutil.rmtree(downloads)
     return target / "files"
 
 
