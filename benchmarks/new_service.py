@@ -6,22 +6,20 @@ import argparse
 import asyncio
 import base64
 import itertools
-import shlex
 import sys
 import time
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-import httpx
 from lightkube import ApiError, Client, KubeConfig
 from lightkube.resources.core_v1 import Secret, Service
 
 from benchmarks.measure import Timing, command, report_ratio
-from benchmarks.stack_env import ROOT, local_env
+from benchmarks.stack_env import ROOT, local_env, local_instance
 from control.contract.names import NAMESPACE
 from control.controller.kubernetes.client import RESOURCES, SERVICE, WAREHOUSE
-from local.instance import find_instance
+from tests.stack.api_client import api_client
 from tests.stack.clients import Caller
 from tests.waiting import wait_for
 
@@ -80,15 +78,7 @@ class ControlPlane:
     """With the key that `make up` writes."""
 
     def __init__(self, kube: Client) -> None:
-        instance = find_instance(ROOT)
-        assert instance is not None
-        lines = (instance.secrets_dir / "api-key.sh").read_text().splitlines()
-        found = dict(shlex.split(line)[1].split("=", 1) for line in lines)
-        self._client = httpx.Client(
-            base_url=found["CLICKHOUSE_API_URL"],
-            auth=(found["CLICKHOUSE_CLOUD_API_KEY"], found["CLICKHOUSE_CLOUD_API_SECRET"]),
-            timeout=60,
-        )
+        self._client = api_client(local_instance())
         organizations = self._client.get("/organizations").raise_for_status().json()["result"]
         self._home = f"/organizations/{organizations[0]['id']}"
         details = self._client.get(self._home).raise_for_status().json()["result"]

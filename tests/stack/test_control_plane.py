@@ -2,38 +2,17 @@
 
 from __future__ import annotations
 
-import shlex
-import time
-
 import httpx
 import pytest
 
+from tests.stack.api_client import api_client
 from tests.stack.checkout import Checkout
 from tests.waiting import wait_for
 
 
-class PatientTransport(httpx.HTTPTransport):
-    """Waits as long as the API asks when the key has reached its rate limit."""
-
-    def handle_request(self, request: httpx.Request) -> httpx.Response:
-        answer = super().handle_request(request)
-        if answer.status_code != httpx.codes.TOO_MANY_REQUESTS:
-            return answer
-        answer.close()
-        time.sleep(int(answer.headers["X-RateLimit-Reset"]))
-        return super().handle_request(request)
-
-
 @pytest.fixture
 def api(stack: Checkout) -> httpx.Client:
-    lines = (stack.state_dir / "secrets" / "api-key.sh").read_text().splitlines()
-    found = dict(shlex.split(line)[1].split("=", 1) for line in lines)
-    return httpx.Client(
-        base_url=found["CLICKHOUSE_API_URL"],
-        auth=(found["CLICKHOUSE_CLOUD_API_KEY"], found["CLICKHOUSE_CLOUD_API_SECRET"]),
-        timeout=30,
-        transport=PatientTransport(),
-    )
+    return api_client(stack.instance)
 
 
 def test_it_knows_the_deployment_and_its_services(api: httpx.Client) -> None:

@@ -1,0 +1,33 @@
+"""A client of the local control plane, with the key that `make up` writes."""
+
+from __future__ import annotations
+
+import shlex
+import time
+
+import httpx
+
+from local.instance import Instance
+
+
+class PatientTransport(httpx.HTTPTransport):
+    """Waits as long as the API asks when the key has reached its rate limit."""
+
+    def handle_request(self, request: httpx.Request) -> httpx.Response:
+        answer = super().handle_request(request)
+        if answer.status_code != httpx.codes.TOO_MANY_REQUESTS:
+            return answer
+        answer.close()
+        time.sleep(int(answer.headers["X-RateLimit-Reset"]))
+        return super().handle_request(request)
+
+
+def api_client(instance: Instance) -> httpx.Client:
+    lines = (instance.secrets_dir / "api-key.sh").read_text().splitlines()
+    found = dict(shlex.split(line)[1].split("=", 1) for line in lines)
+    return httpx.Client(
+        base_url=found["CLICKHOUSE_API_URL"],
+        auth=(found["CLICKHOUSE_CLOUD_API_KEY"], found["CLICKHOUSE_CLOUD_API_SECRET"]),
+        timeout=60,
+        transport=PatientTransport(),
+    )
