@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Sequence
+from dataclasses import dataclass
 from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -74,33 +75,38 @@ def cluster_from_file() -> Cluster:
 
 
 def cluster_of_stack(stack: str | None) -> Cluster:
-    from control.cli.stack import choose
     from control.operations.deployments.deployment import no_cluster
 
-    project, name = choose(stack)
-    _, kubeconfig = state_and_kubeconfig(project, name)
-    if kubeconfig is None:
-        raise no_cluster(name)
-    return signed_in(kubeconfig, name)
+    found = read_stack(stack)
+    if found.kubeconfig is None:
+        raise no_cluster(found.name)
+    return signed_in(found.kubeconfig, found.name)
 
 
-def state_and_kubeconfig(
-    project: Path, stack: str, modules: Sequence[str] = ()
-) -> tuple[dict[str, Any], str | None]:
-    """No kubeconfig if the stack has no cluster yet. While Pulumi exports the state, imports the
-    modules and what `signed_in` needs, which takes about as long."""
+@dataclass(frozen=True, kw_only=True)
+class RecordedStack:
+    name: str
+    state: dict[str, Any]
+    kubeconfig: str | None
+    """None if the stack has no cluster yet."""
+
+
+def read_stack(stack: str | None, modules: Sequence[str] = ()) -> RecordedStack:
+    """While Pulumi exports the state, imports the modules and what `signed_in` needs, which takes
+    about as long."""
     from concurrent.futures import ThreadPoolExecutor
 
-    from control.cli.stack import exported
-    from control.operations.deployments.deployment import kubeconfig_of, stack_file
+    from control.cli.stack import choose_and_export
+    from control.operations.deployments.deployment import kubeconfig_of
 
     with ThreadPoolExecutor(1) as thread:
-        export = thread.submit(exported, project, stack)
+        export = thread.submit(choose_and_export, stack)
         for module in ("control.operations.kubeconfig", *modules):
             import_module(module)
-        kube_token.preload(stack_file(project, stack))
-    state = export.result()
-    return state, kubeconfig_of(project, stack, os.environ, state)
+        kube_token.preload(Path.cwd(), stack)
+    project, name, state = export.result()
+    kubeconfig = kubeconfig_of(project, name, os.environ, state)
+    return RecordedStack(name=name, state=state, kubeconfig=kubeconfig)
 
 
 def signed_in(kubeconfig: str, stack: str) -> Cluster:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 from typing import Protocol, cast
@@ -33,13 +34,13 @@ def main(arguments: Sequence[str]) -> int:
     return tokens(google="--google" in arguments).main(arguments)
 
 
-def preload(stack_file: Path) -> None:
-    """Loads the libraries of the stack's cloud. A wrong guess only costs time."""
-    try:
-        google = NAMES_GCP.search(stack_file.read_bytes()) is not None
-    except OSError:
-        return
-    tokens(google=google).preload()
+def preload(folder: Path, stack: str | None) -> None:
+    """Loads the libraries of the cloud that the stack file names, or all stack files. A wrong guess
+    only costs time."""
+    files = [folder / f"Pulumi.{stack}.yaml"] if stack else [*folder.glob("Pulumi.*.yaml")]
+    with suppress(OSError):
+        google = bool(files) and all(NAMES_GCP.search(file.read_bytes()) for file in files)
+        tokens(google=google).preload()
 
 
 def first_token(kubeconfig: str) -> str | None:

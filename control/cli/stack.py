@@ -15,6 +15,7 @@ from control.operations.deployments.deployment import (
     Deployment,
     open_deployment,
     recorded_state,
+    selected_state,
     stacks,
 )
 from control.operations.deployments.environment import applied
@@ -62,12 +63,32 @@ def exported(project: Path, name: str) -> dict[str, Any]:
     return recorded_state(project, name, os.environ)
 
 
+def choose_and_export(stack: str | None) -> tuple[Path, str, dict[str, Any]]:
+    """Like `choose`, with the recorded state. The selected stack is exported while Pulumi still
+    lists the stacks to find its name."""
+    from concurrent.futures import ThreadPoolExecutor
+
+    if stack or find_local_environment(Path.cwd()):
+        project, name = choose(stack)
+        return project, name, exported(project, name)
+    project = find_project(Path.cwd())
+    with ThreadPoolExecutor(1) as thread:
+        export = thread.submit(selected_state, project, os.environ)
+        found = stacks(project, os.environ)
+    name = default_stack(project, None, found)
+    state = export.result() if found[name] else None
+    return project, name, exported(project, name) if state is None else state
+
+
 def selected(project: Path, local: dict[str, str] | None) -> str:
-    """The selected or only stack. If the backend has none, that of the local cloud while it
-    runs."""
     if shutil.which("pulumi") is None and local:
         return stack_of(local)
-    found = stacks(project, os.environ)
+    return default_stack(project, local, stacks(project, os.environ))
+
+
+def default_stack(project: Path, local: dict[str, str] | None, found: dict[str, bool]) -> str:
+    """The selected or only stack. If the backend has none, that of the local cloud while it
+    runs."""
     names = list(found)
     current = [name for name, is_current in found.items() if is_current]
     if current or len(names) == 1:

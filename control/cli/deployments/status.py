@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from control.cli.connection import signed_in, state_and_kubeconfig
+from control.cli.connection import read_stack, signed_in
 from control.cli.errors import CliError
 from control.cli.options import JsonOption
 from control.cli.output import (
@@ -34,13 +34,11 @@ SLOW_IMPORTS = (
 
 def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
     """Show the layers, cluster, workloads, warehouses and services."""
-    from control.cli.stack import choose
     from control.operations.deployments.deployment_state import state_of
 
-    project, name = choose(stack)
-    deployment, kubeconfig = state_and_kubeconfig(project, name, SLOW_IMPORTS)
-    state = state_of(name, deployment)
-    cluster = None if kubeconfig is None else cluster_of(name, kubeconfig)
+    found = read_stack(stack, SLOW_IMPORTS)
+    state = state_of(found.name, found.state)
+    cluster = None if found.kubeconfig is None else cluster_of(found.name, found.kubeconfig)
     if as_json:
         print_json(document(state, cluster))
         return

@@ -21,10 +21,11 @@ def not_installed() -> OperationError:
     return OperationError("The Pulumi CLI is not on PATH.", NO_PULUMI)
 
 
-def read(arguments: Sequence[str], project: Path, environment: Mapping[str, str]) -> str:
-    """Raises the Automation API's CommandError if the command fails."""
+def run(
+    arguments: Sequence[str], project: Path, environment: Mapping[str, str]
+) -> subprocess.CompletedProcess[str]:
     try:
-        done = subprocess.run(
+        return subprocess.run(
             ["pulumi", *arguments, "--non-interactive"],
             cwd=project,
             env={**COLLECT_LATE, **environment, "PULUMI_AUTOMATION_API": "true"},
@@ -36,6 +37,11 @@ def read(arguments: Sequence[str], project: Path, environment: Mapping[str, str]
         )
     except FileNotFoundError:
         raise not_installed() from None
+
+
+def read(arguments: Sequence[str], project: Path, environment: Mapping[str, str]) -> str:
+    """Raises the Automation API's CommandError if the command fails."""
+    done = run(arguments, project, environment)
     if done.returncode:
         from pulumi.automation import CommandResult
         from pulumi.automation.errors import create_command_error

@@ -141,6 +141,23 @@ def test_a_stack_that_is_not_there_ends_with_2(project: Project, byoc: Byoc) -> 
         assert "pulumi stack init other" in answer.err
 
 
+def test_status_without_a_name_shows_the_selected_or_only_stack(
+    project: Project, byoc: Byoc
+) -> None:
+    def shown() -> tuple[str, bool]:
+        document = json.loads(byoc("status", "--json").ok().out)
+        return document["stack"], document["resources"] > 0
+
+    byoc("up", "--yes").ok()
+    assert shown() == (STACK, True)
+    project.run("stack", "unselect").check()
+    assert shown() == (STACK, True)
+    project.run("stack", "init", "empty").check()
+    assert shown() == ("empty", False)
+    project.run("stack", "unselect").check()
+    assert "No stack is selected" in byoc("status").err
+
+
 def test_the_lock_of_a_killed_engine_is_released(project: Project, byoc: Byoc) -> None:
     lock = project.folder / f"state/.pulumi/locks/organization/plugins/{STACK}/dead.json"
     lock.parent.mkdir(parents=True, exist_ok=True)

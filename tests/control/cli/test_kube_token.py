@@ -211,10 +211,9 @@ def test_a_failed_sign_in_is_left_to_the_client(monkeypatch: pytest.MonkeyPatch)
     ("stack", "library"), [("local", "botocore.session"), ("local-gcp", "google.auth")]
 )
 def test_only_the_library_of_the_stacks_cloud_is_preloaded(stack: str, library: str) -> None:
-    file = Path(__file__).parents[3] / f"Pulumi.{stack}.yaml"
     code = (
         "import pathlib, sys; from control.cli.kube_token import preload\n"
-        "preload(pathlib.Path(sys.argv[1]))\n"
+        f"preload(pathlib.Path({str(Path(__file__).parents[3])!r}), {stack!r})\n"
         "print(*{'botocore.session', 'google.auth'} & set(sys.modules))"
     )
-    assert subprocess.check_output([sys.executable, "-c", code, file], text=True) == f"{library}\n"
+    assert subprocess.check_output([sys.executable, "-c", code], text=True) == f"{library}\n"
