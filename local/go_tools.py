@@ -89,7 +89,7 @@ PULUMI = GoTool(
     link_flags=version_flags(
         "github.com/pulumi/pulumi/sdk/v3/go/common/version", Version="v3.255.0"
     ),
-    expected_s=240,
+    expected_s=480,
     hot_packages=(
         *GRPC,
         "github.com/json-iterator/go",
@@ -108,7 +108,7 @@ KUBERNETES = GoTool(
     link_flags=version_flags(
         "k8s.io/component-base/version", gitVersion="v1.35.4", gitMajor="1", gitMinor="35"
     ),
-    expected_s=240,
+    expected_s=480,
     hot_packages=(
         *GRPC,
         "github.com/json-iterator/go",
@@ -147,7 +147,7 @@ KUBE_STATE_METRICS = GoTool(
     folder="addons",
     package="k8s.io/kube-state-metrics/v2",
     link_flags=version_flags("github.com/prometheus/common/version", Version="v2.20.0"),
-    expected_s=60,
+    expected_s=300,
 )
 CERT_MANAGER_MODULE = "github.com/cert-manager/cert-manager"
 CERT_MANAGER = GoTool(

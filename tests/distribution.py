@@ -18,9 +18,9 @@ from xdist.scheduler.loadgroup import LoadGroupScheduling
 
 LONGEST = (
     "tests/stack/",
+    "tests/upgrade/",  # early: its clients and those of the last tests above slow each other down
     "tests/stack_gcp/",
     "tests/stack_complete/",
-    "tests/upgrade/",
     "tests/package/test_first_deployment.py",
     "tests/genuine_node/",
     "tests/genuine_tools/",
