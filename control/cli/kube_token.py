@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import json
 import re
+import sys
 from collections.abc import Sequence
 from contextlib import suppress
+from datetime import UTC, datetime
 from importlib import import_module
 from pathlib import Path
 from typing import Protocol, cast
 
-from control.cli.errors import CliError
+from control.cli.errors import CliError, exit_code, report
+from control.cli.exec_credential import credential, requested_version
 
 COMMAND = "kube-token"
 NAMES_GCP = re.compile(rb"cloud\W+gcp\b")
@@ -18,8 +21,6 @@ NAMES_GCP = re.compile(rb"cloud\W+gcp\b")
 
 class Tokens(Protocol):
     """The module of a cloud."""
-
-    def main(self, arguments: Sequence[str]) -> int: ...
 
     def token(self, arguments: Sequence[str]) -> str: ...
 
@@ -31,7 +32,18 @@ def tokens(*, google: bool) -> Tokens:
 
 
 def main(arguments: Sequence[str]) -> int:
-    return tokens(google="--google" in arguments).main(arguments)
+    """Prints the token and returns the exit code."""
+    try:
+        made = token(arguments)
+    except CliError as error:
+        report(error)
+        return exit_code(error)
+    sys.stdout.write(json.dumps(credential(made, datetime.now(UTC), requested_version())) + "\n")
+    return 0
+
+
+def token(arguments: Sequence[str]) -> str:
+    return tokens(google="--google" in arguments).token(arguments)
 
 
 def preload(folder: Path, stack: str | None) -> None:
@@ -55,6 +67,6 @@ def first_token(kubeconfig: str) -> str | None:
     if (command.get("command"), name) != ("byoc", COMMAND) or command.get("env"):
         return None
     try:
-        return tokens(google="--google" in arguments).token(arguments)
+        return token(arguments)
     except CliError:
         return None

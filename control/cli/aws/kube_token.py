@@ -4,33 +4,19 @@ from __future__ import annotations
 
 import argparse
 import base64
-import json
 import os
-import sys
 from collections.abc import Sequence
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 from functools import cache
 from importlib import import_module
 from typing import Any
 
-from control.cli.errors import CliError, exit_code, report
-from control.cli.exec_credential import credential, requested_version
+from control.cli.errors import CliError
 
 PREFIX = "k8s-aws-v1."
 CLUSTER_HEADER = "x-k8s-aws-id"
 URL_VALID_FOR = timedelta(seconds=60)  # checked once, when the token is first used
 SESSION_NAME = "byoc"
-
-
-def main(arguments: Sequence[str]) -> int:
-    """Prints the token and returns the exit code."""
-    try:
-        made = token(arguments)
-    except CliError as error:
-        report(error)
-        return exit_code(error)
-    sys.stdout.write(json.dumps(credential(made, datetime.now(UTC), requested_version())) + "\n")
-    return 0
 
 
 def token(arguments: Sequence[str]) -> str:

@@ -4,17 +4,13 @@ gke-gcloud-auth-plugin."""
 from __future__ import annotations
 
 import argparse
-import json
 import os
-import sys
 from collections.abc import Sequence
 from contextlib import suppress
-from datetime import UTC, datetime
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from control.cli.errors import CliError, exit_code, report
-from control.cli.exec_credential import credential, requested_version
+from control.cli.errors import CliError
 
 if TYPE_CHECKING:
     from google.auth.credentials import Credentials
@@ -22,17 +18,6 @@ if TYPE_CHECKING:
 GIVEN_TOKEN = "GOOGLE_OAUTH_ACCESS_TOKEN"  # noqa: S105 - the name of a variable
 """The Pulumi provider uses this token too, if it is set."""
 LOG_IN = "Log in (`gcloud auth application-default login`), or set GOOGLE_APPLICATION_CREDENTIALS."
-
-
-def main(arguments: Sequence[str]) -> int:
-    """Prints the token and returns the exit code."""
-    try:
-        made = token(arguments)
-    except CliError as error:
-        report(error)
-        return exit_code(error)
-    sys.stdout.write(json.dumps(credential(made, datetime.now(UTC), requested_version())) + "\n")
-    return 0
 
 
 def token(arguments: Sequence[str]) -> str:

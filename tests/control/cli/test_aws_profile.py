@@ -18,8 +18,8 @@ import pytest
 import yaml
 
 from control.cli.aws import session as aws_session
-from control.cli.aws.kube_token import main as kube_token
 from control.cli.errors import UsageError
+from control.cli.kube_token import main as kube_token
 from control.operations.aws.profile import (
     Profile,
     current,
