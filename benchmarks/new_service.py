@@ -78,7 +78,7 @@ class ControlPlane:
     """With the key that `make up` writes."""
 
     def __init__(self, kube: Client) -> None:
-        self._client = api_client(local_instance())
+        self._client = api_client(local_instance(), timeout_s=60)
         organizations = self._client.get("/organizations").raise_for_status().json()["result"]
         self._home = f"/organizations/{organizations[0]['id']}"
         details = self._client.get(self._home).raise_for_status().json()["result"]

@@ -22,12 +22,12 @@ class PatientTransport(httpx.HTTPTransport):
         return super().handle_request(request)
 
 
-def api_client(instance: Instance) -> httpx.Client:
+def api_client(instance: Instance, *, timeout_s: float) -> httpx.Client:
     lines = (instance.secrets_dir / "api-key.sh").read_text().splitlines()
     found = dict(shlex.split(line)[1].split("=", 1) for line in lines)
     return httpx.Client(
         base_url=found["CLICKHOUSE_API_URL"],
         auth=(found["CLICKHOUSE_CLOUD_API_KEY"], found["CLICKHOUSE_CLOUD_API_SECRET"]),
-        timeout=60,
+        timeout=timeout_s,
         transport=PatientTransport(),
     )

@@ -12,7 +12,7 @@ from tests.waiting import wait_for
 
 @pytest.fixture
 def api(stack: Checkout) -> httpx.Client:
-    return api_client(stack.instance)
+    return api_client(stack.instance, timeout_s=30)
 
 
 def test_it_knows_the_deployment_and_its_services(api: httpx.Client) -> None:
