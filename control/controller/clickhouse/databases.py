@@ -40,21 +40,23 @@ class SqlDatabases:
         except SqlError:
             return None
         identity = statements.database_uuid(warehouse, DEFAULT_DATABASE)
-        mine = {name: found for name, found, _ in row["databases"]}
+        replicated, local = row["databases"]
+        mine = dict(replicated)
+        readonly_tables, expired_tables, delay_s, queue = row["tables"]
         user_queries, sub_queries, oldest_s = row["queries"]
         return Probe(
             joined=mine.get(DEFAULT_DATABASE) == identity,
             lacks=tuple(sorted(set(reference) - set(mine))),
             databases=tuple(sorted(mine.items())),
-            local_databases=tuple(row["local_databases"]),
-            readonly_tables=row["readonly_tables"],
-            delay=timedelta(seconds=row["delay_seconds"]),
-            queue=row["queue"],
+            local_databases=tuple(local),
+            readonly_tables=readonly_tables,
+            delay=timedelta(seconds=delay_s),
+            queue=queue,
             user_queries=user_queries,
             sub_queries=sub_queries,
             oldest_query=timedelta(seconds=oldest_s),
             backups=row["backups"],
-            keeper_lost=row["expired_tables"] + row["expired_databases"] > 0,
+            keeper_lost=expired_tables + row["expired_databases"] > 0,
             version=row["version"],
         )
 

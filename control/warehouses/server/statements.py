@@ -9,19 +9,18 @@ from control.warehouses.server.config import AUTHENTICATION, SHARD
 DEFAULT_DATABASE = "default"
 NAMESPACE = uuid.UUID("5b1e0c52-6d0f-4d0e-9a53-1c6a2f0b7a11")
 
+# Each system table is read once: system.replicas locks every replicated table.
 # User queries only: excludes ours, those of the exporter, and those between servers.
 PROBE = """
 SELECT
     version() AS version,
-    (SELECT groupArray((name, toString(uuid), engine_full)) FROM system.databases
-        WHERE engine = 'Replicated') AS databases,
-    (SELECT arraySort(groupArray(name)) FROM system.databases
-        WHERE engine = 'Atomic' AND name NOT IN ('system', 'default')) AS local_databases,
-    (SELECT countIf(is_readonly) FROM system.replicas) AS readonly_tables,
-    (SELECT countIf(is_session_expired) FROM system.replicas) AS expired_tables,
+    (SELECT (groupArrayIf((name, toString(uuid)), engine = 'Replicated'),
+            arraySort(groupArrayIf(name, engine = 'Atomic' AND name NOT IN ('system', 'default'))))
+        FROM system.databases) AS databases,
+    (SELECT (countIf(is_readonly), countIf(is_session_expired), max(absolute_delay),
+            sum(queue_size))
+        FROM system.replicas) AS tables,
     (SELECT countIf(is_session_expired) FROM system.database_replicas) AS expired_databases,
-    (SELECT max(absolute_delay) FROM system.replicas) AS delay_seconds,
-    (SELECT sum(queue_size) FROM system.replicas) AS queue,
     (SELECT (countIf(is_initial_query AND of_people), countIf(NOT is_initial_query),
             maxIf(elapsed, of_people OR NOT is_initial_query))
         FROM (SELECT is_initial_query, elapsed,
