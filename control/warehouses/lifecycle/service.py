@@ -12,7 +12,13 @@ from control.scaling.selection import rids
 from control.scaling.steps import Action, Operation, Reason, Step
 from control.warehouses.admission import Verdict
 from control.warehouses.lifecycle.phases import Phase, running_phase
-from control.warehouses.lifecycle.sleep_steps import Rest, rest_step, resume, wait_for_primary
+from control.warehouses.lifecycle.sleep_steps import (
+    Rest,
+    follow_sleep_request,
+    rest_step,
+    resume,
+    wait_for_primary,
+)
 from control.warehouses.lifecycle.steps import act, guard, halt, wait
 
 
@@ -84,7 +90,7 @@ def running(seen: ServiceSeen, now: datetime) -> Decision:
     waiting = wait_for_primary(seen.replicas, seen.rest)
     step = waiting or tidy(seen.replicas, resume(seen.replicas, next_step(seen.replicas, now)), now)
     return Decision(
-        step=step,
+        step=follow_sleep_request(seen.replicas, seen.rest, step),
         phase=running_phase(seen.replicas, seen.previous),
         op=seen.replicas.op if waiting else record(seen.replicas, step, now),
         asleep=False,

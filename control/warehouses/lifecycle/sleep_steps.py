@@ -3,7 +3,7 @@
 Waking needs no steps of its own: a service that is no longer asleep starts its replicas.
 """
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import timedelta
 
 from control.scaling.idling import Awake
@@ -17,6 +17,10 @@ from control.warehouses.lifecycle.steps import act, halt, wait
 AT_ONCE = timedelta(0)
 FOR_GOOD = frozenset({Awake.IDLING_OFF, Awake.PRIMARY_OF_SECONDARIES})
 """Reasons for which a sleeping service wakes without a request."""
+TEMPORARY = frozenset(
+    {Awake.OPERATION_IN_FLIGHT, Awake.BACKUP_RUNNING, Awake.QUERIES_RUNNING, Awake.UNKNOWN}
+)
+"""Reasons to stay awake that may end without an event."""
 PRIMARY_FIRST = timedelta(minutes=5)
 """A secondary waits this long for its primary to wake, then serves the data it has."""
 
@@ -80,6 +84,13 @@ def resume(seen: ObservedReplicas, step: Step) -> Step:
     if step.acts or not quieted:
         return step
     return Step(action=Action.RESUME, reason=Reason.CALLED_BACK, state=step.state, rids=quieted)
+
+
+def follow_sleep_request(seen: ObservedReplicas, rest: Rest, step: Step) -> Step:
+    """A user waits for the service to sleep, so check again soon if it cannot sleep yet."""
+    if step.acts or rest.memory.asked_to_sleep_at is None or rest.awake not in TEMPORARY:
+        return step
+    return replace(step, look_again=seen.limits.look_soon)
 
 
 def wait_for_primary(seen: ObservedReplicas, rest: Rest) -> Step | None:

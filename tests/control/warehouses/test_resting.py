@@ -10,7 +10,7 @@ import pytest
 from control.contract.model import Desired, Front, Idle
 from control.scaling.idling import Awake
 from control.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
-from control.scaling.steps import Action, WantedReplicas
+from control.scaling.steps import Action, Reason, WantedReplicas
 from control.warehouses.lifecycle.client_routing import activator_port, front_of
 from control.warehouses.lifecycle.idle_state import (
     SLEEP_REQUEST_LASTS,
@@ -24,9 +24,11 @@ from control.warehouses.lifecycle.phases import Phase
 from control.warehouses.lifecycle.sleep_steps import (
     PRIMARY_FIRST,
     Rest,
+    follow_sleep_request,
     rest_step,
     wait_for_primary,
 )
+from control.warehouses.lifecycle.steps import wait
 from tests.control.warehouses.samples import MAIN, NOW, READER
 
 HOUR = timedelta(hours=1)
@@ -170,3 +172,21 @@ def test_ports_are_kept_and_never_shared() -> None:
     assert activator_port(fresh, [rival]) not in (None, port)
     assert activator_port(replace(fresh, activator_port=port), [rival]) not in (None, port)
     assert activator_port(replace(fresh, idle=Idle()), []) is None
+
+
+@pytest.mark.parametrize(
+    ("asked_at", "reason", "after_s"),
+    [
+        (NOW, Awake.OPERATION_IN_FLIGHT, 2),
+        (NOW, Awake.QUERIES_RUNNING, 2),
+        (NOW, Awake.RECENT_QUERY, 30),
+        (NOW, Awake.IDLING_OFF, 30),
+        (None, Awake.QUERIES_RUNNING, 30),
+    ],
+)
+def test_a_sleep_request_that_has_to_wait_is_checked_again_soon(asked_at, reason, after_s) -> None:
+    wanted = WantedReplicas(spec_hash="a", units=2, replicas=1)
+    rest = Rest(awake=reason, memory=IdleMemory(asked_to_sleep_at=asked_at))
+    seen = ObservedReplicas(wanted=wanted, replicas=(UP,), op=None)
+    step = follow_sleep_request(seen, rest, wait(Reason.QUIET))
+    assert step.look_again == timedelta(seconds=after_s)
