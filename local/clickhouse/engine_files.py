@@ -36,6 +36,13 @@ POOLS: Mapping[str, int] = {
     "background_buffer_flush_schedule_pool_size": 2,
     "background_message_broker_schedule_pool_size": 4,
 }
+KEEPS_METRIC_LOG = "LAUNCHER_KEEPS_METRIC_LOG"
+"""Unless this variable is set, system.metric_log is left out. Each flush of its 1,500 columns takes
+half a second of CPU, and a stopping server sleeps until the next collection."""
+MEMORY_WORKER_PERIOD_MS = 1000
+"""The server reads its memory usage every 50 ms."""
+POLL_INTERVAL_S = 1
+"""A stopping server waits this long for idle native connections. The server's default is 10."""
 SERVER_DEFAULTS = {
     "allow_introspection_functions": "0",
     "implicit_select": "0",
@@ -68,7 +75,8 @@ def write(config: ServerConfig, listeners: Listeners) -> EngineFiles:
     folder.mkdir(parents=True, exist_ok=True)
     users = write_users(config, folder)
     values = engine_values(config, listeners, users)
-    write_copy(config.files, folder, "config.xml", DECIDED_HERE, values)
+    slow = () if config.env.get(KEEPS_METRIC_LOG) else ("metric_log",)
+    write_copy(config.files, folder, "config.xml", (*DECIDED_HERE, *slow), values)
     ensure_system_database(data)
     return EngineFiles(folder=folder, data=data, server_uuid=ensure_uuid(data / "uuid"))
 
@@ -86,10 +94,11 @@ def write_users(config: ServerConfig, folder: Path) -> Path:
 def profile_values(users: ServerConfig) -> dict[str, str]:
     """clickhouse-local starts sessions with some settings of its own: set them back."""
     names = sorted({profile.tag for root in users.roots for profile in root.findall("profiles/*")})
+    defaults = SERVER_DEFAULTS | {"poll_interval": str(POLL_INTERVAL_S)}
     return {
         f"profiles.{name}.{setting}": value
         for name in names
-        for setting, value in SERVER_DEFAULTS.items()
+        for setting, value in defaults.items()
         if not users.has(f"profiles.{name}.{setting}")
     }
 
@@ -99,6 +108,7 @@ def engine_values(
 ) -> dict[str, str | Sequence[str]]:
     return {
         **{name: str(size) for name, size in POOLS.items() if not config.has(name)},
+        "memory_worker_period_ms": str(MEMORY_WORKER_PERIOD_MS),
         **merge_tree_defaults(config),
         **config.overrides,
         "listen_host": listeners.listen_hosts(),
@@ -107,6 +117,7 @@ def engine_values(
         "users_config": str(users),
         "log-level": config.text("logger.level", "information"),
         "logger.console": "1",
+        "logger.async": "0",  # its threads poll their queues
         "listen_try": "0",
         "tcp_port": str(listeners.tcp_port),
         "http_port": str(listeners.http_port),

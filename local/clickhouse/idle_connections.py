@@ -1,4 +1,4 @@
-"""Ends the connections that other replicas keep open after they have fetched parts.
+"""Ends the connections that Prometheus and other replicas keep open between requests.
 
 A stopping server waits for them. With `http_connections_store_limit` 0, replicas keep none. The
 embedded engine reads this setting and does not apply it.

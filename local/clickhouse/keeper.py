@@ -152,7 +152,7 @@ def write_files(settings: Settings) -> Path:
             snapshots=settings.snapshots.absolute(),
             logs=settings.logs.absolute(),
             session_timeouts_ms=settings.session_timeouts_ms,
-            commands=f"{settings.commands},conf,mntr",
+            commands=f"{settings.commands},conf,mntr,srvr",
         )
     )
     return file
@@ -206,7 +206,7 @@ def open_ports(settings: Settings) -> None:
     waiting = threading.Event()
     until = time.monotonic() + settings.startup_timeout_s
     while time.monotonic() < until and not keeper_metrics.role_of(
-        keeper_metrics.ask(settings.address, settings.client_port, "mntr")
+        settings.address, settings.client_port
     ):
         waiting.wait(LOOK_EVERY_S)
     for port in filter(None, (settings.metrics_port, settings.control_port)):

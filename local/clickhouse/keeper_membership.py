@@ -54,8 +54,7 @@ class Membership:
                 sys.stderr.write(f"launcher: the members stay as they are: {problem}\n")
 
     def take_one_step(self) -> None:
-        report = keeper_metrics.ask(self.address, self.client_port, "mntr")
-        if report.get("zk_server_state") != "leader":
+        if keeper_metrics.role_of(self.address, self.client_port) != "leader":
             return
         there = members_there(self.address, self.client_port)
         known = {member.number: member for member in self.listed()}

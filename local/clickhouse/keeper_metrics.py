@@ -6,7 +6,7 @@ import contextlib
 import re
 import socket
 import threading
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -30,6 +30,7 @@ METRICS = {
 CURRENT = ("KeeperAliveConnections", "KeeperOutstandingRequests")
 """Keeper counts these while it works, and exports them under another prefix."""
 SERVERS = re.compile(r"^server\.(\d+)=", re.MULTILINE)
+ROLE = re.compile(r"^Mode: (leader|follower)$", re.MULTILINE)
 STATES = {"leader": "KeeperIsLeader", "follower": "KeeperIsFollower"}
 
 
@@ -38,13 +39,13 @@ def serve(address: str, port: int, client_port: int, own: int) -> ThreadingHTTPS
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
-            report = ask(address, client_port, "mntr")
             counted = {int(n) for n in SERVERS.findall(say(address, client_port, "conf"))}
             if self.path == "/ready":
-                ready = "zk_server_state" in report and own in counted
+                ready = role_of(address, client_port) and own in counted
                 code = HTTPStatus.OK if ready else HTTPStatus.SERVICE_UNAVAILABLE
                 self.answer(code, '{"status":"' + ("ok" if ready else "fail") + '"}\n')
             elif self.path == "/metrics":
+                report = ask(address, client_port, "mntr")
                 self.answer(HTTPStatus.OK, metrics_text(report, own, counted))
             else:
                 self.answer(HTTPStatus.NOT_FOUND, "There are /metrics and /ready.\n")
@@ -66,9 +67,11 @@ def serve(address: str, port: int, client_port: int, own: int) -> ThreadingHTTPS
     return server
 
 
-def role_of(report: Mapping[str, str]) -> str:
-    state = report.get("zk_server_state", "")
-    return state if state in STATES else ""
+def role_of(address: str, port: int) -> str:
+    """Empty while the member does not serve. `mntr` has it too, but sorts samples for each of its
+    percentiles."""
+    found = ROLE.search(say(address, port, "srvr"))
+    return found[1] if found else ""
 
 
 def ask(address: str, port: int, command: str) -> dict[str, str]:

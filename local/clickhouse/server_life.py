@@ -125,6 +125,8 @@ class Server:
             self.stop.set()
             if self.config.number("http_connections_store_limit", 1000) == 0:
                 idle_connections.end_idle(self.listeners.role_ports[Role.INTERSERVER])
+            if port := self.listeners.role_ports.get(Role.PROMETHEUS):
+                idle_connections.end_idle(port)  # the server would wait for the next scrape
             signal.sigwait({ENDED})
         return exit_code(self.problem)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from xml.etree import ElementTree
 
 import pytest
 
@@ -14,23 +15,34 @@ from control.contract.system_tables import SYSTEM_TABLES, tables_for
 from control.controller.clickhouse.access_users import SqlAccess
 from control.controller.clickhouse.sql_client import HttpSql
 from control.controller.cluster import Login, Peer
+from control.warehouses.server.config import system_logs
+from control.warehouses.server.xml_document import xml_document
 from local.clickhouse.engine import Engine
+from local.clickhouse.engine_files import KEEPS_METRIC_LOG
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import QueryError, Server, ended_afterwards
 
 USER, PASSWORD = "access-primary-1", "a password of a session"
-LOGS = "<part_log><database>system</database><table>part_log</table></part_log>"
-ABSENT_HERE = {"asynchronous_metric_log", "metric_log"}
-"""The embedded engine does not write them."""
+LOGS = ("part_log", "metric_log", "asynchronous_metric_log")
+"""As the product configures them. Pods of the local cloud have no metric_log."""
 
 
 def started(engine: Engine, folder: Path, address: str, *, granted: bool) -> Iterator[Server]:
     flag = str(granted).lower()
     rule = f"<select_from_system_db_requires_grant>{flag}</select_from_system_db_requires_grant>"
-    more = f"<access_control_improvements>{rule}</access_control_improvements>{LOGS}"
+    logs = ElementTree.fromstring(
+        xml_document("logs", {name: system_logs()[name] for name in LOGS})
+    )
+    logs.find("metric_log/collect_interval_milliseconds").text = "1000"  # it delays the stop
+    more = f"<access_control_improvements>{rule}</access_control_improvements>"
+    more += "".join(ElementTree.tostring(log, encoding="unicode") for log in logs)
     file = write_server(folder / "server", more=more)
     made = Server(
-        program=engine.server, config_file=file, address=address, env=SECRETS, rid="access"
+        program=engine.server,
+        config_file=file,
+        address=address,
+        env=SECRETS | {KEEPS_METRIC_LOG: "1"},
+        rid="access",
     )
     with ended_afterwards(made):
         made.start()
@@ -59,8 +71,7 @@ def asked(server: Server, statement: str) -> str:
 
 def test_every_listed_column_exists_and_can_be_read(server: Server) -> None:
     for table in SYSTEM_TABLES:
-        if table.name not in ABSENT_HERE:
-            asked(server, f"SELECT {', '.join(table.columns) or '*'} FROM system.{table.name}")
+        asked(server, f"SELECT {', '.join(table.columns) or '*'} FROM system.{table.name}")
 
 
 REFUSED = (
