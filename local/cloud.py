@@ -282,7 +282,7 @@ def end_leftovers(folder: Path) -> None:
                 left[member.pid] = member
     for leftover in left.values():
         process.end(leftover, force=True)
-    psutil.wait_procs(left.values(), timeout=10)
+    process.wait_until_ended(left.values(), process.KILLED_WITHIN_S)
 
 
 def ensure_secret(file: Path, prefix: str = "") -> None:

@@ -6,13 +6,17 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-from collections.abc import Mapping, Sequence
+import time
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 import psutil
 
 from local.instance import write_atomically
+
+POLL_S = 0.05
+KILLED_WITHIN_S = 10
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -98,12 +102,30 @@ def stop(running: Running, run_dir: Path, *, grace_s: float) -> None:
     tree = running.tree()
     for process in tree[:1]:
         end(process, force=False)
-    _, alive = psutil.wait_procs(tree[:1], timeout=grace_s)
+    alive = wait_until_ended(tree[:1], grace_s)
     children = [process for process in tree[1:] if process.is_running()]
     for process in [*alive, *children]:
         end(process, force=True)
-    psutil.wait_procs([*alive, *children], timeout=10)
+    wait_until_ended([*alive, *children], KILLED_WITHIN_S)
     (run_dir / f"{running.name}.json").unlink(missing_ok=True)
+
+
+def wait_until_ended(processes: Iterable[psutil.Process], within_s: float) -> list[psutil.Process]:
+    """Returns those that still run. A zombie has ended: some init programs take seconds to reap
+    it."""
+    alive, until_s = list(processes), time.monotonic() + within_s
+    while alive and time.monotonic() < until_s:
+        _, alive = psutil.wait_procs(alive, timeout=POLL_S)
+        alive = [process for process in alive if not has_ended(process)]
+    return alive
+
+
+def has_ended(process: psutil.Process) -> bool:
+    """The first thread is a zombie while the others still hold the files and ports."""
+    try:
+        return process.status() == psutil.STATUS_ZOMBIE and process.num_threads() <= 1
+    except psutil.NoSuchProcess:
+        return True
 
 
 def end(process: psutil.Process, *, force: bool) -> None:

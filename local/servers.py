@@ -3,12 +3,13 @@ well."""
 
 from __future__ import annotations
 
+import os
 import ssl
 import sys
 import time
 import urllib.request
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from local import process
@@ -42,6 +43,7 @@ class Server:
     stops_within_s: float
     relayed: bool = False
     """Another part listens at the address and passes connections on."""
+    env: Mapping[str, str] = field(default_factory=dict)
 
 
 def kubernetes_argv(instance: Instance, program: Path) -> list[str]:
@@ -108,6 +110,7 @@ def kubelet_argv(instance: Instance, _program: Path) -> list[str]:
         *("--node-cidr", instance.node_cidr),
         *("--root", str(instance.state_dir / "kubelet")),
         *("--images", str(instance.images_file)),
+        *("--exit-grace", "1"),  # it is only stopped when the volumes are about to be deleted
         *cloud_of_nodes(instance),
         *("--client-ca", str(instance.pki_dir / "ca.crt")),
         *("--serving-certificate", str(instance.pki_dir / "kubelet.crt")),
@@ -156,6 +159,8 @@ KUBERNETES = Server(
     address=lambda instance: (instance.kubernetes_address, KUBERNETES_PORT),
     ready_within_s=90,
     stops_within_s=15,
+    # With a thread for each core, Go's scheduler uses two fifths of an idle API server's CPU.
+    env={"GOMAXPROCS": str(max(1, (os.cpu_count() or 1) // 2))},
 )
 KUBELET = Server(
     name="kubelet",
@@ -193,7 +198,7 @@ def ensure_started(
     launch = Launch(
         name=server.name,
         argv=server.argv(instance, program),
-        env=server_env(env),
+        env={**server_env(env), **server.env},
         folder=instance.checkout,
     )
     return process.start(launch, run_dir, instance.logs_dir)

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from local.instance import port_is_free
 from local.pki import ensure_pki
+from local.servers import KUBERNETES
 
 BLOCKS = range(210, 250)
 READY_WITHIN_S = 360
@@ -27,7 +28,9 @@ class ApiProcess:
 
     def start(self) -> None:
         with self.log.open("ab") as log:
-            self.process = subprocess.Popen(self.argv, stdout=log, stderr=log)
+            self.process = subprocess.Popen(
+                self.argv, env={**os.environ, **KUBERNETES.env}, stdout=log, stderr=log
+            )
 
     def stop(self) -> None:
         self.process.terminate()

@@ -70,7 +70,7 @@ def found_targets(search: Search, api: Api) -> list[Object]:
 
 
 def write_if_changed(file: Path, targets: list[Object]) -> None:
-    text = json.dumps(targets, indent=1, sort_keys=True)
+    text = json.dumps(targets, sort_keys=True)
     if file.exists() and file.read_text() == text:
         return
     # Prometheus looks at *.json: the new text appears under that name at once and whole.

@@ -19,7 +19,7 @@ from local.kubelet.volumes.claims import Claims
 from local.kubelet.volumes.mounter import claim_name, used_bytes
 
 FAMILIES = ("capacity", "used", "available")
-REST = 20
+REST = 100
 """Volumes hold up to some hundred thousand files. A walk over them is followed by a rest of so many
 times its own length, in which what it found is told again."""
 
