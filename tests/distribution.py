@@ -1,7 +1,7 @@
 """How `make test` distributes tests to its workers: the longest start first, and the tests of one
 file, which share its fixtures, stay together.
 
-A local cloud takes 0.4 cores for as long as it runs, so its tests should not be slowed down. They
+A local cloud takes 0.3 cores for as long as it runs, so its tests should not be slowed down. They
 still leave a sixth of the CPU idle. One worker more than there are cores uses that: it has a low
 priority, so it takes only tests that do not depend on timing.
 """
@@ -32,6 +32,8 @@ LONGEST = (
 )
 """The beginnings of their names. A run prints the files that take long at its end."""
 UNTIMED = (
+    "tests/genuine_tools/test_aws_provider.py",  # these two mostly wait for their providers
+    "tests/genuine_tools/test_gcp_provider.py",
     "tests/local/plugins/test_aws.py",
     "tests/shapes/",
     "tests/local/plugins/gcp/",
@@ -40,8 +42,7 @@ UNTIMED = (
     "tests/test_mutation.py",
     "tests/policies/",
     "tests/infra/",
-    "tests/components/aws/",
-    "tests/components/gcp/",
+    "tests/components/",
     "tests/control/simulate/",
     "tests/control/scaling/",
     "tests/control/warehouses/",
@@ -50,7 +51,7 @@ UNTIMED = (
     "tests/permissions/",
     "tests/inputs/",
 )
-"""Tests that mostly compute, longest first. The other workers take them last."""
+"""Tests that do not depend on timing, longest first. The other workers take them last."""
 LONG_S = 20
 EXTRA_NICENESS = 5
 
