@@ -40,7 +40,7 @@ KEEPS_METRIC_LOG = "LAUNCHER_KEEPS_METRIC_LOG"
 """Unless this variable is set, system.metric_log is left out. Each flush of its 1,500 columns takes
 half a second of CPU, and a stopping server sleeps until the next collection."""
 MEMORY_WORKER_PERIOD_MS = 1000
-"""The server reads its memory usage every 50 ms."""
+"""Interval between reads of the memory usage. By default, there are many each second."""
 POLL_INTERVAL_S = 1
 """A stopping server waits this long for idle native connections. The server's default is 10."""
 SERVER_DEFAULTS = {

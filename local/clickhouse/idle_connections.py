@@ -1,7 +1,7 @@
 """Ends the connections that Prometheus and other replicas keep open between requests.
 
-A stopping server waits for them. With `http_connections_store_limit` 0, replicas keep none. The
-embedded engine reads this setting and does not apply it.
+A stopping server waits for them. With `http_connections_store_limit` 0, replicas keep none, but
+the embedded engine does not apply this setting.
 """
 
 from __future__ import annotations

@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import json
 import os
+import subprocess
 import sys
 from pathlib import Path
 
@@ -9,6 +10,7 @@ import psutil
 
 from local import process
 from local.process import Launch
+from tests.waiting import wait_for
 
 STUBBORN = """
 import signal, subprocess, sys, time
@@ -67,3 +69,17 @@ def test_the_log_of_the_last_run_is_kept(tmp_path: Path) -> None:
 def test_cloud_settings_of_the_caller_do_not_leak_in() -> None:
     env = {"AWS_PROFILE": "prod", "KUBECONFIG": "/x", "PULUMI_HOME": "/y", "PATH": "/bin"}
     assert process.without_cloud_settings(env) == {"PATH": "/bin"}
+
+
+def test_a_zombie_has_ended_and_its_parent_has_not() -> None:
+    with subprocess.Popen(["sh", "-c", "sleep 60 & exec sleep 60"]) as started:
+        parent = psutil.Process(started.pid)
+        try:
+            [child] = wait_for(parent.children, within_s=10, what="a child")
+            wait_for(lambda: parent.name() == "sleep", within_s=10, what="no shell to reap it")
+            child.kill()
+            assert process.wait_until_ended([child], 30) == []
+            assert child.status() == psutil.STATUS_ZOMBIE
+            assert process.wait_until_ended([parent], 0.1) == [parent]
+        finally:
+            parent.kill()

@@ -90,7 +90,7 @@ def follow_sleep_request(seen: ObservedReplicas, rest: Rest, step: Step) -> Step
     """A user waits for the service to sleep, so check again soon if it cannot sleep yet."""
     if step.acts or rest.memory.asked_to_sleep_at is None or rest.awake not in TEMPORARY:
         return step
-    return replace(step, look_again=seen.limits.look_soon)
+    return replace(step, look_again=min(step.look_again, seen.limits.look_soon))
 
 
 def wait_for_primary(seen: ObservedReplicas, rest: Rest) -> Step | None:

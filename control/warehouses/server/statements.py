@@ -9,7 +9,7 @@ from control.warehouses.server.config import AUTHENTICATION, SHARD
 DEFAULT_DATABASE = "default"
 NAMESPACE = uuid.UUID("5b1e0c52-6d0f-4d0e-9a53-1c6a2f0b7a11")
 
-# Each system table is read once: system.replicas locks every replicated table.
+# Each system table is read once: a read of system.replicas visits every replicated table.
 # User queries only: excludes ours, those of the exporter, and those between servers.
 PROBE = """
 SELECT
