@@ -32,8 +32,6 @@ LONGEST = (
 )
 """The beginnings of their names. A run prints the files that take long at its end."""
 UNTIMED = (
-    "tests/genuine_tools/test_aws_provider.py",  # these two mostly wait for their providers
-    "tests/genuine_tools/test_gcp_provider.py",
     "tests/local/plugins/test_aws.py",
     "tests/shapes/",
     "tests/local/plugins/gcp/",
@@ -42,7 +40,8 @@ UNTIMED = (
     "tests/test_mutation.py",
     "tests/policies/",
     "tests/infra/",
-    "tests/components/",
+    "tests/components/aws/",
+    "tests/components/gcp/",
     "tests/control/simulate/",
     "tests/control/scaling/",
     "tests/control/warehouses/",
@@ -51,7 +50,7 @@ UNTIMED = (
     "tests/permissions/",
     "tests/inputs/",
 )
-"""Tests that do not depend on timing, longest first. The other workers take them last."""
+"""Tests that mostly compute, longest first. The other workers take them last."""
 LONG_S = 20
 EXTRA_NICENESS = 5
 
