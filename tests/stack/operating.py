@@ -96,8 +96,6 @@ def own_controller(
 ) -> Iterator[MortalController]:
     """The deployed controller stands down; ours acts, and dies after each number of changes."""
     kube = stack.kube()
-    # As process 1 it ignores SIGTERM while it starts, and would use up its grace period.
-    wait_for(lambda: controller_is_ready(kube), within_s=60, what="a ready controller")
     stand(kube, replicas=0)
     own = MortalController(
         stack=stack, lives=lives or itertools.repeat(0), log=log, waits_s=waits_s or {}
@@ -118,10 +116,6 @@ def stand(kube: Client, *, replicas: int) -> None:
     wait_for(
         lambda: len(controllers(kube)) == replicas, within_s=60, what=f"{replicas} controllers"
     )
-
-
-def controller_is_ready(kube: Client) -> bool:
-    return bool(kube.get(Deployment, CONTROLLER, namespace=SYSTEM).status.readyReplicas)
 
 
 def controllers(kube: Client) -> list[str]:
