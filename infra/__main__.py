@@ -22,16 +22,17 @@ async def main() -> None:
     shorten_stack_traces()
     with collector_at_rest():
         answered = registrations()
-        create()
+        await create()
         await answered()
 
 
-def create() -> None:
+async def create() -> None:
     """Reports an invalid configuration as a message without a traceback, before anything is
     planned."""
     from components.errors import ComponentError
     from infra.clouds import support_of
     from infra.config import ConfigError, load
+    from infra.deploying import deploy
 
     try:
         config = load()
@@ -39,9 +40,9 @@ def create() -> None:
         if config.is_onboarding:
             support.onboard(config)
         elif os.environ.get(OPERATION) == "destroy":
-            support.deploy(support.taking_down(config))
+            await deploy(support.taking_down(config))
         else:
-            support.deploy(config)
+            await deploy(config)
     except (ConfigError, ComponentError) as error:
         raise pulumi.RunError(str(error)) from None
 

@@ -23,12 +23,18 @@ Resource = Mapping[str, Any]
 Config = TypeVar("Config", contravariant=True)
 """The configuration of a stack on this cloud."""
 
+Program = Callable[[Config, Any, Any], None]
+"""Registers all resources of a deployment, given the provider and the Tailscale key."""
+
 
 class CloudSupport(Protocol[Config]):
     """`environment` has the credentials and settings with which an account is inspected."""
 
-    def deploy(self, config: Config) -> None:
-        """Registers all resources of a deployment."""
+    def provider(self, config: Config) -> Any:
+        """Registers the cloud's provider, without importing the SDK's resources."""
+
+    def program(self) -> Program[Config]:
+        """Imports the program, and with it the SDK's resources."""
 
     def onboard(self, config: Config) -> None:
         """Registers the resources that the account's owner creates for the operator."""

@@ -11,17 +11,23 @@ from control.operations.deployments.operator_access import Step as AccessStep
 from control.operations.deployments.pending_plan import Pending, Sight
 from control.operations.deployments.site import Site
 from control.operations.deployments.stack_form import StackForm
-from infra.clouds import Resource
+from infra.clouds import Program, Resource
 from infra.config.problem import Problem
 from infra.config.stack import StackConfig
 from infra.orphans.scan import Scan
 from infra.upgrade.step import Step
 
 
-def deploy(config: StackConfig) -> None:
+def provider(config: StackConfig) -> Any:
+    from infra.aws.provider import aws_provider
+
+    return aws_provider(config)
+
+
+def program() -> Program[StackConfig]:
     from infra.aws.program import deploy
 
-    deploy(config)
+    return deploy
 
 
 def onboard(config: StackConfig) -> None:

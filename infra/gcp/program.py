@@ -1,7 +1,6 @@
 """Deploys to Google Cloud, or onboards the operator."""
 
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import pulumi
@@ -26,19 +25,19 @@ from infra.gcp.access.onboarding_settings import pipelines, planned
 from infra.gcp.cloud_facts import cloud_facts
 from infra.gcp.connections import create_peerings, create_private_service_connect
 from infra.gcp.layers import Layers, create_accounts, create_layers
+from infra.gcp.provider import gcp_provider
 from infra.kubernetes_provider import kubernetes_provider
 from infra.log_store import all_warehouses
-from infra.tailscale_key import find_auth_key
 from infra.warehouses import create_warehouses
 from permissions.gcp.onboarding.plan import node_creators
 from permissions.names import BucketPurpose
 
 
-def deploy(config: GcpStackConfig) -> None:
+def deploy(
+    config: GcpStackConfig, provider: pulumi_gcp.Provider, auth_key: pulumi.Output[str] | None
+) -> None:
     """Accounts, encryption, network, storage and cluster, followed by the layers inside the
     cluster."""
-    key = find_auth_key(config.tailscale, Path(pulumi.get_root_directory()))
-    provider = gcp_provider(config)
     layers = create_layers(config, provider)
     subnet = layers.network.subnet
     peerings = create_peerings(config, subnet, pulumi.ResourceOptions(providers=[provider]))
@@ -48,7 +47,7 @@ def deploy(config: GcpStackConfig) -> None:
     kubernetes = kubernetes_provider(layers.cluster.kubeconfig, ready)
     inside = pulumi.ResourceOptions(providers=[kubernetes])
     facts = cloud_facts(config, layers, create_cert_manager(config, layers, inside))
-    platform = create_cluster_layers(config, facts, key, inside)
+    platform = create_cluster_layers(config, facts, auth_key, inside)
     servers = create_server_accounts(config, layers, facts, platform.foundation, inside)
     places = {name: place(name, layers) for name in layers.warehouses}
     create_warehouses(
@@ -92,16 +91,6 @@ def onboard(config: GcpStackConfig) -> None:
         creators = {id_: access.emails[id_] for id_ in node_creators(args.accounts, args.scope)}
         emails = create_accounts(config, opts, creators, access.services)
         pulumi.export("serviceAccounts", dict(emails))
-
-
-def gcp_provider(config: GcpStackConfig) -> pulumi_gcp.Provider:
-    """Restricted to the deployment's project; with the access account's permissions, if set."""
-    return pulumi_gcp.Provider(
-        "gcp",
-        project=config.project,
-        region=config.region,
-        impersonate_service_account=config.access.service_account,
-    )
 
 
 def create_admins(config: GcpStackConfig, layers: Layers) -> Iterator[ClusterAdmins]:

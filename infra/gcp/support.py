@@ -11,20 +11,26 @@ from control.operations.deployments.pending_plan import Pending, Sight
 from control.operations.deployments.program import Environment
 from control.operations.deployments.site import Site
 from control.operations.deployments.stack_form import StackForm
-from infra.clouds import Resource
+from infra.clouds import Program, Resource
 from infra.config.gcp.stack import GcpStackConfig
 from infra.config.problem import Problem
 from infra.orphans.scan import Scan
 from infra.upgrade.step import Step
 
 
-def deploy(config: GcpStackConfig) -> None:
+def provider(config: GcpStackConfig) -> Any:
     from infra.gcp.libraries import require_libraries
 
     require_libraries()
+    from infra.gcp.provider import gcp_provider
+
+    return gcp_provider(config)
+
+
+def program() -> Program[GcpStackConfig]:
     from infra.gcp.program import deploy
 
-    deploy(config)
+    return deploy
 
 
 def onboard(config: GcpStackConfig) -> None:

@@ -8,6 +8,7 @@ import pulumi
 from infra.aws import program as aws
 from infra.aws.layers import Layers, create_layers
 from infra.aws.private_link_layer import create_private_link
+from infra.aws.provider import aws_provider
 from infra.config import StackConfig, load
 
 HOSTNAME = "private.elb.amazonaws.com"
@@ -23,7 +24,7 @@ def build() -> None:
 
 
 def deploy(config: StackConfig) -> Layers:
-    provider = aws.aws_provider(config)
+    provider = aws_provider(config)
     layers = create_layers(config, pulumi.ResourceOptions(providers=[provider]))
     create_private_link(config, pulumi.Output.from_input(HOSTNAME), provider)
     return layers

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import pulumi
 
-from infra.aws import program as aws
 from infra.aws.private_link_layer import create_private_link
+from infra.aws.provider import aws_provider
 from infra.config import load
 
 
 def build() -> None:
     config = load()
     hostname = pulumi.Output.from_input("private.elb.amazonaws.com")
-    link = create_private_link(config, hostname, aws.aws_provider(config))
+    link = create_private_link(config, hostname, aws_provider(config))
     assert link is not None
     pulumi.export("told", {"serviceName": link.service_name, "dnsRecord": link.dns_record})

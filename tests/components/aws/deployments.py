@@ -10,6 +10,7 @@ from infra.aws import program as aws
 from infra.aws.layers import create_layers
 from infra.aws.network_layer import create_network
 from infra.config import StackConfig, load_file, parse
+from infra.deploying import deploy
 from tests.engine import Run, run
 from tests.infra.config.documents import GOOD, ONBOARDING, Document, changed
 
@@ -17,7 +18,7 @@ PROJECT = Path(__file__).resolve().parents[3]
 
 
 def deployed(config: StackConfig, *, preview: bool = False) -> Run:
-    return run(lambda: aws.deploy(config), preview=preview)
+    return run(lambda: deploy(config), preview=preview)
 
 
 @functools.cache

@@ -6,8 +6,8 @@ import pulumi
 import pulumi_aws
 import pytest
 
-from infra.aws import program as aws
 from infra.aws.private_link_layer import create_private_link
+from infra.aws.provider import aws_provider
 from infra.config import parse
 from tests.engine import UNKNOWN, Run, run
 from tests.infra.config.documents import GOOD
@@ -33,7 +33,7 @@ def offered(hostname: str | None = "found.elb.us-east-1.amazonaws.com", **link: 
     def program() -> None:
         balancer = pulumi_aws.lb.LoadBalancer("of-the-cluster", load_balancer_type="network")
         host = balancer.dns_name if hostname is None else pulumi.Output.from_input(hostname)
-        made = create_private_link(config, host, aws.aws_provider(config))
+        made = create_private_link(config, host, aws_provider(config))
         assert made is not None
         pulumi.export("told", {"name": made.service_name, "record": made.dns_record})
 

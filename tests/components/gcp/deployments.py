@@ -3,7 +3,7 @@
 import functools
 
 from infra.config import load_file, parse
-from infra.gcp import program as gcp
+from infra.deploying import deploy
 from tests.engine import Run, run
 from tests.engine_gcp_outputs import LOOKUPS
 from tests.infra.config.documents import Document
@@ -12,7 +12,7 @@ from tests.shapes.shapes import shape
 
 
 def deployed(document: Document, *, preview: bool = False) -> Run:
-    return run(lambda: gcp.deploy(parse(document)), preview=preview, lookups=LOOKUPS)
+    return run(lambda: deploy(parse(document)), preview=preview, lookups=LOOKUPS)
 
 
 @functools.cache
@@ -22,4 +22,4 @@ def small() -> Run:
 
 @functools.cache
 def example(name: str) -> Run:
-    return run(lambda: gcp.deploy(load_file(shape(name).file)), lookups=LOOKUPS)
+    return run(lambda: deploy(load_file(shape(name).file)), lookups=LOOKUPS)

@@ -7,6 +7,7 @@ import pytest
 
 from control.operations.errors import InvalidRequestError
 from infra.config import parse
+from infra.deploying import deploy
 from infra.gcp import program, support
 from permissions.gcp.operator import OPERATOR_ROWS, READING_ROWS
 from permissions.gcp.rows import GRANTABLE, Feature, Limit
@@ -121,7 +122,7 @@ def test_the_operator_enters_the_cluster_through_one_object() -> None:
     email = "acme-provision@acme-clickhouse.iam.gserviceaccount.com"
     document = {k: v for k, v in ONBOARDING.items() if k != "kind"}
     config = parse(document | {"access": {"serviceAccount": email}})
-    seen = run(lambda: program.deploy(config), lookups=LOOKUPS)
+    seen = run(lambda: deploy(config), lookups=LOOKUPS)
     binding = seen.named("cluster-admins")
     assert binding.provider_name == "kubernetes-first"
     subjects = {subject["name"] for subject in binding.inputs["subjects"]}

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from infra.config import ConfigError, parse
+from infra.deploying import deploy
 from infra.gcp import program, support
 from permissions.ci import CiSystem
 from permissions.gcp.ci import Pipelines, federation
@@ -119,7 +120,7 @@ def test_terraform_gets_the_same_pipelines() -> None:
 
 def test_a_deployment_of_pipelines_uses_the_credentials_of_the_job() -> None:
     config = parse(GOOD_GCP | {"access": {"pipelines": True}})
-    seen = run(lambda: program.deploy(config), lookups=LOOKUPS)
+    seen = run(lambda: deploy(config), lookups=LOOKUPS)
     assert "impersonateServiceAccount" not in seen.one("pulumi:providers:gcp").inputs
     subjects = {subject["name"] for subject in seen.named("cluster-admins").inputs["subjects"]}
     assert "acme-ci-apply@acme-clickhouse.iam.gserviceaccount.com" in subjects

@@ -1,0 +1,43 @@
+"""The AWS provider of a stack."""
+
+import pulumi_aws
+
+from control.operations.aws.clients import SESSION_NAME
+from infra.aws import scope
+from infra.config.stack import StackConfig
+
+
+def aws_provider(config: StackConfig) -> pulumi_aws.Provider:
+    """Restricted to the deployment's account and region; credentials of other accounts are
+    rejected."""
+    return pulumi_aws.Provider(
+        "aws",
+        region=config.region,
+        profile=config.access.profile,
+        allowed_account_ids=[config.account],
+        default_tags=default_tags(config),
+        assume_roles=assumed_roles(config),
+    )
+
+
+def default_tags(config: StackConfig) -> pulumi_aws.ProviderDefaultTagsArgs | None:
+    """Default tags, in addition to the tags of each resource. Not used with the operator's role,
+    which may not tag the resources that AWS creates with a VPC."""
+    if config.access.role_arn is not None:
+        return None
+    return pulumi_aws.ProviderDefaultTagsArgs(tags=scope.tags(config).common())
+
+
+def assumed_roles(config: StackConfig) -> list[pulumi_aws.ProviderAssumeRoleArgs] | None:
+    """The SDK passes a provider's arguments on as JSON and only translates class names, so the
+    keys of a typed dict would arrive in snake case."""
+    access = config.access
+    if access.role_arn is None or access.profile is not None or config.is_onboarding:
+        return None
+    return [
+        pulumi_aws.ProviderAssumeRoleArgs(
+            role_arn=access.role_arn,
+            external_id=access.external_id,
+            session_name=SESSION_NAME,
+        )
+    ]

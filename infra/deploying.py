@@ -1,0 +1,19 @@
+"""Registers a deployment on its cloud."""
+
+import asyncio
+from pathlib import Path
+
+import pulumi
+
+from infra.clouds import support_of
+from infra.config.clouds import AnyConfig
+from infra.tailscale_key import find_auth_key
+
+
+async def deploy(config: AnyConfig) -> None:
+    """The engine starts the provider's plugin while a thread imports the program. Both are slow."""
+    support = support_of(config.cloud)
+    auth_key = find_auth_key(config.tailscale, Path(pulumi.get_root_directory()))
+    provider = support.provider(config)
+    program = await asyncio.to_thread(support.program)
+    program(config, provider, auth_key)
