@@ -128,6 +128,7 @@ func controllerManagerArgs(cidr string, genuineNodes bool, pki func(string) stri
 		"--flex-volume-plugin-dir=" + pki("no-plugins"),
 		"--node-monitor-period=2s",
 		"--node-monitor-grace-period=20s",
+		"--namespace-sync-period=3s", // or a deleted namespace stays for half the grace period of its pods
 		"--controllers=*," + off,
 	}
 }
