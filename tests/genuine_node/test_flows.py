@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator, Mapping
+from concurrent.futures import Future, ThreadPoolExecutor
 
 import pytest
 
@@ -38,7 +39,10 @@ async def main():
 asyncio.run(main())
 """
 """Refusals are errors: everybody listens, and what is not allowed is never answered."""
-EVERYWHERE = (API_SERVER, AWS)
+OUTSIDE = ((API_SERVER, HTTPS_PORT), (AWS, HTTPS_PORT))
+SOURCES_AT_ONCE = 4
+"""Each one waits for the timeout of the connections that are dropped."""
+Reached = Mapping[Pods, Future[set[tuple[str, int]]]]
 FLOWS = declared_flows(frozenset(Feature) - {Feature.LOGS, Feature.MONITORING_ON_REQUEST})
 """This deployment does not collect logs."""
 
@@ -112,23 +116,25 @@ def ends(cluster: Cluster) -> Iterator[Mapping[Pods, str]]:
     cluster.kubectl("delete", "pods", "-A", "-l", "flow=end", "--now").ok()
 
 
-def dialled(cluster: Cluster, source: Pods, targets: list[tuple[str, int]]) -> list[bool]:
-    argv = ("python", "-c", DIAL, json.dumps(targets))
-    answer = cluster.run_in(f"flow-{source.app}", *argv, namespace=str(source.namespace))
-    reached: list[bool] = json.loads(answer)
-    return reached
+@pytest.fixture(scope="module")
+def reached(cluster: Cluster, ends: Mapping[Pods, str]) -> Iterator[Reached]:
+    """For each source, the apps and outside addresses that it can connect to, with their ports."""
+
+    def dial(source: Pods) -> set[tuple[str, int]]:
+        # What a pod sends to itself never leaves it.
+        others = [(pods, port) for pods in apps() if pods != source for port in ports_of(pods)]
+        targets = {(pods.app, port): (ends[pods], port) for pods, port in others}
+        targets |= {each: each for each in OUTSIDE}
+        argv = ("python", "-c", DIAL, json.dumps(list(targets.values())))
+        answer = cluster.run_in(f"flow-{source.app}", *argv, namespace=str(source.namespace))
+        return {name for name, open_ in zip(targets, json.loads(answer), strict=True) if open_}
+
+    with ThreadPoolExecutor(SOURCES_AT_ONCE) as threads:
+        yield {source: threads.submit(dial, source) for source in apps()}
 
 
 @pytest.mark.parametrize("source", apps(), ids=lambda pods: str(pods.app))
-def test_a_pod_reaches_what_its_rows_name_and_no_other_pod(
-    cluster: Cluster, ends: Mapping[Pods, str], source: Pods
-) -> None:
-    # What a pod sends to itself never leaves it.
-    tried = [(target, port) for target in apps() if target != source for port in ports_of(target)]
-    answers = dialled(cluster, source, [(ends[target], port) for target, port in tried])
-    reached = {
-        (target.app, port) for (target, port), open_ in zip(tried, answers, strict=True) if open_
-    }
+def test_a_pod_reaches_what_its_rows_name_and_no_other_pod(reached: Reached, source: Pods) -> None:
     declared = {
         (flow.target.app, number)
         for flow in FLOWS
@@ -136,13 +142,11 @@ def test_a_pod_reaches_what_its_rows_name_and_no_other_pod(
         for port in flow.ports
         for number in {port.number, port.last or port.number}
     }
-    assert reached == declared
+    assert reached[source].result() - set(OUTSIDE) == declared
 
 
 @pytest.mark.parametrize("source", apps(), ids=lambda pods: str(pods.app))
-def test_only_who_has_a_row_for_it_leaves_the_cluster(
-    cluster: Cluster, ends: Mapping[Pods, str], source: Pods
-) -> None:
+def test_only_who_has_a_row_for_it_leaves_the_cluster(reached: Reached, source: Pods) -> None:
     outside = {Network.ANYWHERE, Network.API_SERVER}
     declared = any(
         flow.source == source
@@ -150,5 +154,4 @@ def test_only_who_has_a_row_for_it_leaves_the_cluster(
         and HTTPS_PORT in {p.number for p in flow.ports}
         for flow in FLOWS
     )
-    answers = dialled(cluster, source, [(address, HTTPS_PORT) for address in EVERYWHERE])
-    assert answers == [declared] * len(EVERYWHERE)
+    assert [each in reached[source].result() for each in OUTSIDE] == [declared] * len(OUTSIDE)

@@ -224,3 +224,7 @@ def overlapping_blocks(stack: Checkout) -> Iterator[None]:
     finally:
         for block in OLD_BLOCKS:
             s3.delete_object(Bucket=bucket, Key=f"{block}/meta.json")
+        # A halted compactor stays halted, and does not exit on SIGTERM.
+        stack.kube().delete(
+            Pod, compactor.metadata.name, namespace=compactor.metadata.namespace, grace_period=1
+        )

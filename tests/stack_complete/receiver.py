@@ -12,6 +12,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 import yaml
+from lightkube.resources.apps_v1 import StatefulSet
 from lightkube.resources.core_v1 import ConfigMap, Pod, Secret
 from lightkube.types import PatchType
 
@@ -25,6 +26,12 @@ from tests.waiting import wait_for
 
 PLACE = {"namespace": MONITORING_NAMESPACE}
 INTERVALS = {"scrape_interval": "5s", "scrape_timeout": "5s", "evaluation_interval": "2s"}
+RESEND_SOON = {
+    "op": "add",
+    "path": "/spec/template/spec/containers/0/args/-",
+    "value": "--rules.alert.resend-delay=4s",
+}
+"""Alerts that fire before Prometheus has discovered Alertmanager are otherwise a minute late."""
 BROKEN_RULE = Recording(name="broken", expression="up + on () up", why="Matches many to many.")
 
 
@@ -62,12 +69,11 @@ def route_to(stack: Checkout, port: int) -> None:
     name = settings["receivers"][-1]["name"] = f"test-{port}"
     settings["route"] |= {"receiver": name, "group_wait": "0s", "group_interval": "5s"}
     del settings["inhibit_rules"]  # faults overlap
-    restart_with(
-        stack,
-        Secret,
-        "alertmanager",
-        {"stringData": {"alertmanager.yaml": yaml.safe_dump(settings)}},
-    )
+    change = {"stringData": {"alertmanager.yaml": yaml.safe_dump(settings)}}
+    kube = stack.kube()
+    kube.patch(Secret, "alertmanager", change, patch_type=PatchType.MERGE, **PLACE)
+    with replaced(stack, "alertmanager-0"):
+        kube.delete(Pod, "alertmanager-0", **PLACE)
 
 
 def evaluate(stack: Checkout, alerts: Iterable[Alert]) -> None:
@@ -78,14 +84,18 @@ def evaluate(stack: Checkout, alerts: Iterable[Alert]) -> None:
     at_once = tuple(replace(alert, lasting=timedelta(0)) for alert in alerts)
     rules = rules_document((*RECORDINGS, BROKEN_RULE), at_once, step=timedelta(seconds=5))
     files = {"prometheus.yaml": yaml.safe_dump(settings), "rules.yaml": rules}
-    restart_with(stack, ConfigMap, "prometheus", {"data": files})
+    kube = stack.kube()
+    kube.patch(ConfigMap, "prometheus", {"data": files}, patch_type=PatchType.MERGE, **PLACE)
+    with replaced(stack, "prometheus-0"):
+        kube.patch(StatefulSet, "prometheus", [RESEND_SOON], patch_type=PatchType.JSON, **PLACE)
 
 
-def restart_with(stack: Checkout, kind: Any, name: str, change: dict[str, Any]) -> None:
-    kube, pod = stack.kube(), f"{name}-0"
-    kube.patch(kind, name, change, patch_type=PatchType.MERGE, **PLACE)
+@contextmanager
+def replaced(stack: Checkout, pod: str) -> Iterator[None]:
+    """Afterwards, waits until a new pod of this name is ready."""
+    kube = stack.kube()
     old = uid_of(kube.get(Pod, pod, **PLACE))
-    kube.delete(Pod, pod, **PLACE)
+    yield
 
     def is_ready() -> bool:
         return any(

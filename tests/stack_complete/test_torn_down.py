@@ -9,13 +9,18 @@ from lightkube.resources.core_v1 import Namespace
 
 from tests.stack.checkout import Checkout
 from tests.stack.deployed import processes_below
+from tests.waiting import wait_for
+
+BUILT_IN = {"default", "kube-node-lease", "kube-public", "kube-system"}
 
 
 def test_destroy_has_left_nothing(stack: Checkout) -> None:
     assert leftovers_in_aws(stack) == {}
-    kube = stack.kube()
-    names = {space.metadata.name for space in kube.list(Namespace) if space.metadata}
-    assert names == {"default", "kube-node-lease", "kube-public", "kube-system"}
+    wait_for(
+        lambda: {space.metadata.name for space in stack.kube().list(Namespace)} == BUILT_IN,
+        within_s=30,
+        what="the end of the add-ons' namespaces, for which Pulumi does not wait",
+    )
     assert [line for line in processes_below(stack.state_dir) if "bwrap" in line] == []
 
 
