@@ -23,7 +23,6 @@ LONGEST = (
     "tests/stack_complete/",
     "tests/package/test_first_deployment.py",
     "tests/genuine_node/",
-    "tests/genuine_tools/",
     "tests/control/cli/test_deploy.py",
     "tests/faults/",
     "tests/control/server/provisioning/test_wizard.py",
@@ -35,6 +34,7 @@ UNTIMED = (
     "tests/local/plugins/test_aws.py",
     "tests/shapes/",
     "tests/local/plugins/gcp/",
+    "tests/genuine_tools/",
     "tests/test_without_a_cloud.py",
     "tests/access_proof/",
     "tests/test_mutation.py",
@@ -42,6 +42,7 @@ UNTIMED = (
     "tests/infra/",
     "tests/components/aws/",
     "tests/components/gcp/",
+    "tests/control/controller/test_faults.py",
     "tests/control/simulate/",
     "tests/control/scaling/",
     "tests/control/warehouses/",
@@ -50,7 +51,7 @@ UNTIMED = (
     "tests/permissions/",
     "tests/inputs/",
 )
-"""Tests that mostly compute, longest first. The other workers take them last."""
+"""Tests that do not depend on timing, longest first. The other workers take them last."""
 LONG_S = 20
 EXTRA_NICENESS = 5
 
