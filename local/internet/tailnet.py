@@ -66,7 +66,7 @@ def node_environment(instance: Instance, programs: Path) -> dict[str, str]:
         "PATH": str(programs),
         "SSL_CERT_FILE": str(instance.internet_authority),
         "TS_NO_LOGS_NO_SUPPORT": "true",
-        # The isolated network has only a loopback interface, and no way out for UDP.
+        # The isolated network has only a loopback interface. Without a way out for UDP, nodes use
+        # the relay. With TS_DEBUG_ALWAYS_USE_DERP, tailscaled would hang when it stops.
         "TS_ASSUME_NETWORK_UP_FOR_TEST": "true",
-        "TS_DEBUG_ALWAYS_USE_DERP": "true",
     }
