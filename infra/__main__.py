@@ -27,8 +27,7 @@ async def main() -> None:
 
 
 async def create() -> None:
-    """Reports an invalid configuration as a message without a traceback, before anything is
-    planned."""
+    """Reports invalid configuration and components' errors as messages without a traceback."""
     from components.errors import ComponentError
     from infra.clouds import support_of
     from infra.config import ConfigError, load

@@ -12,7 +12,6 @@ from typing import Any
 import pulumi
 import pulumi_kubernetes
 
-from infra.config.stack import StackConfig
 from tests.policies.bad_pull_requests import BAD, Added, Draft, Removed
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -67,8 +66,8 @@ def add(more: Iterable[Added]) -> None:
             providers[type_.rpartition(":")[2]] = resource
         register(resource, type_, name, *rest)
 
-    def deployed(config: StackConfig) -> None:
-        deploy(config)
+    def deployed(*arguments: Any) -> None:
+        deploy(*arguments)
         for edit in more:
             options = pulumi.ResourceOptions(provider=providers[edit.type.partition(":")[0]])
             pulumi.CustomResource(edit.type, edit.name, edit.props, options)

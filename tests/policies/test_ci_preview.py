@@ -68,7 +68,9 @@ def repository(project: Project) -> None:
 def test_the_plan_cannot_be_applied(previewed: tuple[int, Path]) -> None:
     code, folder = previewed
     assert code == 1
-    assert "**This cannot be applied**" in (folder / "summary.md").read_text()
+    summary = (folder / "summary.md").read_text()
+    assert "**This cannot be applied**" in summary
+    assert "Traceback" not in summary, summary
     assert not (folder / "plan.json").exists()
 
 
