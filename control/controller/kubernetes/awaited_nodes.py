@@ -2,11 +2,12 @@
 
 import threading
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
 from control.contract.moments import moment_from
-from control.controller.kubernetes.client import KubeClient
+from control.controller.kubernetes.client import KubeClient, KubeError
 from control.controller.kubernetes.replica_documents import waits_for_node
 
 SCALE_UP = ("Nominated", "TriggeredScaleUp")
@@ -18,7 +19,23 @@ ASKED_ABOUT_AFTER = timedelta(minutes=2)
 ANSWER_COUNTS = timedelta(seconds=15)
 """The API server reads all events of the namespace for a response, so passes share it."""
 
+ANSWER_EXPIRES = timedelta(minutes=2)
+"""Until then, passes use the last answer instead of waiting for a slow query of another pass."""
+
 Document = Mapping[str, Any]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Answer:
+    at: datetime
+    names: frozenset[str] = frozenset()
+    error: str | None = None
+    """Why the query failed. Without this, each worker in turn would wait for the same timeout."""
+
+    def pods(self) -> frozenset[str]:
+        if self.error is not None:
+            raise KubeError(self.error)
+        return self.names
 
 
 class AwaitedNodes:
@@ -26,8 +43,8 @@ class AwaitedNodes:
         self.kube = kube
         self.clock = clock
         self.lock = threading.Lock()
-        self.answers: dict[str, tuple[datetime, frozenset[str]]] = {}
-        """By namespace: the time of the last query, and pod names."""
+        self.answers: dict[str, Answer] = {}
+        """The last one of each namespace."""
 
     def of(self, namespace: str, pods: Sequence[Document]) -> frozenset[str]:
         """Names of matching pods in `pods`. Queries nothing unless one of them has been pending for
@@ -41,9 +58,21 @@ class AwaitedNodes:
         return waiting & self.awaited(namespace) if waiting else waiting
 
     def awaited(self, namespace: str) -> frozenset[str]:
+        last = self.recent(namespace, ANSWER_EXPIRES)
+        if last is not None and self.lock.locked():
+            return last.pods()
         with self.lock:
-            asked_at, names = self.answers.get(namespace, (None, frozenset()))
-            if asked_at is None or self.clock() - asked_at >= ANSWER_COUNTS:
-                names = frozenset(self.kube.told_of("Pod", namespace, SCALE_UP))
-                self.answers[namespace] = self.clock(), names
-            return names
+            answer = self.recent(namespace, ANSWER_COUNTS) or self.query(namespace)
+            self.answers[namespace] = answer
+        return answer.pods()
+
+    def recent(self, namespace: str, age: timedelta) -> Answer | None:
+        last = self.answers.get(namespace)
+        return last if last is not None and self.clock() - last.at < age else None
+
+    def query(self, namespace: str) -> Answer:
+        try:
+            names = frozenset(self.kube.told_of("Pod", namespace, SCALE_UP))
+        except KubeError as error:
+            return Answer(at=self.clock(), error=str(error))
+        return Answer(at=self.clock(), names=names)
