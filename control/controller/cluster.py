@@ -184,6 +184,10 @@ class Databases(Protocol):
 
     def leave(self, login: Login, peer: Peer) -> None: ...
 
+    def drop_broken_tables(self, login: Login, peer: Peer) -> None:
+        """With their databases, on this replica only."""
+        ...
+
     def evict(self, login: Login, rid: str, survivors: Sequence[Peer]) -> None: ...
 
     def dropped(

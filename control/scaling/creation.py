@@ -1,6 +1,7 @@
 """Rules that create replicas and admit them to clients."""
 
 from collections.abc import Iterable
+from dataclasses import replace
 from datetime import datetime, timedelta
 
 from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen, Trouble
@@ -160,8 +161,10 @@ def progress(seen: ObservedReplicas, now: datetime) -> Step | None:
 
 
 def lags(seen: ObservedReplicas, replica: ReplicaSeen) -> bool:
-    keeper_lost = replica.probe is not None and replica.probe.keeper_lost
-    return not keeper_lost and not seen.synced(replica)
+    """Only once its backlog is known: it grows with each table that the replica creates."""
+    probe = replica.probe
+    unknown = probe is not None and (probe.keeper_lost or probe.incomplete_databases)
+    return not unknown and not seen.synced(replica)
 
 
 def gains(replica: ReplicaSeen) -> bool:
@@ -227,6 +230,9 @@ def stage(seen: ObservedReplicas, replica: ReplicaSeen) -> Step | None:
         return wait_for(replica, State.START, Reason.STARTING, soon)
     if replica.probe.keeper_lost:
         return wait_for(replica, State.SYNC, Reason.KEEPER_LOST, soon)
+    if names := replica.probe.incomplete_databases:
+        creating = replace(replica, detail=f"creating the tables of {', '.join(names)}")
+        return wait_for(creating, State.SYNC, Reason.SYNCING, soon)
     if not seen.synced(replica):
         return wait_for(replica, State.SYNC, Reason.SYNCING, soon)
     return None

@@ -18,6 +18,24 @@ def follow_drop(seen: ObservedReplicas, now: datetime) -> Step | None:
     )
 
 
+def drop_broken_tables(seen: ObservedReplicas, now: datetime) -> Step | None:
+    """A replica that never had clients only has copies of the dropped tables. On others, they may
+    hold the last copy of rows, so the user decides."""
+    new = rids(seen.replicas, lambda r: r.staying and r.admitted_at is None and can_drop_broken(r))
+    if not new:
+        return None
+    return Step(
+        action=Action.DROP_BROKEN_TABLES, reason=Reason.BROKEN_TABLES, state=State.SYNC, rids=new
+    )
+
+
+def can_drop_broken(replica: ReplicaSeen) -> bool:
+    probe = replica.probe
+    if probe is None or probe.keeper_lost or probe.incomplete_databases:
+        return False
+    return bool(probe.broken_tables_in)
+
+
 def tidy(seen: ObservedReplicas, step: Step, now: datetime) -> Step:
     """Share and record databases when nothing more urgent is pending.
 

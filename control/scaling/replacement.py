@@ -24,6 +24,7 @@ RULES: tuple[Rule, ...] = (
     making.discard,
     making.start_stopped,
     making.readmit,
+    database_changes.drop_broken_tables,
     making.admit,
     making.send_back,
     making.make,

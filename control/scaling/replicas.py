@@ -47,6 +47,11 @@ class Probe:
     """Databases that it has, with their UUIDs."""
     local_databases: tuple[str, ...] = ()
     """Databases that exist only on this replica."""
+    incomplete_databases: tuple[str, ...] = ()
+    """Databases of the warehouse whose tables it may not have created yet."""
+    broken_tables_in: tuple[str, ...] = ()
+    """Databases to which ClickHouse moved tables that the warehouse no longer has. These tables may
+    never be in sync, so the figures below leave them out."""
     readonly_tables: int = 0
     delay: timedelta = timedelta(0)
     queue: int = 0
@@ -162,6 +167,7 @@ class ObservedReplicas:
             and replica.pod is PodPhase.READY
             and probe.joined
             and not probe.lacks
+            and not probe.incomplete_databases
             and probe.readonly_tables == 0
             and probe.delay <= self.limits.synced_delay
             and probe.queue <= self.limits.synced_queue

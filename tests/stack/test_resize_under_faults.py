@@ -173,7 +173,11 @@ def reached(stack: Checkout, known: str | None, state: State) -> None:
         assert seen.get("id") == known or seen["state"] not in ("Abort", "Failed"), seen
         return seen.get("id") != known and ORDER.index(State(seen["state"])) >= ORDER.index(state)
 
-    wait_for(look, within_s=WITHIN_S, what=f"the change in {state}")
+    try:
+        wait_for(look, within_s=WITHIN_S, what=f"the change in {state}")
+    except AssertionError as error:
+        error.add_note(f"The service's operation: {op(stack)}")
+        raise
 
 
 def failed_reads(load: Traffic) -> list[str]:

@@ -65,7 +65,9 @@ class DatabaseCarrier:
         return {
             row["name"]: "" if row["engine"] in OF_TABLES else external(row)
             for row in self.rows(login, leaver, statements.DATABASE_ENGINES)
-            if row["engine"] != "Replicated" and row["name"] not in there
+            if row["engine"] != "Replicated"
+            and row["name"] not in there
+            and not statements.is_for_broken_tables(row["name"], row["engine"])
         }
 
     def objects(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:

@@ -14,7 +14,7 @@ from control.controller.cluster import Login, Peer, ReplicaActivity
 from control.scaling.replicas import Probe
 from control.warehouses.server import statements
 from control.warehouses.server.parts import uncovered
-from control.warehouses.server.statements import DEFAULT_DATABASE
+from control.warehouses.server.statements import DEFAULT_DATABASE, is_for_broken_tables
 
 PartsByTable = Mapping[tuple[str, str], Sequence[str]]
 
@@ -42,6 +42,7 @@ class SqlDatabases:
         identity = statements.database_uuid(warehouse, DEFAULT_DATABASE)
         replicated, local = row["databases"]
         mine = dict(replicated)
+        expired_databases, incomplete = row["database_replicas"]
         readonly_tables, expired_tables, delay_s, queue = row["tables"]
         user_queries, sub_queries, oldest_s = row["queries"]
         return Probe(
@@ -49,6 +50,8 @@ class SqlDatabases:
             lacks=tuple(sorted(set(reference) - set(mine))),
             databases=tuple(sorted(mine.items())),
             local_databases=tuple(local),
+            incomplete_databases=tuple(incomplete),
+            broken_tables_in=tuple(row["broken"]),
             readonly_tables=readonly_tables,
             delay=timedelta(seconds=delay_s),
             queue=queue,
@@ -56,7 +59,7 @@ class SqlDatabases:
             sub_queries=sub_queries,
             oldest_query=timedelta(seconds=oldest_s),
             backups=row["backups"],
-            keeper_lost=expired_tables + row["expired_databases"] > 0,
+            keeper_lost=expired_tables + expired_databases > 0,
             version=row["version"],
         )
 
@@ -105,7 +108,16 @@ class SqlDatabases:
     def leave(self, login: Login, peer: Peer) -> None:
         """Drop this replica's own copies. The default database comes last, which marks
         completion."""
+        self.drop_broken_tables(login, peer)
         names = sorted(self.names(login, peer), key=lambda name: name == DEFAULT_DATABASE)
+        self.drop_copies(login, peer, names)
+
+    def drop_broken_tables(self, login: Login, peer: Peer) -> None:
+        rows = self.engines(login, peer)
+        names = [row["name"] for row in rows if is_for_broken_tables(row["name"], row["engine"])]
+        self.drop_copies(login, peer, names)
+
+    def drop_copies(self, login: Login, peer: Peer, names: Sequence[str]) -> None:
         for name in names:
             self.sql.run(login, peer.address, statements.drop_database(name), NO_DROP_LIMIT)
 

@@ -92,6 +92,10 @@ class PacedDatabases:
         self.inner.leave(login, peer)
         self.forget(peer)
 
+    def drop_broken_tables(self, login: Login, peer: Peer) -> None:
+        self.inner.drop_broken_tables(login, peer)
+        self.forget(peer)
+
     def evict(self, login: Login, rid: str, survivors: Sequence[Peer]) -> None:
         self.inner.evict(login, rid, survivors)
 

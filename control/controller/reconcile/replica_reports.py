@@ -9,6 +9,7 @@ from control.controller.cluster import ClusterError, Databases, Login, Peer, Rep
 from control.controller.parallel_queries import Ask
 from control.controller.reconcile.replica_steps import taker_of
 from control.scaling.replicas import PodPhase, ReplicaSeen
+from control.warehouses.lifecycle.database_conditions import broken_tables
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -72,6 +73,9 @@ class ReplicaReports:
             return seen
         if self.service.read_only:
             return self.with_logs(replace(seen, survivors_hold_all=True), peer, survivors)
+        if seen.probe.broken_tables_in:
+            why = "; ".join(broken_tables(name) for name in seen.probe.broken_tables_in)
+            return replace(seen, survivors_hold_all=False, detail=why)
         others = [survivor for survivor in survivors if survivor.rid != seen.rid]
         held, missing = self.databases.hold_all(self.login, seen.rid, peer, others)
         proven = replace(seen, survivors_hold_all=held, detail=missing or seen.detail)

@@ -189,6 +189,10 @@ def drop_databases(stage: Stage, rid: str) -> None:
     stage.cluster.note(stage.service, rid, {names.DATABASES: json.dumps(known)})
 
 
+def drop_broken_tables(stage: Stage, rid: str) -> None:
+    stage.databases.drop_broken_tables(login_of(stage), stage.peer(rid))
+
+
 def carry_databases(stage: Stage, rid: str) -> None:
     login, warehouse, taker = login_of(stage), warehouse_of(stage), taker_from(stage, rid)
     stage.databases.carry_databases(login, warehouse, stage.peer(rid), taker)
@@ -253,6 +257,7 @@ ON_ONE: dict[Action, Callable[[Stage, str], None]] = {
     Action.NOTE_DATABASES: note_databases,
     Action.SHARE_DATABASES: share_databases,
     Action.DROP_DATABASES: drop_databases,
+    Action.DROP_BROKEN_TABLES: drop_broken_tables,
     Action.CARRY_DATABASES: carry_databases,
     Action.CARRY_LOGS: carry_logs,
     Action.LEAVE: leave,

@@ -3,17 +3,24 @@
 import re
 from collections.abc import Iterable, Sequence
 
-from control.warehouses.server.statements import identifier, literal
+from control.warehouses.server.statements import (
+    FOR_BROKEN_TABLES,
+    WITH_BROKEN_TABLES,
+    identifier,
+    literal,
+)
 
 ACCESS_TABLES = ("users", "roles", "settings_profiles", "row_policies", "quotas", "functions")
 """Users, grants and functions created with SQL belong to the warehouse, like its tables."""
 
 # External databases hold none of our data, and every server creates the built-in ones.
-DATABASES = """
+# ClickHouse leaves its databases for broken tables behind even if they are empty.
+DATABASES = f"""
 SELECT name, engine = 'Replicated' AS replicated FROM system.databases
 WHERE engine IN ('Replicated', 'Atomic', 'Ordinary') AND name != 'system'
+    AND (NOT ({FOR_BROKEN_TABLES}) OR name IN ({WITH_BROKEN_TABLES}))
 ORDER BY name FORMAT JSONEachRow
-"""
+"""  # noqa: S608 (only constants)
 
 
 OPERATION = """

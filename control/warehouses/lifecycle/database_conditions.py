@@ -2,6 +2,7 @@
 
 from control.scaling.replicas import ObservedReplicas, ReplicaSeen
 from control.warehouses.lifecycle.status import Condition
+from control.warehouses.server.sharing_statements import drop_everywhere
 
 WAITS_FOR_QUERIES = "it will be shared once no queries are running on that replica"
 
@@ -22,8 +23,17 @@ def local_databases(replica: ReplicaSeen) -> list[str]:
     if replica.probe is None or not replica.staying:
         return []
     before = replica.not_shared
-    return [
+    unshared = [
         f"database {name} exists only on replica {replica.rid}: "
         + (before.why if before and name in before.databases else WAITS_FOR_QUERIES)
         for name in replica.probe.local_databases
     ]
+    broken = replica.probe.broken_tables_in
+    return [*unshared, *(f"replica {replica.rid}: {broken_tables(name)}" for name in broken)]
+
+
+def broken_tables(database: str) -> str:
+    return (
+        f"ClickHouse moved tables that the warehouse no longer has to the database {database};"
+        f" if you do not need them, run {drop_everywhere(database)}"
+    )

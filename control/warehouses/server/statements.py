@@ -9,18 +9,34 @@ from control.warehouses.server.config import AUTHENTICATION, SHARD
 DEFAULT_DATABASE = "default"
 NAMESPACE = uuid.UUID("5b1e0c52-6d0f-4d0e-9a53-1c6a2f0b7a11")
 
-# Each system table is read once: a read of system.replicas visits every replicated table.
+BROKEN_SUFFIXES = {"Atomic": "_broken_replicated_tables", "Ordinary": "_broken_tables"}
+"""Database names by engine. A replica that recovers a database from Keeper may find tables that
+were dropped in the meantime. ClickHouse calls them broken, and moves them to these databases."""
+FOR_BROKEN_TABLES = " OR ".join(
+    f"(engine = '{engine}' AND endsWith(name, '{suffix}'))"
+    for engine, suffix in BROKEN_SUFFIXES.items()
+)
+WITH_BROKEN_TABLES = f"""
+SELECT DISTINCT database FROM system.tables
+WHERE database IN (SELECT name FROM system.databases WHERE {FOR_BROKEN_TABLES})
+"""  # noqa: S608 (only constants)
+
+# system.replicas is read once, because each read visits every replicated table.
+# The log pointer is 0 until a new replica has created all tables, so it is read before them.
 # User queries only: excludes ours, those of the exporter, and those between servers.
-PROBE = """
+PROBE = f"""
 SELECT
     version() AS version,
     (SELECT (groupArrayIf((name, toString(uuid)), engine = 'Replicated'),
-            arraySort(groupArrayIf(name, engine = 'Atomic' AND name NOT IN ('system', 'default'))))
+            arraySort(groupArrayIf(name, engine = 'Atomic' AND name NOT IN ('system', 'default')
+                AND NOT ({FOR_BROKEN_TABLES}))))
         FROM system.databases) AS databases,
+    (SELECT (countIf(is_session_expired), arraySort(groupArrayIf(database, log_ptr = 0)))
+        FROM system.database_replicas) AS database_replicas,
+    (SELECT arraySort(groupArray(database)) FROM ({WITH_BROKEN_TABLES})) AS broken,
     (SELECT (countIf(is_readonly), countIf(is_session_expired), max(absolute_delay),
             sum(queue_size))
-        FROM system.replicas) AS tables,
-    (SELECT countIf(is_session_expired) FROM system.database_replicas) AS expired_databases,
+        FROM system.replicas WHERE NOT endsWith(database, '{BROKEN_SUFFIXES["Atomic"]}')) AS tables,
     (SELECT (countIf(is_initial_query AND of_people), countIf(NOT is_initial_query),
             maxIf(elapsed, of_people OR NOT is_initial_query))
         FROM (SELECT is_initial_query, elapsed,
@@ -28,7 +44,7 @@ SELECT
             FROM system.processes)) AS queries,
     (SELECT countIf(status IN ('CREATING_BACKUP', 'RESTORING')) FROM system.backups) AS backups
 FORMAT JSONEachRow
-"""
+"""  # noqa: S608 (only constants)
 
 DATABASE_ENGINES = """
 SELECT name, engine, toString(uuid) AS uuid, engine_full,
@@ -67,6 +83,10 @@ WHERE database IN (SELECT name FROM system.databases
     AND NOT is_temporary AND NOT startsWith(name, '.')
 FORMAT JSONEachRow
 """
+
+
+def is_for_broken_tables(database: str, engine: str) -> bool:
+    return engine in BROKEN_SUFFIXES and database.endswith(BROKEN_SUFFIXES[engine])
 
 
 def database_uuid(warehouse: Warehouse, database: str) -> str:

@@ -22,6 +22,8 @@ class MemoryDatabases:
     created: dict[str, list[str]] = field(default_factory=dict)
     """Databases that people created on one replica."""
     unshareable: dict[str, str] = field(default_factory=dict)
+    broken: dict[str, list[str]] = field(default_factory=dict)
+    """Databases with broken tables, by replica."""
     lost_metadata: set[str] = field(default_factory=set)
     """Replicas that lack databases which nobody dropped."""
     logs: dict[str, int] = field(default_factory=dict)
@@ -53,6 +55,7 @@ class MemoryDatabases:
             lacks=tuple(sorted(set(reference) - mine)),
             databases=tuple((name, f"id-of-{name}") for name in sorted(mine)),
             local_databases=tuple(self.created.get(peer.rid, ())),
+            broken_tables_in=tuple(self.broken.get(peer.rid, ())),
             user_queries=self.queries.get(peer.rid, 0),
             oldest_query=timedelta(days=1 if self.queries.get(peer.rid) else 0),
             queue=self.queue.get(peer.rid, 0),
@@ -130,6 +133,10 @@ class MemoryDatabases:
         self.change()
         self.joined.pop(peer.rid, None)
         self.parts.pop(peer.rid, None)
+
+    def drop_broken_tables(self, login: Login, peer: Peer) -> None:
+        self.change()
+        self.broken.pop(peer.rid, None)
 
     def evict(self, login: Login, rid: str, survivors: Sequence[Peer]) -> None:
         self.change()

@@ -73,6 +73,29 @@ def test_a_database_that_a_replica_lost_is_brought_back(lake: Stage, on_one: str
     lake.run(lambda: with_database(lake, "shop") == everyone(lake))
 
 
+def test_broken_tables_of_a_new_replica_do_not_stop_a_change(lake: Stage) -> None:
+    old = lake.serving("main")
+    lake.edit("main", restartToken="a")
+    lake.run(lambda: len(lake.status("main")["replicas"]) == 4)
+    new = {replica["rid"] for replica in lake.status("main")["replicas"]} - old
+    lake.databases.broken = {rid: ["shop_broken_tables"] for rid in new}
+    lake.run(lambda: lake.serving("main") == new)
+    assert lake.databases.broken == {}
+
+
+def test_the_user_decides_about_broken_tables_of_a_replica_that_served(
+    lake: Stage, on_one: str
+) -> None:
+    remedy = "DROP DATABASE IF EXISTS `shop_broken_tables` ON CLUSTER 'all_groups.default'"
+    lake.databases.broken[on_one] = ["shop_broken_tables"]
+    lake.run(lambda: remedy in conditions(lake).get("DatabasesShared", ""))
+    lake.edit("main", restartToken="a")
+    lake.run(lambda: lake.status("main")["op"]["reason"] == "PartsNotProven")
+    assert remedy in lake.status("main")["op"]["message"]
+    del lake.databases.broken[on_one]
+    lake.run_until_running("main")
+
+
 def conditions(lake: Stage) -> dict[str, str]:
     return {c["type"]: c["message"] for c in lake.status("main")["conditions"]}
 
