@@ -27,6 +27,7 @@ class DatabaseCarrier:
 
     def left(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
         """Raises SqlError for objects that cannot be copied."""
+        self.check_named_collections(login, leaver, taker)
         found = {**self.databases(login, leaver, taker), **self.objects(login, leaver, taker)}
         closed = sorted(name for name, definition in found.items() if HIDDEN in definition)
         if closed:
@@ -36,6 +37,19 @@ class DatabaseCarrier:
                 " service"
             )
         return sorted(found)
+
+    def check_named_collections(self, login: Login, leaver: Peer, taker: Peer) -> None:
+        """Each server keeps them on its own volume, and does not reveal their values."""
+        here, there = (
+            {row["name"] for row in self.rows(login, peer, statements.NAMED_COLLECTIONS)}
+            for peer in (leaver, taker)
+        )
+        if missing := sorted(here - there):
+            raise SqlError(
+                f"named collections are missing on replica {taker.rid}: {', '.join(missing)}; run"
+                " CREATE NAMED COLLECTION IF NOT EXISTS ... ON CLUSTER 'all_groups.default' for"
+                " each"
+            )
 
     def carry(self, login: Login, warehouse: Warehouse, leaver: Peer, taker: Peer) -> None:
         for name, definition in self.databases(login, leaver, taker).items():

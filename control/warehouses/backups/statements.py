@@ -20,7 +20,7 @@ SELECT name, engine = 'Replicated' AS replicated FROM system.databases
 WHERE engine IN ('Replicated', 'Atomic', 'Ordinary') AND name != 'system'
     AND (NOT ({FOR_BROKEN_TABLES}) OR name IN ({WITH_BROKEN_TABLES}))
 ORDER BY name FORMAT JSONEachRow
-"""  # noqa: S608 (only constants)
+"""  # noqa: S608 - all names are constants
 
 
 OPERATION = """

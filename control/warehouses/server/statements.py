@@ -19,7 +19,7 @@ FOR_BROKEN_TABLES = " OR ".join(
 WITH_BROKEN_TABLES = f"""
 SELECT DISTINCT database FROM system.tables
 WHERE database IN (SELECT name FROM system.databases WHERE {FOR_BROKEN_TABLES})
-"""  # noqa: S608 (only constants)
+"""  # noqa: S608 - all names are constants
 
 # system.replicas is read once, because each read visits every replicated table.
 # The log pointer is 0 until a new replica has created all tables, so it is read before them.
@@ -44,7 +44,7 @@ SELECT
             FROM system.processes)) AS queries,
     (SELECT countIf(status IN ('CREATING_BACKUP', 'RESTORING')) FROM system.backups) AS backups
 FORMAT JSONEachRow
-"""  # noqa: S608 (only constants)
+"""  # noqa: S608 - all names are constants
 
 DATABASE_ENGINES = """
 SELECT name, engine, toString(uuid) AS uuid, engine_full,
@@ -73,6 +73,8 @@ SELECT database || '.' || name AS name FROM system.tables
 WHERE database NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA')
 FORMAT JSONEachRow
 """
+
+NAMED_COLLECTIONS = "SELECT name FROM system.named_collections FORMAT JSONEachRow"
 
 # Views store their rows in their own tables, whose names start with a dot.
 LOCAL_OBJECTS = """

@@ -79,6 +79,22 @@ def test_a_replica_that_alone_has_rows_or_a_secret_is_kept(
         databases.databases_left(LOGIN, *peers)
 
 
+def test_a_replica_that_alone_has_a_named_collection_is_kept(
+    warehouse: Mapping[str, Server], peers: tuple[Peer, Peer]
+) -> None:
+    a, databases = warehouse["a"], SqlDatabases(HttpSql())
+    for peer in peers:
+        databases.join(LOGIN, LAKE, peer, [])
+    a.query("CREATE NAMED COLLECTION orders AS password = 'y'")
+    with pytest.raises(SqlError, match="named collections are missing on replica b: orders;"):
+        databases.databases_left(LOGIN, *peers)
+    a.query(
+        "CREATE NAMED COLLECTION IF NOT EXISTS orders ON CLUSTER 'all_groups.default'"
+        " AS password = 'y'"
+    )
+    assert databases.databases_left(LOGIN, *peers) == []
+
+
 def test_a_database_of_elsewhere_stays_what_it_is() -> None:
     from control.controller.clickhouse.database_copying import external
 
