@@ -20,7 +20,8 @@ from control.warehouses.server import sharing_statements, statements
 HIDDEN = "[HIDDEN]"
 WITHOUT_ROWS = ("View", "MaterializedView", "Dictionary")
 BRIEFLY = {"receive_timeout": 10}
-"""How many seconds to wait until a replica has created the tables."""
+"""Seconds to wait for the tables. The statement outlives a client that gives up, by default for 5
+minutes, and blocks reads of `system.databases.engine_full` on that replica."""
 
 
 class NotShareableError(SqlError):
@@ -50,8 +51,13 @@ class DatabaseSharing:
         self.move_rows(login, peer, name, aside, tables)
         self.drop_here(login, peer, aside)
         for other in others:
-            with suppress(SqlError):  # a slow replica gets its tables later
-                self.sql.run(login, other.address, statements.sync_database(name), BRIEFLY)
+            self.await_tables(login, other, [name])
+
+    def await_tables(self, login: Login, peer: Peer, names: Iterable[str]) -> None:
+        """Briefly. A slow replica creates them later, and the probe shows when it is done."""
+        with suppress(SqlError):
+            for name in names:
+                self.sql.run(login, peer.address, statements.sync_database(name), BRIEFLY)
 
     def define(
         self,

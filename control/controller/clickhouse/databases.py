@@ -71,7 +71,7 @@ class SqlDatabases:
         return self.sql.rows(login, peer.address, statements.DATABASE_ENGINES)
 
     def join(self, login: Login, warehouse: Warehouse, peer: Peer, others: Sequence[Peer]) -> None:
-        """Create the databases of the warehouse on a replica, and wait until their tables exist."""
+        """Create the databases of the warehouse on a replica. It creates their tables itself."""
         own = {row["name"]: row for row in self.engines(login, peer)}
         self.remove_default_database(login, peer, own.get(DEFAULT_DATABASE))
         self.sql.run(login, peer.address, statements.create_default(warehouse))
@@ -80,8 +80,7 @@ class SqlDatabases:
             if row["name"] not in own and row["name"] != DEFAULT_DATABASE and path:
                 statement = statements.create_database(row["name"], row["uuid"], path)
                 self.sql.run(login, peer.address, statement)
-        for name in self.names(login, peer):
-            self.sql.run(login, peer.address, statements.sync_database(name))
+        self.sharing.await_tables(login, peer, self.names(login, peer))
 
     def remove_default_database(self, login: Login, peer: Peer, found: Row | None) -> None:
         """A server creates an ordinary `default` database when it first starts."""

@@ -76,10 +76,9 @@ def recovered(pair: tuple[Server, Server]) -> tuple[Server, Server]:
 
 def test_a_database_is_incomplete_until_all_its_tables_exist(pair: tuple[Server, Server]) -> None:
     a, b = pair
-    create = create_shop()
-    run(a, SOURCE, create, "CREATE TABLE shop.sales (n UInt64) ENGINE = URL(source)")
-    run(b, create)
-    wait_for(lambda: "Error on initialization of shop" in b.log(), within_s=20, what="an attempt")
+    run(a, SOURCE, create_shop(), "CREATE TABLE shop.sales (n UInt64) ENGINE = URL(source)")
+    DATABASES.join(LOGIN, LAKE, peer(b), [peer(a)])
+    assert DATABASES.names(LOGIN, peer(b)) == ["default", "shop"]
     assert (probe(a).incomplete_databases, probe(b).incomplete_databases) == ((), ("shop",))
     run(b, SOURCE)
     wait_for(lambda: not probe(b).incomplete_databases, within_s=20, what="all tables")
