@@ -161,12 +161,14 @@ def report(bare: Bare, controlled: Controlled, services: int) -> None:
     objects, bare_objects = bare.objects / took_s, bare.objects / bare.took_s
     ratio = bare.took_s / took_s
     print(f"controller: {services} services run after {took_s:.1f} s")
-    print(f"objects a second: {objects:.1f}; bare client {bare_objects:.1f}; ratio {ratio:.2f}")
+    print(
+        f"objects a second: {objects:.1f}; bare client {bare_objects:.1f}; ratio {ratio:.2f}"
+        f" (goal {GOAL_RATIO})"
+    )
     writes = controlled.writes / took_s
     print(
         f"writes a second: {writes:.1f} ({controlled.writes}, with finalizers, labels, status and"
         f" events); bare client {bare_objects:.1f}; ratio {writes / bare_objects:.2f}"
-        f" (goal {GOAL_RATIO})"
     )
     print(f"memory of the controller: {controlled.memory_mib:.0f} MiB (goal {GOAL_MIB})")
     print(f"reaction to one change: {controlled.reaction_s:.3f} s (goal {GOAL_REACTION_S})")
