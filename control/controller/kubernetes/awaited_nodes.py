@@ -16,11 +16,11 @@ SCALE_UP = ("Nominated", "TriggeredScaleUp")
 ASKED_ABOUT_AFTER = timedelta(minutes=2)
 """Far below the time limit that a new node extends, so earlier checks are not needed."""
 
-ANSWER_COUNTS = timedelta(seconds=15)
+QUERY_AGAIN_AFTER = timedelta(seconds=15)
 """The API server reads all events of the namespace for a response, so passes share it."""
 
-ANSWER_EXPIRES = timedelta(minutes=2)
-"""Until then, passes use the last answer instead of waiting for a slow query of another pass."""
+USABLE_DURING_QUERY = timedelta(minutes=2)
+"""For this long, passes use the last answer instead of waiting for a slow query of another pass."""
 
 Document = Mapping[str, Any]
 
@@ -58,11 +58,11 @@ class AwaitedNodes:
         return waiting & self.awaited(namespace) if waiting else waiting
 
     def awaited(self, namespace: str) -> frozenset[str]:
-        last = self.recent(namespace, ANSWER_EXPIRES)
+        last = self.recent(namespace, USABLE_DURING_QUERY)
         if last is not None and self.lock.locked():
             return last.pods()
         with self.lock:
-            answer = self.recent(namespace, ANSWER_COUNTS) or self.query(namespace)
+            answer = self.recent(namespace, QUERY_AGAIN_AFTER) or self.query(namespace)
             self.answers[namespace] = answer
         return answer.pods()
 

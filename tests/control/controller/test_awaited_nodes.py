@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from control.controller.kubernetes.awaited_nodes import ANSWER_COUNTS, AwaitedNodes
+from control.controller.kubernetes.awaited_nodes import QUERY_AGAIN_AFTER, AwaitedNodes
 from control.controller.kubernetes.client import KubeError
 
 PENDING = {
@@ -60,13 +60,13 @@ def test_passes_share_a_failed_query_and_retry_it_later(events):
         with pytest.raises(KubeError, match="timed out"):
             events.awaited()
     assert events.queries == 1
-    events.error, events.now = None, events.now + ANSWER_COUNTS
+    events.error, events.now = None, events.now + QUERY_AGAIN_AFTER
     assert events.awaited() == {"a-0"}
 
 
 def test_a_pass_uses_the_last_answer_while_another_waits_for_the_next(events, workers):
     events.awaited()
-    events.now += ANSWER_COUNTS
+    events.now += QUERY_AGAIN_AFTER
     start_slow_query(events, workers)
     assert workers.submit(events.awaited).result(10) == {"a-0"}
 
