@@ -1,18 +1,25 @@
-# make up    everything from a bare machine to SQL      make test   all checks and tests      make down   leave nothing
-# make up CLOUD=gcp    the same on a local Google Cloud; needs root or port 80
+# make up      from a bare machine to SQL             make down            leave nothing
+#   CLOUD=gcp            on a local Google Cloud; needs root or port 80
+#   CLICKHOUSE=genuine   with the official server and Keeper; also for the tests
+# make check   lint, types and the fast tests         make test            also on a running stack
+# make suite NAME=...   one of tests/suites.toml      make test-all        everything
 PYTHON ?= python3
 VENV := .venv
 BYOC := $(VENV)/bin/byoc
-JOBS ?= $(shell nproc)
+RUN_TESTS := $(VENV)/bin/python -m tests.suites
 CLOUD ?= aws
 STACK := $(if $(filter gcp,$(CLOUD)),local-gcp,local)
 
 # Every command starts many short Python processes: they read what the first of them compiled.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: up down test check programs lint venv lock clean
+ifdef CLICKHOUSE
+export BYOC_CLICKHOUSE := $(CLICKHOUSE)
+endif
 
-up: venv
+.PHONY: up down machine check test test-all suite programs lint venv lock clean
+
+up: machine venv
 	$(BYOC) local up --cloud $(CLOUD)
 	$(BYOC) up --stack $(STACK) --yes
 	$(BYOC) status --stack $(STACK)
@@ -21,17 +28,21 @@ up: venv
 down: venv
 	$(BYOC) local down
 
-# Without the files in tests/slow.txt, each of which takes more than 3 seconds.
-check: venv lint
-	$(VENV)/bin/pytest -n $(JOBS) --dist loadgroup -m "not engine and not cluster and not stack" @tests/slow.txt tests
+machine:
+	@$(PYTHON) -m local.machine
 
-# One worker more than cores; tests/distribution.py says why.
-test: venv
-	$(MAKE) --no-print-directory --jobs=2 lint programs
-	$(VENV)/bin/pytest -n $$(($(JOBS) + 1)) --dist loadgroup --no-loadscope-reorder tests
+check: venv
+	@$(RUN_TESTS) check
 
+test test-all: machine venv
+	@$(RUN_TESTS) $@
+
+suite: machine venv
+	@$(RUN_TESTS) suite $(NAME)
+
+# Downloads or builds now what the suites would get when they start.
 programs: venv
-	$(VENV)/bin/python -m tests.build_programs
+	@$(RUN_TESTS) programs
 
 lint: venv
 	$(VENV)/bin/ruff format --check .

@@ -1,4 +1,6 @@
 # The deployment that `make up` builds on the local cloud.
+# The passphrase of local stacks is public. Put no real secret into this file.
+encryptionsalt: v1:XenPbFJgCQc=:v1:fZzm5DWinfgOCOPk:vNIYqI3JecLYrj9eYoaNselgKcLaCg==
 config:
   byoc:name: local
   byoc:region: us-east-1
@@ -33,9 +35,10 @@ config:
     tlsSecret: ingress-tls # from the local authority
   byoc:monitoring:
     grafana: false # no package registry has it
-    longTerm: false # true runs Thanos, as soon as it is built in the background
+    kubeStateMetrics: false # `byoc local enable-all` turns on the add-ons
+    longTerm: false
   byoc:tailscale:
-    enabled: true
+    enabled: false
     loginServer: https://192.0.2.1 # the local coordination server
     authKeyFile: .byoc/local/secrets/tailscale-auth-key
   byoc:tags:

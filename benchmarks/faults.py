@@ -6,18 +6,16 @@ Each course is throttled, broken, blind after creation, losing answers, or kille
 from __future__ import annotations
 
 import argparse
-import os
 import random
 import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from local.cache import cache_dir
-from local.go_tools import PULUMI, ensure_built
 from tests.faults.faults import Fault, Rates
 from tests.faults.lives import Course, convergence
 from tests.local.aws.cloud import started_local_aws
+from tests.programs import program
 from tests.shapes.life import Account
 
 WRITES = 90
@@ -29,7 +27,7 @@ def main() -> None:
     parser.add_argument("--courses", type=int, default=12)
     parser.add_argument("--seed", type=int, default=0)
     given = parser.parse_args()
-    cli = ensure_built(PULUMI, cache_dir(os.environ), os.environ, say)
+    cli = Path(program("pulumi"))
     failed = 0
     with tempfile.TemporaryDirectory() as folder, started_local_aws(Path(folder)) as aws:
         account = Account.of(aws, Path(folder), cli)

@@ -17,8 +17,8 @@ from pathlib import Path
 
 import psutil
 
-from local.cache import cache_dir
 from local.clickhouse.engine import provision
+from local.instance import ClickHouse
 from tests.local.clickhouse.collected import Kube, agent_of, manager_of, pod_log
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import QueryError, Server, ended_afterwards
@@ -62,7 +62,7 @@ def main() -> None:
 
 
 def server_in(folder: Path) -> Server:
-    engine = provision(cache_dir(os.environ), os.environ, print)
+    engine = provision(os.environ, print, ClickHouse.AUTO)
     return Server(
         program=engine.server,
         config_file=write_server(folder / "server"),

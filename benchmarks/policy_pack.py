@@ -6,7 +6,6 @@ It brings its own AWS: the local cloud need not be up.
 from __future__ import annotations
 
 import argparse
-import os
 import resource
 import statistics
 import sys
@@ -17,11 +16,10 @@ import yaml
 
 from benchmarks.measure import Run, command, in_turn, report_ratio
 from benchmarks.stack_env import ROOT
-from local.cache import cache_dir
-from local.go_tools import PULUMI, ensure_built
 from tests.local.aws.cloud import LocalAws, started_local_aws
 from tests.local.plugins.aws_project import aws_project
 from tests.local.plugins.project import STACK, Project
+from tests.programs import program
 
 GOAL = 1.20
 WITH, WITHOUT = "preview with the policy pack", "preview without it"
@@ -71,7 +69,7 @@ def used_s() -> float:
 
 def example(folder: Path, aws: LocalAws) -> Project:
     """The example stack, which keeps every rule, as one that has nothing yet."""
-    cli = ensure_built(PULUMI, cache_dir(os.environ), os.environ, tell)
+    cli = Path(program("pulumi"))
     project = aws_project(folder, cli, aws, aws.user_key("ada"))
     project.write(PROGRAM)
     project.configure(yaml.safe_load((ROOT / "Pulumi.aws-example.yaml").read_text())["config"])

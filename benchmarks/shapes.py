@@ -6,16 +6,14 @@ The AWS layers alone, by the genuine engine: what runs in the cluster makes no c
 from __future__ import annotations
 
 import argparse
-import os
 import sys
 import tempfile
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from local.cache import cache_dir
-from local.go_tools import PULUMI, ensure_built
 from tests.local.aws.cloud import started_local_aws
+from tests.programs import program
 from tests.shapes.life import Account, Life, live
 from tests.shapes.shapes import Shape, shapes
 
@@ -28,7 +26,7 @@ def main() -> None:
     parser.add_argument("shapes", nargs="*", help="names of examples; all when left out")
     given = parser.parse_args()
     chosen = [shape for shape in shapes() if not given.shapes or shape.name in given.shapes]
-    cli = ensure_built(PULUMI, cache_dir(os.environ), os.environ, say)
+    cli = Path(program("pulumi"))
     print(f"{'shape':<22} {'resources':>9} {'preview s':>9} {'apply s':>9} {'destroy s':>9}  left")
     failed = False
     with tempfile.TemporaryDirectory() as folder, started_local_aws(Path(folder)) as aws:

@@ -34,8 +34,6 @@ from control.controller.operator import WORKERS
 from control.warehouses.keeper.manifests import keeper_manifests
 from control.warehouses.manifests.replica import replica_manifests
 from control.warehouses.manifests.service import service_manifests
-from local.cache import cache_dir
-from local.go_tools import KUBERNETES, ensure_built
 from tests.kube_api import KubeApi, started_kube_api
 from tests.waiting import wait_for
 
@@ -48,8 +46,7 @@ Definition = create_global_resource(
 @contextmanager
 def simulated_cluster(*, start_s: float = 0) -> Iterator[tuple[Client, KubeApi]]:
     """`start_s` is how long a pod takes from its node to being ready."""
-    binary = ensure_built(KUBERNETES, cache_dir(os.environ), os.environ, print)
-    with tempfile.TemporaryDirectory() as name, started_kube_api(binary, Path(name), "gw0") as api:
+    with tempfile.TemporaryDirectory() as name, started_kube_api(Path(name), "gw0") as api:
         client = Client(KubeConfig.from_file(api.kubeconfig))
         prepare(client)
         with process("benchmarks.simulated_node", api, {START_S: str(start_s)}):

@@ -23,7 +23,7 @@ PHASES = (
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--cold", action="store_true", help="with an empty cache: about 12 minutes")
+    parser.add_argument("--cold", action="store_true", help="with an empty cache: about 6 minutes")
     parser.add_argument("--cloud", type=Cloud, choices=list(Cloud), default=Cloud.AWS)
     given = parser.parse_args()
     cold = given.cold
@@ -40,7 +40,7 @@ def main() -> None:
                 "UV_CACHE_DIR": f"{name}/uv",
             }
         try:
-            print_phases(clone, env, given.cloud, goal_s=900 if cold else 60)
+            print_phases(clone, env, given.cloud, goal_s=480 if cold else 60)
         finally:
             subprocess.run(["make", "down"], cwd=clone, env=env, capture_output=True, check=False)
 

@@ -207,6 +207,7 @@ def create_monitoring(
                 email=email(monitoring),
             ),
             grafana=GrafanaArgs() if monitoring.grafana else None,
+            kube_state_metrics=monitoring.kube_state_metrics,
             telemetry=facts.telemetry,
             await_workloads=config.platform.await_workloads,
             after=platform.foundation,

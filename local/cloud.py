@@ -8,19 +8,21 @@ import fcntl
 import json
 import os
 import secrets
+import shlex
 import shutil
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from importlib.util import find_spec
 from pathlib import Path
 
 import psutil
 
-from local import process
+from local import add_ons, process
 from local.accounts import aws_access
-from local.builds import ensure_building, stop_building
-from local.cache import GIB, cache_dir, require_disk_space
+from local.cache import GIB, require_disk_space
+from local.clickhouse.engine import EngineKind
 from local.control_plane import EMAIL
 from local.environment import stack_environment, turn_off_debug_log
 from local.errors import LocalError
@@ -31,19 +33,23 @@ from local.genuine_node.requirements import require_genuine_nodes
 from local.google_cloud import TRUSTED, google_access, require_google_cloud
 from local.images import write_image_map
 from local.instance import (
+    ClickHouse,
     Cloud,
     Instance,
     Nodes,
     create_instance,
     find_instance,
+    record_instance,
     state_dir,
     write_atomically,
 )
-from local.internet.servers import prepare_internet, start_internet, stop_internet
+from local.internet.servers import prepare_internet, stop_internet
 from local.internet.tailnet import KEY_FILES
+from local.machine import require_supported, this_machine
+from local.obtain import link
 from local.pki import ensure_pki
 from local.plugin_scripts import write_scripts
-from local.programs import Programs, provision
+from local.programs import REQUIRED, Programs, provision
 from local.servers import (
     CLOUDS,
     CONTROL_PLANE,
@@ -52,7 +58,7 @@ from local.servers import (
     wait_until_healthy,
     write_token_review_kubeconfig,
 )
-from local.stack import ensure_stack, forget_salt
+from local.stack import ensure_stack
 
 Say = Callable[[str], None]
 ACCESS = {Cloud.AWS: aws_access, Cloud.GCP: google_access}
@@ -66,12 +72,14 @@ def up(
     say: Say,
     nodes: Nodes | None = None,
     cloud: Cloud | None = None,
+    clickhouse: ClickHouse | None = None,
 ) -> Instance:
-    """Bring the local cloud to life and return it; what runs already is left alone. `nodes` and
-    `cloud` count for a new one: each keeps its kind.
+    """Bring the local cloud to life and return it; what runs already is left alone. `nodes`,
+    `cloud` and `clickhouse` count for a new one: each keeps its kind.
 
     Raises LocalError with what is wrong and what to do.
     """
+    require_supported(this_machine(), env)
     with only_one_at_a_time(checkout):
         require_disk_space(checkout, STATE_BYTES, "The local cloud's state")
         if nodes is Nodes.GENUINE:
@@ -79,19 +87,25 @@ def up(
         known = find_instance(checkout)
         if (known.cloud if known and not cloud else cloud) is Cloud.GCP:
             require_google_cloud(checkout, nodes)
-        instance = create_instance(checkout, nodes, cloud)
-        programs = provision(cache_dir(env), env, say, instance.cloud)
+        instance = create_instance(checkout, nodes, cloud, clickhouse)
+        try:
+            programs = provision(env, say, instance.cloud, instance.clickhouse)
+        except LocalError:
+            if known is None:  # the next attempt may ask for another kind
+                shutil.rmtree(instance.state_dir)
+            raise
+        if programs.engine.kind is EngineKind.GENUINE:  # ZooKeeper cannot read Keeper's volumes
+            record_instance(replace(instance, clickhouse=ClickHouse.GENUINE))
         genuine_nodes = provision_nodes(instance, env, say)
         forget_if_memory_is_lost(instance, say)
         prepare_files(instance, programs, env)
-        start_servers(instance, programs, env, say)
+        start_servers(instance, env, say)
         access = ACCESS[instance.cloud](instance, env)
         if genuine_nodes:
             genuine.write_plans(instance, genuine_nodes, access)
-        start_nodes(instance, programs, env, say)
-        ensure_building(instance, env)
-        start_internet(instance, env)
-        variables = stack_environment(instance, Path(programs.pulumi.path or "pulumi"), access)
+        add_ons.resume(instance, env, say)
+        start_nodes(instance, env, say)
+        variables = stack_environment(instance, programs.required["pulumi"].path, access)
         write_atomically(instance.env_file, json.dumps(variables, indent=1), mode=0o600)
         ensure_stack(instance, variables, env)
         trusted = {name: variables[name] for name in [TRUSTED] if name in variables}
@@ -107,7 +121,6 @@ def down(checkout: Path, say: Say) -> None:
             stop_servers(instance, say)
         end_leftovers(state_dir(checkout))
         shutil.rmtree(state_dir(checkout), ignore_errors=True)
-        forget_salt(checkout)
         shutil.rmtree(state_dir(checkout).parent, ignore_errors=True)
 
 
@@ -117,10 +130,11 @@ def reset(
     say: Say,
     nodes: Nodes | None = None,
     cloud: Cloud | None = None,
+    clickhouse: ClickHouse | None = None,
 ) -> Instance:
-    """Start over with an empty cloud and no stack; built programs stay in the cache."""
+    """Start over with an empty cloud and no stack; programs stay in the cache."""
     down(checkout, say)
-    return up(checkout, env, say, nodes, cloud)
+    return up(checkout, env, say, nodes, cloud, clickhouse)
 
 
 @contextlib.contextmanager
@@ -163,7 +177,7 @@ def forget_if_memory_is_lost(instance: Instance, say: Say) -> None:
 def provision_nodes(instance: Instance, env: Mapping[str, str], say: Say) -> NodePrograms | None:
     if instance.nodes is Nodes.PROCESS:
         return None
-    return provision_genuine(cache_dir(env), env, say)
+    return provision_genuine(env, say)
 
 
 def prepare_files(instance: Instance, programs: Programs, env: Mapping[str, str]) -> None:
@@ -177,32 +191,35 @@ def prepare_files(instance: Instance, programs: Programs, env: Mapping[str, str]
             kubelet_names=instance.kubelet_names,
         )
     write_token_review_kubeconfig(instance)
-    ensure_secret(instance.passphrase_file)
     ensure_secret(instance.administrator_password_file)
     write_welcome(instance)
     for file in KEY_FILES.values():
         ensure_secret(instance.secrets_dir / file, prefix="tskey-auth-")
     prepare_internet(instance)
-    write_image_map(instance, programs, cache_dir(env))
+    for tool in REQUIRED:
+        link(tool, programs.required[tool.name], instance.programs_dir / tool.name)
+    write_image_map(instance, programs, env)
+    kubectl = shlex.quote(str(instance.programs_dir / "kubernetes" / "kubectl"))
+    write_atomically(instance.bin_dir / "kubectl", f'#!/bin/sh\nexec {kubectl} "$@"\n', mode=0o755)
     write_scripts(instance.bin_dir, instance.pulumi_home, env)
     turn_off_debug_log(instance.pulumi_home)
     records = [program.to_record() for program in programs.listed()]
     write_atomically(instance.state_dir / "programs.json", json.dumps(records, indent=1))
 
 
-def start_servers(instance: Instance, programs: Programs, env: Mapping[str, str], say: Say) -> None:
+def start_servers(instance: Instance, env: Mapping[str, str], say: Say) -> None:
     """The cloud and Kubernetes side by side; nodes need both. Genuine nodes end with the network
     that the control plane made."""
     first, *nodes = genuine.servers_behind_aws(instance)
     made = process.find(first.name, instance.state_dir / "run")
     if instance.nodes is Nodes.GENUINE and not made:
         stop_nodes(instance, nodes, say)
-    start_together((CLOUDS[instance.cloud], first), instance, programs, env, say)
+    start_together((CLOUDS[instance.cloud], first), instance, env, say)
 
 
-def start_nodes(instance: Instance, programs: Programs, env: Mapping[str, str], say: Say) -> None:
+def start_nodes(instance: Instance, env: Mapping[str, str], say: Say) -> None:
     _, *nodes = genuine.servers_behind_aws(instance)
-    start_together(nodes, instance, programs, env, say)
+    start_together(nodes, instance, env, say)
 
 
 def start_control_plane(instance: Instance, env: Mapping[str, str], say: Say) -> None:
@@ -210,26 +227,19 @@ def start_control_plane(instance: Instance, env: Mapping[str, str], say: Say) ->
     if find_spec("uvicorn") is None:
         say('no control plane: it needs pip install "clickhouse-byoc[server]"')
         return
-    ensure_started(CONTROL_PLANE, instance, Path(), env)
+    ensure_started(CONTROL_PLANE, instance, env)
 
 
 def start_together(
-    servers: Sequence[Server],
-    instance: Instance,
-    programs: Programs,
-    env: Mapping[str, str],
-    say: Say,
+    servers: Sequence[Server], instance: Instance, env: Mapping[str, str], say: Say
 ) -> None:
-    server_env = dict(env)
-    if programs.bubblewrap.path:
-        folder = str(Path(programs.bubblewrap.path).parent)
-        server_env["PATH"] = f"{server_env.get('PATH', '')}:{folder}"
+    bubblewrap = instance.programs_dir / "bubblewrap"
+    server_env = {**env, "PATH": f"{env.get('PATH', '')}:{bubblewrap}"}
 
     def start(server: Server) -> None:
         started_s = time.monotonic()
         known = process.find(server.name, instance.state_dir / "run")
-        program = Path(programs.kubernetes.path or "")
-        running = ensure_started(server, instance, program, server_env)
+        running = ensure_started(server, instance, server_env)
         wait_until_healthy(server, instance, running)
         if not known:
             address, port = server.address(instance)
@@ -242,7 +252,6 @@ def start_together(
 def stop_servers(instance: Instance, say: Say) -> None:
     """The nodes first, so that they stop their pods in order; the others do not depend on each
     other."""
-    stop_building(instance)
     first, *nodes = genuine.servers_behind_aws(instance)
     stop_nodes(instance, nodes, say)
     stop_internet(instance)

@@ -17,7 +17,7 @@ from typing import Annotated, Any, ParamSpec
 import typer
 
 from local.errors import LocalError
-from local.instance import Cloud, Instance, Nodes, find_instance
+from local.instance import ClickHouse, Cloud, Instance, Nodes, find_instance
 
 app = typer.Typer(
     name="local",
@@ -77,15 +77,26 @@ CloudOption = Annotated[
     ),
 ]
 
+ClickHouseOption = Annotated[
+    ClickHouse | None,
+    typer.Option(
+        envvar="BYOC_CLICKHOUSE",
+        help="Which server to run: `genuine` downloads the official server and Keeper; `auto`"
+        " (default) does so only where the embedded engine cannot run.",
+    ),
+]
+
 
 @app.command()
 @answering
-def up(nodes: NodesOption = None, cloud: CloudOption = None) -> None:
+def up(
+    nodes: NodesOption = None, cloud: CloudOption = None, clickhouse: ClickHouseOption = None
+) -> None:
     """Install missing parts and start the local cloud. Safe to run again."""
     from local import cloud as life
     from local.process import current_env
 
-    instance = life.up(main_checkout(), current_env(), progress(), nodes, cloud)
+    instance = life.up(main_checkout(), current_env(), progress(), nodes, cloud, clickhouse)
     typer.echo(f"The local cloud is up at 127.{instance.block}.0.0/16.", err=True)
     typer.echo('To use pulumi and kubectl directly: eval "$(byoc local env)"', err=True)
 
@@ -93,7 +104,7 @@ def up(nodes: NodesOption = None, cloud: CloudOption = None) -> None:
 @app.command()
 @answering
 def down() -> None:
-    """Stop the local cloud and delete its files. Built programs stay cached."""
+    """Stop the local cloud and delete its files. Programs stay cached."""
     from local import cloud
 
     cloud.down(main_checkout(), progress())
@@ -101,12 +112,14 @@ def down() -> None:
 
 @app.command()
 @answering
-def reset(nodes: NodesOption = None, cloud: CloudOption = None) -> None:
+def reset(
+    nodes: NodesOption = None, cloud: CloudOption = None, clickhouse: ClickHouseOption = None
+) -> None:
     """Restart with an empty cloud and no stack."""
     from local import cloud as life
     from local.process import current_env
 
-    life.reset(main_checkout(), current_env(), progress(), nodes, cloud)
+    life.reset(main_checkout(), current_env(), progress(), nodes, cloud, clickhouse)
 
 
 @app.command()
@@ -205,14 +218,14 @@ def tailnet(
     command: Annotated[list[str], typer.Argument(help="Command and arguments, after `--`.")],
 ) -> None:
     """Run a command as an engineer in the local tailnet. It must honor the proxy variables."""
-    from local.cache import cache_dir
-    from local.go_tools import TAILSCALE, ensure_built
+    from local.add_ons import install
+    from local.catalog import TAILSCALE
     from local.internet.workstation import joined
 
     instance = this_instance()
     if shutil.which(command[0]) is None:
         raise LocalError(f"There is no program {command[0]}.", "Use one on PATH, such as curl.")
-    programs = ensure_built(TAILSCALE, cache_dir(os.environ), os.environ, progress()).parent
+    programs = install(TAILSCALE, instance, os.environ, progress())
     with joined(instance, programs) as proxy:
         direct = {k: v for k, v in os.environ.items() if not k.lower().endswith("_proxy")}
         proxies = dict.fromkeys(("http_proxy", "https_proxy"), f"http://{proxy}")
@@ -222,7 +235,7 @@ def tailnet(
 @app.command()
 @answering
 def enable_all() -> None:
-    """Turn on stored logs, long-term metrics, DNS records and ACME in the local stack file."""
+    """Turn on all add-ons in the local stack file: logs, more metrics, DNS, ACME and Tailscale."""
     from local import optional_parts
     from local.environment import applied
     from local.process import without_cloud_settings

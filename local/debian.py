@@ -9,9 +9,11 @@ import re
 import shutil
 import subprocess
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
 from enum import StrEnum
 from fcntl import LOCK_EX, flock
 from pathlib import Path
+from typing import ClassVar
 
 from local.cache import building
 from local.errors import LocalError
@@ -36,6 +38,24 @@ INSTALLED = {Scope.WITH_MISSING: "/var/lib/dpkg/status", Scope.WITH_DEPENDENCIES
 """What apt takes for installed, and leaves out."""
 
 
+@dataclass(frozen=True, kw_only=True)
+class DebianPackage:
+    """The source of a program, in the version of the machine's distribution."""
+
+    origin: ClassVar[str] = "Debian's package"
+    version: ClassVar[str] = ""
+
+    name: str
+    executable: str
+    scope: Scope = Scope.THESE
+
+    def program(self, cache: Path) -> Path:
+        return folder_of([self.name], cache, self.scope) / self.executable
+
+    def fetch(self, cache: Path, env: Mapping[str, str], say: Say) -> None:
+        fetch([self.name], cache, env=env, say=say, scope=self.scope)
+
+
 def fetch(
     names: Sequence[str],
     cache: Path,
@@ -49,7 +69,7 @@ def fetch(
     Raises LocalError where apt is not there or does not have them.
     """
     wanted = sorted(set(names))
-    target = cache / "debian" / (folder_name(wanted) + scope.value)
+    target = folder_of(wanted, cache, scope)
     if target.exists():
         return target
     require_apt(wanted, env)
@@ -61,6 +81,10 @@ def fetch(
                 unpack(archive, draft, env)
             keep_links_inside(draft)
     return target
+
+
+def folder_of(names: Sequence[str], cache: Path, scope: Scope) -> Path:
+    return cache / "debian" / (folder_name(names) + scope.value)
 
 
 def folder_name(names: Sequence[str]) -> str:
@@ -105,6 +129,14 @@ def keep_links_inside(folder: Path) -> None:
             if inside.exists() or inside.is_symlink():
                 path.unlink()
                 path.symlink_to(os.path.relpath(inside, path.parent))
+
+
+def libraries_beside(program: str) -> dict[str, str]:
+    """The variable with which a program finds the libraries that were unpacked with it."""
+    usr = Path(program).parent.parent
+    is_unpacked = usr.name == "usr" and usr.parent != Path("/")
+    folders = [str(folder) for folder in (usr / "lib").glob("*-linux-gnu*") if is_unpacked]
+    return {"LD_LIBRARY_PATH": ":".join(folders)} if folders else {}
 
 
 class PrivateApt:

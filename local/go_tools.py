@@ -1,24 +1,23 @@
-"""Programs that no package registry ships, built from their Go modules into the cache."""
+"""The last source of a program: a build from its Go module into the cache."""
 
 from __future__ import annotations
 
+import fcntl
 import hashlib
 import json
 import shutil
-import signal
 import subprocess
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import ClassVar
 
 from local.cache import GIB, building, require_disk_space
 from local.errors import LocalError
 
 TOOLS_FOLDER = Path(__file__).parent / "tools"
 HEARTBEAT_S = 20
-STOPS_WITHIN_S = 3
-LOCK_IS_TAKEN_WITHIN_S = 2
 COMPILER_FLAGS = "-dwarf=false -c=1"
 """The linker drops debug information anyway, and packages are already compiled in parallel."""
 BUILD_ENVIRONMENT = {
@@ -34,6 +33,8 @@ BUILD_ENVIRONMENT = {
 class GoTool:
     """A program pinned by the go.mod and go.sum in `local/tools/<folder>`; `package` starts with
     "./" where its source is there too."""
+
+    origin: ClassVar[str] = "built from its Go module"
 
     name: str
     version: str
@@ -74,6 +75,23 @@ class GoTool:
     def target(self, cache: Path) -> Path:
         return cache / "tools" / f"{self.name}-{self.version}-{self.digest()}"
 
+    def program(self, cache: Path) -> Path:
+        return self.target(cache) / self.name
+
+    def fetch(self, cache: Path, env: Mapping[str, str], say: Callable[[str], None]) -> None:
+        """One build at a time: each uses all cores, and the next reuses the compiled packages."""
+        require_go(self, env)
+        require_disk_space(cache, 3 * GIB, f"Building {self.name}")
+        with building(self.target(cache)) as draft, (cache / "tools" / ".lock").open("w") as turn:
+            if draft is None:
+                return
+            try:
+                fcntl.flock(turn, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                say(f"{self.name} {self.version}: waiting for another build to end")
+                fcntl.flock(turn, fcntl.LOCK_EX)
+            build(self, draft, env, say)
+
 
 def version_flags(package: str, **values: str) -> str:
     return " ".join(["-s -w", *(f"-X {package}.{name}={value}" for name, value in values.items())])
@@ -89,7 +107,7 @@ PULUMI = GoTool(
     link_flags=version_flags(
         "github.com/pulumi/pulumi/sdk/v3/go/common/version", Version="v3.255.0"
     ),
-    expected_s=480,
+    expected_s=240,
     hot_packages=(
         *GRPC,
         "github.com/json-iterator/go",
@@ -100,47 +118,19 @@ PULUMI = GoTool(
         "gopkg.in/yaml.v3",
     ),
 )
-KUBERNETES = GoTool(
-    name="byoc-kubernetes",
-    version="1.35.4",
-    folder="kubernetes",
-    package=".",
-    link_flags=version_flags(
-        "k8s.io/component-base/version", gitVersion="v1.35.4", gitMajor="1", gitMinor="35"
-    ),
-    expected_s=480,
-    hot_packages=(
-        *GRPC,
-        "github.com/json-iterator/go",
-        "go.etcd.io/bbolt",
-        "go.yaml.in/yaml",
-        "k8s.io/apimachinery",
-        "k8s.io/kube-openapi",
-        "sigs.k8s.io/json",
-        "sigs.k8s.io/structured-merge-diff",
-    ),
-)
-NODE = replace(KUBERNETES, name="byoc-node", package="./node", expected_s=120)
 COREDNS = GoTool(
     name="coredns",
     version="1.12.2",
-    folder="kubernetes",
+    folder="node",
     package="./coredns",
     link_flags="-s -w",
     expected_s=60,
-    hot_packages=KUBERNETES.hot_packages,  # so that they share compiled packages
 )
-PAUSE = replace(COREDNS, name="pause", version="1", package="./pause", expected_s=60)
+NETWORK_POLICIES = replace(
+    COREDNS, name="network-policies", version="0.8.0", package="./network-policies"
+)
+PAUSE = replace(COREDNS, name="pause", version="1", package="./pause", expected_s=5)
 """These three are for genuine nodes alone."""
-ACTIONLINT = GoTool(
-    name="actionlint",
-    version="1.7.12",
-    folder="actionlint",
-    package="github.com/rhysd/actionlint/cmd/actionlint",
-    link_flags="-s -w",
-    expected_s=60,
-)
-"""Used by tests alone."""
 KUBE_STATE_METRICS = GoTool(
     name="kube-state-metrics",
     version="2.20.0",
@@ -210,54 +200,6 @@ OTEL_COLLECTOR = GoTool(
     expected_s=240,
 )
 """With the components that the agents for logs use."""
-GO_TOOLS = (PULUMI, KUBERNETES)
-
-
-def ensure_built(
-    tool: GoTool, cache: Path, env: Mapping[str, str], say: Callable[[str], None]
-) -> Path:
-    """Return the program's path, building it first if this cache has it not yet. A build of it in
-    the background gives way: on a busy machine it would take hours."""
-    target = tool.target(cache)
-    if not target.exists():
-        require_go(tool, env)
-        require_disk_space(cache, 3 * GIB, f"Building {tool.name}")
-        wanted_file(target).parent.mkdir(parents=True, exist_ok=True)
-        wanted_file(target).touch()
-        with building(target) as draft:
-            wanted_file(target).unlink(missing_ok=True)
-            if draft is not None:
-                build(tool, draft, env, say)
-    return target / tool.name
-
-
-def ensure_built_sometime(
-    tool: GoTool, cache: Path, env: Mapping[str, str], say: Callable[[str], None]
-) -> None:
-    """For a process of low priority, which nobody waits for."""
-    target = tool.target(cache)
-    while not target.exists():
-        require_go(tool, env)
-        require_disk_space(cache, 3 * GIB, f"Building {tool.name}")
-        say(f"{tool.name} {tool.version}: next, once no other process is building it")
-        try:
-            with building(target) as draft:
-                # Whoever asked has gone, or this process would not have got the lock.
-                wanted_file(target).unlink(missing_ok=True)
-                if draft is not None:
-                    build(tool, draft, env, say, is_wanted=wanted_file(target).exists)
-        except GivesWay:
-            say(f"{tool.name}: left to another process, which needs it now")
-            time.sleep(LOCK_IS_TAKEN_WITHIN_S)
-
-
-class GivesWay(Exception):  # noqa: N818 - not an error
-    """Somebody waits for the program that is being built at low priority."""
-
-
-def wanted_file(target: Path) -> Path:
-    """Exists while somebody waits for the program."""
-    return target.parent / f".{target.name}.wanted"
 
 
 def module_source(tool: GoTool, module: str, env: Mapping[str, str]) -> Path:
@@ -284,7 +226,7 @@ def require_go(tool: GoTool, env: Mapping[str, str]) -> None:
         raise LocalError(
             f"{tool.name} {tool.version} has to be built from its Go module, and there is no "
             f"`go` on PATH.",
-            "Install Go 1.26 or newer, or put a ready-made binary on PATH (pulumi only).",
+            "Install Go 1.26 or newer.",
         )
 
 
@@ -293,24 +235,22 @@ def build(
     draft: Path,
     env: Mapping[str, str],
     say: Callable[[str], None],
-    is_wanted: Callable[[], bool] = lambda: False,
 ) -> None:
     started_s = time.monotonic()
-    say(
-        f"{tool.name} {tool.version}: building from its Go module, about "
-        f"{tool.expected_s // 60} min"
-    )
+    minutes = max(1, round(tool.expected_s / 60))
+    say(f"{tool.name} {tool.version}: building from its Go module, about {minutes} min")
     binary = draft if tool.companions else draft / tool.name
     argv = ["go", "build", "-trimpath", "-mod=readonly", "-o", str(binary)]
     argv += tool.compiler_flags()
     argv += ["-tags", tool.build_tags, "-ldflags", tool.link_flags, tool.package, *tool.companions]
-    build_env = {**env, **BUILD_ENVIRONMENT}
+    # Temporary files of a killed compiler are removed with the draft.
+    build_env = {**env, **BUILD_ENVIRONMENT, "GOTMPDIR": str(draft)}
     output = draft / "build.log"
     with output.open("wb") as log:
         process = subprocess.Popen(
             argv, cwd=TOOLS_FOLDER / tool.folder, env=build_env, stdout=log, stderr=log
         )
-        wait_with_heartbeat(process, tool, started_s, say, is_wanted)
+        wait_with_heartbeat(process, tool, started_s, say)
     if process.returncode:
         raise LocalError(
             f"Building {tool.name} failed: {last_error(output)}",
@@ -326,7 +266,6 @@ def wait_with_heartbeat(
     tool: GoTool,
     started_s: float,
     say: Callable[[str], None],
-    is_wanted: Callable[[], bool],
 ) -> None:
     said_s = started_s
     try:
@@ -335,22 +274,10 @@ def wait_with_heartbeat(
                 process.wait(1)
                 return
             except subprocess.TimeoutExpired:
-                if is_wanted():
-                    raise GivesWay from None
                 if time.monotonic() - said_s >= HEARTBEAT_S:
                     said_s = time.monotonic()
                     say(f"{tool.name}: still building, {said_s - started_s:.0f} s")
     finally:
-        if process.poll() is None:
-            stop(process)
-
-
-def stop(process: subprocess.Popen[bytes]) -> None:
-    """An interrupted compiler removes its temporary files, a killed one leaves them."""
-    process.send_signal(signal.SIGINT)
-    try:
-        process.wait(STOPS_WITHIN_S)
-    except subprocess.TimeoutExpired:
         process.kill()
         process.wait()
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import sys
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
@@ -12,9 +13,10 @@ from components.kubernetes.images import IMAGES, LOCAL_CONTROL
 from components.kubernetes.names import ImageName
 from infra.images.contents import LEFT_OUT, PROGRAMS
 from local import control_root
-from local.builds import later_images
+from local.add_ons import add_on_images
+from local.debian import libraries_beside
 from local.instance import Instance, Nodes, write_atomically
-from local.programs import Program, Programs, libraries_beside
+from local.programs import Program, Programs
 from local.prometheus.launcher import needs_launcher
 
 CONTROL_IMAGES = {
@@ -25,7 +27,7 @@ CONTROL_IMAGES = {
 """As stacks name it that were made before the first release, and after it."""
 
 
-def write_image_map(instance: Instance, programs: Programs, cache: Path) -> None:
+def write_image_map(instance: Instance, programs: Programs, env: Mapping[str, str]) -> None:
     if instance.nodes is Nodes.GENUINE:  # their images are links to programs of the machine
         control = interpreter_image(instance.checkout)
     else:
@@ -35,12 +37,10 @@ def write_image_map(instance: Instance, programs: Programs, cache: Path) -> None
         **programs.engine.images(),
         "quay.io/prometheus/prometheus": prometheus_image(programs.prometheus, instance.checkout),
         "quay.io/prometheus/alertmanager": program_image(
-            programs.alertmanager,
-            "/bin/alertmanager",
-            "Install Debian's package prometheus-alertmanager",
+            programs.alertmanager, "/bin/alertmanager"
         ),
         IMAGES[ImageName.HAPROXY].repository: haproxy_image(programs.haproxy),
-        **later_images(instance, cache),
+        **add_on_images(instance, env),
     }
     write_atomically(instance.images_file, json.dumps(images, indent=1))
 
@@ -85,7 +85,7 @@ def outermost(folders: set[str]) -> set[str]:
 
 def prometheus_image(program: Program, checkout: Path) -> dict[str, Any]:
     """Debian's Prometheus cannot look for pods by itself: a launcher does it."""
-    image = program_image(program, "/bin/prometheus", "Install Debian's package prometheus")
+    image = program_image(program, "/bin/prometheus")
     if program.path is None or not needs_launcher(Path(program.path)):
         return image
     launcher = [sys.executable, "-m", "local.prometheus.launcher", program.path]
@@ -98,9 +98,9 @@ def prometheus_image(program: Program, checkout: Path) -> dict[str, Any]:
     }
 
 
-def program_image(program: Program, command: str, remedy: str) -> dict[str, Any]:
+def program_image(program: Program, command: str) -> dict[str, Any]:
     if program.path is None:
-        return {"why_not": f"{program.name} is not on this machine: {program.origin} {remedy}."}
+        return {"why_not": program.origin}
     return {
         "entrypoint": [program.path],
         "commands": {command: [program.path], program.name: [program.path]},
@@ -110,7 +110,7 @@ def program_image(program: Program, command: str, remedy: str) -> dict[str, Any]
 
 
 def haproxy_image(program: Program) -> dict[str, Any]:
-    image = program_image(program, "haproxy", "Install Debian's package haproxy")
+    image = program_image(program, "haproxy")
     if program.path is None:
         return image
     libraries = libraries_beside(program.path)

@@ -45,6 +45,14 @@ class Nodes(StrEnum):
     GENUINE = "genuine"
 
 
+class ClickHouse(StrEnum):
+    """What runs in ClickHouse's pods."""
+
+    AUTO = "auto"
+    """The binary on PATH, else the embedded engine where it can run, else the official release."""
+    GENUINE = "genuine"
+
+
 @dataclass(frozen=True, kw_only=True)
 class Instance:
     """One local cloud. All its servers listen in 127.<block>.0.0/16, on the ports that they have on
@@ -54,6 +62,7 @@ class Instance:
     block: int
     nodes: Nodes = Nodes.PROCESS
     cloud: Cloud = Cloud.AWS
+    clickhouse: ClickHouse = ClickHouse.AUTO
 
     @property
     def stack(self) -> str:
@@ -70,6 +79,11 @@ class Instance:
     @property
     def bin_dir(self) -> Path:
         return self.state_dir / "bin"
+
+    @property
+    def programs_dir(self) -> Path:
+        """A folder of links for each program, to wherever it was found."""
+        return self.state_dir / "programs"
 
     @property
     def pulumi_home(self) -> Path:
@@ -208,17 +222,21 @@ def find_instance(checkout: Path) -> Instance | None:
             block=int(recorded["block"]),
             nodes=Nodes(recorded.get("nodes", Nodes.PROCESS)),
             cloud=Cloud(recorded.get("cloud", Cloud.AWS)),
+            clickhouse=ClickHouse(recorded.get("clickhouse", ClickHouse.AUTO)),
         )
     except (FileNotFoundError, ValueError, KeyError):
         return None
 
 
 def create_instance(
-    checkout: Path, nodes: Nodes | None = None, cloud: Cloud | None = None
+    checkout: Path,
+    nodes: Nodes | None = None,
+    cloud: Cloud | None = None,
+    clickhouse: ClickHouse | None = None,
 ) -> Instance:
     """Return the recorded instance, or claim a free block of addresses and record it.
 
-    Raises LocalError where the recorded instance has other nodes or another cloud than asked for.
+    Raises LocalError where the recorded instance is of another kind than asked for.
     """
     if found := find_instance(checkout):
         if nodes not in (None, found.nodes):
@@ -231,6 +249,11 @@ def create_instance(
                 f"The local cloud of this checkout is {found.cloud}, not {cloud}.",
                 f"`byoc local reset --cloud {cloud}` starts over with an empty cloud.",
             )
+        if clickhouse is ClickHouse.GENUINE and found.clickhouse is not clickhouse:
+            raise LocalError(
+                "The local cloud of this checkout has the embedded ClickHouse engine.",
+                f"`byoc local reset --clickhouse {clickhouse}` starts over with an empty cloud.",
+            )
         return found
     for block in candidate_blocks(checkout):
         if block_is_free(block):
@@ -242,14 +265,20 @@ def create_instance(
             "Stop other local clouds (`byoc local down` in their checkouts), or whatever "
             "listens on 0.0.0.0:6443.",
         )
-    file = instance_file(checkout)
-    file.parent.mkdir(parents=True, exist_ok=True)
     made = Instance(
-        checkout=checkout, block=block, nodes=nodes or Nodes.PROCESS, cloud=cloud or Cloud.AWS
+        checkout=checkout,
+        block=block,
+        nodes=nodes or Nodes.PROCESS,
+        cloud=cloud or Cloud.AWS,
+        clickhouse=clickhouse or ClickHouse.AUTO,
     )
-    record = {"block": block, "nodes": made.nodes, "cloud": made.cloud}
-    write_atomically(file, json.dumps(record))
+    record_instance(made)
     return made
+
+
+def record_instance(instance: Instance) -> None:
+    record = {name: value for name, value in vars(instance).items() if name != "checkout"}
+    write_atomically(instance_file(instance.checkout), json.dumps(record))
 
 
 def candidate_blocks(checkout: Path) -> Iterator[int]:

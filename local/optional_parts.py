@@ -18,6 +18,8 @@ def enable_all(instance: Instance, env: Mapping[str, str]) -> None:
     """Changes the stack file. `env` points Pulumi to the local cloud."""
     zone_key, ensure_zone = ZONES[instance.cloud]
     values = {
+        "tailscale.enabled": "true",
+        "monitoring.kubeStateMetrics": "true",
         "monitoring.longTerm": "true",
         "monitoring.logs.enabled": "true",
         f"endpoints.{zone_key}": ensure_zone(instance),

@@ -3,13 +3,12 @@ well."""
 
 from __future__ import annotations
 
-import os
 import ssl
 import sys
 import time
 import urllib.request
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 
 from local import process
@@ -33,22 +32,27 @@ POLL_S = 0.1
 
 @dataclass(frozen=True, kw_only=True)
 class Server:
-    """One process; `argv` is made from the instance and the path of its program."""
+    """One process of the local cloud."""
 
     name: str
-    argv: Callable[[Instance, Path], list[str]]
+    argv: Callable[[Instance], list[str]]
     health_url: Callable[[Instance], str]
     address: Callable[[Instance], tuple[str, int]]
     ready_within_s: float
     stops_within_s: float
     relayed: bool = False
     """Another part listens at the address and passes connections on."""
-    env: Mapping[str, str] = field(default_factory=dict)
 
 
-def kubernetes_argv(instance: Instance, program: Path) -> list[str]:
+def kubernetes_launcher(programs: Path, etcd: Path) -> list[str]:
+    script = Path(__file__).with_name("kubernetes_launcher.py")
+    return [sys.executable, "-I", "-S", str(script), f"--programs={programs}", f"--etcd={etcd}"]
+
+
+def kubernetes_argv(instance: Instance) -> list[str]:
+    programs = instance.programs_dir
     return [
-        str(program),
+        *kubernetes_launcher(programs / "kubernetes", programs / "etcd" / "etcd"),
         f"--data-dir={instance.state_dir / 'kubernetes'}",
         f"--bind-address={instance.kubernetes_address}",
         f"--pki-dir={instance.pki_dir}",
@@ -57,7 +61,7 @@ def kubernetes_argv(instance: Instance, program: Path) -> list[str]:
     ]
 
 
-def aws_argv(instance: Instance, _program: Path) -> list[str]:
+def aws_argv(instance: Instance) -> list[str]:
     return [
         sys.executable,
         *("-m", "local.aws.server"),
@@ -71,7 +75,7 @@ def aws_argv(instance: Instance, _program: Path) -> list[str]:
     ]
 
 
-def gcp_argv(instance: Instance, _program: Path) -> list[str]:
+def gcp_argv(instance: Instance) -> list[str]:
     return [
         sys.executable,
         *("-m", "local.gcp.server"),
@@ -99,7 +103,7 @@ def cloud_of_nodes(instance: Instance) -> tuple[str, ...]:
             )
 
 
-def kubelet_argv(instance: Instance, _program: Path) -> list[str]:
+def kubelet_argv(instance: Instance) -> list[str]:
     return [
         sys.executable,
         *("-m", "local.kubelet"),
@@ -118,7 +122,7 @@ def kubelet_argv(instance: Instance, _program: Path) -> list[str]:
     ]
 
 
-def control_plane_argv(instance: Instance, _program: Path) -> list[str]:
+def control_plane_argv(instance: Instance) -> list[str]:
     return [
         sys.executable,
         *("-m", "local.control_plane"),
@@ -159,8 +163,6 @@ KUBERNETES = Server(
     address=lambda instance: (instance.kubernetes_address, KUBERNETES_PORT),
     ready_within_s=90,
     stops_within_s=15,
-    # With a thread for each core, Go's scheduler uses two fifths of an idle API server's CPU.
-    env={"GOMAXPROCS": str(max(1, (os.cpu_count() or 1) // 2))},
 )
 KUBELET = Server(
     name="kubelet",
@@ -181,9 +183,7 @@ CONTROL_PLANE = Server(
 SERVERS = (AWS, GCP, KUBERNETES, KUBELET, CONTROL_PLANE)
 
 
-def ensure_started(
-    server: Server, instance: Instance, program: Path, env: Mapping[str, str]
-) -> Running:
+def ensure_started(server: Server, instance: Instance, env: Mapping[str, str]) -> Running:
     """Start the server unless it runs; its address must be free. Its health is not waited for."""
     run_dir = instance.state_dir / "run"
     if running := process.find(server.name, run_dir):
@@ -197,8 +197,8 @@ def ensure_started(
         )
     launch = Launch(
         name=server.name,
-        argv=server.argv(instance, program),
-        env={**server_env(env), **server.env},
+        argv=server.argv(instance),
+        env=server_env(env),
         folder=instance.checkout,
     )
     return process.start(launch, run_dir, instance.logs_dir)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 from collections.abc import Mapping
 from pathlib import Path
@@ -9,7 +10,12 @@ from pathlib import Path
 from local import process
 from local.environment import applied
 from local.errors import LocalError
-from local.instance import STACKS, Instance, write_atomically
+from local.instance import Instance, write_atomically
+
+PASSPHRASE = "public-passphrase-of-local-stacks"  # noqa: S105 - public on purpose
+SALT = "encryptionsalt: v1:XenPbFJgCQc=:v1:fZzm5DWinfgOCOPk:vNIYqI3JecLYrj9eYoaNselgKcLaCg=="
+"""The tracked stack files have this line. With a passphrase of its own, each local cloud would
+change it."""
 
 
 def ensure_stack(instance: Instance, variables: Mapping[str, str], env: Mapping[str, str]) -> None:
@@ -17,7 +23,8 @@ def ensure_stack(instance: Instance, variables: Mapping[str, str], env: Mapping[
     if instance.stack_state_file.exists():
         return
     (instance.state_dir / "state").mkdir(exist_ok=True)
-    forget_salt(instance.checkout)
+    write_atomically(instance.passphrase_file, PASSPHRASE, mode=0o600)
+    use_public_salt(instance.checkout / f"Pulumi.{instance.stack}.yaml")
     made = subprocess.run(
         ["pulumi", "stack", "init", instance.stack, "--non-interactive"],
         cwd=instance.checkout,
@@ -33,11 +40,9 @@ def ensure_stack(instance: Instance, variables: Mapping[str, str], env: Mapping[
         )
 
 
-def forget_salt(checkout: Path) -> None:
-    """Take the engine's line out of the tracked stack files: its passphrase is gone."""
-    for stack in STACKS.values():
-        file = checkout / f"Pulumi.{stack}.yaml"
-        lines = file.read_text().splitlines(keepends=True) if file.exists() else []
-        kept = [line for line in lines if not line.startswith("encryptionsalt:")]
-        if kept != lines:
-            write_atomically(file, "".join(kept))
+def use_public_salt(file: Path) -> None:
+    """Any other salt belongs to the passphrase of a local cloud that no longer exists."""
+    text = file.read_text() if file.exists() else ""
+    wanted = re.sub(r"^encryptionsalt:.*$", SALT, text, flags=re.MULTILINE)
+    if wanted != text:
+        write_atomically(file, wanted)

@@ -8,14 +8,13 @@ import urllib.error
 import urllib.request
 from collections.abc import Mapping
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
-from local import builds, process
-from local.cache import cache_dir
+from local import add_ons, process
 from local.genuine_node.servers import servers_behind_aws
 from local.instance import Instance
 from local.internet.servers import InternetServer, internet_servers
+from local.obtain import Tool, find
 from local.plugin_scripts import PLUGINS, official
 from local.programs import Kind
 from local.servers import (
@@ -32,7 +31,7 @@ from local.servers import (
 
 @dataclass(frozen=True, kw_only=True)
 class PartStatus:
-    """One row; `health` is one of ready, running, stopped, dead, found, building, missing."""
+    """One row; `health` is ready, running, stopped, dead, found, unused, building or missing."""
 
     part: str
     kind: Kind
@@ -56,10 +55,10 @@ GENUINE_NODE = (Kind.GENUINE, "kubelet, containerd, kube-proxy, policy engine")
 def collect(instance: Instance, env: Mapping[str, str]) -> list[PartStatus]:
     servers = (CLOUDS[instance.cloud], *servers_behind_aws(instance), CONTROL_PLANE)
     rows = [server_status(server, instance) for server in servers]
-    rows += [internet_row(each, instance, cache_dir(env)) for each in internet_servers(instance)]
+    rows += [internet_row(each, instance) for each in internet_servers(instance)]
     rows += pod_rows(instance)
     rows += program_rows(instance)
-    rows += [build_row(build, instance, cache_dir(env)) for build in builds.BUILDS]
+    rows += [add_on_row(each.tool, instance, env) for each in add_ons.ADD_ONS]
     rows += plugin_rows(instance, env)
     return rows
 
@@ -72,7 +71,7 @@ def server_status(server: Server, instance: Instance) -> PartStatus:
         health = "ready" if is_healthy(server, instance) else "running"
     else:
         health = "dead" if process.was_started(server.name, run_dir) else "stopped"
-    own_bytes = process.proportional_memory_bytes(running.pid) if running else 0
+    own_bytes = memory_bytes(server, running) if running else 0
     address, port = server.address(instance)
     return PartStatus(
         part=server.name,
@@ -85,13 +84,20 @@ def server_status(server: Server, instance: Instance) -> PartStatus:
     )
 
 
-def internet_row(server: InternetServer, instance: Instance, cache: Path) -> PartStatus:
+def memory_bytes(server: Server, running: process.Running) -> int:
+    """Pods have rows of their own."""
+    if server.name == KUBERNETES.name:
+        return running.memory_bytes
+    return process.proportional_memory_bytes(running.pid)
+
+
+def internet_row(server: InternetServer, instance: Instance) -> PartStatus:
     run_dir = instance.state_dir / "run"
     running = process.find(server.name, run_dir)
     if running:
-        health = "ready" if server.tool.target(cache).exists() else "building"
+        health = "ready"
     else:
-        health = "dead" if process.was_started(server.name, run_dir) else "stopped"
+        health = "dead" if process.was_started(server.name, run_dir) else "unused"
     return PartStatus(
         part=server.name,
         kind=server.kind,
@@ -152,25 +158,24 @@ def program_rows(instance: Instance) -> list[PartStatus]:
     ]
 
 
-def build_row(build: builds.Build, instance: Instance, cache: Path) -> PartStatus:
-    """A program that is built while the local cloud already runs."""
-    tool = build.tool
-    program = tool.target(cache) / tool.name
-    failure = builds.failure_file(builds.failures_dir(instance), tool)
-    builder = process.find(builds.PROCESS, instance.state_dir / "run")
-    health, origin = "missing", "its build was interrupted; `byoc local up` goes on"
-    if program.exists():
-        health, origin = "found", "built from its Go module"
+def add_on_row(tool: Tool, instance: Instance, env: Mapping[str, str]) -> PartStatus:
+    failure = add_ons.failure_file(tool, instance)
+    found = find(tool, env, lambda _: None)
+    if found:
+        health = "found" if add_ons.installed(tool, instance).exists() else "unused"
+        origin = found.origin
+    elif add_ons.is_being_installed(tool, instance):
+        health, origin = "building", f"`byoc local logs {add_ons.LOG}`"
     elif failure.exists():
-        origin = failure.read_text()
-    elif builder:
-        health, origin = "building", f"`byoc local logs {builds.PROCESS}`"
+        health, origin = "missing", " ".join(failure.read_text().split())
+    else:
+        health, origin = "unused", "fetched when a pod needs it"
     return PartStatus(
         part=tool.name,
         kind=Kind.GENUINE,
-        version=tool.version,
+        version=found.version if found else "",
         origin=origin,
-        address=str(program) if program.exists() else "",
+        address=str(found.path) if found else "",
         health=health,
         memory_bytes=0,
     )

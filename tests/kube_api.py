@@ -13,9 +13,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+import psutil
+
 from local.instance import port_is_free
 from local.pki import ensure_pki
-from local.servers import KUBERNETES
+from local.process import KILLED_WITHIN_S, wait_until_ended
+from local.servers import kubernetes_launcher
+from tests.programs import program
 
 BLOCKS = range(210, 250)
 READY_WITHIN_S = 360
@@ -28,9 +32,7 @@ class ApiProcess:
 
     def start(self) -> None:
         with self.log.open("ab") as log:
-            self.process = subprocess.Popen(
-                self.argv, env={**os.environ, **KUBERNETES.env}, stdout=log, stderr=log
-            )
+            self.process = subprocess.Popen(self.argv, stdout=log, stderr=log)
 
     def stop(self) -> None:
         self.process.terminate()
@@ -40,8 +42,11 @@ class ApiProcess:
             self.kill()
 
     def kill(self) -> None:
+        """Returns when the launcher's programs have ended too."""
+        programs = psutil.Process(self.process.pid).children()
         self.process.kill()
         self.process.wait()
+        wait_until_ended(programs, KILLED_WITHIN_S)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -61,7 +66,7 @@ class KubeApi:
 
 
 @contextlib.contextmanager
-def started_kube_api(binary: Path, folder: Path, worker: str) -> Iterator[KubeApi]:
+def started_kube_api(folder: Path, worker: str) -> Iterator[KubeApi]:
     block = free_block(worker)
     server = f"https://127.{block}.0.1:6443"
     ensure_pki(
@@ -70,7 +75,7 @@ def started_kube_api(binary: Path, folder: Path, worker: str) -> Iterator[KubeAp
         service_address=f"127.{block}.32.1",
         kubelet_names=[f"127.{block}.0.{number}" for number in range(11, 30)],
     )
-    argv = [str(binary), f"--data-dir={folder / 'data'}", f"--bind-address=127.{block}.0.1"]
+    argv = [*launcher(), f"--data-dir={folder / 'data'}", f"--bind-address=127.{block}.0.1"]
     argv += [f"--pki-dir={folder / 'pki'}", f"--service-cidr=127.{block}.32.0/19"]
     api = KubeApi(
         server=server,
@@ -84,6 +89,10 @@ def started_kube_api(binary: Path, folder: Path, worker: str) -> Iterator[KubeAp
         yield api
     finally:
         api.process.stop()
+
+
+def launcher() -> list[str]:
+    return kubernetes_launcher(Path(program("kubernetes")).parent, Path(program("etcd")))
 
 
 def free_block(worker: str) -> int:

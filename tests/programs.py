@@ -1,31 +1,34 @@
-"""Programs that tests start by name: the installed one, else the local cloud's from the cache."""
+"""Programs that tests start. They get them in the same way as the local cloud."""
 
 from __future__ import annotations
 
 import os
-import shutil
+from functools import cache
 from pathlib import Path
 
-from local.cache import cache_dir
-from local.debian import fetch
+from local.catalog import TOOLS
 from local.images import package_data
+from local.obtain import obtain
+from tests.suites.table import FILE, Suite
 
-PACKAGES = {
-    "amtool": "prometheus-alertmanager",
-    "bwrap": "bubblewrap",
-    "prometheus": "prometheus",
-    "prometheus-alertmanager": "prometheus-alertmanager",
-    "promtool": "prometheus",
-}
-"""Debian's package of each."""
+running: Suite | None = None
+"""The row of the test that runs now. Benchmarks and scripts have none."""
 
 
 def program(name: str) -> str:
-    """Its path. Raises LocalError where it is neither installed nor to be had from Debian."""
-    if installed := shutil.which(name):
-        return installed
-    root = fetch([PACKAGES[name]], cache_dir(os.environ), env=os.environ, say=print)
-    return str(root / "usr" / "bin" / name)
+    """The path of a program of the catalog, or of one of its companions."""
+    [tool] = [t for t in TOOLS.values() if name in (t.name, *t.on_path, *t.companions)]
+    assert running is None or tool.name in running.programs, (
+        f"This test needs {tool.name}, which `{running.name}` in {FILE} does not list."
+        " Add the program there, or move the test to a suite that has it."
+    )
+    path = path_of(tool.name)
+    return str(path.with_name(name) if name in tool.companions else path)
+
+
+@cache
+def path_of(tool: str) -> Path:
+    return obtain(TOOLS[tool], os.environ, print).path
 
 
 def with_its_data(name: str) -> list[str]:

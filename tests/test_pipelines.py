@@ -16,9 +16,8 @@ import yaml
 from google.auth import identity_pool
 
 from components.kubernetes.images import pinned
-from local.cache import cache_dir
-from local.go_tools import ACTIONLINT, ensure_built
 from tests.gitlab_job import run_job
+from tests.programs import program
 
 ROOT = Path(__file__).parent.parent
 WORKFLOWS = sorted((ROOT / ".github" / "workflows").glob("*.yml"))
@@ -34,7 +33,7 @@ def run(*argv: str | Path) -> str:
 
 
 def test_actionlint_finds_nothing() -> None:
-    linter = ensure_built(ACTIONLINT, cache_dir(os.environ), os.environ, print)
+    linter = Path(program("actionlint"))
     assert run(linter, "-no-color", *WORKFLOWS) == ""
 
 
@@ -94,6 +93,15 @@ def test_a_token_has_only_what_its_job_names(file: Path) -> None:
         # A job that can assume a role of the account can write nothing in the repository. The
         # signature of an image is a package beside it.
         assert "id-token" not in writes or writes <= {"id-token", "packages"}, name
+
+
+def test_a_release_publishes_nothing_before_all_suites_have_passed() -> None:
+    release = dict(jobs(ROOT / ".github" / "workflows" / "release.yml"))
+    assert release["suites"]["uses"] == "./.github/workflows/suites.yml"
+    for name in (name for name, job in release.items() if "environment" in job):
+        while name != "suites":
+            assert "needs" in release[name], f"{name} does not wait for the suites"
+            name = release[name]["needs"]
 
 
 def test_the_apply_role_is_taken_only_behind_an_environment() -> None:

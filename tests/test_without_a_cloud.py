@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import shutil
+import sys
 from pathlib import Path
 
 import pytest
@@ -11,7 +12,8 @@ import yaml
 
 from local.environment import turn_off_debug_log
 from local.plugin_scripts import write_scripts
-from tests.stack.checkout import Checkout, clone
+from local.stack import PASSPHRASE
+from tests.stack.checkout import Checkout, copy_files
 
 pytestmark = pytest.mark.engine
 EXAMPLES = ["aws-example", "local"]
@@ -20,10 +22,11 @@ EXAMPLES = ["aws-example", "local"]
 @pytest.fixture(scope="module")
 def offline(tmp_path_factory: pytest.TempPathFactory, pulumi_cli: Path) -> Checkout:
     """A clone with plugins on PATH, a state of its own, no AWS endpoint and no credentials."""
-    checkout = clone(tmp_path_factory.mktemp("offline") / "clone")
+    checkout = copy_files(tmp_path_factory.mktemp("offline") / "clone")
+    (checkout.folder / ".venv").symlink_to(sys.prefix)
     folder = checkout.folder / "offline"
     (folder / "state").mkdir(parents=True)
-    (folder / "passphrase").write_text("offline tests only")
+    (folder / "passphrase").write_text(PASSPHRASE)
     write_scripts(folder / "bin", folder / "pulumi", os.environ)
     turn_off_debug_log(folder / "pulumi")
     env = {

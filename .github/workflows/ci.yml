@@ -1,4 +1,4 @@
-# The project's own checks: format, lint, types, and all tests with the local cloud.
+# The project's own checks for each change: `make test`, and the suites that fit into 50 minutes.
 name: ci
 on:
   push:
@@ -22,12 +22,23 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          fetch-depth: 0 # a test upgrades a deployment of the released version
+          fetch-depth: 0 # for the changed paths, and the released version that a suite upgrades
+      - uses: ./.github/actions/test-machine
+        with:
+          cache: ci
+      - run: .ci/run
+
+  macos:
+    name: check on macOS
+    runs-on: macos-15
+    timeout-minutes: 20
+    permissions:
+      contents: read # check out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.11"
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with:
-          go-version: "1.26"
-          cache: false
-      - run: .ci/run
+      - run: make check

@@ -1,5 +1,5 @@
 # A release publishes the images and the Python package that names them, and says which permissions it
-# asks for that the one before did not.
+# asks for that the one before did not. Nothing is published unless all suites pass.
 name: release
 on:
   release:
@@ -12,6 +12,12 @@ concurrency:
   cancel-in-progress: false
 
 jobs:
+  suites:
+    name: suites
+    permissions:
+      contents: read # check out
+    uses: ./.github/workflows/suites.yml
+
   permissions:
     name: permissions
     runs-on: ubuntu-24.04
@@ -57,6 +63,7 @@ jobs:
 
   image:
     name: images of the clusters
+    needs: suites
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     environment: release
@@ -93,6 +100,7 @@ jobs:
 
   server:
     name: server image
+    needs: suites
     strategy:
       matrix:
         include:

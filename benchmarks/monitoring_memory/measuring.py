@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 import time
 from collections.abc import Iterator
@@ -14,21 +13,21 @@ import httpx
 import psutil
 from lightkube.utils.quantity import parse_quantity
 
-from local.cache import cache_dir
-from local.go_tools import GoTool, ensure_built
+from local.go_tools import GoTool
 from tests.components.kubernetes.baseline import (
     containers,
     found,
 )
 from tests.components.kubernetes.test_thanos_runs import PARTS, is_ready
 from tests.engine import Run
+from tests.programs import program
 from tests.waiting import wait_for
 
 KINDS = PARTS | {"prometheus": "StatefulSet"}
 
 
 def built(tool: GoTool) -> str:
-    return str(ensure_built(tool, cache_dir(os.environ), os.environ, print))
+    return program(tool.name)
 
 
 @contextmanager

@@ -89,6 +89,11 @@ class SharedMonitoringConfig(Section):
         " metrics of all services at https://metrics.<domain>:8443/metrics",
     )
     grafana: bool = Field(True, description="Install Grafana")
+    kube_state_metrics: bool = Field(
+        True,
+        description="Install kube-state-metrics. Without it, there are no alerts about pending"
+        " volumes, restarting containers and containers that ran out of memory",
+    )
     alert_webhook: Annotated[SecretText, AfterValidator(_webhook)] | None = Field(
         None,
         description="https URL (a secret) that receives alerts. Without a receiver, no alerts"

@@ -19,7 +19,9 @@ from infra.config.stack import Cloud
 WANTED_IF: dict[ImageName, Callable[[AnyConfig], bool]] = {
     ImageName.PROMETHEUS: lambda config: config.monitoring.enabled,
     ImageName.ALERTMANAGER: lambda config: config.monitoring.enabled,
-    ImageName.KUBE_STATE_METRICS: lambda config: config.monitoring.enabled,
+    ImageName.KUBE_STATE_METRICS: lambda config: (
+        config.monitoring.enabled and config.monitoring.kube_state_metrics
+    ),
     ImageName.THANOS: lambda config: config.monitoring.enabled and config.monitoring.long_term,
     ImageName.GRAFANA: lambda config: config.monitoring.enabled and config.monitoring.grafana,
     ImageName.HAPROXY: lambda config: config.endpoints.domain is not None,

@@ -1,10 +1,9 @@
-"""The program of ClickHouse's pods: a genuine `clickhouse` where there is one, else the engine of
-chdb-core and ZooKeeper behind launchers."""
+"""The program of ClickHouse's pods: the genuine `clickhouse`, or the engine of chdb-core and
+ZooKeeper behind launchers."""
 
 from __future__ import annotations
 
 import hashlib
-import re
 import shutil
 import subprocess
 import sys
@@ -14,7 +13,8 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Any
 
-from local.cache import GIB, building, require_disk_space
+from local.cache import GIB, building, cache_dir, require_disk_space
+from local.catalog import CLICKHOUSE
 from local.clickhouse import zookeeper
 from local.clickhouse.library import (
     LIBRARY_NAME,
@@ -23,11 +23,14 @@ from local.clickhouse.library import (
     check_content,
 )
 from local.errors import LocalError
+from local.instance import ClickHouse
+from local.machine import Machine, this_machine
+from local.obtain import Found, find_on_path, obtain
 
 SERVER_IMAGE = "clickhouse/clickhouse-server"
 KEEPER_IMAGE = "clickhouse/clickhouse-keeper"
 SERVER, KEEPER = "clickhouse-server", "clickhouse-keeper"
-OLDEST_GENUINE = (25, 1)
+EMBEDDED_RUNS_ON = Machine("linux", "amd64")
 HERE = Path(__file__).parent
 CHECKOUT = HERE.parent.parent
 REQUIREMENTS = HERE / "requirements.lock"
@@ -39,21 +42,17 @@ Say = Callable[[str], None]
 class EngineKind(StrEnum):
     GENUINE = "genuine"
     EMBEDDED = "embedded"
-    MISSING = "missing"
 
 
 @dataclass(frozen=True, kw_only=True)
 class PodProgram:
-    """How a pod's command is run; `why_not` instead of `argv` where it can't be."""
+    """How a pod's command is run."""
 
-    argv: Sequence[str] = ()
-    read_only: Sequence[str] = ()
+    argv: Sequence[str]
+    read_only: Sequence[str]
     env: Mapping[str, str]
-    why_not: str = ""
 
     def image(self, command: str) -> dict[str, Any]:
-        if self.why_not:
-            return {"why_not": self.why_not}
         return {
             "entrypoint": list(self.argv),
             "commands": {command: list(self.argv)},
@@ -78,64 +77,54 @@ class Engine:
         }
 
 
-def provision(cache: Path, env: Mapping[str, str], say: Say) -> Engine:
-    """Find or fetch; safe to interrupt and repeat. What can't be had is said in `why_not`."""
-    if genuine := find_genuine(env, say):
-        return genuine
-    server = provision_server(cache, env, say)
-    return Engine(
-        kind=EngineKind.MISSING if server.why_not else EngineKind.EMBEDDED,
-        version="" if server.why_not else "26.9.2",
-        origin=server.why_not or "engine of chdb-core 26.9.0, local launcher",
-        server=server,
-        keeper=provision_keeper(cache, env, say),
-    )
+def provision(
+    env: Mapping[str, str], say: Say, wanted: ClickHouse, machine: Machine | None = None
+) -> Engine:
+    """Find or fetch; safe to interrupt and repeat. Raises LocalError if neither kind can be had."""
+    if wanted is ClickHouse.GENUINE:
+        return genuine_engine(obtain(CLICKHOUSE, env, say))
+    if found := find_on_path(CLICKHOUSE, env, say):
+        return genuine_engine(found)
+    try:
+        return embedded_engine(env, say, machine or this_machine())
+    except LocalError as problem:
+        say(f"clickhouse: using the genuine server. {problem.problem}")
+        return genuine_engine(obtain(CLICKHOUSE, env, say))
 
 
-def find_genuine(env: Mapping[str, str], say: Say) -> Engine | None:
-    """One binary is server and Keeper; distributions ship ones that are years too old."""
-    found = shutil.which("clickhouse", path=env.get("PATH"))
-    if found is None:
-        return None
-    version = printed_version([found, "server", "--version"])
-    if version is None or numbers(version)[:2] < OLDEST_GENUINE:
-        oldest = ".".join(map(str, OLDEST_GENUINE))
-        say(f"clickhouse {version or 'of unknown version'} on PATH is not {oldest} or newer")
-        return None
-    folders = [str(Path(found).resolve().parent)]
+def genuine_engine(found: Found) -> Engine:
+    program = found.path.resolve()
+    folders = [str(program.parent)]
     return Engine(
         kind=EngineKind.GENUINE,
-        version=version,
-        origin="on PATH",
-        server=PodProgram(argv=[found, "server"], read_only=folders, env={}),
-        keeper=PodProgram(argv=[found, "keeper"], read_only=folders, env={}),
+        version=found.version,
+        origin=found.origin,
+        server=PodProgram(argv=[str(program), "server"], read_only=folders, env={}),
+        keeper=PodProgram(argv=[str(program), "keeper"], read_only=folders, env={}),
     )
 
 
-def provision_server(cache: Path, env: Mapping[str, str], say: Say) -> PodProgram:
-    try:
-        packages = install_engine(cache, env, say)
-    except LocalError as problem:
-        say(f"clickhouse: {problem}")
-        return PodProgram(env={}, why_not=f"{problem.problem} {problem.remedy}")
-    return PodProgram(
-        argv=launcher("server.py"),
-        read_only=[str(CHECKOUT / "local"), str(packages), *interpreter_folders()],
-        env=python_env(packages),
-    )
-
-
-def provision_keeper(cache: Path, env: Mapping[str, str], say: Say) -> PodProgram:
-    try:
-        found = zookeeper.provision(cache, env, say)
-    except LocalError as problem:
-        say(f"clickhouse-keeper: {problem}")
-        return PodProgram(env={}, why_not=f"{problem.problem} {problem.remedy}")
-    options = ["--java", found.java, "--jars", found.jars_folder]
-    return PodProgram(
-        argv=[*launcher("keeper.py"), *options],
-        read_only=[str(CHECKOUT / "local"), *found.folders, *interpreter_folders()],
-        env=python_env(),
+def embedded_engine(env: Mapping[str, str], say: Say, machine: Machine) -> Engine:
+    if machine != EMBEDDED_RUNS_ON:
+        raise LocalError(
+            f"The embedded engine runs on {EMBEDDED_RUNS_ON}, not on {machine}.",
+            "Use the genuine server.",
+        )
+    keeper = zookeeper.provision(cache_dir(env), env, say)
+    packages = install_engine(cache_dir(env), env, say)
+    own = [str(CHECKOUT / "local"), *interpreter_folders()]
+    return Engine(
+        kind=EngineKind.EMBEDDED,
+        version="26.9.2",
+        origin="engine of chdb-core 26.9.0, local launcher",
+        server=PodProgram(
+            argv=launcher("server.py"), read_only=[*own, str(packages)], env=python_env(packages)
+        ),
+        keeper=PodProgram(
+            argv=[*launcher("keeper.py"), "--java", keeper.java, "--jars", keeper.jars_folder],
+            read_only=[*own, *keeper.folders],
+            env=python_env(),
+        ),
     )
 
 
@@ -182,8 +171,7 @@ def run_installer(folder: Path, env: Mapping[str, str]) -> None:
         said = " ".join(result.stderr.strip().splitlines()[-3:])
         raise LocalError(
             f"chdb-core 26.9.0, ClickHouse's engine, cannot be installed: {said}",
-            "Check the network, or put a genuine `clickhouse` binary on PATH; then run "
-            "`byoc local up` again.",
+            "Check the network.",
         )
 
 
@@ -204,16 +192,3 @@ def check_installed(library: Path, check: Callable[[Path], None]) -> None:
             f"The installed engine is not usable: {problem}",
             f"Remove {library.parent.parent} and run `byoc local up` again.",
         ) from problem
-
-
-def printed_version(argv: Sequence[str]) -> str | None:
-    try:
-        answer = subprocess.run(argv, capture_output=True, text=True, timeout=20, check=False)
-    except (OSError, subprocess.TimeoutExpired):
-        return None
-    found = re.search(r"version (\d+(?:\.\d+)+)", answer.stdout)
-    return found[1] if found else None
-
-
-def numbers(version: str) -> tuple[int, ...]:
-    return tuple(int(part) for part in version.split("."))

@@ -46,11 +46,11 @@ class Node:
         self.running: dict[int, str] = {}
 
     def programs(self) -> Mapping[str, Sequence[str]]:
-        plan, program = self.plan, str(self.plan.program)
+        plan = self.plan
         return {
             "containerd": ["containerd", "--config", f"{HOME}/containerd.toml"],
             "kubelet": [
-                *(program, "kubelet", f"--config={HOME}/kubelet.yaml"),
+                *(str(plan.kubernetes / "kubelet"), f"--config={HOME}/kubelet.yaml"),
                 f"--kubeconfig={HOME}/kubelet.kubeconfig",
                 f"--root-dir={HOME}/kubelet",
                 f"--cert-dir={HOME}/kubelet/pki",
@@ -58,9 +58,9 @@ class Node:
                 f"--node-ip={plan.address}",
                 f"--node-labels={','.join(f'{key}={value}' for key, value in plan.labels.items())}",
             ],
-            "kube-proxy": [program, "kube-proxy", f"--config={HOME}/kube-proxy.yaml"],
+            "kube-proxy": [str(plan.kubernetes / "kube-proxy"), f"--config={HOME}/kube-proxy.yaml"],
             "network-policies": [
-                *(program, "network-policies", f"--node={plan.name}", f"--queue={QUEUE}"),
+                *(str(plan.network_policies), f"--node={plan.name}", f"--queue={QUEUE}"),
                 f"--kubeconfig={HOME}/network-policies.kubeconfig",
             ],
         }

@@ -16,6 +16,7 @@ from local.genuine_node.namespaces import Network
 from local.genuine_node.plan import API_SERVER, AWS, NODE_PREFIX
 from local.genuine_node.relay import End, Relay
 from local.genuine_node.upkeep import keep_up
+from local.kubelet.runtime.images import ImageMap
 
 BRIDGE = "nodes"
 
@@ -28,6 +29,7 @@ def main(words: Sequence[str]) -> int:
     parser.add_argument("--within", action="append", default=[], help=relay_help)
     parser.add_argument("--kubeconfig", type=Path, required=True, help="of an administrator")
     parser.add_argument("--volumes", type=Path, required=True, help="folder of all volumes")
+    parser.add_argument("--images", type=Path, required=True, help="the image map")
     split = words.index("--")
     arguments = parser.parse_args(words[:split])
     logging.basicConfig(level=logging.INFO, format="%(message)s")
@@ -45,7 +47,8 @@ async def run(arguments: argparse.Namespace, program: Sequence[str]) -> int:
     process = await asyncio.create_subprocess_exec(*ended_with_parent(program))
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, process.terminate)
-    upkeep = asyncio.create_task(keep_up(arguments.kubeconfig, arguments.volumes))
+    images = ImageMap(arguments.images, machine.start)  # only the machine reaches the internet
+    upkeep = asyncio.create_task(keep_up(arguments.kubeconfig, arguments.volumes, images))
     status = await process.wait()
     upkeep.cancel()
     for server in servers:

@@ -1,14 +1,18 @@
-"""Network namespaces: making one, and opening sockets in another one than one's own."""
+"""Network namespaces: making one, and opening sockets or starting programs in another."""
 
 from __future__ import annotations
 
 import ctypes
 import os
 import socket
+import subprocess
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
+from typing import TypeVar
 
+T = TypeVar("T")
 NEW_NETWORK = 0x40000000
 """CLONE_NEWNET; Python has these calls itself from 3.12 on."""
 OWN = Path("/proc/thread-self/ns/net")
@@ -28,18 +32,23 @@ class Network:
         return cls.current()
 
     def new_socket(self) -> socket.socket:
-        """A socket belongs for ever to the namespace in which it was made.
-
-        Only a thread of its own goes there: this process stays findable in its namespace.
-        """
-        with ThreadPoolExecutor(max_workers=1) as visitor:
-            return visitor.submit(self._made_there).result()
-
-    def _made_there(self) -> socket.socket:
-        call("setns", self.descriptor, NEW_NETWORK)
-        made = socket.socket()
+        """A socket belongs for ever to the namespace in which it was made."""
+        made = self._run_there(socket.socket)
         made.setblocking(False)
         return made
+
+    def start(self, argv: Sequence[str]) -> subprocess.Popen[bytes]:
+        return self._run_there(lambda: subprocess.Popen(argv))
+
+    def _run_there(self, work: Callable[[], T]) -> T:
+        """Only a thread of its own goes there: this process stays findable in its namespace."""
+
+        def visit() -> T:
+            call("setns", self.descriptor, NEW_NETWORK)
+            return work()
+
+        with ThreadPoolExecutor(max_workers=1) as visitor:
+            return visitor.submit(visit).result()
 
 
 def call(name: str, *arguments: int) -> None:

@@ -42,7 +42,7 @@ class Size:
 
 @dataclass(frozen=True, kw_only=True)
 class NodePlan:
-    """`folder` holds all that the node writes; `packages` and `program` are in the cache."""
+    """`folder` holds all that the node writes."""
 
     name: str
     number: int
@@ -50,7 +50,9 @@ class NodePlan:
     logs: Path
     volumes: Path
     packages: Path
-    program: Path
+    kubernetes: Path
+    """The folder of kubelet and kube-proxy."""
+    network_policies: Path
     pki: Path
     network: Path
     """The network namespace of the API server and the router."""

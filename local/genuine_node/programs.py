@@ -1,5 +1,5 @@
-"""The programs of genuine nodes: Debian's container runtime, and Kubernetes' own from their Go
-modules."""
+"""The programs of genuine nodes: Debian's container runtime, the engine for network policies, and
+the images of the nodes' own pods."""
 
 from __future__ import annotations
 
@@ -8,11 +8,13 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.cache import building
+from local.cache import building, cache_dir
+from local.catalog import COREDNS, NETWORK_POLICIES, PAUSE
 from local.debian import fetch
 from local.genuine_node.images import node_archives
-from local.go_tools import COREDNS, NODE, PAUSE, ensure_built
+from local.obtain import obtain
 
+TOOLS = (NETWORK_POLICIES, COREDNS, PAUSE)
 PACKAGES = (
     *("containerd", "runc", "libseccomp2", "containernetworking-plugins"),
     *("nftables", "libnftables1", "libnftnl11", "libmnl0", "libjansson4", "libgmp10"),
@@ -25,18 +27,20 @@ PACKAGES = (
 @dataclass(frozen=True, kw_only=True)
 class NodePrograms:
     packages: Path
-    node: Path
+    network_policies: Path
     archives: tuple[Path, ...]
     """Images of what runs in pods on every node."""
 
 
-def provision(cache: Path, env: Mapping[str, str], say: Callable[[str], None]) -> NodePrograms:
-    """One after the other: the builds share most of what they compile."""
+def provision(env: Mapping[str, str], say: Callable[[str], None]) -> NodePrograms:
+    cache = cache_dir(env)
     packages = fetch(PACKAGES, cache, env=env, say=say)
-    node, coredns, pause = (ensure_built(tool, cache, env, say) for tool in (NODE, COREDNS, PAUSE))
+    policies, coredns, pause = (obtain(tool, env, say).path for tool in TOOLS)
     made_of = hashlib.sha256(f"{coredns} {pause}".encode()).hexdigest()[:12]
     target = cache / "node-images" / made_of
     with building(target) as draft:
         if draft is not None:
             node_archives(pause, coredns, draft)
-    return NodePrograms(packages=packages, node=node, archives=tuple(sorted(target.glob("*.tar"))))
+    return NodePrograms(
+        packages=packages, network_policies=policies, archives=tuple(sorted(target.glob("*.tar")))
+    )

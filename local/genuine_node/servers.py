@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import shlex
 import sys
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
@@ -25,7 +24,7 @@ from local.genuine_node.plan import (
     node_address,
 )
 from local.genuine_node.programs import NodePrograms
-from local.instance import AWS_PORT, KUBERNETES_PORT, Instance, Nodes, write_atomically
+from local.instance import AWS_PORT, KUBERNETES_PORT, Instance, Nodes
 from local.pki import PROXY, ensure_pki, node_identity
 from local.servers import KUBELET, KUBERNETES, Server, kubernetes_argv
 
@@ -47,7 +46,7 @@ class Node:
     def server(self) -> Server:
         return Server(
             name=self.name,
-            argv=lambda instance, _: launch_argv(plan_file(instance, self), group(instance, self)),
+            argv=lambda instance: launch_argv(plan_file(instance, self), group(instance, self)),
             health_url=lambda instance: f"http://{health_address(instance, self)}/healthz",
             address=lambda instance: (node_host(instance, self), HEALTH_PORT),
             ready_within_s=90,
@@ -62,7 +61,7 @@ NODES = (
 )
 
 
-def control_plane_argv(instance: Instance, program: Path) -> list[str]:
+def control_plane_argv(instance: Instance) -> list[str]:
     api = f"{instance.kubernetes_address}:{KUBERNETES_PORT}={API_SERVER}:{HTTPS_PORT}"
     aws = f"{instance.aws_address}:{AWS_PORT}"
     health = [
@@ -73,12 +72,13 @@ def control_plane_argv(instance: Instance, program: Path) -> list[str]:
         *(sys.executable, "-m", "local.genuine_node.control_plane"),
         *("--kubeconfig", str(instance.admin_kubeconfig)),
         *("--volumes", str(volumes_folder(instance))),
+        *("--images", str(instance.images_file)),
         *(f"--inwards={words}" for words in (api, *health)),
         f"--within={api}",  # for the other parts of the control plane
         # At the first address the API server asks it about tokens, at the second pods use it.
         *(f"--outwards={at}={aws}" for at in (aws, f"{AWS}:{HTTPS_PORT}")),
         "--",
-        *kubernetes_argv(instance, program),
+        *kubernetes_argv(instance),
         # Given again: the last one counts.
         *(f"--bind-address={API_SERVER}", f"--secure-port={HTTPS_PORT}", "--genuine-nodes"),
     ]
@@ -112,8 +112,6 @@ def write_plans(instance: Instance, programs: NodePrograms, key: Mapping[str, st
     running = process.find(CONTROL_PLANE.name, instance.state_dir / "run")
     if running is None:
         raise LocalError("The control plane has ended.", "See `byoc local logs kubernetes`.")
-    kubectl = f'#!/bin/sh\nexec {shlex.quote(str(programs.node))} kubectl "$@"\n'
-    write_atomically(instance.bin_dir / "kubectl", kubectl, mode=0o755)
     entries = json.loads(instance.images_file.read_text())
     archives = (*programs.archives, *played_images(instance, entries, key))
     for node in NODES:
@@ -124,7 +122,8 @@ def write_plans(instance: Instance, programs: NodePrograms, key: Mapping[str, st
             logs=instance.logs_dir,
             volumes=volumes_folder(instance),
             packages=programs.packages,
-            program=programs.node,
+            kubernetes=instance.programs_dir / "kubernetes",
+            network_policies=programs.network_policies,
             pki=instance.pki_dir,
             network=Path(f"/proc/{running.pid}/ns/net"),
             size=SIZE,

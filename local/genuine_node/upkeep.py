@@ -1,5 +1,5 @@
 """What EKS and its add-ons do for a cluster beside running it: volumes for claims, the name
-service, and rights of the API server at the nodes."""
+service, rights of the API server at the nodes, and the programs of add-ons."""
 
 from __future__ import annotations
 
@@ -14,7 +14,9 @@ from local.kubelet.cluster.connection import read_kubeconfig
 from local.kubelet.cluster.events import Recorder
 from local.kubelet.cluster.ingress_certificate import IngressCertificate
 from local.kubelet.cluster.objects import Json
+from local.kubelet.cluster.reflector import Change, Reflector
 from local.kubelet.errors import ApiError, ApiUnreachableError
+from local.kubelet.runtime.images import ImageMap
 from local.kubelet.volumes.claims import Claims
 
 log = logging.getLogger(__name__)
@@ -23,7 +25,7 @@ RETRY_S = 0.2
 EVERY_NODE = {"key": "kubernetes.io/os", "operator": "In", "values": ["linux"]}
 
 
-async def keep_up(kubeconfig: Path, folder: Path) -> None:
+async def keep_up(kubeconfig: Path, folder: Path, images: ImageMap) -> None:
     """Volumes are folders below `folder`, which every node sees at VOLUMES."""
     async with LocalVolumes(read_kubeconfig(kubeconfig)) as client:
         for document in documents():
@@ -38,7 +40,15 @@ async def keep_up(kubeconfig: Path, folder: Path) -> None:
             claims.run(),
             certificate.namespaces.run(),
             certificate.run(),
+            Reflector(client, "/api/v1/pods", lambda change: pull(change, images)).run(),
         )
+
+
+def pull(change: Change, images: ImageMap) -> None:
+    """Containers restart until their program is there."""
+    spec = (change.new or {}).get("spec", {})
+    for container in (*spec.get("initContainers", ()), *spec.get("containers", ())):
+        images.pull(container["image"])
 
 
 class LocalVolumes(Client):

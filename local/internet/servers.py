@@ -1,22 +1,21 @@
-"""The servers as a table. Their programs are built in the background, so each one waits for its
-program, and nothing waits for them."""
+"""The servers as a table. Each comes with an add-on, and starts when a pod first needs that."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from pathlib import Path
 
 from local import process
-from local.cache import cache_dir
+from local.catalog import CERT_MANAGER, TAILSCALE
 from local.gcp.settings import DEFAULT_PROJECT
-from local.go_tools import CERT_MANAGER, TAILSCALE, GoTool
 from local.instance import CUSTOMER_ACCOUNT, Cloud, Instance, Nodes, write_atomically
 from local.internet import acme, tailnet
+from local.obtain import Tool
 from local.pki import Authority, write_pair
 from local.process import Launch
 from local.programs import Kind
 
-WHEN_BUILT = 'until [ -x "$0" ]; do sleep 1; done; exec "$0" "$@"'
 STOPS_WITHIN_S = 2
 
 
@@ -25,7 +24,7 @@ class InternetServer:
     name: str
     kind: Kind
     origin: str
-    tool: GoTool
+    tool: Tool
     program: str
     port: int
     arguments: Callable[[Instance], list[str]]
@@ -101,15 +100,14 @@ def prepare_internet(instance: Instance) -> None:
         write_atomically(instance.internet_authority, authority.certificate_pem)
 
 
-def start_internet(instance: Instance, env: Mapping[str, str]) -> None:
+def start_internet(instance: Instance, tool: Tool, programs: Path) -> None:
     run_dir = instance.state_dir / "run"
     for server in internet_servers(instance):
-        if process.find(server.name, run_dir):
+        if server.tool != tool or process.find(server.name, run_dir):
             continue
-        program = server.tool.target(cache_dir(env)) / server.program
         launch = Launch(
             name=server.name,
-            argv=["/bin/sh", "-c", WHEN_BUILT, str(program), *server.arguments(instance)],
+            argv=[str(programs / server.program), *server.arguments(instance)],
             env=server.env,
             folder=instance.checkout,
         )

@@ -8,15 +8,12 @@ from __future__ import annotations
 
 import argparse
 import json
-import os
 import sys
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from local.cache import cache_dir
-from local.go_tools import PULUMI, ensure_built
 from permissions.aws.operator.access_roles import phase_roles
 from permissions.names import BucketPurpose
 from permissions.phases import Phase
@@ -26,6 +23,7 @@ from tests.local.aws.cloud import CUSTOMER, OPERATOR, Key, LocalAws, started_loc
 from tests.local.aws.iam.control import control
 from tests.local.plugins.aws_project import aws_project
 from tests.local.plugins.project import Project
+from tests.programs import program
 
 PROGRAM = """
     from tests.access_proof.program import build
@@ -48,7 +46,7 @@ def main() -> None:
     parser.add_argument("--observe", action="store_true")
     parser.add_argument("--output", type=Path, default=TRACE)
     given = parser.parse_args()
-    cli = ensure_built(PULUMI, cache_dir(os.environ), os.environ, say)
+    cli = Path(program("pulumi"))
     with tempfile.TemporaryDirectory() as folder, started_local_aws(Path(folder)) as aws:
         recorded = record(new_world(aws, Path(folder), cli), refuse=not given.observe)
     write(recorded, digest_of_deployment(), given.output)

@@ -14,7 +14,7 @@ from tests.access_proof.pipeline import Repository
 from tests.local.aws.cloud import Key, started_local_aws
 from tests.local.plugins.project import STACK
 
-pytestmark = [pytest.mark.engine, pytest.mark.xdist_group("access-proof-pipeline")]
+pytestmark = pytest.mark.engine
 
 READING_VERBS = ("Describe", "Get", "List")
 

@@ -15,30 +15,20 @@ from local.genuine_node.requirements import missing_parts
 from tests.genuine_node.cluster import Cluster
 from tests.genuine_node.deployment import SERVICE, WAREHOUSE, documents
 from tests.stack.checkout import clone
-from tests.stack.deployed import processes_below
+from tests.stack.deployed import mark_as_one_stack, processes_below
 
 
 @pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Before xdist reads the groups. Where genuine nodes cannot run, the tests that need them are
-    deselected, and the run's summary says why (tests/conftest.py)."""
-    here = Path(__file__).parent
-    mine = [
-        item
-        for item in items
-        if here in item.path.parents and "cluster" in getattr(item, "fixturenames", ())
-    ]
-    for item in mine:
-        item.add_marker(pytest.mark.xdist_group("genuine_node"))
-        item.add_marker(pytest.mark.timeout(1800))
-    if mine and list(missing_parts(os.environ)):
-        config.hook.pytest_deselected(items=mine)
-        items[:] = [item for item in items if item not in mine]
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Before xdist reads the groups."""
+    mark_as_one_stack(items, Path(__file__).parent)
 
 
 @pytest.fixture(scope="package")
 def cluster() -> Iterator[Cluster]:
     """What `byoc local up --nodes genuine` makes; at the end `byoc local down` leaves nothing."""
+    if missing := list(missing_parts(os.environ)):
+        pytest.skip(f"Genuine nodes cannot run here: {'; '.join(missing)}")
     # Containers see the checkout in its place, and volumes of theirs cover /tmp.
     folder = Path(tempfile.mkdtemp(prefix="byoc-genuine-", dir="/var/tmp"))
     checkout = clone(folder / "clone")

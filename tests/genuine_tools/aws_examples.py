@@ -11,7 +11,6 @@ Prints every error, warning, refused call and unexpected change, and exits with 
 from __future__ import annotations
 
 import argparse
-import os
 import sys
 import tempfile
 from collections.abc import Iterable, Iterator, Sequence
@@ -19,8 +18,6 @@ from pathlib import Path
 
 from components.aws.load_balancers import private_load_balancer_tags
 from control.operations.aws.profile import Acting
-from local.cache import cache_dir
-from local.go_tools import PULUMI, ensure_built
 from tests.access_proof import pipeline, record, scenario
 from tests.genuine_tools import aws_changes, aws_life
 from tests.genuine_tools.aws_plans import planner
@@ -29,6 +26,7 @@ from tests.genuine_tools.aws_runs import DESTROY, REFRESH, UP, behind_proxy, run
 from tests.genuine_tools.aws_template import rendered
 from tests.local.aws.cloud import started_local_aws
 from tests.local.aws.iam.control import control
+from tests.programs import program
 from tests.shapes.account import brought, onboarding_of, without_load_balancer
 from tests.shapes.life import Account, acting, scan
 from tests.shapes.shapes import Shape, shape, shapes
@@ -54,7 +52,7 @@ def main() -> None:
 
 
 def steps(what: str, examples: Sequence[Shape], *, refuse: bool) -> Steps:
-    cli = ensure_built(PULUMI, cache_dir(os.environ), os.environ, record.say)
+    cli = Path(program("pulumi"))
     with (
         tempfile.TemporaryDirectory() as folder,
         started_local_aws(Path(folder)) as aws,

@@ -5,15 +5,13 @@ python -m tests.genuine_tools.gcp_examples [EXAMPLE ...]     by default all; 2 m
 
 from __future__ import annotations
 
-import os
 import sys
 import tempfile
 from pathlib import Path
 
 from infra.config.stack import Cloud
-from local.cache import cache_dir
-from local.go_tools import PULUMI, ensure_built
 from tests.genuine_tools.gcp_deployment import gcp_deployment
+from tests.programs import program
 from tests.shapes.shapes import Shape, shapes
 
 
@@ -29,7 +27,7 @@ def live(shape: Shape, cli: Path) -> None:
 
 
 def main(names: list[str]) -> int:
-    cli = ensure_built(PULUMI, cache_dir(os.environ), os.environ, print)
+    cli = Path(program("pulumi"))
     examples = {shape.name: shape for shape in shapes(Cloud.GCP)}
     failed = 0
     for name in names or examples:

@@ -8,7 +8,8 @@ from pathlib import Path
 import psutil
 
 from local.cloud import end_leftovers, ensure_secret
-from local.stack import forget_salt
+from local.instance import STACKS
+from local.stack import SALT, use_public_salt
 from tests.waiting import wait_for
 
 PARENT = """
@@ -43,14 +44,17 @@ def test_leftovers_end_with_all_that_they_started(tmp_path: Path) -> None:
             process.wait()
 
 
-def test_the_salt_is_taken_out_and_nothing_else(tmp_path: Path) -> None:
+def test_the_salt_of_an_earlier_local_cloud_is_replaced_and_nothing_else(tmp_path: Path) -> None:
     file = tmp_path / "Pulumi.local.yaml"
-    tracked = "# a comment\nconfig:\n  byoc:name: local\n"
-    file.write_text(tracked + "encryptionsalt: v1:abc\n")
-    forget_salt(tmp_path)
-    assert file.read_text() == tracked
-    forget_salt(tmp_path)
-    assert file.read_text() == tracked
+    settings = "# a comment\nconfig:\n  byoc:name: local\n"
+    file.write_text(f"{settings}encryptionsalt: v1:abc\n")
+    use_public_salt(file)
+    assert file.read_text() == f"{settings}{SALT}\n"
+
+
+def test_the_tracked_stack_files_have_the_public_salt() -> None:
+    for stack in STACKS.values():
+        assert SALT in (Path(__file__).parents[2] / f"Pulumi.{stack}.yaml").read_text().splitlines()
 
 
 def test_a_secret_is_made_once_and_long(tmp_path: Path) -> None:

@@ -9,7 +9,6 @@ from pathlib import Path
 import pytest
 
 from infra.images.contents import LEFT_OUT
-from local.cache import cache_dir
 from local.images import control_image
 from local.instance import Cloud
 from local.kubelet.pods.container_jail import folder_binds
@@ -40,7 +39,7 @@ def test_every_module_imports_with_the_images_own_dependencies(
 ) -> None:
     """Except for the modules of other clouds, which nothing imports."""
     monkeypatch.setenv("PATH", f"{os.environ['PATH']}:{Path(program('bwrap')).parent}")
-    found = find_control(cache_dir(os.environ), os.environ, print, cloud)
+    found = find_control(os.environ, print, cloud)
     image = read_image(control_image(found, ROOT))
     others = [f"clouds.{other}" for other in Cloud if other is not cloud]
     jail = Jail(

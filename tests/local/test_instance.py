@@ -7,7 +7,15 @@ import pytest
 
 from local import instance as module
 from local.errors import LocalError
-from local.instance import Cloud, Instance, Nodes, create_instance, find_instance, write_atomically
+from local.instance import (
+    ClickHouse,
+    Cloud,
+    Instance,
+    Nodes,
+    create_instance,
+    find_instance,
+    write_atomically,
+)
 
 
 def test_a_checkout_keeps_its_block(tmp_path: Path) -> None:
@@ -72,3 +80,11 @@ def test_a_secret_file_is_never_readable_by_others(tmp_path: Path) -> None:
     write_atomically(file, "x", mode=0o600)
     assert file.stat().st_mode & 0o777 == 0o600
     assert [entry.name for entry in file.parent.iterdir()] == ["secret"]
+
+
+def test_the_genuine_server_is_kept_and_cannot_replace_the_embedded_one(tmp_path: Path) -> None:
+    genuine = create_instance(tmp_path / "one", clickhouse=ClickHouse.GENUINE)
+    assert create_instance(tmp_path / "one", clickhouse=ClickHouse.AUTO) == genuine
+    create_instance(tmp_path / "other")
+    with pytest.raises(LocalError, match="byoc local reset --clickhouse genuine"):
+        create_instance(tmp_path / "other", clickhouse=ClickHouse.GENUINE)

@@ -43,7 +43,7 @@ def instance(tmp_path: Path, worker_id: str) -> Iterator[Instance]:
 
 
 def fake_server(code: str) -> Server:
-    def argv(instance: Instance, program: Path) -> list[str]:
+    def argv(instance: Instance) -> list[str]:
         return [sys.executable, "-c", code, instance.aws_address, str(AWS_PORT)]
 
     return replace(AWS, argv=argv, ready_within_s=20)
@@ -55,31 +55,31 @@ def test_a_taken_address_is_named_with_the_way_to_find_who_has_it(instance: Inst
         taken.bind((instance.aws_address, AWS_PORT))
         taken.listen()
         with pytest.raises(LocalError, match=f"{instance.aws_address}:{AWS_PORT}") as caught:
-            ensure_started(AWS, instance, Path(), {})
+            ensure_started(AWS, instance, {})
     assert "ss -ltnp" in caught.value.remedy
     assert not process.was_started(AWS.name, instance.state_dir / "run")
 
 
 def test_a_running_server_is_left_alone(instance: Instance) -> None:
     server = fake_server(HEALTHY)
-    first = ensure_started(server, instance, Path(), {})
+    first = ensure_started(server, instance, {})
     wait_until_healthy(server, instance, first)
     assert is_healthy(server, instance)
-    assert ensure_started(server, instance, Path(), {}) == first
+    assert ensure_started(server, instance, {}) == first
 
 
 def test_a_dead_server_is_started_again(instance: Instance) -> None:
     server = fake_server(HEALTHY)
-    first = ensure_started(server, instance, Path(), {})
+    first = ensure_started(server, instance, {})
     psutil.Process(first.pid).kill()
     psutil.Process(first.pid).wait(10)
-    again = ensure_started(server, instance, Path(), {})
+    again = ensure_started(server, instance, {})
     assert again.pid != first.pid
 
 
 def test_a_server_that_ends_while_starting_shows_its_last_words(instance: Instance) -> None:
     server = fake_server("import sys; sys.exit('no such thing as a free port')")
-    running = ensure_started(server, instance, Path(), {})
+    running = ensure_started(server, instance, {})
     with pytest.raises(LocalError, match="no such thing") as caught:
         wait_until_healthy(server, instance, running)
     assert "byoc local logs aws" in caught.value.remedy

@@ -17,7 +17,7 @@ from tests.package.test_new_project import FILLED
 from tests.package.wheel import PROJECT, copy_sources
 from tests.stack.checkout import shell_env
 
-pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("package"), pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.stack, pytest.mark.timeout(2400)]
 
 PAGE = PROJECT / "docs" / "first-deployment.md"
 LOGINS = ("aws sso login", "pulumi login")

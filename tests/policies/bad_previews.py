@@ -7,7 +7,6 @@ the preview knows what that of a pull request knows. Writes docs/security/bad-pu
 from __future__ import annotations
 
 import json
-import os
 import subprocess
 import sys
 import tempfile
@@ -19,8 +18,6 @@ from pathlib import Path
 
 import yaml
 
-from local.cache import cache_dir
-from local.go_tools import KUBERNETES, PULUMI, ensure_built
 from policies.catalog import rule_named
 from tests.kube_api import started_kube_api
 from tests.local.aws.cloud import LocalAws, started_local_aws
@@ -28,6 +25,7 @@ from tests.local.plugins.aws_project import aws_project
 from tests.local.plugins.project import ROOT, STACK, Project
 from tests.policies.bad_program import KUBECONFIG, NAMES
 from tests.policies.bad_pull_requests import BAD
+from tests.programs import program
 from tests.shapes.account import brought
 
 PAGE = ROOT / "docs/security/bad-pull-requests.md"
@@ -73,15 +71,13 @@ class Outcome:
 
 def main() -> None:
     given = sys.argv[1:]
-    cache = cache_dir(os.environ)
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        binary = ensure_built(KUBERNETES, cache, os.environ, tell)
         with (
             started_local_aws(folder) as aws,
-            started_kube_api(binary, folder / "kube", "main") as kube,
+            started_kube_api(folder / "kube", "main") as kube,
         ):
-            cli = ensure_built(PULUMI, cache, os.environ, tell)
+            cli = Path(program("pulumi"))
             project = deployed(folder / "project", cli, aws)
             project.env[KUBECONFIG] = str(kube.kubeconfig)
             if broken := refused(project):

@@ -18,7 +18,7 @@ from tests.local.plugins.project import ROOT, Project
 from tests.policies.bad_program import THROUGH_THE_ENGINE
 from tests.policies.bad_pull_requests import BAD
 
-pytestmark = [pytest.mark.engine, pytest.mark.xdist_group("policies-ci-preview")]
+pytestmark = pytest.mark.engine
 
 PROGRAM = """
     from tests.policies.bad_program import main

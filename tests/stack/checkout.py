@@ -141,7 +141,15 @@ def shell_env() -> dict[str, str]:
 
 
 def clone(folder: Path, cloud: Cloud = Cloud.AWS) -> Checkout:
-    """Copy what git tracks or would track, and install its environment."""
+    """With an environment of its own."""
+    checkout = copy_files(folder, cloud)
+    install(checkout)
+    link_bytecode(folder)
+    return checkout
+
+
+def copy_files(folder: Path, cloud: Cloud = Cloud.AWS) -> Checkout:
+    """What git tracks or would track."""
     listed = subprocess.run(
         ["git", "ls-files", "--cached", "--others", "--exclude-standard", "-z"],
         cwd=PROJECT,
@@ -155,10 +163,7 @@ def clone(folder: Path, cloud: Cloud = Cloud.AWS) -> Checkout:
             target = folder / name
             target.parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(source, target)
-    checkout = Checkout(folder=folder, env=shell_env(), cloud=cloud)
-    install(checkout)
-    link_bytecode(folder)
-    return checkout
+    return Checkout(folder=folder, env=shell_env(), cloud=cloud)
 
 
 def install(checkout: Checkout) -> None:

@@ -13,7 +13,12 @@ from tests.stack.checkout import Checkout, clone
 from tests.stack.deployed import deployed, mark_as_one_stack
 
 INTERRUPTIONS_S = (0.5, 2.0, 4.0)
-REPLACING = {"test_autoscaling.py", "test_resize.py", "test_resize_under_faults.py"}
+REPLACING = {
+    "test_autoscaling.py",
+    "test_life_cycle.py",
+    "test_resize.py",
+    "test_resize_under_faults.py",
+}
 """They run last, because they leave the services different from the stack file."""
 
 

@@ -24,14 +24,16 @@ def mark_as_one_stack(items: list[pytest.Item], folder: Path) -> None:
 
 @contextmanager
 def deployed(checkout: Checkout) -> Iterator[None]:
-    """`make up` has been run; at the end `make down` must leave nothing."""
+    """`make up` must not change the stack file, and `make down` must leave nothing."""
     options = [] if checkout.cloud is Cloud.AWS else [f"CLOUD={checkout.cloud}"]
-    checkout.run("make", "up", *options).ok()
-    yield
-    checkout.run("make", "down", *options).ok()
-    assert not checkout.state_dir.exists()
     stack_file = f"Pulumi.{checkout.stack_name}.yaml"
-    assert (checkout.folder / stack_file).read_text() == (PROJECT / stack_file).read_text()
+    try:
+        checkout.run("make", "up", *options).ok()
+        assert (checkout.folder / stack_file).read_text() == (PROJECT / stack_file).read_text()
+        yield
+    finally:
+        checkout.run("make", "down", *options).ok()
+    assert not checkout.state_dir.exists()
     assert processes_below(checkout.folder) == []
 
 

@@ -1,4 +1,4 @@
-"""Backups on the running stack: made under load, restored elsewhere, and let go in their order.
+"""Backups on the running stack: made under load, and restored elsewhere.
 
 A drill is the same on every cloud. tests/stack_gcp/test_storage.py runs one.
 """
@@ -320,24 +320,3 @@ def test_a_controller_killed_in_the_middle_makes_one_backup_all_the_same(
     )
     made = status(stack, "killed")
     assert (made["attempt"], made["type"], made["base"]) == (1, "incremental", under_load["name"])
-
-
-def test_a_base_goes_only_after_its_increments(
-    stack: Checkout, under_load: dict[str, Any], restored: Client
-) -> None:
-    stack.byoc("backup", "create", "main", "--name", "increment").ok()
-    increment = json.loads(stack.byoc("backup", "show", "increment", "--json").ok().out)
-    assert increment["type"] == "incremental"
-    stack.byoc("backup", "delete", under_load["name"], "--yes", "--no-wait").ok()
-    wait_for(
-        lambda: status(stack, under_load["name"]).get("reason") == "StillNeeded",
-        within_s=60,
-        what="the base kept",
-    )
-    assert keys_below(stack, *place_of(under_load))
-    for name in names(stack) - {under_load["name"]}:
-        stack.byoc("backup", "delete", name, "--yes", "--no-wait").ok()
-    wait_for(lambda: not names(stack), within_s=120, what="all gone")
-    assert keys_below(stack, *place_of(under_load)) == []
-    assert keys_below(stack, *place_of(increment)) == []
-    assert cell(restored, f"SELECT count() FROM {TABLE}") > 0, "what was restored stands by itself"

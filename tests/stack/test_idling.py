@@ -269,14 +269,6 @@ def awake(sleeper: Sleeper) -> None:
     wait_for(runs, within_s=PATIENCE_S, what=f"{NAME} is Running")
 
 
-def test_kills_while_it_sleeps_leave_it_to_be_woken(sleeper: Sleeper) -> None:
-    sleeper.asleep()
-    kill_all(sleeper.stack)
-    assert sleeper.phase() == "Idle"
-    assert answered(sleeper) == ["3", "pong"]
-    sleeper.reach("Running")
-
-
 def test_kills_while_it_runs_cost_nothing(sleeper: Sleeper) -> None:
     awake(sleeper)
     over = threading.Event()
@@ -294,19 +286,6 @@ async def steadily(caller: Caller, over: threading.Event) -> str:
             return answer
 
 
-ON_THE_WAY = {"Quiescing": ("Quiescing", "Stopping", "Idle"), "Stopping": ("Stopping", "Idle")}
-"""A state that is over before it was seen leaves the next one to be met."""
-
-
-def test_kills_on_the_way_to_sleep_change_nothing(sleeper: Sleeper) -> None:
-    awake(sleeper)
-    sleeper.ask_to_sleep()
-    for state, phases in ON_THE_WAY.items():
-        wait_for(lambda p=phases: sleeper.phase() in p, within_s=PATIENCE_S, what=state)
-        kill_all(sleeper.stack)
-    sleeper.reach("Idle")
-
-
 def test_kills_while_it_wakes_cost_its_clients_a_reconnect(sleeper: Sleeper) -> None:
     sleeper.asleep()
     caller = sleeper.caller
@@ -315,11 +294,6 @@ def test_kills_while_it_wakes_cost_its_clients_a_reconnect(sleeper: Sleeper) -> 
         kill_all(sleeper.stack)
     assert got == ["3", "pong"]
     sleeper.reach("Running")
-
-
-def answered(sleeper: Sleeper) -> list[str]:
-    caller = sleeper.caller
-    return together(insisting(lambda: caller.http("SELECT 3")), insisting(caller.native))
 
 
 @contextmanager

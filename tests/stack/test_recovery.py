@@ -14,7 +14,7 @@ from tests.stack.sql import cell, connect, service_address
 from tests.waiting import wait_for
 
 STARTED_AT_ONCE = {"aws", "control-plane", "kubernetes", "kubelet"}
-"""The programs of the other servers may still be building."""
+"""The other servers start with the add-ons that they belong to."""
 
 
 def servers_of(checkout: Checkout) -> dict[str, dict[str, str]]:

@@ -10,7 +10,7 @@ import psutil
 import pytest
 from lightkube.resources.core_v1 import Secret
 
-from tests.stack.checkout import PROJECT, Checkout
+from tests.stack.checkout import Checkout
 from tests.stack.sql import NAMESPACE, WAREHOUSE
 
 
@@ -67,12 +67,6 @@ def test_no_process_has_a_secret_among_its_arguments(secrets: dict[str, str]) ->
     for process in psutil.process_iter(["cmdline"]):
         line = "\0".join(process.info["cmdline"] or []).encode()
         assert [name for name, v in spelled(secrets).items() if v in line] == [], line
-
-
-def test_the_stack_file_gets_no_more_than_a_salt(stack: Checkout) -> None:
-    tracked = (PROJECT / "Pulumi.local.yaml").read_text().splitlines()
-    added = set((stack.folder / "Pulumi.local.yaml").read_text().splitlines()) - set(tracked)
-    assert all(line.startswith("encryptionsalt:") for line in added), added
 
 
 def test_secret_files_are_their_owner_s_alone(stack: Checkout) -> None:

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from clickhouse_connect.driver.exceptions import DatabaseError
 
+from local.add_ons import ADD_ONS
 from tests.stack.checkout import Checkout
 from tests.stack.operating import SERVICES
 from tests.stack.sql import (
@@ -73,7 +76,6 @@ def test_the_read_only_service_refuses_to_change(
 
 
 def test_the_services_own_cluster_and_the_warehouse_s(stack: Checkout) -> None:
-    """On Google Cloud, the service of the ingress tests exists as well."""
     primary = connect(stack, service_address(stack, "primary"))
     count = "SELECT count() FROM system.clusters WHERE cluster = '{}'"
     listed = [
@@ -117,10 +119,15 @@ def test_a_script_for_clickhouse_cloud_acts_on_all_replicas(stack: Checkout) -> 
     stack.byoc("sql", "primary", "DROP DATABASE typed SYNC").ok()
 
 
-def test_byoc_status_tells_the_services(stack: Checkout) -> None:
-    import json
-
+def test_byoc_status_shows_everything_ready(stack: Checkout) -> None:
     report = json.loads(stack.byoc("status", "--stack", stack.stack_name, "--json").ok().out)
     services = {service["name"]: service for service in report["services"]}
     assert services["primary"]["phase"] == "Running"
     assert services["reports"]["phase"] == "Running"
+    assert [each["name"] for each in report["workloads"] if each["ready"] < each["wanted"]] == []
+
+
+def test_no_add_on_was_needed(stack: Checkout) -> None:
+    rows = json.loads(stack.byoc("local", "status", "--json").ok().out)
+    health = {row["part"]: row["health"] for row in rows}
+    assert {health[add_on.tool.name] for add_on in ADD_ONS} == {"unused"}

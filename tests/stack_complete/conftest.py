@@ -10,7 +10,7 @@ import pytest
 
 from tests.stack.checkout import Checkout, clone
 from tests.stack.deployed import mark_as_one_stack, processes_below
-from tests.stack_complete.parts import ADD_ONS, build_programs, enable_all
+from tests.stack_complete.parts import ADD_ONS, enable_all, get_add_ons
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -22,7 +22,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 @pytest.fixture(scope="package")
 def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Checkout]:
     """As on a real account, IAM decides the calls of the add-ons."""
-    build_programs()
+    get_add_ons()
     checkout = clone(tmp_path_factory.mktemp("complete") / "clone")
     try:
         checkout.byoc("local", "up").ok()

@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import json
-import os
 import ssl
 
 from lightkube.resources.core_v1 import Service
 
-from local.builds import BUILDS
-from local.cache import cache_dir
-from local.go_tools import ensure_built
+from local import add_ons
 from local.instance import Cloud
 from local.internet.acme import root_certificate
 from local.pki import INGRESS_DOMAIN
+from tests.programs import program
 from tests.stack.checkout import Checkout
 from tests.stack.clients import Caller, resolved
 from tests.stack.sql import password
@@ -23,9 +21,10 @@ ADD_ONS = ("cert-manager", "external-dns")
 SCRAPE_TOKEN = "a-token-for-the-scrapers-of-the-stack-tests"
 
 
-def build_programs() -> None:
-    for build in BUILDS:
-        ensure_built(build.tool, cache_dir(os.environ), os.environ, print)
+def get_add_ons() -> None:
+    """No pod should wait for a compiler while a test counts the time."""
+    for add_on in add_ons.ADD_ONS:
+        program(add_on.tool.name)
 
 
 def enable_all(stack: Checkout, *settings: str) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 import sys
 from collections.abc import Iterator
 from contextlib import suppress
@@ -18,11 +17,10 @@ from lightkube.resources.networking_v1 import NetworkPolicy
 from control.controller.kubernetes.client import ACCESS_REQUEST, KubeClient
 from control.operations.access_requests import AccessRequests
 from control.operations.cluster import Cluster
-from local.cache import cache_dir
 from local.errors import LocalError
-from local.go_tools import TAILSCALE, ensure_built
 from local.internet.tailnet import in_tailnet
 from local.internet.workstation import joined
+from tests.programs import program
 from tests.stack.checkout import Checkout
 from tests.stack_complete.parts import monitoring_address
 from tests.waiting import wait_for
@@ -32,7 +30,7 @@ ROUTER = {"namespace": "byoc-tailscale"}
 
 @pytest.fixture(scope="module")
 def programs() -> Path:
-    return ensure_built(TAILSCALE, cache_dir(os.environ), os.environ, print).parent
+    return Path(program("tailscale")).parent
 
 
 @pytest.fixture

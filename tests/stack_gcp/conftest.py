@@ -28,7 +28,4 @@ def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Checkout]:
         pytest.skip(refusal.problem)
     checkout = clone(tmp_path_factory.mktemp("byoc") / "clone", Cloud.GCP)
     with deployed(checkout):
-        file = checkout.folder / f"Pulumi.{checkout.stack_name}.yaml"
-        before = file.read_text()
         yield checkout
-        file.write_text(before)  # tests turn on the optional parts

@@ -1,10 +1,28 @@
-"""Tests of the stack on AWS that hold on Google Cloud as they are."""
+"""One of each path of the stack on AWS. What knows no cloud is tested only there."""
 
 from tests.stack.checkout import Checkout
 from tests.stack.test_control_plane import *  # noqa: F403
-from tests.stack.test_ingress import *  # noqa: F403
-from tests.stack.test_node_upgrade import *  # noqa: F403
-from tests.stack.test_services import *  # noqa: F403
+from tests.stack.test_ingress import (
+    test_a_sleeping_service_wakes_for_a_client,
+    test_both_protocols_answer_by_name,
+    visitor,
+)
+from tests.stack.test_services import (
+    test_byoc_sql_answers,
+    test_byoc_status_shows_everything_ready,
+    test_rows_are_read_through_the_other_replica,
+    written,
+)
+
+__all__ = [
+    "test_a_sleeping_service_wakes_for_a_client",
+    "test_both_protocols_answer_by_name",
+    "test_byoc_sql_answers",
+    "test_byoc_status_shows_everything_ready",
+    "test_rows_are_read_through_the_other_replica",
+    "visitor",
+    "written",
+]
 
 
 def test_a_refresh_finds_nothing(stack: Checkout) -> None:

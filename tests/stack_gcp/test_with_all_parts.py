@@ -9,7 +9,7 @@ from local.google_cloud import REGION, as_owner
 from local.pki import INGRESS_DOMAIN
 from tests.stack.checkout import Checkout
 from tests.stack.clients import resolved
-from tests.stack_complete.parts import build_programs, enable_all
+from tests.stack_complete.parts import enable_all, get_add_ons
 from tests.stack_complete.test_endpoints import (
     issued,
     test_a_scraper_outside_the_cluster_needs_its_token,
@@ -38,7 +38,7 @@ __all__ = [
 @pytest.fixture(scope="module", autouse=True)
 def all_parts(stack: Checkout) -> None:
     """Runs before `issued`, by its name."""
-    build_programs()
+    get_add_ons()
     operator_project.create(stack.instance)
     as_owner(
         stack.instance,

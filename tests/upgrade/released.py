@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import json
-import os
+import shlex
 import shutil
 import subprocess
 from pathlib import Path
 
 import psutil
 
-from local.cache import cache_dir
-from local.go_tools import GO_TOOLS, ensure_built
+from local.instance import write_atomically
+from tests.kube_api import launcher
+from tests.programs import program
 from tests.stack.checkout import PROJECT, Checkout, shell_env
 
 RELEASED = "f55375277565aa88d1c74fb49a9973c0ac2097bb"
@@ -44,11 +45,13 @@ def released(folder: Path) -> Checkout:
 
 
 def use_present_tools(folder: Path) -> None:
-    """Pulumi and Kubernetes are not what is upgraded, and building them again takes minutes."""
-    cache = cache_dir(os.environ)
-    built = {tool.name: str(ensure_built(tool, cache, os.environ, print)) for tool in GO_TOOLS}
+    """Pulumi and Kubernetes are not what is upgraded, and building them takes minutes. That release
+    had the control plane in one program, with the flags of today's launcher."""
+    kubernetes = folder / "present-tools" / "byoc-kubernetes"
+    write_atomically(kubernetes, f'#!/bin/sh\nexec {shlex.join(launcher())} "$@"\n', mode=0o755)
+    present = {"pulumi": program("pulumi"), kubernetes.name: str(kubernetes)}
     with (folder / "local" / "go_tools.py").open("a") as file:
-        file.write(f"GoTool.target = lambda tool, cache: Path({built}[tool.name]).parent\n")
+        file.write(f"GoTool.target = lambda tool, cache: Path({present}[tool.name]).parent\n")
 
 
 def git(*arguments: str) -> subprocess.CompletedProcess[bytes]:

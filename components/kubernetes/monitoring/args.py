@@ -131,6 +131,7 @@ class MonitoringArgs:
     alertmanager: AlertmanagerArgs = field(default_factory=AlertmanagerArgs)
     grafana: GrafanaArgs | None = field(default_factory=GrafanaArgs)
     """None to not install Grafana."""
+    kube_state_metrics: bool = True
     telemetry: TelemetryArgs = field(default_factory=TelemetryArgs)
     await_workloads: bool = True
     after: tuple[pulumi.Resource, ...] = ()

@@ -37,7 +37,8 @@ class Monitoring(pulumi.ComponentResource):
         if args.thanos is not None:
             create_long_term(children, args, args.thanos, account)
         create_alertmanager(children, args)
-        create_kube_state_metrics(children, args)
+        if args.kube_state_metrics:
+            create_kube_state_metrics(children, args)
         create_exporters(children, args)
         if args.grafana is not None:
             create_grafana(children, args, args.grafana)

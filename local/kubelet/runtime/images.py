@@ -5,7 +5,8 @@ from __future__ import annotations
 import json
 import logging
 import signal
-from collections.abc import Mapping
+import subprocess
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -14,14 +15,16 @@ from local.kubelet.errors import ImageError, ImageOnItsWayError
 from local.kubelet.model.container import Container
 
 log = logging.getLogger(__name__)
+Start = Callable[[Sequence[str]], subprocess.Popen[bytes]]
 
 
 @dataclass(frozen=True, kw_only=True)
 class Delivery:
-    """Of a program that may still be missing, as with a slow registry. `failure` is a file that
-    says why it will not come."""
+    """Of a program that may still be missing, as with a slow registry. `command` fetches it, and
+    `failure` is a file that says why it will not come."""
 
     program: Path
+    command: tuple[str, ...]
     message: str
     failure: Path
 
@@ -69,8 +72,10 @@ class Image:
 class ImageMap:
     """Read again whenever the file has changed, so that a program can be added while pods wait."""
 
-    def __init__(self, file: Path) -> None:
+    def __init__(self, file: Path, start: Start = subprocess.Popen) -> None:
         self.file = file
+        self._start = start
+        self._fetching: dict[Path, subprocess.Popen[bytes]] = {}
         self._read_at: tuple[int, int] | None = None
         self._images: Mapping[str, Image] = {}
 
@@ -101,6 +106,7 @@ class ImageMap:
         if image.why_not:
             raise ImageError(image.why_not)
         if image.delivery:
+            self.pull(name)
             image.delivery.require()
         if not container.command and not image.entrypoint:
             raise ImageError(
@@ -115,6 +121,16 @@ class ImageMap:
             return self.program_for(container).stop_signal
         except ImageError:  # its entry went after it was started
             return signal.SIGTERM
+
+    def pull(self, image: str) -> None:
+        """Start fetching the image's program, unless it is there, has failed or is on its way."""
+        self._refresh()
+        delivery = self._images.get(repository(image), Image()).delivery
+        if delivery is None or any(delivery.state):
+            return
+        fetching = self._fetching.get(delivery.program)
+        if fetching is None or fetching.poll() is not None:
+            self._fetching[delivery.program] = self._start(delivery.command)
 
     def _refresh(self) -> None:
         written_at = self._written_at
@@ -145,9 +161,12 @@ def read_image(entry: Mapping[str, Any]) -> Image:
     )
 
 
-def read_delivery(entry: Mapping[str, str]) -> Delivery:
+def read_delivery(entry: Mapping[str, Any]) -> Delivery:
     return Delivery(
-        program=Path(entry["program"]), message=entry["message"], failure=Path(entry["failure"])
+        program=Path(entry["program"]),
+        command=tuple(entry["command"]),
+        message=entry["message"],
+        failure=Path(entry["failure"]),
     )
 
 

@@ -9,16 +9,11 @@ from collections.abc import Callable, Mapping
 
 import yaml
 
-from local.cache import cache_dir
+from local.catalog import HELM_TEMPLATE
 from local.errors import LocalError
-from local.go_tools import (
-    CERT_MANAGER,
-    CERT_MANAGER_MODULE,
-    HELM_TEMPLATE,
-    ensure_built,
-    module_source,
-)
+from local.go_tools import CERT_MANAGER, CERT_MANAGER_MODULE, module_source
 from local.internet import acme
+from local.obtain import obtain
 from local.plugins.provider import PluginError, Props
 
 CHART = {
@@ -36,7 +31,7 @@ NOT_RUNNING = ("cainjector", "startupapicheck", "webhook")
 def render(release: Props, env: Mapping[str, str], say: Callable[[str], None]) -> list[Props]:
     """Workloads come last. Raises PluginError for values that the chart refuses."""
     try:
-        program = ensure_built(HELM_TEMPLATE, cache_dir(env), env, say)
+        program = obtain(HELM_TEMPLATE, env, say).path
         charts = module_source(CERT_MANAGER, CERT_MANAGER_MODULE, env) / "deploy" / "charts"
     except LocalError as error:
         raise PluginError(f"{error.problem} {error.remedy}") from error

@@ -1,6 +1,5 @@
 """The genuine kube-state-metrics has all series that rules and panels use, with its own rights."""
 
-import os
 import re
 
 import httpx
@@ -10,10 +9,9 @@ import yaml
 from components.kubernetes.monitoring.alerts import ALERTS
 from components.kubernetes.monitoring.recordings import RECORDINGS
 from control.panels.boards import BOARDS
-from local.cache import cache_dir
-from local.go_tools import KUBE_STATE_METRICS, ensure_built
 from tests.components.kubernetes.baseline import containers, everything, found
 from tests.components.kubernetes.test_prometheus_runs import in_folder, started
+from tests.programs import program
 from tests.waiting import wait_for
 
 pytestmark = pytest.mark.cluster
@@ -73,7 +71,7 @@ def make_objects(cluster):
 
 
 def test_all_series_that_we_use_exist(cluster, kube_api, tmp_path):
-    program = str(ensure_built(KUBE_STATE_METRICS, cache_dir(os.environ), os.environ, print))
+    exporter = program("kube-state-metrics")
     address = f"127.{kube_api.block}.64.11"
     (container,) = containers(found(everything(), "Deployment", "kube-state-metrics"))
     folder = tmp_path / "etc" / "kube-state-metrics"
@@ -84,7 +82,7 @@ def test_all_series_that_we_use_exist(cluster, kube_api, tmp_path):
     config["users"][0]["user"] = {"token": cluster.token("byoc-monitoring", "kube-state-metrics")}
     (tmp_path / "kubeconfig").write_text(yaml.safe_dump(config))
     arguments = in_folder(container["args"], tmp_path, {"LISTEN_ADDRESS": address})
-    argv = [program, *arguments, f"--kubeconfig={tmp_path}/kubeconfig"]
+    argv = [exporter, *arguments, f"--kubeconfig={tmp_path}/kubeconfig"]
     make_objects(cluster)
     log = tmp_path / "log"
     with started(argv, {}, log):

@@ -14,8 +14,6 @@ import yaml
 
 from components.aws.cloud import s3
 from control.prometheus import MetricsError, Prometheus, Series
-from local.cache import cache_dir
-from local.go_tools import THANOS, ensure_built
 from tests.components.kubernetes.baseline import MONITORING, containers, found, monitoring
 from tests.components.kubernetes.test_prometheus_runs import in_folder, started
 from tests.control.ingress.proxy import free_address
@@ -88,7 +86,7 @@ def answer(url: str) -> list[Series]:
 
 
 def test_a_question_about_last_year_is_answered(tmp_path: Path) -> None:
-    thanos = str(ensure_built(THANOS, cache_dir(os.environ), os.environ, print))
+    thanos = program("thanos")
     network = free_address().rpartition(".")[0]
     addresses = {part: f"{network}.{number}" for number, part in enumerate(PARTS, start=1)}
     with ExitStack() as stack:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 from datetime import timedelta
 from pathlib import Path
@@ -17,8 +16,6 @@ from control.controller.__main__ import now
 from control.controller.kubernetes.cached_client import CachedKube
 from control.controller.kubernetes.client import KubeClient, KubeError
 from control.object_cache.informer import Scope
-from local.cache import cache_dir
-from local.go_tools import KUBERNETES, ensure_built
 from tests.kube_api import KubeApi, started_kube_api
 from tests.waiting import wait_for
 
@@ -29,8 +26,7 @@ NAMESPACE = "restart"
 
 @pytest.fixture
 def own_api(tmp_path: Path, worker_id: str) -> Iterator[KubeApi]:
-    binary = ensure_built(KUBERNETES, cache_dir(os.environ), os.environ, print)
-    with started_kube_api(binary, tmp_path, worker_id) as api:
+    with started_kube_api(tmp_path, worker_id) as api:
         yield api
 
 

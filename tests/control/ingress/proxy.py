@@ -27,9 +27,9 @@ from control.ingress.routes import RoutedService, admitted_by
 from control.ingress.runtime_api import RuntimeApi
 from control.ingress.services import Services
 from control.ingress.updater import Updater
-from local.cache import cache_dir
+from local.debian import libraries_beside
 from local.pki import Authority
-from local.programs import find_haproxy, libraries_beside
+from tests.programs import program
 
 DOMAIN = "db.example.com"
 NAMES = HostNames(
@@ -116,14 +116,14 @@ def running_proxy(
     for name in (files.certificate_list, *map(files.table, Table)):
         Path(name).write_text("")
     address = free_address()
-    program = str(find_haproxy(cache_dir(os.environ), os.environ, print).path)
-    env = {**os.environ, **libraries_beside(program), "LISTEN_ADDRESS": address}
+    haproxy = program("haproxy")
+    env = {**os.environ, **libraries_beside(haproxy), "LISTEN_ADDRESS": address}
 
     def start() -> subprocess.Popen[bytes]:
         Path(files.runtime_socket).unlink(missing_ok=True)
         with (folder / "log").open("ab") as log:
             process = subprocess.Popen(
-                [program, "-db", "-f", files.proxy_config], env=env, stdout=log, stderr=log
+                [haproxy, "-db", "-f", files.proxy_config], env=env, stdout=log, stderr=log
             )
         wait_for(Path(files.runtime_socket), process, folder / "log")
         return process

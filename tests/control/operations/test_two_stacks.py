@@ -14,8 +14,6 @@ from control.operations.cluster import SERVICE
 from control.operations.kubeconfig import cluster_in
 from control.operations.service_changes import Memory
 from control.operations.services import Services
-from local.cache import cache_dir
-from local.go_tools import KUBERNETES, ensure_built
 from tests.control.cli.play import play_on
 from tests.kube_api import KubeApi, started_kube_api
 
@@ -31,8 +29,7 @@ PRIMARY = {
 
 @pytest.fixture
 def other_api(tmp_path: Path, worker_id: str) -> Iterator[KubeApi]:
-    binary = ensure_built(KUBERNETES, cache_dir(os.environ), os.environ, print)
-    with started_kube_api(binary, tmp_path, worker_id) as api:
+    with started_kube_api(tmp_path, worker_id) as api:
         yield api
 
 

@@ -29,10 +29,9 @@ from control.contract.log_store import ADDRESS
 from control.controller.clickhouse.sql_client import HttpSql, Row
 from control.controller.cluster import Login
 from control.log_store.manager import LogManager, secret_document
-from local.cache import cache_dir
-from local.go_tools import OTEL_COLLECTOR, ensure_built
 from tests.components.kubernetes.baseline import DEPLOYMENT
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
+from tests.programs import program
 from tests.waiting import wait_for
 
 AGENT_PASSWORD = "for the agents"
@@ -165,9 +164,9 @@ def pod_log(agent: Agent, pod: str, namespace: str = "clickhouse") -> PodLog:
 
 @contextmanager
 def agent_of(server: Server, folder: Path, address: str) -> Iterator[Agent]:
-    program = ensure_built(OTEL_COLLECTOR, cache_dir(os.environ), os.environ, print)
+    collector = Path(program("otelcol"))
     (folder / "pods").mkdir(parents=True)
-    agent = Agent(folder=folder, address=address, server=server, program=program)
+    agent = Agent(folder=folder, address=address, server=server, program=collector)
     try:
         yield agent
     finally:

@@ -1,15 +1,13 @@
 from __future__ import annotations
 
 import fcntl
-import os
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
-from local.cache import cache_dir
-from local.clickhouse.engine import Engine, provision
+from local.clickhouse.engine import Engine
 from tests.local.clickhouse.documents import SECRETS, replication, write_keeper, write_server
 from tests.local.clickhouse.processes import Keeper, Process, Server, ended_afterwards
 from tests.waiting import wait_for
@@ -21,11 +19,8 @@ QUORUM_WITHIN_S = 40
 
 
 @pytest.fixture(scope="session")
-def engine() -> Engine:
-    """The program of ClickHouse's pods on this machine."""
-    found = provision(cache_dir(os.environ), os.environ, print)
-    assert not found.server.why_not and not found.keeper.why_not, found
-    return found
+def engine(clickhouse_engine: Engine) -> Engine:
+    return clickhouse_engine
 
 
 @pytest.fixture(scope="session")

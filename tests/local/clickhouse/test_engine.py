@@ -2,14 +2,21 @@
 
 from __future__ import annotations
 
+import hashlib
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
+from local.catalog import CLICKHOUSE
 from local.clickhouse import engine as module
-from local.clickhouse.engine import Engine, EngineKind, find_genuine, install_engine
+from local.clickhouse import zookeeper
+from local.clickhouse.engine import Engine, EngineKind, install_engine, provision
 from local.clickhouse.library import LIBRARY_NAME, UnknownLibraryError, check_content
 from local.errors import LocalError
+from local.instance import ClickHouse
+from local.machine import Machine
+from tests.local.file_server import Site, archive, script
 
 
 def say(line: str) -> None:
@@ -24,8 +31,7 @@ def clickhouse_on_path(folder: Path, version: str) -> dict[str, str]:
 
 
 def test_a_genuine_binary_is_preferred(tmp_path: Path) -> None:
-    found = find_genuine(clickhouse_on_path(tmp_path, "26.8.1.1"), say)
-    assert found is not None
+    found = provision(clickhouse_on_path(tmp_path, "26.8.1.1"), say, ClickHouse.AUTO)
     assert (found.kind, found.version) == (EngineKind.GENUINE, "26.8.1.1")
     images = found.images()
     binary = str(tmp_path / "clickhouse")
@@ -36,21 +42,38 @@ def test_a_genuine_binary_is_preferred(tmp_path: Path) -> None:
     assert keeper["commands"] == {"clickhouse-keeper": [binary, "keeper"]}
 
 
-def test_a_binary_of_a_distribution_from_long_ago_is_not_used(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("wanted", "processor", "said"),
+    [
+        (ClickHouse.GENUINE, "amd64", "its version is 18.16.1, not 25.1+"),
+        (ClickHouse.AUTO, "arm64", "runs on linux-amd64, not on linux-arm64"),
+        (ClickHouse.AUTO, "amd64", "this machine has no apt-get"),
+    ],
+)
+def test_the_official_server_is_downloaded_by_option_or_for_want_of_the_embedded_one(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, site: Site, wanted, processor, said
+) -> None:
+    content = archive({"package/usr/bin/clickhouse": script("official")})
+    site.files |= {"/a": content, "/a.sha512": hashlib.sha512(content).hexdigest().encode()}
+    release = replace(CLICKHOUSE.sources[0], archive=f"{site.url}/a")
+    monkeypatch.setattr(module, "CLICKHOUSE", replace(CLICKHOUSE, sources=(release,)))
+    monkeypatch.setattr(zookeeper, "JARS", ("not-installed",))
+    env = clickhouse_on_path(tmp_path, "18.16.1") | {"BYOC_CACHE": str(tmp_path / "cache")}
     lines: list[str] = []
-    assert find_genuine(clickhouse_on_path(tmp_path, "18.16.1"), lines.append) is None
-    assert "18.16.1 on PATH is not 25.1 or newer" in lines[0]
+    found = provision(env, lines.append, wanted, Machine("linux", processor))
+    assert (found.kind, found.origin) == (EngineKind.GENUINE, "official release")
+    assert Path(found.keeper.argv[0]).read_text() == script("official")
+    assert said in "".join(lines)
 
 
-def test_the_embedded_engine_is_an_image_map_entry(engine: Engine) -> None:
-    if engine.kind is EngineKind.GENUINE:
-        pytest.fail("these tests are about machines without a genuine clickhouse on PATH")
+def test_a_pod_sees_the_program_of_its_image(engine: Engine) -> None:
     entry = engine.images()["clickhouse/clickhouse-server"]
     [command] = entry["commands"].values()
-    assert Path(command[-1]).is_file()
+    program = Path(command[0 if engine.kind is EngineKind.GENUINE else -1])
+    assert program.is_file()
     visible = [Path(folder) for folder in entry["read_only"]]
     assert all(folder.is_dir() for folder in visible)
-    assert any(Path(command[-1]).is_relative_to(folder) for folder in visible)
+    assert any(program.is_relative_to(folder) for folder in visible)
 
 
 def test_an_engine_that_cannot_be_fetched_is_said_and_leaves_nothing(

@@ -6,7 +6,6 @@ import os
 
 import pytest
 
-from local.cache import cache_dir
 from local.images import control_image
 from local.programs import find_control
 from tests.local.kubelet.cluster import FOREVER, shell
@@ -45,9 +44,19 @@ def test_a_program_that_is_added_to_the_map_lets_the_pod_go_on(new_kubelet):
     cluster.wait_ready("pod")
 
 
-def test_a_pod_starts_by_itself_when_its_program_has_been_built(cluster, kubelet):
+def test_a_pod_asks_for_its_program_once_and_starts_when_it_is_there(cluster, kubelet):
     program = kubelet.folder / "tools" / "late"
-    delivery = {"program": str(program), "message": "still being built", "failure": "/none"}
+    asked = kubelet.folder / "asked"
+    delivery = {
+        "program": str(program),
+        "command": [
+            "sh",
+            "-c",
+            f"echo once >> {asked}; until [ -e {program} ]; do sleep 0.1; done",
+        ],
+        "message": "still being built",
+        "failure": "/none",
+    }
     entry = {"entrypoint": [str(program)], "read_only": [str(program.parent)], "delivery": delivery}
     kubelet.write_images({"vendor/built": entry})
     cluster.run("pod", {"name": "main", "image": "vendor/built:1", "args": ["600"]})
@@ -57,6 +66,7 @@ def test_a_pod_starts_by_itself_when_its_program_has_been_built(cluster, kubelet
     program.parent.mkdir()
     program.symlink_to("/usr/bin/sleep")
     cluster.wait_ready("pod")
+    assert asked.read_text() == "once\n"
 
 
 LOOK = """
@@ -70,7 +80,7 @@ print(os.getuid(), os.path.exists("/usr/bin/apt"), address.startswith("127."))
 def test_an_image_with_a_root_of_its_own_has_its_programs_and_the_names_of_the_cluster(
     cluster, kubelet
 ):
-    found = find_control(cache_dir(os.environ), os.environ, print)
+    found = find_control(os.environ, print)
     kubelet.write_images({"test/control": control_image(found, CHECKOUT)})
     container = {
         "name": "main",

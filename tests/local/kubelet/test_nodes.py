@@ -30,7 +30,10 @@ def test_a_node_has_capacity_conditions_and_a_fresh_lease(own):
     node = wait_for(lambda: cluster.get("Node", kubelet.name), within_s=10, what="the node")
     assert node["status"]["capacity"]["cpu"] == "8"
     assert node["status"]["allocatable"]["memory"] == "32Gi"
-    assert node["status"]["nodeInfo"]["kubeletVersion"] == "v1.35.4"
+    assert (
+        node["status"]["nodeInfo"]["kubeletVersion"]
+        == cluster.http.get("/version").json()["gitVersion"]
+    )
     conditions = {one["type"]: one["status"] for one in node["status"]["conditions"]}
     assert conditions == {
         "Ready": "True",

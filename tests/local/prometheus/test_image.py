@@ -4,8 +4,9 @@ import sys
 from dataclasses import replace
 from pathlib import Path
 
+from local.catalog import PROMETHEUS
 from local.images import prometheus_image
-from local.programs import Kind, Program
+from local.programs import Kind, Program, obtain_for_pods
 
 DEBIANS = Program(name="prometheus", kind=Kind.GENUINE, version="2.42", origin="on PATH", path=None)
 CHECKOUT = Path(__file__).resolve().parents[3]
@@ -33,5 +34,7 @@ def test_one_with_it_is_run_as_it_is(tmp_path):
     assert prometheus_image(found, CHECKOUT)["entrypoint"] == [found.path]
 
 
-def test_a_missing_one_says_how_to_get_it():
-    assert "Debian" in prometheus_image(DEBIANS, CHECKOUT)["why_not"]
+def test_a_missing_one_says_how_to_get_it(tmp_path):
+    tool = replace(PROMETHEUS, sources=PROMETHEUS.sources[1:], on_path=("not-installed",))
+    missing = obtain_for_pods(tool, {"PATH": "/nowhere", "BYOC_CACHE": str(tmp_path)}, print)
+    assert "on PATH" in prometheus_image(missing, CHECKOUT)["why_not"]

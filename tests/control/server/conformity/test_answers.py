@@ -24,7 +24,7 @@ from tests.control.server.conformity.document import built, key_of, strict_docum
 from tests.control.server.conformity.resources import Resources, accounts_without_a_cloud
 from tests.control.server.conftest import opened
 
-pytestmark = [pytest.mark.cluster, pytest.mark.xdist_group("conformity")]
+pytestmark = pytest.mark.cluster
 
 SCHEMA = schemathesis.openapi.from_dict(strict_document())
 OPERATIONS = {each.ok().label: each.ok() for each in SCHEMA.get_all_operations()}

@@ -83,6 +83,7 @@ def test_a_missing_map_knows_no_image(tmp_path):
 def test_an_image_waits_for_its_program_to_be_built(tmp_path):
     program, failure = tmp_path / "thanos", tmp_path / "failure"
     delivery = {"program": str(program), "message": "Still built.", "failure": str(failure)}
+    delivery["command"] = ["true"]
     file = tmp_path / "images.json"
     file.write_text(json.dumps({"thanos": {"entrypoint": [str(program)], "delivery": delivery}}))
     images = ImageMap(file)

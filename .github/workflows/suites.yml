@@ -1,0 +1,76 @@
+# All tests, with a job for each suite: every night, and before a release.
+name: suites
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+  workflow_call:
+
+permissions: {}
+
+concurrency:
+  group: suites-${{ github.ref }}
+  cancel-in-progress: false
+
+jobs:
+  names:
+    name: names of the suites
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions:
+      contents: read # check out
+    outputs:
+      suites: ${{ steps.table.outputs.suites }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - id: table
+        run: echo "suites=$(python3 -m tests.suites.table)" >> "$GITHUB_OUTPUT"
+
+  suite:
+    name: ${{ matrix.suite }}
+    needs: names
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.names.outputs.suites) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: read # check out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # a suite upgrades a deployment of the released version
+      - uses: ./.github/actions/test-machine
+        with:
+          cache: ${{ matrix.suite }}
+      - run: make suite NAME="$SUITE"
+        env:
+          SUITE: ${{ matrix.suite }}
+
+  test:
+    name: test with ClickHouse ${{ matrix.clickhouse }} on ${{ matrix.runner }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {runner: ubuntu-24.04, clickhouse: auto}
+          - {runner: ubuntu-24.04, clickhouse: genuine}
+          - {runner: ubuntu-24.04-arm, clickhouse: auto} # the embedded engine cannot run there
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    permissions:
+      contents: read # check out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/test-machine
+        with:
+          cache: test-${{ matrix.clickhouse }}
+      - run: make test
+        env:
+          BYOC_CLICKHOUSE: ${{ matrix.clickhouse }}

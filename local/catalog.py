@@ -1,0 +1,243 @@
+"""The programs of the local cloud and the tests, each with its sources in the order in which they
+are tried: the official release, conda-forge, Debian, a Go build."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from local import go_tools
+from local.conda_forge import CondaPackages
+from local.debian import DebianPackage, Scope
+from local.downloads import Release
+from local.go_tools import GoTool
+from local.obtain import Tool
+
+
+def on_github(repository: str, file: str) -> str:
+    return f"https://github.com/{repository}/releases/download/v{{version}}/{file}"
+
+
+def like_prometheus(repository: str, version: str, *files: str) -> Release:
+    """Projects that release with Prometheus' tools."""
+    name = repository.partition("/")[2]
+    return Release(
+        name=name,
+        version=version,
+        archive=on_github(repository, name + "-{version}.{system}-{processor}.tar.gz"),
+        files=files,
+        checksums=on_github(repository, "sha256sums.txt"),
+    )
+
+
+def only_built(build: GoTool) -> Tool:
+    """Its publisher releases only images, or it has a main program of ours."""
+    companions = tuple(package.rpartition("/")[2] for package in build.companions)
+    return Tool(name=build.name, sources=(build,), companions=companions)
+
+
+PULUMI = Tool(
+    name="pulumi",
+    on_path=("pulumi",),
+    oldest=go_tools.PULUMI.version,  # the CLI and the SDK speak one protocol
+    version_arguments=("version",),
+    sources=(
+        Release(
+            name="pulumi",
+            version=go_tools.PULUMI.version,
+            archive="https://get.pulumi.com/releases/sdk/pulumi-v{version}-{system}-{processor}.tar.gz",
+            files=("pulumi/pulumi",),
+            checksums=on_github("pulumi/pulumi", "pulumi-{version}-checksums.txt"),
+            pinned={
+                "linux-amd64": "cf559568e2c32f7fae56ea3de8ae5fa48973ba8c5aa9dd2b3dc0c8898fe50dba"
+            },
+            processors={"amd64": "x64"},
+        ),
+        go_tools.PULUMI,
+    ),
+)
+WITH_API_SERVER = ("kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl")
+"""From one source, because none of them may be newer than the API server."""
+KUBERNETES = Tool(
+    name="kubernetes",
+    on_path=("kube-apiserver",),
+    companions=WITH_API_SERVER,
+    oldest="1.34",
+    sources=(
+        Release(
+            name="kubernetes",
+            version="1.35.8",
+            archive="https://dl.k8s.io/v{version}/kubernetes-server-{system}-{processor}.tar.gz",
+            files=tuple(f"server/bin/{name}" for name in ("kube-apiserver", *WITH_API_SERVER)),
+            checksums="{archive}.sha512",
+            pinned={
+                "linux-amd64": "e7817aa41a95b4a14966c2ec99f4b37cf2cb75809a9d427bffa3ead127bef51d"
+                "778b8b1c937efa940b05dd670e82c88b6f474e975827e37ff900ffdd2cfb63ed",
+                "linux-arm64": "88aef6f356ac84577b5608a3dc06cef0ca1b0c1a0390da89807900e5ad0a13da"
+                "897232d69596e913578ba6ea29c4bda53bbd80882fd1410502d0bbbadb13a86c",
+            },
+        ),
+        CondaPackages(
+            version="1.34.3",
+            executable="kube-apiserver",
+            packages={
+                "kubernetes-server": (
+                    "631a0431adb3dde7c9599b4dc0f8b8b2c53d2c7bb3b1dc558f66adef0024c907"
+                ),
+                "kubernetes-node": (
+                    "d1f62e267993e810823d9feecd9937b0295115d285a703e345630a9df4131c16"
+                ),
+                "kubernetes-client": (
+                    "1d64241b9bc5bd6513094543b98e19ce80918b9df392cee6e001aebaafadcc8e"
+                ),
+            },
+        ),
+    ),
+)
+ETCD = Tool(
+    name="etcd",
+    on_path=("etcd",),
+    oldest="3.4.16",
+    sources=(
+        Release(
+            name="etcd",
+            version="3.6.14",
+            archive=on_github("etcd-io/etcd", "etcd-v{version}-{system}-{processor}.tar.gz"),
+            files=("etcd",),
+            checksums=on_github("etcd-io/etcd", "SHA256SUMS"),
+            pinned={
+                "linux-amd64": "ffe840ff9295808e88cce2794a18a5ac87f12a5203c8314d0bf6aa119b41bac5",
+                "linux-arm64": "fa1b80565ee6fc2df1ae6f57a508b221f3ecc7d591c317c581cd8281b0842b3e",
+            },
+        ),
+        CondaPackages(
+            version="3.4.16",
+            executable="etcd",
+            packages={"etcd": "0ecaf7feef2caa0eb0d9f7fb5054c40a54d269167020ec870f8697617361e8a4"},
+        ),
+    ),
+)
+CLICKHOUSE = Tool(
+    name="clickhouse",
+    on_path=("clickhouse",),
+    oldest="25.1",  # distributions ship versions that are years too old
+    version_arguments=("server", "--version"),
+    sources=(
+        Release(
+            name="clickhouse",
+            version="26.9.2.8",
+            archive="https://packages.clickhouse.com/tgz/stable/clickhouse-common-static-{version}-{processor}.tgz",
+            files=("usr/bin/clickhouse",),
+            checksums="{archive}.sha512",
+        ),
+    ),
+)
+"""One binary is the server and Keeper."""
+BUBBLEWRAP = Tool(
+    name="bubblewrap",
+    on_path=("bwrap",),
+    sources=(
+        CondaPackages(
+            version="0.11.1",
+            executable="bwrap",
+            packages={
+                "bubblewrap": "63cba44b69dc6c5685d393b9a9354c775519f9dc5cbf3429e1c5a31350479133"
+            },
+        ),
+        DebianPackage(name="bubblewrap", executable="usr/bin/bwrap"),
+    ),
+)
+PROMETHEUS = Tool(
+    name="prometheus",
+    on_path=("prometheus",),
+    companions=("promtool",),
+    sources=(
+        replace(
+            like_prometheus("prometheus/prometheus", "3.14.0", "prometheus", "promtool"),
+            pinned={
+                "linux-amd64": "f665c6da19eb7ba399c915d30c7d9793c9b417bf8a749b504bc470678631478d"
+            },
+        ),
+        DebianPackage(name="prometheus", executable="usr/bin/prometheus"),
+    ),
+)
+ALERTMANAGER = Tool(
+    name="alertmanager",
+    on_path=("alertmanager", "prometheus-alertmanager"),
+    companions=("amtool",),
+    sources=(
+        like_prometheus("prometheus/alertmanager", "0.34.2", "alertmanager", "amtool"),
+        DebianPackage(name="prometheus-alertmanager", executable="usr/bin/prometheus-alertmanager"),
+    ),
+)
+HAPROXY = Tool(
+    name="haproxy",
+    on_path=("haproxy",),
+    version_arguments=("-v",),
+    sources=(
+        DebianPackage(name="haproxy", executable="usr/sbin/haproxy", scope=Scope.WITH_MISSING),
+    ),
+)
+THANOS = Tool(
+    name="thanos",
+    on_path=("thanos",),
+    oldest=go_tools.THANOS.version,
+    sources=(
+        like_prometheus("thanos-io/thanos", go_tools.THANOS.version, "thanos"),
+        go_tools.THANOS,
+    ),
+)
+OTEL_COLLECTOR = Tool(
+    name="otelcol",
+    on_path=("otelcol-contrib",),
+    oldest=go_tools.OTEL_COLLECTOR.version,
+    sources=(
+        Release(
+            name="otelcol",
+            version=go_tools.OTEL_COLLECTOR.version,
+            archive=on_github(
+                "open-telemetry/opentelemetry-collector-releases",
+                "otelcol-contrib_{version}_{system}_{processor}.tar.gz",
+            ),
+            files=("otelcol-contrib",),
+            checksums="{archive}.sha256",
+        ),
+        go_tools.OTEL_COLLECTOR,
+    ),
+)
+ACTIONLINT = Tool(
+    name="actionlint",
+    on_path=("actionlint",),
+    oldest="1.7.12",
+    sources=(
+        Release(
+            name="actionlint",
+            version="1.7.12",
+            archive=on_github(
+                "rhysd/actionlint", "actionlint_{version}_{system}_{processor}.tar.gz"
+            ),
+            files=("actionlint",),
+            checksums=on_github("rhysd/actionlint", "actionlint_{version}_checksums.txt"),
+            pinned={
+                "linux-amd64": "8aca8db96f1b94770f1b0d72b6dddcb1ebb8123cb3712530b08cc387b349a3d8",
+                "linux-arm64": "325e971b6ba9bfa504672e29be93c24981eeb1c07576d730e9f7c8805afff0c6",
+            },
+        ),
+        CondaPackages(
+            version="1.7.12",
+            executable="actionlint",
+            packages={
+                "actionlint": "1fff5ee0d83045ef90104ca83f52b4c44feb4ab2036fc7903fe9733f50721209"
+            },
+        ),
+    ),
+)
+KUBE_STATE_METRICS = only_built(go_tools.KUBE_STATE_METRICS)
+CERT_MANAGER = only_built(go_tools.CERT_MANAGER)
+EXTERNAL_DNS = only_built(go_tools.EXTERNAL_DNS)
+HELM_TEMPLATE = only_built(go_tools.HELM_TEMPLATE)
+TAILSCALE = only_built(go_tools.TAILSCALE)
+NETWORK_POLICIES = only_built(go_tools.NETWORK_POLICIES)
+COREDNS = only_built(go_tools.COREDNS)
+PAUSE = only_built(go_tools.PAUSE)
+
+TOOLS = {tool.name: tool for tool in list(globals().values()) if isinstance(tool, Tool)}
