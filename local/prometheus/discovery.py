@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 import ssl
-import urllib.request
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from typing import Any
+
+import httpx
 
 from local.prometheus.targets import node_targets, pod_targets
 from local.prometheus.translation import Search
@@ -27,18 +29,22 @@ class Api:
     ca_file: Path
     token_file: Path
 
+    @cached_property
+    def http(self) -> httpx.Client:
+        """Keeps its connection: a TLS handshake costs more than the request."""
+        trust = ssl.create_default_context(cafile=str(self.ca_file))
+        limits = httpx.Limits(keepalive_expiry=None)
+        return httpx.Client(base_url=self.server, verify=trust, timeout=TIMEOUT_S, limits=limits)
+
     def items(self, path: str) -> list[Object]:
-        # Read each time: the kubelet renews the token.
-        token = self.token_file.read_text().strip()
-        request = urllib.request.Request(  # noqa: S310 - https, from the pod's own environment
-            f"{self.server}{path}", headers={"Authorization": f"Bearer {token}"}
+        token = self.token_file.read_text().strip()  # each time, because the kubelet renews it
+        answer = self.http.get(
+            path,
+            params={"resourceVersion": "0"},  # from the API server's cache, as Prometheus asks
+            headers={"Authorization": f"Bearer {token}"},
         )
-        context = ssl.create_default_context(cafile=str(self.ca_file))
-        with urllib.request.urlopen(  # noqa: S310
-            request, timeout=TIMEOUT_S, context=context
-        ) as answer:
-            found: list[Object] = json.load(answer)["items"]
-            return found
+        found: list[Object] = answer.raise_for_status().json()["items"]
+        return found
 
 
 def api_of_pod(env: Mapping[str, str]) -> Api:

@@ -14,11 +14,11 @@ import subprocess
 import sys
 import tempfile
 import threading
-import urllib.error
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from types import FrameType
 
+import httpx
 import yaml
 
 from local.prometheus.discovery import Api, api_of_pod, found_targets, write_if_changed
@@ -78,7 +78,7 @@ def look(search: Search, api: Api, folder: Path) -> None:
     """Write the targets of one search; without an answer the last ones stay."""
     try:
         write_if_changed(search.file(folder), found_targets(search, api))
-    except (OSError, urllib.error.URLError, ValueError) as error:
+    except (OSError, httpx.HTTPError, ValueError) as error:
         print(f"discovery of {search.role}: {error}", file=sys.stderr, flush=True)  # noqa: T201
 
 

@@ -22,6 +22,8 @@ log = logging.getLogger(__name__)
 CREDENTIALS_PATH = "/v1/credentials"
 FRESH_S = 1.0
 LATE_S = 30.0
+STEADY_AFTER_S = 30.0
+STEADY_SLOWDOWN = 5
 
 
 class AwsView:
@@ -51,15 +53,21 @@ class AwsView:
         return self._clients[service, region]
 
     async def follow_groups(self, want: Callable[[tuple[NodeSpec, ...]], None]) -> None:
+        """Looks less often at nodes that have not changed for a while."""
+        known: tuple[NodeSpec, ...] = ()
+        changed_at_s = time.monotonic()
         while True:
             try:
                 async with self._lock:
                     found = await asyncio.to_thread(self._find_nodes)
+                if found != known or not found:
+                    known, changed_at_s = found, time.monotonic()
                 want(found)
                 self._note_reached()
             except (BotoCoreError, ClientError) as error:
                 self._note_failure(error)
-            await asyncio.sleep(self.settings.poll_s)
+            is_steady = time.monotonic() - changed_at_s > STEADY_AFTER_S
+            await asyncio.sleep(self.settings.poll_s * (STEADY_SLOWDOWN if is_steady else 1))
 
     async def of_pod(self, pod: Pod) -> PodCloud:
         region = self.region_of_node(pod.node) or self.settings.regions[0]
