@@ -86,7 +86,7 @@ def add_on_image(add_on: AddOn, instance: Instance, env: Mapping[str, str]) -> d
         "delivery": {
             "program": program,
             "command": [sys.executable, "-m", __name__, f"{instance.state_dir}/", tool.name],
-            "message": f"{tool.name} is being downloaded or built, see `byoc local logs {LOG}`",
+            "message": f"its program is being downloaded or built, see `byoc local logs {LOG}`",
             "failure": str(failure_file(tool, instance)),
         },
     }

@@ -137,7 +137,7 @@ KUBE_STATE_METRICS = GoTool(
     folder="addons",
     package="k8s.io/kube-state-metrics/v2",
     link_flags=version_flags("github.com/prometheus/common/version", Version="v2.20.0"),
-    expected_s=300,
+    expected_s=120,
 )
 CERT_MANAGER_MODULE = "github.com/cert-manager/cert-manager"
 CERT_MANAGER = GoTool(
@@ -147,7 +147,7 @@ CERT_MANAGER = GoTool(
     package="./cert-manager",
     companions=("github.com/letsencrypt/pebble/v2/cmd/pebble", "./name-server"),
     link_flags="-s -w",
-    expected_s=120,
+    expected_s=60,
 )
 EXTERNAL_DNS = GoTool(
     name="external-dns",
@@ -186,7 +186,7 @@ THANOS = GoTool(
     folder="thanos",
     package="github.com/thanos-io/thanos/cmd/thanos",
     link_flags=version_flags("github.com/prometheus/common/version", Version="0.42.0"),
-    expected_s=300,
+    expected_s=120,
     # Without slicelabels everything compiles, and the first query ends the program.
     # The second tag leaves out Envoy's API, which only gRPC inside Google Cloud uses.
     build_tags="slicelabels,disable_grpc_modules",
@@ -197,7 +197,7 @@ OTEL_COLLECTOR = GoTool(
     folder="otelcol",
     package=".",
     link_flags="-s -w -X main.version=0.165.0",
-    expected_s=240,
+    expected_s=120,
 )
 """With the components that the agents for logs use."""
 

@@ -68,7 +68,7 @@ def obtain(tool: Tool, env: Mapping[str, str], say: Say) -> Found:
     problems: list[LocalError] = []
     for source in tool.sources:
         if problems:
-            say(f"{tool.name}: {problems[-1].problem}")
+            say(f"{tool.name}: using the next source ({source.origin}); {problems[-1].problem}")
         try:
             source.fetch(cache, env, say)
         except LocalError as problem:

@@ -70,7 +70,7 @@ def test_the_next_source_is_tried_and_the_cache_spares_a_second_attempt(env) -> 
     for _ in range(2):
         assert obtain(replace(HELLO, sources=sources), env, lines.append).origin == "second"
     assert [len(each.tries) for each in sources] == [1, 1, 0]
-    assert lines == ["hello: first is away."]
+    assert lines == ["hello: using the next source (second); first is away."]
 
 
 def test_the_error_has_the_reason_of_each_source(env) -> None:
