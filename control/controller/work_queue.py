@@ -41,7 +41,9 @@ class WorkQueue(Generic[T]):
                     self.working.add(item)
                     return item
                 try:
-                    await asyncio.wait_for(self.changed.wait(), wait_s)
+                    # Python 3.11's wait_for can swallow a cancellation.
+                    async with asyncio.timeout(wait_s):
+                        await self.changed.wait()
                 except TimeoutError:
                     continue
 

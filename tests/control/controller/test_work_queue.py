@@ -2,6 +2,8 @@ import asyncio
 from collections.abc import Coroutine
 from typing import Any
 
+import pytest
+
 from control.controller.work_queue import WorkQueue
 
 
@@ -57,5 +59,26 @@ def test_a_waiting_worker_hears_of_an_earlier_item() -> None:
         await asyncio.sleep(0)
         await queue.add("quick")
         assert await taking == "quick"
+
+    run(scenario())
+
+
+@pytest.mark.parametrize("turns", range(5))
+def test_a_worker_that_is_cancelled_while_it_wakes_ends(turns: int) -> None:
+    """Else the controller would not stop. `turns` of the event loop lie between the two."""
+
+    async def scenario() -> None:
+        queue: WorkQueue[str] = WorkQueue()
+        await queue.add("slow", delay_s=60)
+        taking = asyncio.create_task(queue.take())
+        for _ in range(5):
+            await asyncio.sleep(0)
+        await queue.add("also slow", delay_s=50)
+        for _ in range(turns):
+            await asyncio.sleep(0)
+        taking.cancel()
+        for _ in range(20):
+            await asyncio.sleep(0)
+        assert taking.cancelled()
 
     run(scenario())
