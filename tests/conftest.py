@@ -13,6 +13,7 @@ import pytest
 from hypothesis import settings
 
 from control.garbage_collection import collect_rarely
+from local.aws.parser_lock import parse_in_one_thread_at_a_time
 from local.clickhouse.engine import Engine, provision
 from local.instance import ClickHouse
 from tests.kube_api import KubeApi, started_kube_api
@@ -27,6 +28,7 @@ def pytest_configure(config: pytest.Config) -> None:
     """A job that a script started with `&` ignores SIGINT, and so would every program that a test
     starts to interrupt it."""
     collect_rarely()
+    parse_in_one_thread_at_a_time()
     os.environ.setdefault("GOGC", "300")  # the Pulumi CLI spends much of its time on garbage
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)

@@ -12,6 +12,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from control.garbage_collection import collect_rarely
+from local.aws.parser_lock import parse_in_one_thread_at_a_time
 
 MOTO_ENVIRONMENT = {
     "MOTO_IAM_LOAD_MANAGED_POLICIES": "true",
@@ -22,6 +23,7 @@ ACCEPT_QUEUE = 128
 
 
 def main() -> None:
+    parse_in_one_thread_at_a_time()
     args = arguments().parse_args()
     logging.basicConfig(level=logging.WARNING, stream=sys.stderr, format="%(asctime)s %(message)s")
     os.environ.update(MOTO_ENVIRONMENT)
