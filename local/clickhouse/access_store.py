@@ -12,7 +12,8 @@ from typing import Any, Protocol
 
 from local.clickhouse.server_config import ServerConfig
 
-CONNECT_WITHIN_S = 10.0
+CONNECT_WITHIN_S = 3.0
+ANSWER_WITHIN_S = 10.0
 
 
 class StoreKind(StrEnum):
@@ -57,7 +58,10 @@ class FolderStore:
 
 class KeeperStore:
     """One node for each entity, under the path and name that a server gives it; `on_change` is
-    called when another replica has changed one."""
+    called when another replica has changed one.
+
+    kazoo keeps a request until it is connected again, so no request is awaited without a limit.
+    """
 
     def __init__(self, hosts: str, path: str, on_change: Callable[[], None]) -> None:
         from kazoo.client import KazooClient
@@ -73,13 +77,18 @@ class KeeperStore:
         """Also asks to be told of the next change."""
         from kazoo.exceptions import NoNodeError
 
-        self.client.ensure_path(self.path)
+        self.answer(self.client.ensure_path_async(self.path))
         entities = {}
-        for name in self.client.get_children(self.path, watch=self.changed):
+        for name in self.answer(self.client.get_children_async(self.path, watch=self.changed)):
             with contextlib.suppress(NoNodeError):
-                content, _ = self.client.get(f"{self.path}/{name}", watch=self.changed)
-                entities[uuid.UUID(name)] = content.decode()
+                asked = self.client.get_async(f"{self.path}/{name}", watch=self.changed)
+                entities[uuid.UUID(name)] = self.answer(asked)[0].decode()
         return entities
+
+    def answer(self, request: Any) -> Any:
+        if not self.client.connected:
+            raise ConnectionError("Keeper does not answer")
+        return request.get(timeout=ANSWER_WITHIN_S)
 
     def changed(self, event: object) -> None:
         self.on_change()
@@ -89,15 +98,15 @@ class KeeperStore:
 
         node = f"{self.path}/{identity}"
         try:
-            self.client.create(node, text.encode(), makepath=True)
+            self.answer(self.client.create_async(node, text.encode(), makepath=True))
         except NodeExistsError:
-            self.client.set(node, text.encode())
+            self.answer(self.client.set_async(node, text.encode()))
 
     def remove(self, identity: uuid.UUID) -> None:
         from kazoo.exceptions import NoNodeError
 
         with contextlib.suppress(NoNodeError):
-            self.client.delete(f"{self.path}/{identity}")
+            self.answer(self.client.delete_async(f"{self.path}/{identity}"))
 
     def close(self) -> None:
         self.client.stop()

@@ -41,11 +41,13 @@ class AccessSync:
         self.store: AccessStore | None = None
         self.problem = ""
 
-    def start(self) -> None:
+    def start(self, stopping: threading.Event) -> None:
         """To be called when the engine holds what users.xml has, and nothing else; returns when
-        the store's entities are there."""
+        the store's entities are there. The server program does not serve without them either."""
         self.configured = set(self.entities.ids())
         self.attempt()
+        while self.store is None and not stopping.wait(SETTLE_S):
+            self.attempt()
         self.thread.start()
 
     def stop(self) -> None:
@@ -54,8 +56,12 @@ class AccessSync:
         self.changed.set()
         if self.thread.ident:
             self.thread.join()
-        if self.store:
-            self.store.close()
+        self.close_store()
+
+    def close_store(self) -> None:
+        store, self.store = self.store, None
+        if store:
+            store.close()
 
     def run(self) -> None:
         while not self.ended.is_set():
@@ -65,7 +71,7 @@ class AccessSync:
             self.attempt()
 
     def attempt(self) -> None:
-        """A store that is away is asked again at the next look."""
+        """A store that is away is asked again at the next look, in a new session."""
         problem = ""
         try:
             self.follow_passwords()
@@ -75,6 +81,7 @@ class AccessSync:
             self.pull(self.store)
         except Exception as failure:
             problem = f"users made by SQL are not kept at the moment: {failure!r}"
+            self.close_store()
         if problem and problem != self.problem:
             self.say(problem)
         self.problem = problem

@@ -93,7 +93,7 @@ class Server:
     def when_database_exists(self) -> None:
         server_setup.set_default_database(self.library, self.default_database)
         if self.access:
-            self.access.start()
+            self.access.start(self.stop)
 
     def when_handlers_are_made(self, objects: EngineObjects) -> None:
         self.objects = objects

@@ -60,6 +60,7 @@ def parser() -> argparse.ArgumentParser:
     add("--isolation", type=IsolationChoice, choices=list(IsolationChoice), default="auto")
     add("--on-exit", type=OnExit, choices=list(OnExit), default="stop")
     add("--exit-grace", type=float, default=20.0, help="seconds for pods to stop at the end")
+    add("--drain-timeout", type=float, default=30.0, help="seconds for pods of a node that goes")
     add("--backoff-initial", type=float, default=10.0, help="first crash back-off in seconds")
     add("--backoff-max", type=float, default=300.0)
     add("--log-max-bytes", type=int, default=10 * 2**20, help="size at which logs are rotated")
@@ -101,6 +102,7 @@ def read_settings(argv: Sequence[str]) -> Settings:
         isolation=given.isolation,
         on_exit=given.on_exit,
         exit_grace_s=given.exit_grace,
+        drain_timeout_s=given.drain_timeout,
         backoff=BackoffLimits(first_s=given.backoff_initial, last_s=given.backoff_max),
         rotation=Rotation(largest_bytes=given.log_max_bytes, files=given.log_max_files),
         volume_check_s=given.volume_check,

@@ -71,6 +71,7 @@ class Settings:
     isolation: IsolationChoice = IsolationChoice.AUTO
     on_exit: OnExit = OnExit.STOP
     exit_grace_s: float = 20.0
+    drain_timeout_s: float = 30.0
     backoff: BackoffLimits = field(default_factory=BackoffLimits)
     rotation: Rotation = field(default_factory=Rotation)
     dns_port: int = 10053

@@ -10,6 +10,7 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 from typing import Any
 
 import psutil
+from lightkube.operators import exists
 from lightkube.resources.core_v1 import Node, Pod
 
 from control.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
@@ -188,8 +189,11 @@ def kill_replica(stack: Checkout, rid: str) -> None:
     wait_for(is_back, within_s=60, what="the killed replica")
 
 
-def node_away(stack: Checkout) -> None:
-    """The group of the servers' nodes is one smaller, until that node is gone."""
+def node_away(stack: Checkout) -> set[str]:
+    """The group of the servers' nodes is one smaller, until that node is gone. Returns the replicas
+    that ran on it: the spread is only a preference, so they may be several of one service."""
+    pods = stack.kube().list(Pod, namespace=NAMESPACE, labels={REPLICA_LABEL: exists()})
+    placed = {rid_of(pod): pod.spec and pod.spec.nodeName for pod in pods}
     eks = stack.aws("eks")
     [cluster] = eks.list_clusters()["clusters"]
     known = {"clusterName": cluster, "nodegroupName": f"{cluster}-workload"}
@@ -199,9 +203,11 @@ def node_away(stack: Checkout) -> None:
     eks.update_nodegroup_config(**known, scalingConfig=fewer)
     try:
         wait_for(lambda: workload_nodes(stack) < before, within_s=120, what="a node gone")
+        gone = before - workload_nodes(stack)
     finally:
         eks.update_nodegroup_config(**known, scalingConfig=sizes)
     wait_for(lambda: workload_nodes(stack) == before, within_s=60, what="the node back")
+    return {rid for rid, node in placed.items() if node in gone}
 
 
 def workload_nodes(stack: Checkout) -> set[str]:

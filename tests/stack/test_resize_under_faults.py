@@ -158,10 +158,10 @@ def test_a_change_outlives_all_that_it_stands_on(
         assert op(stack)["state"] != "Done"
         kill_replica(stack, min(rids(stack, "primary") - old))
         wait_for(lambda: capacity.serving[-1] >= len(old), within_s=60, what="the capacity")
-        node_away(stack)
+        taken = node_away(stack) & (rids(stack, "primary") - old)
         settle(stack, "primary", within_s=WITHIN_S)
     every_row_is_there_once(stack, load)
-    assert min(capacity.serving) >= len(old) - 1
+    assert min(capacity.serving) >= len(old) - max(1, len(taken))
     assert not rids(stack, "primary") & old
 
 

@@ -173,9 +173,11 @@ class NodeKeeper:
             await self._client.create(LEASES, lease)
 
     async def _retire(self, name: str) -> None:
+        deadline_s = time.monotonic() + self._settings.drain_timeout_s
         while True:
             try:
-                await retire(self._client, self.pods, name, f"{LEASES}/{name}")
+                lease = f"{LEASES}/{name}"
+                await retire(self._client, self.pods, name, lease, deadline_s=deadline_s)
                 break
             except ApiUnreachableError:
                 await asyncio.sleep(RETRY_S)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import time
 from collections.abc import Iterator
 
 from local.kubelet.cluster.client import MERGE, Client
@@ -13,17 +14,27 @@ from local.kubelet.errors import ApiError
 
 log = logging.getLogger(__name__)
 POLL_S = 0.2
+LAST_GRACE_S = 1
 
 
-async def retire(client: Client, pods: Reflector | None, name: str, lease: str) -> None:
-    """Can be repeated at any point. Pods of DaemonSets end once their node is gone."""
+async def retire(
+    client: Client, pods: Reflector | None, name: str, lease: str, *, deadline_s: float
+) -> None:
+    """Can be repeated at any point. Pods of DaemonSets end once their node is gone.
+
+    A cloud terminates a machine whose drain takes too long, whatever the grace periods of its pods.
+    Here they are killed at `deadline_s` of the monotonic clock.
+    """
     if await client.find(f"/api/v1/nodes/{name}") is None:
         return
     await client.patch(f"/api/v1/nodes/{name}", {"spec": {"unschedulable": True}}, MERGE)
     while left := list(pods_of(pods, name)):
         for pod in left:
-            if not pod["metadata"].get("deletionTimestamp"):
-                await delete_pod(client, pod)
+            grace_s = pod["metadata"].get("deletionGracePeriodSeconds")
+            if grace_s is None:
+                await delete_pod(client, pod, {})
+            elif grace_s > LAST_GRACE_S and time.monotonic() > deadline_s:
+                await delete_pod(client, pod, {"gracePeriodSeconds": LAST_GRACE_S})
         await asyncio.sleep(POLL_S)
     for path in (f"/api/v1/nodes/{name}", lease):
         try:
@@ -42,11 +53,11 @@ def pods_of(pods: Reflector | None, node: str) -> Iterator[Json]:
             yield pod
 
 
-async def delete_pod(client: Client, pod: Json) -> None:
+async def delete_pod(client: Client, pod: Json, options: Json) -> None:
     metadata = pod["metadata"]
     path = f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}"
     try:
-        await client.delete(path, {"preconditions": {"uid": metadata["uid"]}})
+        await client.delete(path, {"preconditions": {"uid": metadata["uid"]}, **options})
     except ApiError as error:
         if not (error.is_missing or error.is_conflict):
             raise

@@ -1,4 +1,4 @@
-"""A replica stops at once, although others have fetched parts from it."""
+"""A replica stops at once, although others have fetched parts from it or Keeper is away."""
 
 from __future__ import annotations
 
@@ -10,7 +10,9 @@ import pytest
 from control.warehouses.server.config import IDLE_CONNECTIONS, shutdown
 from local.clickhouse.engine import Engine
 from tests.local.clickhouse import documents
+from tests.local.clickhouse.conftest import start_keepers
 from tests.local.clickhouse.processes import Keeper, Server, ended_afterwards
+from tests.local.clickhouse.two_warehouses import keeper
 from tests.waiting import wait_for
 
 AT_ONCE_S = 15
@@ -55,3 +57,34 @@ def test_no_idle_connection_of_another_replica_holds_it_up(
         began_s = time.monotonic()
         assert first.stop() == 0
         assert time.monotonic() - began_s < AT_ONCE_S
+
+
+def test_it_stops_without_keeper(engine: Engine, network: str, tmp_path: Path) -> None:
+    """A node may hold both a replica and the only member, which cannot return before it is gone."""
+    member = keeper(engine, tmp_path / "keeper", f"{network}.53")
+    more = documents.replication("alone", "main", [member.address])
+    server = Server(
+        program=engine.server,
+        config_file=documents.write_server(tmp_path / "alone", more=more),
+        address=f"{network}.54",
+        env=documents.SECRETS,
+        rid="alone",
+    )
+    with ended_afterwards(member, server):
+        start_keepers([member])
+        server.start()
+        server.query("DROP DATABASE default SYNC")
+        server.query(documents.DEFAULT_DATABASE)
+        server.query("CREATE TABLE t (n UInt64) ENGINE = ReplicatedMergeTree ORDER BY n")
+        server.query("INSERT INTO t VALUES (1)")
+        member.stop()
+        wait_for(
+            lambda: server.query("SELECT is_readonly FROM system.replicas") == "1",
+            within_s=20,
+            what="a read-only table",
+        )
+        assert server.stop() == 0
+        known = len(server.log())
+        server.spawn()
+        wait_for(lambda: "are not kept" in server.log()[known:], within_s=60, what="its start")
+        assert server.stop() == 0

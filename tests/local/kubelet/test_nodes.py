@@ -85,6 +85,20 @@ def test_a_node_that_leaves_the_list_ends_its_pods_and_goes(own):
     assert [one["name"] for one in kubelet.report()["nodes"]] == [stays["name"]]
 
 
+def test_a_node_goes_although_its_drain_does_not_end(new_kubelet):
+    kubelet, cluster = new_kubelet("--drain-timeout", "1")
+    goes, stays = kubelet.node(f"{kubelet.name}-goes"), kubelet.node(kubelet.name)
+    kubelet.write_nodes([goes, stays])
+    wait_for(lambda: cluster.get("Node", goes["name"]), within_s=10, what="the second node")
+    deaf = shell("trap '' TERM; echo deaf; while true; do sleep 0.1; done")
+    cluster.run("deaf", deaf, nodeName=goes["name"], terminationGracePeriodSeconds=3600)
+    cluster.wait_ready("deaf")
+    wait_for(lambda: cluster.logs("deaf"), within_s=10, what="the signal is ignored")
+    kubelet.write_nodes([stays])
+    cluster.wait_gone("Node", goes["name"])
+    assert cluster.get("Pod", "deaf") is None
+
+
 def test_labels_and_taints_follow_the_list_and_leave_those_of_others(own):
     kubelet, cluster = own
     wait_for(lambda: cluster.get("Node", kubelet.name), within_s=10, what="the node")
