@@ -1,5 +1,6 @@
 """Desired state of warehouses, services and the deployment."""
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
@@ -288,6 +289,12 @@ def repository_of(image: str) -> str:
 
 def tag_of(image: str) -> str:
     return image.partition("@")[0].rpartition("/")[2].partition(":")[2]
+
+
+def release_of(image: str) -> tuple[int, ...] | None:
+    """Year and month, as in (26, 9). None for a tag that is not a version, such as `latest`."""
+    found = re.match(r"(\d+)\.(\d+)(?![^.-])", tag_of(image))
+    return (int(found[1]), int(found[2])) if found else None
 
 
 def server_image(deployment: Deployment, warehouse: Warehouse, service: Service) -> str:

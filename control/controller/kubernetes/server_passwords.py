@@ -17,6 +17,7 @@ from control.warehouses.manifests.parts import SERVER_APP, Manifest
 from control.warehouses.server.passwords import (
     CredentialsError,
     accepted_now,
+    collections_key,
     overlap_from,
     passwords_manifest,
     recorded_in,
@@ -48,13 +49,13 @@ class ServerPasswords:
             return None
         credentials = {key: decoded(value) for key, value in found["data"].items()}
         overlap = overlap_from(found["metadata"].get("annotations") or {})
-        before = recorded_in(self.data(warehouse))
+        data = self.data(warehouse)
         try:
-            accepted = accepted_now(before, credentials, overlap, self.clock())
+            accepted = accepted_now(recorded_in(data), credentials, overlap, self.clock())
         except CredentialsError as error:
             name = f"{warehouse.namespace}/{warehouse.secret_name}"
             raise ClusterError(f"Secret {name}: {error}") from error
-        return passwords_manifest(warehouse, accepted)
+        return passwords_manifest(warehouse, accepted, collections_key(data, credentials))
 
     def data(self, warehouse: Warehouse) -> Mapping[str, str]:
         return self.secret(warehouse, secret_of(warehouse)).get("data") or {}

@@ -29,7 +29,7 @@ from control.warehouses.manifests.parts import (
 from control.warehouses.manifests.security_context import restricted_container, restricted_pod
 from control.warehouses.manifests.service import TLS_PORTS
 from control.warehouses.server.config import TLS_FOLDER, UNFINISHED_QUERIES, server_config
-from control.warehouses.server.passwords import file_for, secret_of
+from control.warehouses.server.passwords import COLLECTIONS_KEY, file_for, secret_of
 from control.warehouses.server.users import users_config
 
 CONFIG_FOLDER = "/etc/clickhouse-server"
@@ -113,9 +113,10 @@ def settings_digest(service: Service) -> str:
 def config_files(
     deployment: Deployment, warehouse: Warehouse, service: Service, rid: str
 ) -> dict[str, str]:
+    image = server_image(deployment, warehouse, service)
     return {
         "config.xml": server_config(deployment, warehouse, service, rid),
-        "users.xml": users_config(warehouse.profile, service),
+        "users.xml": users_config(warehouse.profile, service, image),
     }
 
 
@@ -204,6 +205,7 @@ def server_container(deployment: Deployment, warehouse: Warehouse, service: Serv
                 env_from_secret(variable, warehouse.secret_name, key)
                 for variable, key in SECRET_VARIABLES.items()
             ),
+            env_from_secret("NAMED_COLLECTIONS_KEY", secret_of(warehouse), COLLECTIONS_KEY),
             *backup_environment(deployment, warehouse),
         ],
         "ports": ports(

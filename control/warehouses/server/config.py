@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from datetime import timedelta
 
-from control.contract.model import Deployment, Service, Size, Warehouse
+from control.contract.model import Deployment, Service, Size, Warehouse, server_image
 from control.contract.ports import (
     HTTP_PORT,
     HTTPS_PORT,
@@ -17,6 +17,7 @@ from control.warehouses.backups.storage import allowed_disks
 from control.warehouses.keeper.config import keeper_hosts
 from control.warehouses.manifests.parts import LISTEN_ADDRESS
 from control.warehouses.server.data_keys import KEYS_FILE, KEYS_FOLDER
+from control.warehouses.server.shared_database import TABLE_SETTINGS, known_to
 from control.warehouses.server.storage_profiles import POLICY, PROFILES, storage_configuration
 from control.warehouses.server.xml_document import FromEnv, Node, xml_document
 
@@ -125,6 +126,7 @@ def coordination(warehouse: Warehouse, service: Service, rid: str) -> Mapping[st
             "session_timeout_ms": 30000,
         },
         "macros": {
+            "cluster": "default",
             "shard": SHARD,
             "replica": rid,
             "warehouse": warehouse.name,
@@ -134,6 +136,15 @@ def coordination(warehouse: Warehouse, service: Service, rid: str) -> Mapping[st
         "distributed_ddl": {"path": "/clickhouse/task_queue/ddl", "profile": "internal"},
         "user_defined_zookeeper_path": "/clickhouse/user_defined",
         "named_collections": {AUTHENTICATION: {"cluster_secret": FromEnv("CLUSTER_SECRET")}},
+        "named_collections_storage": {
+            "type": "keeper_encrypted",
+            "path": "/clickhouse/named_collections",
+            "algorithm": "aes_256_ctr",
+            "key_hex": FromEnv("NAMED_COLLECTIONS_KEY"),
+        },
+        "workload_zookeeper_path": "/clickhouse/workload/definitions.sql",
+        "keeper_map_path_prefix": "/clickhouse/keeper_map",
+        "database_replicated": {"collection_name": AUTHENTICATION},
     }
 
 
@@ -148,7 +159,10 @@ def users(warehouse: Warehouse) -> Mapping[str, Node]:
         "default_profile": "default",
         "system_profile": "internal",
         "default_database": "default",
+        "custom_settings_prefixes": "SQL_",
         "access_control_improvements": {
+            # The only cluster is the warehouse, which a plain statement reaches too.
+            "on_cluster_queries_require_cluster_grant": False,
             "settings_constraints_replace_previous": True,
             "select_from_system_db_requires_grant": warehouse.system_tables_granted,
         },
@@ -202,6 +216,7 @@ def tables(
         "storage_policy": POLICY,
         "old_parts_lifetime": int(MERGED_PARTS_KEPT.total_seconds()),
     }
+    settings |= known_to(server_image(deployment, warehouse, service), TABLE_SETTINGS)
     settings |= dict(PROFILES[warehouse.profile].merge_tree)
     if service.read_only:
         settings |= {"always_fetch_merged_part": 1, "replicated_can_become_leader": 0}

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from datetime import datetime, timedelta
 
-from control.contract.model import Warehouse, tag_of
+from control.contract.model import Warehouse, release_of
 from control.contract.moments import moment_from, moment_text
 from control.contract.names import GROUP
 from control.warehouses.manifests.parts import Manifest, metadata, warehouse_labels
@@ -30,6 +30,8 @@ OVERLAP_MINUTES = f"{GROUP}/previous-password-minutes"
 """Annotation on the credentials Secret: how long a replaced password stays valid."""
 
 ONE_PASSWORD, SEVERAL_PASSWORDS, RECORD = "one.xml", "several.xml", "accepted.json"
+COLLECTIONS_KEY = "named_collections_key"
+"""Encrypts named collections in Keeper."""
 SEVERAL_SINCE = (26, 4)
 """Older servers reject several passwords for one user in their configuration."""
 
@@ -98,8 +100,19 @@ def secret_of(warehouse: Warehouse) -> str:
     return f"{warehouse.name}-server-passwords"
 
 
-def passwords_manifest(warehouse: Warehouse, accepted: Mapping[str, Accepted]) -> Manifest:
+def collections_key(data: Mapping[str, str], credentials: Mapping[str, str]) -> str:
+    """Never changes, because servers do not start with another key. It is derived, so that it is
+    the same again if the Secret is deleted."""
+    seed = f"named collections/{password_in(credentials, 'cluster_secret')}"
+    kept = base64.b64decode(data.get(COLLECTIONS_KEY, "")).decode()
+    return kept or hashlib.sha256(seed.encode()).hexdigest()
+
+
+def passwords_manifest(
+    warehouse: Warehouse, accepted: Mapping[str, Accepted], key: str
+) -> Manifest:
     files = {
+        COLLECTIONS_KEY: key,
         ONE_PASSWORD: users_file(accepted, several=False),
         SEVERAL_PASSWORDS: users_file(accepted, several=True),
         RECORD: json.dumps({user: asdict(one) for user, one in accepted.items()}),
@@ -132,7 +145,5 @@ def users_file(accepted: Mapping[str, Accepted], *, several: bool) -> str:
 
 def file_for(image: str) -> str:
     """The file that a server with this image reads."""
-    numbers = tag_of(image).split(".")[:2]
-    known = len(numbers) == 2 and all(number.isdecimal() for number in numbers)
-    several = known and tuple(map(int, numbers)) >= SEVERAL_SINCE
+    several = (release_of(image) or ()) >= SEVERAL_SINCE
     return SEVERAL_PASSWORDS if several else ONE_PASSWORD

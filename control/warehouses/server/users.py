@@ -9,6 +9,7 @@ from control.contract.model import Service, Size
 from control.contract.query_settings import own_defaults
 from control.warehouses.server.passwords import DEFAULT_USER, OPERATOR_USER
 from control.warehouses.server.query_limits import query_limits
+from control.warehouses.server.shared_database import PINNED_SETTINGS, QUERY_SETTINGS, known_to
 from control.warehouses.server.storage_profiles import PROFILES
 from control.warehouses.server.xml_document import Node, xml_document
 
@@ -23,11 +24,11 @@ PRIVATE_NETWORKS = (
 )
 
 
-def users_config(profile: str, service: Service) -> str:
+def users_config(profile: str, service: Service, image: str) -> str:
     return xml_document(
         "clickhouse",
         {
-            "profiles": profiles(profile, service),
+            "profiles": profiles(profile, service, image),
             "quotas": {"default": {}},
             "users": {
                 DEFAULT_USER: user("default")
@@ -48,25 +49,27 @@ def user(profile: str) -> dict[str, Node]:
     }
 
 
-def profiles(profile: str, service: Service) -> Mapping[str, Node]:
+def profiles(profile: str, service: Service, image: str) -> Mapping[str, Node]:
     """Read-only access applies to users, not to replication, so DDL from other services still
     arrives.
 
     The server applies `default` below every other profile, so `internal` has to lift its
     restrictions, and the settings of the service.
     """
-    settings = query_settings(profile, service.size)
+    pinned = known_to(image, PINNED_SETTINGS)
+    settings = {**query_settings(profile, service.size), **pinned}
     chosen = dict(service.settings)
-    people: dict[str, Node] = {**settings, **chosen}
+    fixed: dict[str, Node] = {name: {"const": ""} for name in pinned}
+    people: dict[str, Node] = {**settings, **known_to(image, QUERY_SETTINGS), **chosen}
     controller: dict[str, Node] = {**own_defaults(list(chosen)), **settings}
     if not service.read_only:
-        return {"default": people, "internal": controller}
-    forbidden: dict[str, Node] = {"allow_ddl": False, "constraints": {"allow_ddl": {"const": ""}}}
-    allowed: dict[str, Node] = {
-        "allow_ddl": True,
-        "constraints": {"allow_ddl": {"min": 0, "max": 1}},
+        return {"default": people | {"constraints": fixed}, "internal": controller}
+    forbidden = fixed | {"allow_ddl": {"const": ""}}
+    allowed: dict[str, Node] = {"allow_ddl": {"min": 0, "max": 1}}
+    return {
+        "default": people | {"allow_ddl": False, "constraints": forbidden},
+        "internal": controller | {"allow_ddl": True, "constraints": allowed},
     }
-    return {"default": {**people, **forbidden}, "internal": {**controller, **allowed}}
 
 
 def query_settings(profile: str, size: Size) -> Mapping[str, Node]:

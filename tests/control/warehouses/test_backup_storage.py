@@ -101,7 +101,7 @@ def test_progress_of_a_restore_and_the_schedule_replace_no_replica() -> None:
 
 
 def test_who_restores_users_may_give_them_all_that_others_have() -> None:
-    users = ElementTree.fromstring(users_config("replicated", MAIN))
+    users = ElementTree.fromstring(users_config("replicated", MAIN, DEPLOYMENT.image_server))
     for name in ("default", "byoc_operator"):
         assert users.findtext(f"users/{name}/named_collection_control") == "1"
 

@@ -45,6 +45,12 @@ def replicas(kube: KubeClient, kube_client: Client) -> Iterator[Client]:
     for manifest in [*budgets, *made]:
         kube.delete(manifest["kind"], NAMESPACE, manifest["metadata"]["name"])
 
+    def are_gone() -> bool:
+        names = {pod.metadata.name for pod in kube_client.list(Pod, namespace=NAMESPACE)}
+        return not names & {FIRST, SECOND}
+
+    wait_for(are_gone, within_s=20, what="the pods are deleted before the next test")
+
 
 def without_owner(manifest: Manifest) -> Manifest:
     """The garbage collector removes what belongs to an object that does not exist."""

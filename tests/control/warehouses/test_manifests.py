@@ -104,7 +104,7 @@ def test_secrets_reach_a_server_by_reference_only() -> None:
     assert stated == {"LISTEN_ADDRESS", "CLICKHOUSE_WATCHDOG_ENABLE"}
     sources = [entry["valueFrom"] for entry in container["env"] if "valueFrom" in entry]
     secrets = [source["secretKeyRef"] for source in sources if "secretKeyRef" in source]
-    assert {secret["name"] for secret in secrets} == {"lake-credentials"}
+    assert {secret["name"] for secret in secrets} == {"lake-credentials", "lake-server-passwords"}
     assert "default_password" not in {secret["key"] for secret in secrets}
 
 

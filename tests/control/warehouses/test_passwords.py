@@ -10,6 +10,7 @@ from control.warehouses.server.passwords import (
     Accepted,
     CredentialsError,
     accepted_now,
+    collections_key,
     file_for,
     hash_in,
     overlap_from,
@@ -92,10 +93,19 @@ def test_both_files_hold_the_current_password() -> None:
 
 def test_what_is_accepted_is_read_back_from_the_secret() -> None:
     accepted = {"default": Accepted(current=NEW, previous=OLD, until="2026-12-01T13:00:00Z")}
-    assert recorded_in(passwords_manifest(LAKE, accepted)["data"]) == accepted
+    assert recorded_in(passwords_manifest(LAKE, accepted, "5a")["data"]) == accepted
     assert recorded_in({}) == {}
 
 
 def test_an_overlap_that_is_no_number_is_an_hour() -> None:
     assert overlap_from({"byoc.clickhouse.dev/previous-password-minutes": "15"}) == HOUR / 4
     assert overlap_from({"byoc.clickhouse.dev/previous-password-minutes": "soon"}) == HOUR
+
+
+def test_the_key_of_named_collections_outlives_its_secret_and_a_new_cluster_secret() -> None:
+    key = collections_key({}, {"cluster_secret": "first"})
+    data = passwords_manifest(LAKE, {}, key)["data"]
+    assert len(bytes.fromhex(key)) == 32
+    assert collections_key(data, {"cluster_secret": "second"}) == key
+    assert collections_key({}, {"cluster_secret": "first"}) == key
+    assert collections_key({}, {"cluster_secret": "second"}) != key

@@ -22,7 +22,7 @@ def config(service: Service = MAIN, warehouse: Warehouse = LAKE) -> ElementTree.
 
 
 def users(service: Service) -> ElementTree.Element:
-    return ElementTree.fromstring(users_config("replicated", service))
+    return ElementTree.fromstring(users_config("replicated", service, DEPLOYMENT.image_server))
 
 
 def test_a_server_listens_where_the_node_says() -> None:
@@ -167,3 +167,13 @@ def test_zero_copy_data_lies_under_one_prefix() -> None:
 def test_names_that_xml_would_read_as_markup_are_escaped() -> None:
     text = server_config(DEPLOYMENT, LAKE, replace(MAIN, name="a<b&c"), "k3x9q2")
     assert ElementTree.fromstring(text).findtext("macros/service") == "a<b&c"
+
+
+@pytest.mark.parametrize(
+    ("tag", "known"),
+    [("26.6.9", False), ("25.8-alpine", False), ("26.7", True), ("26.10", True), ("latest", True)],
+)
+def test_a_server_only_gets_settings_that_its_version_knows(tag: str, known: bool) -> None:
+    text = users_config("replicated", MAIN, f"clickhouse/clickhouse-server:{tag}")
+    assert ("s3_allow_server_credentials_in_user_queries" in text) is known
+    assert "lightweight_deletes_sync" in text

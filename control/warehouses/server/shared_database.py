@@ -1,0 +1,58 @@
+"""Settings that make the replicas of a warehouse behave like one server, with their reasons."""
+
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from control.contract.model import release_of
+from control.warehouses.server.xml_document import Node
+
+
+class Setting(NamedTuple):
+    value: int | str
+    since: tuple[int, ...] = ()
+    """The release that introduced it. An older server does not start with it."""
+
+
+QUERY_SETTINGS = {
+    # Tables, functions, users and named collections already reach all replicas.
+    "ignore_on_cluster_for_replicated_database": Setting(1, since=(26, 1)),
+    "ignore_on_cluster_for_replicated_udf_queries": Setting(1),
+    "ignore_on_cluster_for_replicated_access_entities_queries": Setting(1),
+    "ignore_on_cluster_for_replicated_named_collections_queries": Setting(1, since=(24, 7)),
+    # Accept a Keeper path in an engine, and use the warehouse's own.
+    "database_replicated_allow_replicated_engine_arguments": Setting(2, since=(24, 9)),
+    "database_replicated_always_detach_permanently": Setting(1),
+    # The default waits for all replicas, so it fails while a service sleeps.
+    "lightweight_deletes_sync": Setting(1, since=(24, 4)),
+    # Evaluate now() and scalar subqueries of a mutation once, not on each replica.
+    "mutations_execute_nondeterministic_on_initiator": Setting(1),
+    "mutations_execute_subqueries_on_initiator": Setting(1),
+    # Rows for a Distributed table never wait on one replica's volume.
+    "distributed_foreground_insert": Setting(1),
+}
+
+PINNED_SETTINGS = {
+    # The server's cloud identity can read the data and backups of every warehouse. The explicit
+    # value also keeps `compatibility` from bringing back the old default.
+    "s3_allow_server_credentials_in_user_queries": Setting(0, since=(26, 7)),
+}
+"""No user can change them."""
+
+TABLE_SETTINGS = {
+    # Otherwise loading a table lists every disk, and fails if the backup bucket refuses.
+    "search_orphaned_parts_disks": Setting("local", since=(25, 8)),
+    # A replica that is late for a merge or a mutation fetches the result. It cannot repeat a
+    # mutation whose subquery reads a table that has been dropped since.
+    "prefer_fetch_merged_part_time_threshold": Setting(5),
+    "prefer_fetch_merged_part_size_threshold": Setting(0),
+}
+
+
+def known_to(image: str, settings: Mapping[str, Setting]) -> dict[str, Node]:
+    """An image whose tag is not a version counts as new."""
+    release = release_of(image)
+    return {
+        name: setting.value
+        for name, setting in settings.items()
+        if release is None or release >= setting.since
+    }
