@@ -22,6 +22,16 @@ WaitOption = Annotated[
 TimeoutOption = Annotated[
     int, typer.Option("--timeout", metavar="MINUTES", help="Maximum time to wait.", min=1)
 ]
+CopyTimeoutOption = Annotated[
+    int | None,
+    typer.Option(
+        "--timeout",
+        metavar="MINUTES",
+        help="Maximum time to wait. Default: as long as data is being copied, and 30 minutes more.",
+        min=1,
+        show_default=False,
+    ),
+]
 DryRunOption = Annotated[
     bool, typer.Option("--dry-run", help="Only print the hourly cost of the service.")
 ]

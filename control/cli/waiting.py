@@ -8,26 +8,33 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from control.cli.output import say
+from control.operations.copy_progress import COPIED
 from control.operations.durations import duration
 from control.operations.waiting import Progress
 
 if TYPE_CHECKING:
     from rich.status import Status
 
+COPY_LINE_S = 60
+
 
 class StateLines:
-    """Prints a line for each new state and, on a terminal, the elapsed time below."""
+    """Prints a line for each new state and, on a terminal, the elapsed time below. The progress
+    of a copy gets a line each minute."""
 
     def __init__(self, status: Status | None) -> None:
         self._status = status
         self._last = ""
+        self._written_s = 0.0
 
     def show(self, state: str, spent_s: float) -> None:
-        if state != self._last:
-            self._last = state
+        stage, copying, copied = state.partition(COPIED)
+        same_stage = (stage, copying) == self._last.partition(COPIED)[:2]
+        if state != self._last and (not same_stage or spent_s - self._written_s >= COPY_LINE_S):
+            self._last, self._written_s = state, spent_s
             self._write(f"{spent_s:6.1f} s  {state}")
         if self._status is not None:
-            self._status.update(duration(spent_s))
+            self._status.update(duration(spent_s) + copying + copied)
 
     def _write(self, line: str) -> None:
         if self._status is None:

@@ -202,6 +202,19 @@ SPEC = record(
     ],
 )
 
+COPY_STATUS = record(
+    "Progress of a replica that copies data before it serves.",
+    {
+        "bytes": whole("Bytes that it has, with those of running fetches.", format="int64"),
+        "totalBytes": whole("Bytes that a serving replica has.", format="int64"),
+        "tables": whole("Tables that it has created."),
+        "totalTables": whole("Tables that a serving replica has."),
+        "bytesPerSecond": whole("Rate over about the last ten minutes.", format="int64"),
+        "remainingSeconds": whole("Estimated time until it has the data; absent if unknown."),
+        "stoppedSeconds": whole("Time for which the copy has not moved."),
+    },
+)
+
 REPLICA_STATUS = named_list(
     "Existing replicas.",
     record(
@@ -214,6 +227,7 @@ REPLICA_STATUS = named_list(
             "pod": text("Name of the pod."),
             "address": text("IP address of the pod."),
             "reason": text("Reason for the phase.", maxLength=1024),
+            "copy": COPY_STATUS,
         },
         required=["rid"],
     ),
@@ -256,6 +270,10 @@ OPERATION = record(
         "reason": text("Reason for the state."),
         "message": text("Human-readable details.", maxLength=2048),
         "failures": whole("Consecutive failures for this target.", minimum=0),
+        "costlyFailures": whole(
+            "Those of them that threw away a copy. After three there is no further attempt.",
+            minimum=0,
+        ),
         "retryAt": moment("Time of the next attempt after a failure."),
     },
 )

@@ -2,10 +2,11 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any, Protocol
 
 from control.contract.model import Deployment, Service, Warehouse
+from control.scaling.copying import Contents, Work
 from control.scaling.replicas import Probe, ReplicaSeen
 from control.warehouses.keeper.members import MemberSeen
 from control.warehouses.lifecycle.status import Reported
@@ -175,6 +176,14 @@ class Databases(Protocol):
     def probe(
         self, login: Login, warehouse: Warehouse, peer: Peer, reference: Sequence[str]
     ) -> Probe | None: ...
+
+    def contents(self, login: Login, peer: Peer) -> Contents: ...
+
+    def work(
+        self, login: Login, peer: Peer, now: datetime, previous: datetime, overdue_after: timedelta
+    ) -> Work:
+        """`previous` is the time of the previous measurement."""
+        ...
 
     def names(self, login: Login, peer: Peer) -> Sequence[str]: ...
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from control.operations.copy_progress import describe_slowest
 from control.operations.errors import OperationError
 from control.operations.service_view import ServiceView
 
@@ -41,7 +42,7 @@ def describe(view: ServiceView) -> str:
     asleep = view.condition("Asleep")
     if view.phase == "Running" and asleep and asleep.reason != "Running":
         parts.append(f"kept awake by {asleep.reason}")
-    return ", ".join(parts)
+    return ", ".join(parts) + describe_slowest(view.copies)
 
 
 def failure(view: ServiceView) -> str | None:

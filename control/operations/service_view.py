@@ -14,6 +14,17 @@ UNKNOWN = "unknown"
 
 
 @dataclass(frozen=True, kw_only=True)
+class CopyView:
+    bytes: int
+    total_bytes: int
+    tables: int
+    total_tables: int
+    bytes_per_second: int
+    remaining_seconds: int | None
+    stopped_seconds: int
+
+
+@dataclass(frozen=True, kw_only=True)
 class ReplicaView:
     rid: str
     phase: str
@@ -22,6 +33,7 @@ class ReplicaView:
     pod: str
     address: str
     reason: str
+    copy: CopyView | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -47,6 +59,7 @@ class OperationView:
     state: str
     reason: str
     message: str
+    retry_at: datetime | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -83,6 +96,10 @@ class ServiceView:
     def current(self) -> bool:
         """True if the status reflects the latest spec."""
         return self.observed_generation >= self.generation
+
+    @property
+    def copies(self) -> tuple[CopyView, ...]:
+        return tuple(each.copy for each in self.replicas if each.copy)
 
     def condition(self, kind: str) -> ConditionView | None:
         return next((each for each in self.conditions if each.type == kind), None)
@@ -127,6 +144,7 @@ def operation_view(document: Document) -> OperationView:
         state=document.get("state", UNKNOWN),
         reason=document.get("reason", ""),
         message=document.get("message", ""),
+        retry_at=optional_moment(document.get("retryAt")),
     )
 
 
@@ -139,6 +157,19 @@ def replica_view(document: Document) -> ReplicaView:
         pod=document.get("pod", ""),
         address=document.get("address", ""),
         reason=document.get("reason", ""),
+        copy=copy_view(document["copy"]) if document.get("copy") else None,
+    )
+
+
+def copy_view(document: Document) -> CopyView:
+    return CopyView(
+        bytes=document.get("bytes", 0),
+        total_bytes=document.get("totalBytes", 0),
+        tables=document.get("tables", 0),
+        total_tables=document.get("totalTables", 0),
+        bytes_per_second=document.get("bytesPerSecond", 0),
+        remaining_seconds=document.get("remainingSeconds"),
+        stopped_seconds=document.get("stoppedSeconds", 0),
     )
 
 

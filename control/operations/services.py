@@ -13,6 +13,7 @@ from datetime import UTC, datetime, timedelta
 from control.contract.names import NAMESPACE, SLEEP, WAKE
 from control.operations import service_state
 from control.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document, Kind
+from control.operations.copy_progress import moving
 from control.operations.errors import (
     AlreadyExistsError,
     ChangedMeanwhileError,
@@ -33,7 +34,7 @@ from control.operations.service_changes import (
     wanted,
 )
 from control.operations.service_view import ServiceView, service_view
-from control.operations.waiting import Progress, no_progress, wait_until
+from control.operations.waiting import WITHOUT_PROGRESS, Progress, no_progress, wait_until
 from control.operations.warehouse_view import warehouse_view
 
 ATTEMPTS = 5
@@ -174,9 +175,14 @@ class Services:
         raise AssertionError("unreachable")
 
     def wait(
-        self, name: str, reached: Reached, timeout: timedelta, progress: Progress = no_progress
+        self,
+        name: str,
+        reached: Reached,
+        timeout: timedelta | None,
+        progress: Progress = no_progress,
     ) -> ServiceView | None:
-        """Raises OperationError if the controller rejects the change or gives up."""
+        """Raises OperationError if the controller rejects the change or gives up. Without a
+        timeout, it waits as long as data is being copied."""
 
         def ended(view: ServiceView | None) -> bool:
             if reached(view):
@@ -194,8 +200,9 @@ class Services:
             read=service_view,
             describe=service_state.describe,
             reached=ended,
-            timeout=timeout,
+            timeout=WITHOUT_PROGRESS if timeout is None else timeout,
             progress=progress,
+            advances=(lambda view: moving(view.copies)) if timeout is None else None,
         )
 
 

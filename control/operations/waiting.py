@@ -13,6 +13,8 @@ from control.operations.errors import InterruptedWaitError, OperationError, Unre
 
 LOOK_EVERY_S = 0.5
 SILENCE_ALLOWED_S = 60.0
+WITHOUT_PROGRESS = timedelta(minutes=30)
+"""The wait for a change of replicas if the caller sets no timeout. A copy can take days."""
 
 View = TypeVar("View")
 Progress = Callable[[str, float], None]
@@ -34,10 +36,16 @@ def wait_until(
     reached: Callable[[View | None], bool],
     timeout: timedelta,
     progress: Progress = no_progress,
+    advances: Callable[[View], object] | None = None,
 ) -> View | None:
-    """Returns the object when `reached` is true, or None if it no longer exists."""
+    """Returns the object when `reached` is true, or None if it no longer exists.
+
+    The timeout starts again whenever `advances` returns something new that is not empty.
+    """
     started_s = time.monotonic()
     state = ""
+    last: object = None
+    advanced_s = 0.0
     try:
         while True:
             document = poll_object(cluster, kind, name, namespace)
@@ -47,7 +55,10 @@ def wait_until(
             progress(state, spent_s)
             if reached(view):
                 return view
-            if spent_s > timeout.total_seconds():
+            mark = advances(view) if advances and view else None
+            if mark and mark != last:
+                last, advanced_s = mark, spent_s
+            if spent_s - advanced_s > timeout.total_seconds():
                 raise still_waiting(kind, name, state, f"not done after {duration(spent_s)}")
             time.sleep(LOOK_EVERY_S)
     except KeyboardInterrupt:

@@ -9,10 +9,11 @@ from typing import Any
 
 from control.contract.scaling_schema import DAYS
 from control.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document
+from control.operations.copy_progress import describe_slowest, moving
 from control.operations.errors import InvalidRequestError, OperationError
 from control.operations.service_state import failure, running
-from control.operations.service_view import UNKNOWN, conditions_of, service_view
-from control.operations.waiting import Progress, existing, no_progress, wait_until
+from control.operations.service_view import UNKNOWN, CopyView, conditions_of, service_view
+from control.operations.waiting import WITHOUT_PROGRESS, Progress, existing, no_progress, wait_until
 from control.operations.warehouse_view import NOT_HEARD, is_heard
 from control.scaling.upgrading import WINDOW_HOURS
 
@@ -73,13 +74,14 @@ class UpgradeView:
     rolled: tuple[str, ...]
     rolling: tuple[str, ...]
     problem: str = ""
+    copies: tuple[CopyView, ...] = ()
 
 
 def wait_until_upgraded(
     cluster: Cluster,
     name: str,
     namespace: str,
-    timeout: timedelta,
+    timeout: timedelta | None,
     progress: Progress = no_progress,
 ) -> UpgradeView:
     view = existing(
@@ -91,8 +93,9 @@ def wait_until_upgraded(
             read=lambda document: upgrade_view(cluster, document),
             describe=describe,
             reached=lambda found: found is None or ended(found),
-            timeout=timeout,
+            timeout=WITHOUT_PROGRESS if timeout is None else timeout,
             progress=progress,
+            advances=(lambda view: moving(view.copies)) if timeout is None else None,
         ),
         WAREHOUSE,
         name,
@@ -123,6 +126,7 @@ def view_of(warehouse: Document, status: Document, services: Sequence[Document])
         rolled=tuple(sorted(name for name in done if done[name])),
         rolling=tuple(sorted(name for name in done if not done[name])),
         problem=next(filter(None, (problem_of(each, image) for each in services)), ""),
+        copies=tuple(copy for each in services for copy in service_view(each).copies),
     )
 
 
@@ -152,5 +156,6 @@ def describe(view: UpgradeView) -> str:
     if view.waits:
         return f"runs {view.version}; {view.waits}"
     if view.rolling:
-        return f"{view.version}: {', '.join(view.rolling)} not upgraded yet"
+        rolling = ", ".join(view.rolling)
+        return f"{view.version}: {rolling} not upgraded yet{describe_slowest(view.copies)}"
     return f"runs {view.version}"

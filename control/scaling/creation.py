@@ -4,9 +4,11 @@ from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime, timedelta
 
+from control.scaling.copying import Progress
 from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen, Trouble
 from control.scaling.selection import keepers, matching, rids, stale, surplus
 from control.scaling.steps import Action, Reason, State, Step
+from control.scaling.time_limits import Limits
 
 
 def discard(seen: ObservedReplicas, now: datetime) -> Step | None:
@@ -113,13 +115,13 @@ def make_room(seen: ObservedReplicas, cap: int) -> Step:
 
 def waiting_for_retry(seen: ObservedReplicas, now: datetime) -> Step:
     op = seen.op
-    assert op is not None and op.retry_at is not None
+    assert op is not None
     return Step(
         action=Action.WAIT,
         reason=op.reason,
         state=State.FAILED,
         message=op.message,
-        look_again=op.retry_at - now,
+        look_again=op.retry_at - now if op.retry_at else seen.limits.look_again,
     )
 
 
@@ -149,26 +151,25 @@ def progress(seen: ObservedReplicas, now: datetime) -> Step | None:
                 action=Action.ABORT,
                 reason=failure,
                 state=State.ABORT,
-                message=f"replica {replica.rid}: {replica.detail or failure.value}",
+                message=f"replica {replica.rid}: {describe_failure(seen, replica, failure)}",
             )
-    ready = [r for r in made if r.pod is PodPhase.READY and r.probe is not None]
-    gained = rids(ready, lambda r: lags(seen, r) and gains(r))
-    if gained:
-        return Step(
-            action=Action.NOTE_BACKLOG, reason=Reason.SYNCING, state=State.SYNC, rids=gained
-        )
-    return earliest_stage(seen, on_the_way)
+    waiting = earliest_stage(seen, on_the_way)
+    measured = [r for r in on_the_way if is_measured(r)]
+    if waiting is not None and any(is_due(r.progress, seen.limits, now) for r in measured):
+        return replace(waiting, action=Action.NOTE_PROGRESS, rids=rids(measured))
+    return waiting
 
 
-def lags(seen: ObservedReplicas, replica: ReplicaSeen) -> bool:
-    """Only once its backlog is known: it grows with each table that the replica creates."""
+def is_measured(replica: ReplicaSeen) -> bool:
+    """From its first response until it serves, except while it has no Keeper."""
     probe = replica.probe
-    unknown = probe is not None and (probe.keeper_lost or probe.incomplete_databases)
-    return not unknown and not seen.synced(replica)
+    if replica.serving or (probe is not None and probe.keeper_lost):
+        return False
+    return probe is not None or (replica.fresh and replica.progress is not None)
 
 
-def gains(replica: ReplicaSeen) -> bool:
-    return replica.backlog_best is None or replica.backlog < replica.backlog_best
+def is_due(progress: Progress | None, limits: Limits, now: datetime) -> bool:
+    return progress is None or now - progress.noted_at >= limits.measure_every
 
 
 def has_fallback(seen: ObservedReplicas, made: Iterable[ReplicaSeen]) -> bool:
@@ -182,19 +183,27 @@ def why_failed(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> R
         return Reason.SOAK_FAILED
     if replica.trouble is not None:
         return TROUBLES[replica.trouble]
+    progress = replica.progress
+    # A replica that has responded before is judged by how long it has not, whatever its age.
+    silent_for = progress.silent_for if progress else now - since(replica)
     if replica.pod in (PodPhase.ABSENT, PodPhase.PENDING):
         patience = limits.schedule_with_scale_up if replica.scale_up_reported else limits.schedule
-        return Reason.NO_CAPACITY if now - since(replica) > patience else None
+        return Reason.NO_CAPACITY if silent_for > patience else None
     if replica.pod is PodPhase.STARTING or replica.probe is None:
-        return Reason.NOT_READY if now - since(replica) > limits.start else None
-    if replica.probe.keeper_lost or seen.synced(replica):
+        return Reason.NOT_READY if silent_for > limits.start else None
+    if progress is None or replica.probe.keeper_lost or seen.synced(replica):
         return None
-    if now - since(replica) > limits.sync_longest:
-        return Reason.SYNC_STUCK
-    flat_since = replica.backlog_best_at
-    if flat_since is not None and not gains(replica) and now - flat_since > limits.sync_flat:
-        return Reason.SYNC_STUCK
-    return None
+    stuck = progress.stopped_for > limits.sync_flat or progress.setbacks >= limits.sync_setbacks
+    return Reason.SYNC_STUCK if stuck else None
+
+
+def describe_failure(seen: ObservedReplicas, replica: ReplicaSeen, failure: Reason) -> str:
+    progress = replica.progress
+    if failure is not Reason.SYNC_STUCK or progress is None:
+        return replica.detail or failure.value
+    if progress.setbacks >= seen.limits.sync_setbacks:
+        return "its copy does not catch up with the other replicas"
+    return f"its copy has not moved for {progress.stopped_for // timedelta(minutes=1)} minutes"
 
 
 TROUBLES = {
@@ -234,8 +243,15 @@ def stage(seen: ObservedReplicas, replica: ReplicaSeen) -> Step | None:
         creating = replace(replica, detail=f"creating the tables of {', '.join(names)}")
         return wait_for(creating, State.SYNC, Reason.SYNCING, soon)
     if not seen.synced(replica):
-        return wait_for(replica, State.SYNC, Reason.SYNCING, soon)
+        return wait_for(replica, State.SYNC, Reason.SYNCING, next_look(replica, seen.limits))
     return None
+
+
+def next_look(replica: ReplicaSeen, limits: Limits) -> timedelta:
+    """Each look queries all replicas of the service, so a long copy gets fewer."""
+    remaining = replica.progress.remaining if replica.progress else None
+    far = remaining is not None and remaining > 4 * limits.measure_every
+    return limits.measure_every if far else limits.look_soon
 
 
 def wait_for(replica: ReplicaSeen, state: State, reason: Reason, look_again: timedelta) -> Step:

@@ -13,6 +13,7 @@ from control.scaling import creation as making
 from control.scaling import database_changes
 from control.scaling import removal as breaking
 from control.scaling.replicas import ObservedReplicas
+from control.scaling.selection import matching
 from control.scaling.steps import Action, Operation, Reason, State, Step
 from control.scaling.time_limits import Limits
 
@@ -34,6 +35,11 @@ RULES: tuple[Rule, ...] = (
     breaking.drain,
     breaking.release,
     breaking.remove,
+)
+AFTER_COPYING = frozenset({Reason.SYNC_STUCK, Reason.SOAK_FAILED})
+GIVEN_UP = (
+    "given up after {tries} attempts: remove the cause, then restart the service or request another"
+    " change"
 )
 
 
@@ -68,15 +74,21 @@ def record(seen: ObservedReplicas, step: Step, now: datetime) -> Operation | Non
     ):
         op = begun(seen, now)
     if step.action is Action.ABORT:
-        return aborted(op, step, seen.limits, now)
-    if seen.backing_off(now):
+        return aborted(op, step, seen, now)
+    if seen.backing_off(now) and step.state is not State.DONE:
         undoing = step.acts or any(r.removing for r in seen.replicas)
         return moved(op, State.ABORT if undoing else State.FAILED, now)
     op = moved(op, step.state, now)
     if step.state is State.DONE:
         finished = op.finished or now
         return replace(
-            op, reason=step.reason, message="", failures=0, retry_at=None, finished=finished
+            op,
+            reason=step.reason,
+            message="",
+            failures=0,
+            costly_failures=0,
+            retry_at=None,
+            finished=finished,
         )
     return replace(op, reason=step.reason, message=step.message, finished=None)
 
@@ -97,16 +109,25 @@ def moved(op: Operation, state: State, now: datetime) -> Operation:
     return op if op.state is state else replace(op, state=state, since=now)
 
 
-def aborted(op: Operation, step: Step, limits: Limits, now: datetime) -> Operation:
-    failures = op.failures + 1
+def aborted(op: Operation, step: Step, seen: ObservedReplicas, now: datetime) -> Operation:
+    limits = seen.limits
+    failures, costly = op.failures + 1, op.costly_failures + is_costly(step, seen)
+    again = costly < limits.costly_tries
     return replace(
         moved(op, State.ABORT, now),
         reason=step.reason,
-        message=step.message,
+        message=step.message if again else f"{step.message}; {GIVEN_UP.format(tries=costly)}",
         failures=failures,
-        retry_at=now + backoff(failures, limits),
+        costly_failures=costly,
+        retry_at=now + backoff(failures, limits) if again else None,
         finished=None,
     )
+
+
+def is_costly(step: Step, seen: ObservedReplicas) -> bool:
+    """Other attempts, such as those that find no node, are repeated until they succeed."""
+    copied = sum(replica.copied_bytes for replica in matching(seen) if replica.fresh)
+    return step.reason in AFTER_COPYING or copied >= seen.limits.costly_bytes
 
 
 def backoff(failures: int, limits: Limits) -> timedelta:

@@ -4,6 +4,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from enum import StrEnum
 
+from control.scaling.copying import Progress
 from control.scaling.steps import Operation, WantedReplicas
 from control.scaling.time_limits import Limits
 
@@ -55,6 +56,7 @@ class Probe:
     readonly_tables: int = 0
     delay: timedelta = timedelta(0)
     queue: int = 0
+    """Replication tasks, without the merges that are already running."""
     user_queries: int = 0
     sub_queries: int = 0
     oldest_query: timedelta = timedelta(0)
@@ -91,8 +93,8 @@ class ReplicaSeen:
     quieted: bool = False  # merges have been stopped
     soak_failures: int = 0
     sent_back_at: datetime | None = None
-    backlog_best: int | None = None
-    backlog_best_at: datetime | None = None
+    progress: Progress | None = None
+    """Of its copy; None if it had nothing to wait for, and once it serves."""
     probe: Probe | None = None
     known_databases: Databases = ()
     """Databases of the warehouse that it had when they were last recorded."""
@@ -140,6 +142,10 @@ class ReplicaSeen:
         return self.admitted_at is None or self.soaking_failed
 
     @property
+    def copied_bytes(self) -> int:
+        return self.progress.last.own.bytes if self.progress else 0
+
+    @property
     def backlog(self) -> int:
         if self.probe is None:
             return 0
@@ -154,21 +160,33 @@ class ObservedReplicas:
     op: Operation | None = None
     limits: Limits = field(default_factory=Limits)
 
+    @property
+    def given_up(self) -> bool:
+        """Only another request starts a new attempt."""
+        op = self.op
+        if op is None or not op.aims_at(self.wanted):
+            return False
+        return op.costly_failures >= self.limits.costly_tries
+
     def backing_off(self, now: datetime) -> bool:
         op = self.op
         if op is None or op.retry_at is None or not op.aims_at(self.wanted):
-            return False
+            return self.given_up
         return now < op.retry_at
 
     def synced(self, replica: ReplicaSeen) -> bool:
-        probe = replica.probe
-        return (
-            probe is not None
-            and replica.pod is PodPhase.READY
-            and probe.joined
-            and not probe.lacks
-            and not probe.incomplete_databases
-            and probe.readonly_tables == 0
-            and probe.delay <= self.limits.synced_delay
-            and probe.queue <= self.limits.synced_queue
-        )
+        return is_synced(replica, self.limits)
+
+
+def is_synced(replica: ReplicaSeen, limits: Limits) -> bool:
+    probe = replica.probe
+    return (
+        probe is not None
+        and replica.pod is PodPhase.READY
+        and probe.joined
+        and not probe.lacks
+        and not probe.incomplete_databases
+        and probe.readonly_tables == 0
+        and probe.delay <= limits.synced_delay
+        and probe.queue <= limits.synced_queue
+    )

@@ -32,7 +32,7 @@ class Action(StrEnum):
     MAKE = "Make"
     START = "Start"
     JOIN = "Join"
-    NOTE_BACKLOG = "NoteBacklog"
+    NOTE_PROGRESS = "NoteProgress"
     SERVE = "Serve"
     ABORT = "Abort"
     UNSERVE = "Unserve"
@@ -167,6 +167,8 @@ class Operation:
     reason: Reason = Reason.STEADY
     message: str = ""
     failures: int = 0
+    costly_failures: int = 0
+    """Those of them that threw away a copy of the data."""
     retry_at: datetime | None = None
 
     def aims_at(self, wanted: WantedReplicas) -> bool:

@@ -13,7 +13,14 @@ class Limits:
     schedule_with_scale_up: timedelta = timedelta(minutes=20)
     start: timedelta = timedelta(minutes=15)
     sync_flat: timedelta = timedelta(minutes=30)
-    sync_longest: timedelta = timedelta(hours=6)
+    """A copy that has not moved for this long has failed."""
+    sync_behind: timedelta = timedelta(hours=6)
+    """A copy that moves, but has come no closer to its end for this long, has had a setback."""
+    sync_setbacks: int = 4
+    measure_every: timedelta = timedelta(seconds=15)
+    costly_bytes: int = 1024**3
+    """An attempt that fails after copying this much is costly."""
+    costly_tries: int = 3
     synced_delay: timedelta = timedelta(seconds=10)
     synced_queue: int = 20
     soak: timedelta = timedelta(seconds=60)

@@ -3,7 +3,7 @@ queue."""
 
 import json
 import os
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
@@ -34,6 +34,18 @@ class StateMetrics:
             [*labels, "phase"],
             registry=registry,
         )
+        self.copying = Gauge(
+            "byoc_replica_copying",
+            "1 while a replica that does not serve yet makes progress with its copy.",
+            [*labels, "replica"],
+            registry=registry,
+        )
+        self.given_up = Gauge(
+            "byoc_service_change_given_up",
+            "1 if a change has failed and is not tried again.",
+            labels,
+            registry=registry,
+        )
         self.sent = Counter("byoc_state_sent_total", "State reports sent.", registry=registry)
 
     def show(self, state: Mapping[str, Any]) -> None:
@@ -45,6 +57,18 @@ class StateMetrics:
                 self.wanted.labels(*names).set(service["replicas"])
                 self.ready.labels(*names).set(service["readyReplicas"])
                 self.phase.labels(*names, service["phase"]).set(1)
+
+    def show_changes(self, services: Sequence[Mapping[str, Any]]) -> None:
+        self.copying.clear()
+        self.given_up.clear()
+        for service in services:
+            names = (service["spec"]["warehouse"], service["metadata"]["name"])
+            status = service.get("status") or {}
+            op = status.get("op") or {}
+            self.given_up.labels(*names).set(op.get("state") == "Failed" and not op.get("retryAt"))
+            for replica in status.get("replicas") or ():
+                if copy := replica.get("copy"):
+                    self.copying.labels(*names, replica["rid"]).set(not copy.get("stoppedSeconds"))
 
 
 @dataclass
@@ -58,10 +82,10 @@ class StateExporter:
     last_sent_at: datetime | None = None
 
     def one_pass(self, now: datetime) -> None:
-        state = deployment_state(
-            self.cluster.facts(), self.cluster.warehouses(), self.cluster.services()
-        )
+        services = self.cluster.services()
+        state = deployment_state(self.cluster.facts(), self.cluster.warehouses(), services)
         self.metrics.show(state)
+        self.metrics.show_changes(services)
         if self.send is None or not self.is_due(state, now):
             return
         self.send(json.dumps(stamped(state, now), separators=(",", ":")))

@@ -70,7 +70,9 @@ HOPELESS = {
         reason="TooSmall", after=starved, waits_s={"soak": NEVER_S}
     ),
     "lags for ever": Hopeless(
-        reason="SyncStuck", before=unsent, waits_s={"sync_flat": 4, "start": NEVER_S}
+        reason="SyncStuck",
+        before=unsent,
+        waits_s={"sync_flat": 4, "measure_every": 1, "start": NEVER_S},
     ),
 }
 

@@ -73,6 +73,7 @@ WITHOUT_FAULT = {
     "ControllerBusy": ("> 100", ">= 0"),
     "ControllerDeaf": ("> 300", "> 0"),
     "WakeUpFails": ("> 0", ">= 0"),
+    "ChangeGivenUp": ("> 0", ">= 0"),
     "BackupTooOld": ("+ 7200", "* 0"),
     "SamplesNotUploaded": ("> 4 * 3600", "> 1"),
     "IngressCertificateExpires": ("< 14 *", "< 91 *"),

@@ -8,6 +8,8 @@ from control.panels import limits
 MINUTE = timedelta(minutes=1)
 DISK = "ClickHouseAsyncMetrics_Disk"
 """ClickHouse 26.9 has the name of the disk in a label, earlier versions in the metric's name."""
+UNLESS_COPYING = " unless on (warehouse, service, replica) byoc_replica_copying == 1"
+"""A new replica is behind for as long as its copy takes, and has no clients meanwhile."""
 
 SERVICE_ALERTS = (
     Alert(
@@ -102,7 +104,8 @@ SERVICE_ALERTS = (
     ),
     Alert(
         name="ReplicationQueueLong",
-        expression=f"ClickHouseAsyncMetrics_ReplicasSumQueueSize > {limits.LONG_QUEUE}",
+        expression=f"ClickHouseAsyncMetrics_ReplicasSumQueueSize > {limits.LONG_QUEUE}"
+        + UNLESS_COPYING,
         lasting=10 * MINUTE,
         severity=Severity.WARNING,
         summary="{{ $labels.pod }} has {{ $value }} replication tasks to do, and does not"
@@ -111,7 +114,8 @@ SERVICE_ALERTS = (
     ),
     Alert(
         name="ReplicationLag",
-        expression=f"ClickHouseAsyncMetrics_ReplicasMaxAbsoluteDelay > {limits.LONG_LAG_S}",
+        expression=f"ClickHouseAsyncMetrics_ReplicasMaxAbsoluteDelay > {limits.LONG_LAG_S}"
+        + UNLESS_COPYING,
         lasting=5 * MINUTE,
         severity=Severity.WARNING,
         summary="{{ $labels.pod }} is {{ $value }} seconds behind in replication.",
@@ -175,5 +179,14 @@ SERVICE_ALERTS = (
         summary="{{ $labels.service }} has been degraded for 10 minutes.",
         remedy="Check the conditions of the service: they show which step is waiting, and"
         " for what.",
+    ),
+    Alert(
+        name="ChangeGivenUp",
+        expression="max by (warehouse, service) (byoc_service_change_given_up) > 0",
+        lasting=0 * MINUTE,
+        severity=Severity.WARNING,
+        summary="A change of {{ $labels.service }} failed three times and is not tried again.",
+        remedy="`byoc service show {{ $labels.service }}` shows the reason. Remove the cause, then"
+        " restart the service.",
     ),
 )

@@ -9,6 +9,7 @@ import typer
 
 from control.cli.options import (
     TIMEOUT_MINUTES,
+    CopyTimeoutOption,
     DryRunOption,
     JsonOption,
     MaxMemoryOption,
@@ -73,7 +74,7 @@ def create(
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
-    timeout: TimeoutOption = TIMEOUT_MINUTES,
+    timeout: CopyTimeoutOption = None,
     dry_run: DryRunOption = False,
     as_json: JsonOption = False,
 ) -> None:
@@ -114,7 +115,7 @@ def scale(
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
-    timeout: TimeoutOption = TIMEOUT_MINUTES,
+    timeout: CopyTimeoutOption = None,
     dry_run: DryRunOption = False,
     as_json: JsonOption = False,
 ) -> None:
@@ -159,7 +160,7 @@ def start(
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
-    timeout: TimeoutOption = TIMEOUT_MINUTES,
+    timeout: CopyTimeoutOption = None,
     as_json: JsonOption = False,
 ) -> None:
     """Start a stopped service."""
@@ -176,7 +177,7 @@ def restart(
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
-    timeout: TimeoutOption = TIMEOUT_MINUTES,
+    timeout: CopyTimeoutOption = None,
     as_json: JsonOption = False,
 ) -> None:
     """Replace every replica without downtime."""
@@ -234,7 +235,12 @@ def delete(
 
 
 def finish(
-    services: Services, name: str, reached: Reached | None, timeout_minutes: int, *, as_json: bool
+    services: Services,
+    name: str,
+    reached: Reached | None,
+    timeout_minutes: int | None,
+    *,
+    as_json: bool,
 ) -> None:
     """Waits if `reached` is given, then prints the service."""
     from control.cli.services.tables import print_services
@@ -243,8 +249,9 @@ def finish(
     if reached is None:
         view = services.find(name)
     else:
+        limit = timedelta(minutes=timeout_minutes) if timeout_minutes else None
         with progress_lines() as progress:
-            view = services.wait(name, reached, timedelta(minutes=timeout_minutes), progress)
+            view = services.wait(name, reached, limit, progress)
     if as_json:
         print_json(view)
     elif view is None:

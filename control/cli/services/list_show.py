@@ -49,6 +49,8 @@ def show(
 
 def print_service(view: ServiceView) -> None:
     from control.cli.services.tables import print_conditions, print_replicas
+    from control.contract.moments import moment_text
+    from control.operations.copy_progress import describe_copy
 
     smallest, largest = view.memory_gib
     facts = {
@@ -67,6 +69,12 @@ def print_service(view: ServiceView) -> None:
     if view.operation:
         operation = view.operation
         facts["last change"] = f"{operation.state}: {operation.message or operation.reason}"
+        if operation.state == "Failed" and operation.retry_at:
+            facts["next attempt"] = moment_text(operation.retry_at)
+    if view.copies:
+        facts["copied"] = "\n".join(
+            f"{each.rid}: {describe_copy(each.copy)}" for each in view.replicas if each.copy
+        )
     print_facts(facts)
     heading("Replicas")
     if view.replicas:

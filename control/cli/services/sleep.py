@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from control.cli.options import (
     TIMEOUT_MINUTES,
+    CopyTimeoutOption,
     JsonOption,
     NameArgument,
     NamespaceOption,
@@ -20,7 +21,7 @@ def wake(
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
-    timeout: TimeoutOption = TIMEOUT_MINUTES,
+    timeout: CopyTimeoutOption = None,
     as_json: JsonOption = False,
 ) -> None:
     """Wake a sleeping service, as a client connection does."""

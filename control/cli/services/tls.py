@@ -7,11 +7,10 @@ from typing import Annotated
 import typer
 
 from control.cli.options import (
-    TIMEOUT_MINUTES,
+    CopyTimeoutOption,
     JsonOption,
     NameArgument,
     NamespaceOption,
-    TimeoutOption,
     WaitOption,
 )
 from control.cli.services.lifecycle import finish
@@ -35,7 +34,7 @@ def tls(
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
-    timeout: TimeoutOption = TIMEOUT_MINUTES,
+    timeout: CopyTimeoutOption = None,
     as_json: JsonOption = False,
 ) -> None:
     """Terminate TLS in the replicas with your own certificate, without downtime."""

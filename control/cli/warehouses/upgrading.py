@@ -8,10 +8,9 @@ from typing import Annotated
 import typer
 
 from control.cli.options import (
-    TIMEOUT_MINUTES,
+    CopyTimeoutOption,
     JsonOption,
     NamespaceOption,
-    TimeoutOption,
     WaitOption,
     WarehouseArgument,
 )
@@ -48,7 +47,7 @@ def upgrade(
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
-    timeout: TimeoutOption = TIMEOUT_MINUTES,
+    timeout: CopyTimeoutOption = None,
     as_json: JsonOption = False,
 ) -> None:
     """Change the version, release channel or maintenance window, without downtime."""
@@ -65,7 +64,7 @@ def upgrade(
     warehouses = warehouses_of(stack, namespace)
     warehouses.change(name, change)
     if wait:
-        limit = timedelta(minutes=timeout)
+        limit = timedelta(minutes=timeout) if timeout else None
         with progress_lines() as progress:
             view = wait_until_upgraded(warehouses.cluster, name, namespace, limit, progress)
     else:

@@ -2,15 +2,17 @@
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from control.contract.model import Warehouse
 from control.controller.clickhouse.activity import quiesce_replica, replica_activity, resume_replica
+from control.controller.clickhouse.copy_progress import replica_contents, replica_work
 from control.controller.clickhouse.database_copying import DatabaseCarrier
 from control.controller.clickhouse.database_sharing import DatabaseSharing, NotShareableError
 from control.controller.clickhouse.sql_client import Row, Sql, SqlError
 from control.controller.clickhouse.system_log_copying import LogCarrier
 from control.controller.cluster import Login, Peer, ReplicaActivity
+from control.scaling.copying import Contents, Work
 from control.scaling.replicas import Probe
 from control.warehouses.server import statements
 from control.warehouses.server.parts import uncovered
@@ -54,7 +56,7 @@ class SqlDatabases:
             broken_tables_in=tuple(row["broken"]),
             readonly_tables=readonly_tables,
             delay=timedelta(seconds=delay_s),
-            queue=queue,
+            queue=max(queue - row["merges"], 0),
             user_queries=user_queries,
             sub_queries=sub_queries,
             oldest_query=timedelta(seconds=oldest_s),
@@ -62,6 +64,14 @@ class SqlDatabases:
             keeper_lost=expired_tables + expired_databases > 0,
             version=row["version"],
         )
+
+    def contents(self, login: Login, peer: Peer) -> Contents:
+        return replica_contents(self.sql, login, peer)
+
+    def work(
+        self, login: Login, peer: Peer, now: datetime, previous: datetime, overdue_after: timedelta
+    ) -> Work:
+        return replica_work(self.sql, login, peer, now, previous, overdue_after)
 
     def names(self, login: Login, peer: Peer) -> Sequence[str]:
         rows = self.engines(login, peer)

@@ -4,11 +4,12 @@ import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
 
 from control.contract.model import Warehouse
 from control.controller.cluster import ClusterError, Databases, Login, Peer, ReplicaActivity
+from control.scaling.copying import Contents, Work
 from control.scaling.replicas import Probe
 
 Seconds = Callable[[], float]
@@ -56,6 +57,14 @@ class PacedDatabases:
         else:
             self.keep(self.probes, peer, (tuple(reference), probe), begun_s)
         return probe
+
+    def contents(self, login: Login, peer: Peer) -> Contents:
+        return self.inner.contents(login, peer)
+
+    def work(
+        self, login: Login, peer: Peer, now: datetime, previous: datetime, overdue_after: timedelta
+    ) -> Work:
+        return self.inner.work(login, peer, now, previous, overdue_after)
 
     def names(self, login: Login, peer: Peer) -> Sequence[str]:
         known = self.known(self.known_names, peer, NAMES_COUNT)

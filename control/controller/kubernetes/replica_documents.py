@@ -8,11 +8,10 @@ from typing import Any
 from control.contract.names import (
     ABANDONED,
     ADMITTED_AT,
-    BACKLOG_BEST,
-    BACKLOG_BEST_AT,
     DATABASES,
     DRAINING_SINCE,
     NOT_SHARED,
+    PROGRESS,
     QUIETED_AT,
     REMOVING_SINCE,
     REPLICA_LABEL,
@@ -25,6 +24,7 @@ from control.contract.names import (
 )
 from control.contract.objects import moment_from
 from control.controller.cluster import ReplicaObservation
+from control.controller.kubernetes.progress_note import progress_from
 from control.scaling.replicas import NotShared, PodPhase, ReplicaSeen, Trouble
 
 Document = Mapping[str, Any]
@@ -82,8 +82,7 @@ def replica_from(
         abandoned=notes.get(ABANDONED) == "true",
         soak_failures=int(notes.get(SOAK_FAILURES, "0")),
         sent_back_at=moment_in(notes, SENT_BACK_AT),
-        backlog_best=int(notes[BACKLOG_BEST]) if BACKLOG_BEST in notes else None,
-        backlog_best_at=moment_in(notes, BACKLOG_BEST_AT),
+        progress=progress_from(notes.get(PROGRESS, "")),
         known_databases=tuple(sorted(json.loads(notes.get(DATABASES, "{}")).items())),
         not_shared=not_shared_from(notes.get(NOT_SHARED, "")),
     )

@@ -9,7 +9,7 @@ from control.contract.model import Service, Warehouse
 from control.controller.cluster import Cluster, ClusterError, Key
 from control.scaling.steps import Action, Operation, Reason, Step
 
-QUIET_ACTIONS = frozenset({Action.WAIT, Action.NOTE_BACKLOG, Action.NOTE_DATABASES})
+QUIET_ACTIONS = frozenset({Action.WAIT, Action.NOTE_PROGRESS, Action.NOTE_DATABASES})
 TROUBLES = frozenset(
     {
         Reason.KEEPER_LOST,

@@ -9,8 +9,11 @@ from control.contract import names
 from control.contract.model import Deployment, Service, Warehouse
 from control.contract.objects import moment_text
 from control.controller.cluster import Cluster, ClusterError, Databases, Login, Peer
+from control.controller.kubernetes.progress_note import progress_text
+from control.controller.reconcile.copy_meter import Meter
 from control.scaling.replicas import ReplicaSeen
 from control.scaling.steps import Action, Step
+from control.scaling.time_limits import Limits
 
 IdSource = Callable[[], str]
 
@@ -31,6 +34,7 @@ class Stage:
     keep_volumes: bool
     must_evict: bool
     new_id: IdSource
+    limits: Limits
     now: datetime
 
     def peer(self, rid: str) -> Peer:
@@ -57,6 +61,8 @@ def take(step: Step, stage: Stage) -> None:
                 cluster.ensure_settings(stage.deployment, stage.warehouse, service)
         case Action.MAKE:
             make(step.count, stage)
+        case Action.NOTE_PROGRESS:
+            note_progress(step.rids, stage)
         case _:
             for rid in step.rids:
                 ON_ONE[step.action](stage, rid)
@@ -101,18 +107,20 @@ def join(stage: Stage, rid: str) -> None:
     stage.databases.join(login_of(stage), warehouse_of(stage), stage.peer(rid), others)
 
 
-def note_backlog(stage: Stage, rid: str) -> None:
-    notes = {
-        names.BACKLOG_BEST: str(stage.replicas[rid].backlog),
-        names.BACKLOG_BEST_AT: moment_text(stage.now),
-    }
-    stage.cluster.note(stage.service, rid, notes)
+def note_progress(rids: Sequence[str], stage: Stage) -> None:
+    meter = Meter(
+        databases=stage.databases, login=login_of(stage), limits=stage.limits, now=stage.now
+    )
+    source = meter.source(stage.survivors)
+    for rid in rids:
+        progress = meter.progress(stage.replicas[rid], stage.peer(rid), source)
+        stage.cluster.note(stage.service, rid, {names.PROGRESS: progress_text(progress)})
 
 
 def serve(stage: Stage, rid: str) -> None:
     """Record the admission first, so that a replica that had clients is never treated as new."""
     moment = moment_text(stage.now)
-    notes: dict[str, str | None] = {names.SERVED_AT: moment}
+    notes: dict[str, str | None] = {names.SERVED_AT: moment, names.PROGRESS: None}
     if stage.replicas[rid].admitted_at is None:
         notes[names.ADMITTED_AT] = moment
     notes |= known_databases(stage, rid)
@@ -247,7 +255,6 @@ def delete(stage: Stage, rid: str) -> None:
 ON_ONE: dict[Action, Callable[[Stage, str], None]] = {
     Action.START: start,
     Action.JOIN: join,
-    Action.NOTE_BACKLOG: note_backlog,
     Action.SERVE: serve,
     Action.UNSERVE: unserve,
     Action.SEND_BACK: send_back,

@@ -315,5 +315,6 @@ def stage_of(view: ServicePass, world: World, now: datetime) -> Stage:
         keep_volumes=seen.service.deleting and keeps_data(seen),
         must_evict=not going,
         new_id=world.new_id,
+        limits=world.limits,
         now=now,
     )

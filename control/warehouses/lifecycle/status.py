@@ -68,6 +68,7 @@ def operation_from(op: Mapping[str, Any]) -> Operation:
         reason=Reason(op["reason"]),
         message=op.get("message", ""),
         failures=op.get("failures", 0),
+        costly_failures=op.get("costlyFailures", 0),
         retry_at=moment_from(op["retryAt"]) if op.get("retryAt") else None,
     )
 
@@ -87,6 +88,7 @@ def operation_status(op: Operation, memory_gib: int) -> Status:
         "reason": op.reason.value,
         "message": op.message,
         "failures": op.failures,
+        "costlyFailures": op.costly_failures or None,
         "retryAt": moment_text(op.retry_at) if op.retry_at else None,
     }
 
@@ -142,7 +144,25 @@ def replica_status(replica: ReplicaSeen, pod: str, address: str) -> Status:
         "pod": pod,
         "address": address,
         "reason": replica.detail[:1000],
+    } | copy_status(replica)
+
+
+def copy_status(replica: ReplicaSeen) -> Status:
+    """From the stored measurement, so the status changes no more often than that."""
+    progress = replica.progress
+    if progress is None or replica.stopped or not replica.staying:
+        return {}
+    own, source, remaining = progress.last.own, progress.last.source, progress.remaining
+    copy = {
+        "bytes": own.bytes,
+        "totalBytes": max(source.bytes, own.bytes),
+        "tables": own.tables,
+        "totalTables": max(source.tables, own.tables),
+        "bytesPerSecond": round(progress.bytes_per_s),
+        "stoppedSeconds": int((progress.stopped_for + progress.silent_for).total_seconds()),
     }
+    estimate = {} if remaining is None else {"remainingSeconds": int(remaining.total_seconds())}
+    return {"copy": copy | estimate}
 
 
 def replica_phase(replica: ReplicaSeen) -> str:

@@ -37,6 +37,7 @@ SELECT
     (SELECT (countIf(is_readonly), countIf(is_session_expired), max(absolute_delay),
             sum(queue_size))
         FROM system.replicas WHERE NOT endsWith(database, '{BROKEN_SUFFIXES["Atomic"]}')) AS tables,
+    (SELECT countIf(database != 'system' AND NOT is_mutation) FROM system.merges) AS merges,
     (SELECT (countIf(is_initial_query AND of_people), countIf(NOT is_initial_query),
             maxIf(elapsed, of_people OR NOT is_initial_query))
         FROM (SELECT is_initial_query, elapsed,

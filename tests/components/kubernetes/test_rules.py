@@ -56,6 +56,15 @@ def waiting_for_keeper(milliseconds: int) -> dict[str, str]:
     }
 
 
+def new_replica(*, copying: int) -> dict[str, str]:
+    names = 'warehouse="shop", service="main", replica="r1"'
+    return {
+        f"ClickHouseAsyncMetrics_ReplicasMaxAbsoluteDelay{{{R1}}}": "80000x60",
+        f"ClickHouseAsyncMetrics_ReplicasSumQueueSize{{{R1}}}": "9000x60",
+        f"byoc_replica_copying{{{names}}}": f"{copying}x60",
+    }
+
+
 def writes_that_fail(of_ten: int, throttled: int = 0) -> dict[str, str]:
     return {
         f"ClickHouseProfileEvents_S3WriteRequestsErrors{{{R1}}}": f"0+{of_ten}x60",
@@ -256,6 +265,25 @@ CASES = {
         series={f"ClickHouseAsyncMetrics_ReplicasMaxAbsoluteDelay{{{R1}}}": "301x60"},
         at="6m",
         firing={"ReplicationLag": 1},
+    ),
+    "a new replica that is behind while it copies": Case(
+        series=new_replica(copying=1),
+        at="11m",
+        firing={},
+        watched=("ReplicationLag", "ReplicationQueueLong"),
+    ),
+    "a new replica whose copy stands still": Case(
+        series=new_replica(copying=0),
+        at="11m",
+        firing={"ReplicationLag": 1, "ReplicationQueueLong": 1},
+    ),
+    "a change that was given up": Case(
+        series={
+            'byoc_service_change_given_up{service="main"}': "1x60",
+            'byoc_service_change_given_up{service="other"}': "0x60",
+        },
+        at="1m",
+        firing={"ChangeGivenUp": 1},
     ),
     "tables that refuse writes": Case(
         series={f"ClickHouseMetrics_ReadonlyReplica{{{R1}}}": "2x60"},

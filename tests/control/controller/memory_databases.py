@@ -2,11 +2,12 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from control.contract.model import Warehouse
 from control.controller.clickhouse.sql_client import SqlError
 from control.controller.cluster import Login, Peer, ReplicaActivity
+from control.scaling.copying import Contents, Work
 from control.scaling.replicas import Probe
 
 
@@ -32,6 +33,8 @@ class MemoryDatabases:
     silent: set[str] = field(default_factory=set)
     queue: dict[str, int] = field(default_factory=dict)
     """Entries that a replica has yet to fetch."""
+    stored: dict[str, int] = field(default_factory=dict)
+    """Bytes by replica."""
     down: bool = False
     """No statement succeeds, as when the object storage answers 503."""
     keeper_lost: bool = False
@@ -72,6 +75,17 @@ class MemoryDatabases:
         self.answer()
         if self.keeper_lost:
             raise SqlError("Keeper session expired")
+
+    def contents(self, login: Login, peer: Peer) -> Contents:
+        self.answer()
+        return Contents(tables=1, bytes=self.stored.get(peer.rid, 0))
+
+    def work(
+        self, login: Login, peer: Peer, now: datetime, previous: datetime, overdue_after: timedelta
+    ) -> Work:
+        self.answer()
+        waiting = self.queue.get(peer.rid, 0)
+        return Work(overdue=waiting, still_overdue=waiting)
 
     def names(self, login: Login, peer: Peer) -> Sequence[str]:
         self.answer()

@@ -4,6 +4,8 @@ import itertools
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 
+from control.controller.reconcile.copy_meter import Meter
+from control.scaling.copying import Contents, Work
 from control.scaling.replacement import next_step, record
 from control.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
 from control.scaling.steps import Action, Operation, Step, WantedReplicas
@@ -22,6 +24,15 @@ class World:
     replicas: dict[str, ReplicaSeen] = field(default_factory=dict)
     ids: itertools.count = field(default_factory=itertools.count)
     most: int = 0
+    source: Contents = field(default_factory=Contents)
+    copies: dict[str, tuple[Contents, Work]] = field(default_factory=dict)
+    """What replicas answer when they are measured."""
+
+    def contents(self, login: None, rid: str) -> Contents:
+        return self.copies[rid][0] if rid in self.copies else Contents()
+
+    def work(self, login: None, rid: str, *times: object) -> Work:
+        return self.copies[rid][1] if rid in self.copies else Work()
 
     def seen(self) -> ObservedReplicas:
         return ObservedReplicas(
@@ -72,11 +83,12 @@ class World:
                 self.change(rid, stopped=False, pod=PodPhase.PENDING, pod_created_at=now)
             case Action.JOIN:
                 self.change(rid, probe=replace(seen.probe, joined=True))
-            case Action.NOTE_BACKLOG:
-                self.change(rid, backlog_best=seen.backlog, backlog_best_at=now)
+            case Action.NOTE_PROGRESS:
+                meter = Meter(databases=self, login=None, limits=self.limits, now=now)
+                self.change(rid, progress=meter.progress(seen, rid, self.source))
             case Action.SERVE:
                 first = seen.admitted_at or now
-                self.change(rid, serving=True, served_at=now, admitted_at=first)
+                self.change(rid, serving=True, served_at=now, admitted_at=first, progress=None)
             case Action.UNSERVE:
                 self.change(rid, serving=False)
             case Action.SEND_BACK:

@@ -203,7 +203,7 @@ def test_admission_waits_for_all_made_replicas_while_old_ones_serve() -> None:
     world = resizing(State.ADMIT)
     assert world.decide().rids == tuple(made(world))
     world.change(made(world)[0], pod=PodPhase.STARTING, probe=None)
-    assert world.decide().action is Action.WAIT
+    assert world.decide().reason is Reason.STARTING
 
 
 @pytest.mark.parametrize(
@@ -222,39 +222,11 @@ def test_a_replica_that_lags_is_not_admitted(probe: Probe) -> None:
     assert world.decide().action is not Action.SERVE
 
 
-def test_a_backlog_that_shrinks_has_its_time_and_one_that_does_not_is_given_up() -> None:
-    world = resizing(State.ADMIT)
-    slow = made(world)[0]
-    world.change(slow, probe=Probe(joined=True, queue=500))
-    world.take(world.decide())
-    world.now += LIMITS.sync_flat
-    assert world.decide().reason is Reason.SYNCING
-    world.change(slow, probe=Probe(joined=True, queue=400))
-    world.now += SECOND
-    assert world.decide().action is Action.NOTE_BACKLOG
-    world.take(world.decide())
-    world.now += LIMITS.sync_flat + SECOND
-    assert world.decide().reason is Reason.SYNC_STUCK
-
-
-def test_the_backlog_counts_only_once_all_tables_exist() -> None:
-    """Otherwise the backlog of the first tables would be the one to beat."""
-    world = resizing(State.ADMIT)
-    slow = made(world)[0]
-    world.change(slow, probe=Probe(joined=True, incomplete_databases=("shop",), queue=1))
-    step = world.decide()
-    assert step.action is Action.WAIT
-    assert step.message == f"replica {slow}: creating the tables of shop"
-    world.now += LIMITS.sync_flat + SECOND
-    world.change(slow, probe=Probe(joined=True, queue=500))
-    assert world.decide().action is Action.NOTE_BACKLOG
-
-
 def test_a_new_replica_drops_its_broken_tables_before_it_serves() -> None:
     world = resizing(State.ADMIT)
     new, recovered = made(world)[0], Probe(joined=True, broken_tables_in=("shop_broken_tables",))
     world.change(new, probe=replace(recovered, incomplete_databases=("shop",)))
-    assert world.decide().action is Action.WAIT
+    assert world.decide().message == f"replica {new}: creating the tables of shop"
     world.change(new, probe=recovered)
     step = world.decide()
     assert (step.action, step.rids) == (Action.DROP_BROKEN_TABLES, (new,))
@@ -264,6 +236,7 @@ def test_a_lost_keeper_is_waited_for() -> None:
     world = resizing(State.ADMIT)
     world.change(made(world)[0], probe=Probe(joined=True, keeper_lost=True, readonly_tables=3))
     world.now += timedelta(hours=5)
+    world.take(world.decide())
     step = world.decide()
     assert (step.action, step.reason) == (Action.WAIT, Reason.KEEPER_LOST)
 

@@ -109,6 +109,8 @@ class Replacement(RuleBasedStateMachine):
         for rid, seen in self.world.replicas.items():
             probe = Probe(joined=seen.probe.joined) if seen.probe else None
             self.world.change(rid, trouble=None, probe=probe)
+        if self.world.seen().given_up:
+            self.world.wanted = replace(self.world.wanted, spec_hash="restarted")
         self.world.settle()
 
 

@@ -1,0 +1,57 @@
+"""Measure the progress of replicas that are copying data."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from control.controller.cluster import ClusterError, Databases, Login, Peer
+from control.scaling.copying import Contents, Measurement, Progress, advance, begin, miss, rest
+from control.scaling.replicas import ReplicaSeen, is_synced
+from control.scaling.time_limits import Limits
+
+
+@dataclass(frozen=True, kw_only=True)
+class Meter:
+    databases: Databases
+    login: Login
+    limits: Limits
+    now: datetime
+
+    def source(self, survivors: Sequence[Peer]) -> Contents | None:
+        """What there is to copy, according to the first replica that responds."""
+        for peer in sorted(survivors, key=lambda peer: peer.read_only):
+            with suppress(ClusterError):
+                return self.databases.contents(self.login, peer)
+        return None
+
+    def progress(self, replica: ReplicaSeen, peer: Peer, source: Contents | None) -> Progress:
+        before = replica.progress
+        seen = self.measure(replica, peer, source)
+        if before is None:
+            return begin(seen or Measurement(source=source or Contents()), self.now)
+        if seen is None:
+            return miss(before, self.limits, self.now, responds=replica.probe is not None)
+        if is_synced(replica, self.limits):
+            return rest(before, seen, self.now)
+        return advance(before, seen, self.limits, self.now)
+
+    def measure(
+        self, replica: ReplicaSeen, peer: Peer, source: Contents | None
+    ) -> Measurement | None:
+        probe, before = replica.probe, replica.progress
+        if probe is None:
+            return None
+        previous = before.measured_at if before else self.now
+        try:
+            own = self.databases.contents(self.login, peer)
+            work = self.databases.work(
+                self.login, peer, self.now, previous, self.limits.synced_delay
+            )
+        except ClusterError:
+            return None
+        return Measurement(
+            own=own,
+            source=source or (before.last.source if before else Contents()),
+            work=replace(work, tasks=probe.queue, creates_tables=bool(probe.incomplete_databases)),
+        )
