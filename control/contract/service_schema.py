@@ -269,6 +269,7 @@ OPERATION = record(
         "finished": moment("End time of the operation."),
         "reason": text("Reason for the state."),
         "message": text("Human-readable details.", maxLength=2048),
+        "renews": switch("Whether it replaces replicas that only a new release has outdated."),
         "failures": whole("Consecutive failures for this target.", minimum=0),
         "costlyFailures": whole(
             "Those of them that threw away a copy. After three there is no further attempt.",

@@ -139,6 +139,12 @@ class Cluster(Protocol):
         self, deployment: Deployment, warehouse: Warehouse, service: Service
     ) -> None: ...
 
+    def record_requests(
+        self, deployment: Deployment, warehouse: Warehouse, service: Service, reported: Reported
+    ) -> None:
+        """On replicas of releases that did not record what users had asked for."""
+        ...
+
     def observe(self, service: Service) -> Sequence[ReplicaObservation]: ...
 
     def freshen(self, service: Service) -> bool:

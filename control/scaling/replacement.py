@@ -12,6 +12,7 @@ from datetime import datetime, timedelta
 from control.scaling import creation as making
 from control.scaling import database_changes
 from control.scaling import removal as breaking
+from control.scaling.renewal import deferred, renews
 from control.scaling.replicas import ObservedReplicas
 from control.scaling.selection import matching
 from control.scaling.steps import Action, Operation, Reason, State, Step
@@ -73,6 +74,7 @@ def record(seen: ObservedReplicas, step: Step, now: datetime) -> Operation | Non
         or (op.state is State.DONE and step.action is Action.MAKE)
     ):
         op = begun(seen, now)
+    op = replace(op, renews=renews(seen))
     if step.action is Action.ABORT:
         return aborted(op, step, seen, now)
     if seen.backing_off(now) and step.state is not State.DONE:
@@ -86,7 +88,7 @@ def record(seen: ObservedReplicas, step: Step, now: datetime) -> Operation | Non
             reason=step.reason,
             message="",
             failures=0,
-            costly_failures=0,
+            costly_failures=op.costly_failures if deferred(seen) else 0,
             retry_at=None,
             finished=finished,
         )
@@ -94,7 +96,8 @@ def record(seen: ObservedReplicas, step: Step, now: datetime) -> Operation | Non
 
 
 def begun(seen: ObservedReplicas, now: datetime) -> Operation:
-    wanted = seen.wanted
+    """Attempts in earlier maintenance windows count."""
+    wanted, before = seen.wanted, seen.op
     return Operation(
         id=f"{wanted.spec_hash[:6]}-{wanted.replicas}-{int(now.timestamp()):x}",
         target_hash=wanted.spec_hash,
@@ -102,6 +105,7 @@ def begun(seen: ObservedReplicas, now: datetime) -> Operation:
         state=State.MAKE,
         since=now,
         started=now,
+        costly_failures=before.costly_failures if before and before.aims_at(wanted) else 0,
     )
 
 

@@ -76,6 +76,9 @@ class ReplicaSeen:
     spec_hash: str
     units: int
     created_at: datetime
+    request: str = ""
+    deferred: bool = False
+    """It stands in for a replica of the new release until the maintenance window."""
     pod: PodPhase = PodPhase.ABSENT
     pod_created_at: datetime | None = None
     scheduled_at: datetime | None = None

@@ -11,11 +11,12 @@ def matching(seen: ObservedReplicas) -> list[ReplicaSeen]:
     return sorted(same, key=worth)
 
 
-def worth(replica: ReplicaSeen) -> tuple[bool, bool, int, int, str, str]:
-    """Sort key, best first: admitted, up, furthest with its copy, least behind, oldest."""
+def worth(replica: ReplicaSeen) -> tuple[bool, bool, bool, int, int, str, str]:
+    """Sort key, best first: admitted, up, of this release, least behind, oldest."""
     return (
         replica.admitted_at is None,
         not replica.up,
+        replica.deferred,
         -replica.copied_bytes,
         replica.backlog,
         replica.created_at.isoformat(),

@@ -10,6 +10,8 @@ class WantedReplicas:
     replicas: int
     spec_hash: str
     units: int = 2
+    request: str = ""
+    """Identifies the part of the definition that users choose."""
 
 
 class State(StrEnum):
@@ -170,6 +172,8 @@ class Operation:
     costly_failures: int = 0
     """Those of them that threw away a copy of the data."""
     retry_at: datetime | None = None
+    renews: bool = False
+    """It replaces replicas that only a new release has outdated."""
 
     def aims_at(self, wanted: WantedReplicas) -> bool:
         return (self.target_hash, self.target_replicas) == (wanted.spec_hash, wanted.replicas)

@@ -71,6 +71,8 @@ def print_service(view: ServiceView) -> None:
         facts["last change"] = f"{operation.state}: {operation.message or operation.reason}"
         if operation.state == "Failed" and operation.retry_at:
             facts["next attempt"] = moment_text(operation.retry_at)
+    if pending := view.condition("UpToDate"):
+        facts["pending"] = pending.message
     if view.copies:
         facts["copied"] = "\n".join(
             f"{each.rid}: {describe_copy(each.copy)}" for each in view.replicas if each.copy

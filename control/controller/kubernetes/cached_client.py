@@ -132,6 +132,9 @@ class CachedKube(KubeClient):
             return super().find(kind, namespace, name)
         return self.trusted((kind, namespace), store).get(name)
 
+    def read(self, kind: str, namespace: str, name: str) -> Document | None:
+        return super().find(kind, namespace, name)
+
     def list(self, kind: str, namespace: str, labels: Mapping[str, str]) -> list[Document]:
         place = (kind, namespace)
         store = None if place in self.named else self.stores.get(place)

@@ -84,6 +84,10 @@ class KubeClient:
         except KubeNotFoundError:
             return None
 
+    def read(self, kind: str, namespace: str, name: str) -> Document | None:
+        """Like `find`, but with the fields that a cache leaves out."""
+        return self.find(kind, namespace, name)
+
     def list(self, kind: str, namespace: str, labels: Mapping[str, str]) -> list[Document]:
         with translated(f"list {kind} in {namespace}"):
             found = self.client.list(RESOURCES[kind], namespace=namespace, labels=dict(labels))

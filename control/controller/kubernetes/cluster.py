@@ -33,6 +33,7 @@ from control.controller.kubernetes.client import (
     KubeConflictError,
     KubeNotFoundError,
 )
+from control.controller.kubernetes.earlier_replicas import record_requests
 from control.controller.kubernetes.events import event_document
 from control.controller.kubernetes.keeper_documents import is_rolling, members_seen
 from control.controller.kubernetes.operator_login import operator_login
@@ -219,6 +220,11 @@ class KubernetesCluster:
         self, deployment: Deployment, warehouse: Warehouse, service: Service
     ) -> None:
         self.settings.ensure(deployment, warehouse, service)
+
+    def record_requests(
+        self, deployment: Deployment, warehouse: Warehouse, service: Service, reported: Reported
+    ) -> None:
+        record_requests(self.kube, deployment, warehouse, service, reported.status)
 
     def observe(self, service: Service) -> Sequence[ReplicaObservation]:
         labels = service_selector(service)

@@ -15,6 +15,7 @@ from control.contract.names import (
     QUIETED_AT,
     REMOVING_SINCE,
     REPLICA_LABEL,
+    REQUEST,
     SENT_BACK_AT,
     SERVED_AT,
     SERVING_LABEL,
@@ -26,6 +27,7 @@ from control.contract.objects import moment_from
 from control.controller.cluster import ReplicaObservation
 from control.controller.kubernetes.progress_note import progress_from
 from control.scaling.replicas import NotShared, PodPhase, ReplicaSeen, Trouble
+from control.warehouses.manifests.replica import SETTINGS_DIGEST, full_request
 
 Document = Mapping[str, Any]
 Found = Mapping[str, Iterable[Document]]
@@ -59,10 +61,12 @@ def replica_from(
     labels = some["metadata"].get("labels") or {}
     notes = (main or {}).get("metadata", {}).get("annotations") or {}
     whole = main is not None and "ConfigMap" in parts
+    file_notes = parts.get("ConfigMap", {}).get("metadata", {}).get("annotations") or {}
     trouble, detail = trouble_of(pod)
     seen = ReplicaSeen(
         rid=rid,
         spec_hash=labels.get(SPEC_HASH_LABEL, ""),
+        request=full_request(notes.get(REQUEST, ""), file_notes.get(SETTINGS_DIGEST, "")),
         units=int(labels.get(SIZE_LABEL, "0u").removesuffix("u") or 0),
         created_at=moment_from(some["metadata"]["creationTimestamp"]),
         pod=pod_phase(pod),

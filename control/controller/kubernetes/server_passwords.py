@@ -12,6 +12,7 @@ from control.contract.model import Warehouse
 from control.contract.names import APP_LABEL, WAREHOUSE_LABEL
 from control.controller.cluster import ClusterError
 from control.controller.kubernetes.client import KubeClient
+from control.controller.kubernetes.earlier_replicas import outdate_fixed_passwords
 from control.controller.kubernetes.mounted_files import update_mounted_files
 from control.warehouses.manifests.parts import SERVER_APP, Manifest
 from control.warehouses.server.passwords import (
@@ -38,6 +39,9 @@ class ServerPasswords:
         wanted = self.wanted(warehouse)
         if wanted is None:
             return
+        before, after = recorded_in(self.data(warehouse)), recorded_in(wanted["data"])
+        if any(before[user].current != after[user].current for user in before):
+            outdate_fixed_passwords(self.kube, warehouse)
         self.kube.apply(wanted)
         pods = {WAREHOUSE_LABEL: warehouse.name, APP_LABEL: SERVER_APP}
         update_mounted_files(self.kube, warehouse.namespace, pods, self.clock())

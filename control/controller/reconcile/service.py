@@ -30,6 +30,7 @@ from control.warehouses.admission import Verdict, admit, admit_stop
 from control.warehouses.lifecycle.client_routing import activator_port, front_of
 from control.warehouses.lifecycle.database_conditions import database_conditions
 from control.warehouses.lifecycle.idle_state import IdleMemory, awake, falling_asleep, noticed
+from control.warehouses.lifecycle.maintenance import release_conditions, within_window
 from control.warehouses.lifecycle.service import Decision, ServiceSeen, decide, keeps_data
 from control.warehouses.lifecycle.sizing_conditions import sizing_conditions
 from control.warehouses.lifecycle.status import (
@@ -39,7 +40,8 @@ from control.warehouses.lifecycle.status import (
     service_conditions,
     service_status,
 )
-from control.warehouses.manifests.replica import spec_hash
+from control.warehouses.manifests.replica import full_request, settings_digest, spec_hash
+from control.warehouses.manifests.request import digest_of, requested
 
 NOW = timedelta(0)
 TAKING_AWAY = frozenset(
@@ -136,6 +138,8 @@ def observe_service(
     found = cluster.warehouse(Key(service.namespace, service.warehouse))
     warehouse = found[0] if found else None
     login = cluster.login(warehouse) if warehouse else None
+    if warehouse is not None:
+        cluster.record_requests(deployment, warehouse, service, reported)
     observed = cluster.observe(service)
     survivors = survivors_of(service, siblings, cluster.peers(siblings))
     reports = ReplicaReports(
@@ -165,18 +169,19 @@ def observe_service(
         {o.seen.rid: o.address for o in observed},
         primary_serves=any(peer.service in primaries for peer in survivors),
     )
+    existing = ObservedReplicas(
+        wanted=wanted(deployment, warehouse, service),
+        replicas=tuple(replicas),
+        op=reported.op,
+        limits=world.limits,
+    )
     return ServicePass(
         seen=ServiceSeen(
             service=service,
             warehouse=warehouse,
             verdict=admit(service, warehouse, deployment, neighbours),
             stop_verdict=admit_stop(service, siblings),
-            replicas=ObservedReplicas(
-                wanted=wanted(deployment, warehouse, service),
-                replicas=tuple(replicas),
-                op=reported.op,
-                limits=world.limits,
-            ),
+            replicas=within_window(existing, warehouse, reported.phase, now),
             secondaries=secondaries,
             primary_deleting=any(s.is_primary and s.deleting for s in siblings),
             # Read after the replicas were queried: no new clients reach them once this is settled.
@@ -225,8 +230,15 @@ def fronted(
 
 
 def wanted(deployment: Deployment, warehouse: Warehouse | None, service: Service) -> WantedReplicas:
-    made_of = spec_hash(deployment, warehouse, service.without_tls_if_deleted) if warehouse else ""
-    return WantedReplicas(replicas=service.replicas, spec_hash=made_of, units=service.size.units)
+    if warehouse is None:
+        return WantedReplicas(replicas=service.replicas, spec_hash="", units=service.size.units)
+    made_of = (deployment, warehouse, service.without_tls_if_deleted)
+    return WantedReplicas(
+        replicas=service.replicas,
+        spec_hash=spec_hash(*made_of),
+        units=service.size.units,
+        request=full_request(digest_of(requested(*made_of)), settings_digest(service)),
+    )
 
 
 def servers_known(found: tuple[Warehouse, Reported] | None) -> bool:
@@ -270,6 +282,7 @@ def report(
         conditions.append(idle_condition(decision.phase, seen.rest.awake))
     conditions.extend(sizing_conditions(reported.status, service.schedule, now))
     conditions.extend(database_conditions(seen.replicas))
+    conditions.extend(release_conditions(seen.replicas, seen.warehouse, now))
     status = service_status(
         service=service,
         image=image,

@@ -11,6 +11,7 @@ from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from control.scaling.selection import rids
 from control.scaling.steps import Action, Operation, Reason, Step
 from control.warehouses.admission import Verdict
+from control.warehouses.lifecycle.maintenance import wakes_for_window
 from control.warehouses.lifecycle.phases import Phase, running_phase
 from control.warehouses.lifecycle.sleep_steps import (
     Rest,
@@ -66,6 +67,8 @@ def decide(seen: ServiceSeen, now: datetime) -> Decision:
         return Decision(step=step, phase=Phase.PENDING, op=op)
     if service.desired is Desired.STOPPED and seen.stop_verdict.accepted:
         return stopping(seen)
+    if wakes_for_window(seen.replicas, seen.warehouse, now):
+        return running(seen, now)
     return resting(seen) or running(seen, now)
 
 

@@ -68,6 +68,7 @@ def operation_from(op: Mapping[str, Any]) -> Operation:
         reason=Reason(op["reason"]),
         message=op.get("message", ""),
         failures=op.get("failures", 0),
+        renews=op.get("renews", False),
         costly_failures=op.get("costlyFailures", 0),
         retry_at=moment_from(op["retryAt"]) if op.get("retryAt") else None,
     )
@@ -88,6 +89,7 @@ def operation_status(op: Operation, memory_gib: int) -> Status:
         "reason": op.reason.value,
         "message": op.message,
         "failures": op.failures,
+        "renews": op.renews or None,
         "costlyFailures": op.costly_failures or None,
         "retryAt": moment_text(op.retry_at) if op.retry_at else None,
     }

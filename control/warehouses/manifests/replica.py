@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import timedelta
 
 from control.contract.model import Deployment, Service, Warehouse, server_image
-from control.contract.names import GROUP, REPLICA_LABEL, SIZE_LABEL, SPEC_HASH_LABEL
+from control.contract.names import GROUP, REPLICA_LABEL, REQUEST, SIZE_LABEL, SPEC_HASH_LABEL
 from control.contract.ports import HTTP_PORT, INTERSERVER_PORT, METRICS_PORT, TCP_PORT
 from control.warehouses.backups.storage import backup_environment
 from control.warehouses.manifests.data_keys import key_mount, key_volumes, opening_keys
@@ -26,6 +26,7 @@ from control.warehouses.manifests.parts import (
     spread,
     volume_claim,
 )
+from control.warehouses.manifests.request import digest_of, requested
 from control.warehouses.manifests.security_context import restricted_container, restricted_pod
 from control.warehouses.manifests.service import TLS_PORTS
 from control.warehouses.server.config import TLS_FOLDER, UNFINISHED_QUERIES, server_config
@@ -57,12 +58,13 @@ def replica_manifests(
     """In creation order: the StatefulSet comes last, because it starts the pod."""
     labels = replica_labels(deployment, warehouse, service, rid)
     name = service.replica_name(rid)
+    request = digest_of(requested(deployment, warehouse, service))
     return [
         config_map(deployment, warehouse, service, rid),
         {
             "apiVersion": "apps/v1",
             "kind": "StatefulSet",
-            "metadata": metadata(name, service, labels),
+            "metadata": metadata(name, service, labels, {REQUEST: request}),
             "spec": {
                 "replicas": 1,
                 "serviceName": service.peers_name,
@@ -131,13 +133,19 @@ def replica_labels(
 
 
 def spec_hash(deployment: Deployment, warehouse: Warehouse, service: Service) -> str:
-    """Equal for replicas with the same definition; any difference requires new replicas.
+    """Equal for replicas with the same definition; any difference requires new replicas: at once if
+    the request differs too, otherwise in the maintenance window.
 
     The image that decrypts data keys and the labels that limit the spread are not included, because
     a new release of ours is no reason to move data. Query settings change in running replicas.
     """
     text = json.dumps(definition(deployment, warehouse, service), sort_keys=True)
     return hashlib.sha256(text.encode()).hexdigest()[:10]
+
+
+def full_request(digest: str, settings: str) -> str:
+    """With the query settings: this release cannot write them into the files of an earlier one."""
+    return f"{digest}/{settings}"
 
 
 def definition(deployment: Deployment, warehouse: Warehouse, service: Service) -> Manifest:

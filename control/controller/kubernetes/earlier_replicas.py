@@ -1,0 +1,65 @@
+"""Records the request on replicas of releases that did not record it."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from control.contract.model import Deployment, Service, Warehouse
+from control.contract.names import FIXED_PASSWORDS, REQUEST, SPEC_HASH_LABEL, WAREHOUSE_LABEL
+from control.controller.kubernetes.client import Document, KubeClient
+from control.warehouses.manifests.parts import service_selector
+from control.warehouses.manifests.request import (
+    digest_of,
+    has_fixed_passwords,
+    request_in,
+    requested,
+)
+
+UNKNOWN = "unknown"
+"""Equal to no request, so the replica is replaced without waiting for the window."""
+
+
+def unrecorded(kube: KubeClient, service: Service) -> list[str]:
+    found = kube.list("StatefulSet", service.namespace, service_selector(service))
+    return [each["metadata"]["name"] for each in found if REQUEST not in notes_of(each)]
+
+
+def record_requests(
+    kube: KubeClient,
+    deployment: Deployment,
+    warehouse: Warehouse,
+    service: Service,
+    status: Mapping[str, Any],
+) -> None:
+    """`status` must still be the one that the earlier release wrote."""
+    for name in unrecorded(kube, service):
+        main = kube.read("StatefulSet", service.namespace, name)
+        files = kube.read("ConfigMap", service.namespace, name)
+        if main is None or files is None:
+            continue
+        request = requested(deployment, warehouse, service) | request_in(main, files)
+        if service.restart_token and not has_restarted(main, service, status):
+            request["restart"] = ""
+        notes = {
+            REQUEST: digest_of(request),
+            FIXED_PASSWORDS: "true" if has_fixed_passwords(main) else None,
+        }
+        kube.patch("StatefulSet", service.namespace, name, {"metadata": {"annotations": notes}})
+
+
+def has_restarted(replica: Document, service: Service, status: Mapping[str, Any]) -> bool:
+    """The restart token is only in the hash, which the earlier release reported as its target."""
+    target = (status.get("op") or {}).get("target") or {}
+    current = status.get("observedGeneration") == service.generation
+    return current and target.get("specHash") == replica["metadata"]["labels"][SPEC_HASH_LABEL]
+
+
+def outdate_fixed_passwords(kube: KubeClient, warehouse: Warehouse) -> None:
+    """A new password reaches replicas of the first release only by replacing them."""
+    change = {"metadata": {"annotations": {REQUEST: UNKNOWN}}}
+    for each in kube.list("StatefulSet", warehouse.namespace, {WAREHOUSE_LABEL: warehouse.name}):
+        if FIXED_PASSWORDS in notes_of(each):
+            kube.patch("StatefulSet", warehouse.namespace, each["metadata"]["name"], change)
+
+
+def notes_of(document: Document) -> Mapping[str, str]:
+    return document["metadata"].get("annotations") or {}

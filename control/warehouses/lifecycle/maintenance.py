@@ -1,0 +1,50 @@
+"""What the maintenance window of its warehouse means for a service after a new release."""
+
+from datetime import datetime
+
+from control.contract.model import Warehouse
+from control.contract.moments import moment_text
+from control.scaling.renewal import defer, deferred, is_due
+from control.scaling.replicas import ObservedReplicas
+from control.scaling.upgrading import Currency
+from control.warehouses.lifecycle.phases import ASLEEP, Phase
+from control.warehouses.lifecycle.status import Condition
+
+
+def within_window(
+    seen: ObservedReplicas, warehouse: Warehouse | None, previous: Phase | None, now: datetime
+) -> ObservedReplicas:
+    """A sleeping service wakes first, so that new replicas find others to copy from."""
+    if warehouse is None or warehouse.window is None:
+        return seen
+    return seen if is_due(seen, warehouse.window, now) and previous not in ASLEEP else defer(seen)
+
+
+def wakes_for_window(seen: ObservedReplicas, warehouse: Warehouse | None, now: datetime) -> bool:
+    """Otherwise a service that always sleeps at that time would never get a new release."""
+    window = warehouse.window if warehouse else None
+    return window is not None and window.is_open(now) and bool(deferred(seen))
+
+
+def release_conditions(
+    seen: ObservedReplicas, warehouse: Warehouse | None, now: datetime
+) -> list[Condition]:
+    """Empty unless replicas wait for the window."""
+    window, waiting = warehouse.window if warehouse else None, deferred(seen)
+    if window is None or not waiting:
+        return []
+    when = (
+        "is open, once the service runs"
+        if window.is_open(now)
+        else f"opens at {moment_text(window.next_opening(now))}"
+    )
+    return [
+        Condition(
+            type="UpToDate",
+            holds=False,
+            reason=Currency.WAITS_FOR_WINDOW.value,
+            message=f"a new release changes the settings of {', '.join(r.rid for r in waiting)}:"
+            f" they are replaced in the maintenance window, which {when}; restart the service to"
+            " replace them now",
+        )
+    ]
