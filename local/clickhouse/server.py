@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from local.clickhouse import engine_files, identity, server_setup, tls_front
-from local.clickhouse.access_store import kept_in, open_store
+from local.clickhouse.access_store import StoreKind, kept_in, open_store
 from local.clickhouse.access_sync import AccessSync
 from local.clickhouse.forwarding import accept_credentials_address
 from local.clickhouse.library import (
@@ -28,6 +28,7 @@ from local.clickhouse.server_config import ConfigError, ServerConfig, load
 from local.clickhouse.server_life import Server, block_signals, say
 from local.clickhouse.server_setup import Interserver
 from local.clickhouse.startup_checks import check_exclusive
+from local.clickhouse.workloads import Workloads
 
 DEFAULT_CONFIG = "/etc/clickhouse-server/config.xml"
 BAD_ARGUMENTS = 36
@@ -118,6 +119,7 @@ def prepare(config: ServerConfig) -> Server:
         tls=tls,
         metrics=MetricsUpdater(library, config.number("asynchronous_metrics_update_period_s", 1)),
         access=keep_users(library, config),
+        workloads=Workloads(library),
     )
 
 
@@ -126,6 +128,8 @@ def keep_users(library: Library, config: ServerConfig) -> AccessSync | None:
     kind = kept_in(config)
     if kind is None:
         return None
+    if kind is StoreKind.KEEPER:
+        server_setup.declare_users_replicated(library)
     passwords = PasswordFiles.of(config)
     return AccessSync(
         library, lambda on_change: open_store(kind, config, on_change), passwords, say

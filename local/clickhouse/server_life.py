@@ -27,6 +27,7 @@ from local.clickhouse.listeners import EngineObjects, Listeners, Role
 from local.clickhouse.metrics import MetricsUpdater, metrics_view
 from local.clickhouse.server_config import ServerConfig
 from local.clickhouse.server_setup import INTERNAL_USER
+from local.clickhouse.workloads import FIND_STORAGE, Workloads
 
 STOP_SIGNALS = {signal.SIGTERM, signal.SIGINT, signal.SIGQUIT}
 ENDED = signal.SIGUSR1
@@ -53,6 +54,7 @@ class Server:
     listeners: Listeners
     metrics: MetricsUpdater
     access: AccessSync | None
+    workloads: Workloads
     tls: ssl.SSLContext | None
     stop: threading.Event = field(default_factory=threading.Event)
     problem: str = ""
@@ -70,6 +72,7 @@ class Server:
             *(Step(check, code=n) for check, n in startup_checks.statements(self.config).items()),
             Step(f"ALTER USER {INTERNAL_USER} HOST NONE", self.when_loaded),
             Step(f"CREATE DATABASE IF NOT EXISTS `{self.default_database}`"),
+            Step(FIND_STORAGE),
             Step("SYSTEM START LISTEN TCP", self.when_database_exists),
             Step("SYSTEM START LISTEN HTTP"),
             Step("SYSTEM STOP LISTEN QUERIES ALL", self.when_listening),
@@ -98,6 +101,7 @@ class Server:
     def when_handlers_are_made(self, objects: EngineObjects) -> None:
         self.objects = objects
         self.metrics.start(objects.metrics)
+        self.workloads.load(objects.config)
 
     def when_listening(self) -> None:
         """Stands still until the process is told to stop."""

@@ -22,6 +22,7 @@ POOL_QUEUE = 10_000
 CATALOG = 0x14841240
 RETURN_TRUE = 0x9068F40
 USERS_TABLE = 0x20C734F8
+USERS_TYPE_SLOT, USERS_TYPE, REPLICATED_TYPE = 3, 0x12D23AC0, 0x2C2C7C3
 USERS_READ_ONLY_SLOT = 5
 USERS_BACKUP_SLOT, USERS_BACKUP = 15, 0x1291ABC0
 USERS_WRITE_SLOTS = {24: 0x12CB8000, 25: 0x12CB9640, 26: 0x12CBA0C0}
@@ -116,6 +117,14 @@ def allow_user_management(library: Library) -> None:
         # add rdi, 0x40; mov rax, [rdi]; jmp [rax + 8 * slot]: the storage in memory inside
         code = b"\x48\x83\xc7\x40\x48\x8b\x07\xff\xa0" + struct.pack("<I", 8 * slot)
         library.set_slot(USERS_TABLE + 8 * slot, target, library.add_code(code))
+
+
+def declare_users_replicated(library: Library) -> None:
+    """Only for a storage of this type does the engine ignore ON CLUSTER when a setting says so.
+    Otherwise each replica would create a user of its own under the same name."""
+    library.expect(REPLICATED_TYPE, b"replicated\0".hex())
+    code = b"\x48\xb8" + struct.pack("<Q", library.base + REPLICATED_TYPE) + b"\xc3"
+    library.set_slot(USERS_TABLE + 8 * USERS_TYPE_SLOT, USERS_TYPE, library.add_code(code))
 
 
 def on_each_statement(library: Library, callback: int) -> None:

@@ -146,6 +146,24 @@ def test_users_made_on_one_replica_are_everywhere(joined: Warehouse) -> None:
     seen(b, known, "0")
 
 
+def test_on_cluster_makes_one_user_for_all_replicas(joined: Warehouse) -> None:
+    a, b = joined["a"], joined["b"]
+    for statement in (
+        "CREATE ROLE tracing ON CLUSTER default",
+        "CREATE USER tracer ON CLUSTER default",
+        "GRANT ON CLUSTER default SELECT ON default.* TO tracing",
+        "GRANT ON CLUSTER default tracing TO tracer",
+    ):
+        assert a.query(statement, ignore_on_cluster_for_replicated_access_entities_queries=1) == ""
+    seen(
+        b, "SELECT granted_role_name FROM system.role_grants WHERE user_name = 'tracer'", "tracing"
+    )
+    queued = "SELECT count() FROM system.distributed_ddl_queue WHERE query LIKE '%tracing%'"
+    assert a.query(queued) == "0"
+    identity = "SELECT id FROM system.users WHERE name = 'tracer'"
+    assert a.query(identity) == b.query(identity)
+
+
 def test_settings_in_users_xml_apply_without_a_restart(joined: Warehouse) -> None:
     server = joined["a"]
     file = server.config_file.parent / "users.xml"
