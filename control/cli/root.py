@@ -101,7 +101,7 @@ COMMANDS = (
     Command(
         name="backup",
         place="control.cli.backups.commands:app",
-        help="Manage backups: create, list, show, delete, restore, drill.",
+        help="Manage backups: create, list, show, delete, restore, activate, drill.",
     ),
     Command(
         name="simulate",

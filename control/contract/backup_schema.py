@@ -92,6 +92,7 @@ RESTORE_FROM = record(
             "Only with warehouse: restore the newest good backup that started at or before this"
             " time."
         ),
+        "drill": switch("Only tests the backup: the restored objects cannot be activated."),
         "location": record(
             "A backup from another cluster, which has no Backup object here.",
             {
@@ -127,6 +128,10 @@ RESTORE_FROM = record(
 
 def named(description: str) -> Schema:
     return {"type": "array", "description": description, "items": text("Database name.")}
+
+
+def listed(description: str) -> Schema:
+    return {"type": "array", "description": description, "items": text("Name and details.")}
 
 
 PLACE = record(
@@ -176,6 +181,12 @@ RESTORE_STATUS = record(
             "description": "Tables that differ from the statistics in the backup.",
             "items": text("Database and table, with both sets of figures."),
         },
+        "notRestored": listed("What the original had and the new warehouse lacks."),
+        "rewritten": whole("Number of objects created with another definition than in the backup."),
+        "inactive": listed("The first 100 objects that wait for `byoc backup activate`."),
+        "inactiveCount": whole("Number of objects that wait for it."),
+        "activationSeen": text("The last request for activation that was answered."),
+        "activationError": text("Why that request failed."),
     },
 )
 
@@ -207,8 +218,9 @@ STATUS = record(
         "databases": named("Databases in the backup."),
         "localDatabases": named("Databases in the backup that existed only on its replica."),
         "missingDatabases": named(
-            "Databases and rows that are not in the backup because only another replica has them."
+            "Databases, rows and changes that queries saw, but that are not in the backup."
         ),
+        "notIncluded": listed("What no backup contains, such as detached parts."),
         "filesWritten": whole("Number of files written to the bucket so far.", format="int64"),
         "files": whole(
             "Number of files in the backup, including those of its base backups.", format="int64"

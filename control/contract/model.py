@@ -175,6 +175,7 @@ class Warehouse:
     restore: Restore | None = None
     """Recorded state of the restore. Servers are created once the location of the backup is
     known."""
+    activation_request: str = ""
     created_at: datetime | None = None
     carry_logs: bool = True
     system_tables_granted: bool = False

@@ -49,6 +49,8 @@ KEEP_FILES = f"{GROUP}/keep-files"
 
 WAKE, SLEEP = f"{GROUP}/wake", f"{GROUP}/sleep"
 """Requests to a service, set as annotations. Each new value is one request."""
+ACTIVATE = f"{GROUP}/activate"
+"""Such a request to a restored warehouse: turn on the objects that are inactive."""
 
 FINALIZER = f"{GROUP}/removal"
 MANAGER = "clickhouse-byoc-controller"

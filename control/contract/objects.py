@@ -26,7 +26,7 @@ from control.contract.model import (
 )
 from control.contract.moments import moment_from as moment_from
 from control.contract.moments import moment_text as moment_text
-from control.contract.names import FINALIZER, SLEEP, WAKE
+from control.contract.names import ACTIVATE, FINALIZER, SLEEP, WAKE
 from control.scaling.upgrading import Channel, Images, Release, Window
 from control.warehouses.backups.backup_record import plan_from
 from control.warehouses.backups.restore_record import recorded_restore, restore_from_section
@@ -73,6 +73,7 @@ def warehouse_from(document: Document) -> Warehouse:
         backup=plan_from(spec["backup"]),
         restore_from=restore_from_section(spec.get("restoreFrom")),
         restore=recorded_restore(status.get("restore")),
+        activation_request=(meta.get("annotations") or {}).get(ACTIVATE, ""),
         created_at=moment_from(meta["creationTimestamp"]),
         carry_logs=spec["carrySystemLogs"],
         system_tables_granted=spec["systemTables"] == "granted",

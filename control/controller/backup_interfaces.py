@@ -5,10 +5,13 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Protocol
 
+from control.contract.model import Warehouse
 from control.controller.backup_metrics import BackupMetrics
 from control.controller.cluster import ClusterError, Login, Peer
 from control.warehouses.backups.backup import Backup, BackupLimits, Place, TableFigures
+from control.warehouses.backups.completeness import LeftOut
 from control.warehouses.backups.decision import Progress, Sleeping
+from control.warehouses.backups.isolation import Isolated
 from control.warehouses.backups.restore import OperationState, Restore
 from control.warehouses.backups.table_statistics import PartName
 
@@ -36,6 +39,12 @@ class BackupObjects(Protocol):
 
     def secret(self, namespace: str, name: str) -> Mapping[str, str]: ...
 
+    def isolated(self, warehouse: Warehouse) -> Sequence[Isolated] | None:
+        """The objects that its restore treats separately; None if they are not recorded."""
+        ...
+
+    def record_isolated(self, warehouse: Warehouse, isolated: Sequence[Isolated]) -> None: ...
+
 
 class BackupSql(Protocol):
     """SQL operations on replicas for backups."""
@@ -54,6 +63,18 @@ class BackupSql(Protocol):
         """Tables in which the replica may lack rows that are at least this old."""
         ...
 
+    def changing(self, login: Login, peer: Peer, backup: Backup) -> tuple[str, ...]:
+        """Tables with mutations or lightweight updates that the backup would not contain."""
+        ...
+
+    def apply_patches(self, login: Login, peer: Peer, backup: Backup, age: timedelta) -> None:
+        """Start writing lightweight updates into the parts, once for each table in this time."""
+        ...
+
+    def gather(self, login: Login, peers: Iterable[Peer], databases: Sequence[str]) -> LeftOut:
+        """Flush buffered rows, and find what BACKUP would leave out."""
+        ...
+
     def cancel(self, login: Login, peer: Peer, identity: str) -> None: ...
 
     def figures(
@@ -67,12 +88,18 @@ class BackupSql(Protocol):
     ) -> None: ...
 
     def hold(self, login: Login, peers: Iterable[Peer], *, held: bool) -> None:
-        """Pause or resume merges and view refreshes."""
+        """Pause or resume merges."""
         ...
 
-    def empty_refreshed(self, login: Login, peer: Peer, restore: Restore) -> None: ...
+    def create_rewritten(self, login: Login, peer: Peer, isolated: Sequence[Isolated]) -> None: ...
 
-    def send_restore(self, login: Login, peer: Peer, restore: Restore) -> None: ...
+    def send_restore(
+        self, login: Login, peer: Peer, restore: Restore, isolated: Sequence[Isolated]
+    ) -> None: ...
+
+    def activate(self, login: Login, peers: Sequence[Peer], isolated: Sequence[Isolated]) -> None:
+        """Stops at the first object that the server refuses."""
+        ...
 
     def behind(
         self, login: Login, peers: Iterable[Peer], databases: Sequence[str]
@@ -81,6 +108,10 @@ class BackupSql(Protocol):
         ...
 
     def restoring(self, login: Login, peer: Peer, identity: str) -> tuple[OperationState, str]: ...
+
+
+class RefusedError(ClusterError):
+    """A step of a restore or an activation was answered with an error."""
 
 
 class StoreError(ClusterError):
@@ -94,6 +125,10 @@ class ObjectStore(Protocol):
     """The buckets with backups. `keys` are the credentials for a customer's own bucket, if any."""
 
     def read(self, place: Place, keys: Mapping[str, str], path: str) -> Iterable[bytes]: ...
+
+    def read_all(self, place: Place, keys: Mapping[str, str], paths: Sequence[str]) -> list[bytes]:
+        """The content of many small objects."""
+        ...
 
     def size(self, place: Place, keys: Mapping[str, str], path: str) -> int | None: ...
 

@@ -48,6 +48,7 @@ class BackupView:
     databases: tuple[str, ...]
     tables: tuple[BackedUpTable, ...]
     tables_omitted: int
+    not_included: tuple[str, ...]
     created_at: datetime | None
 
 
@@ -64,6 +65,13 @@ class RestoreView:
     finished_at: datetime | None
     tables: int
     differing: tuple[str, ...]
+    not_restored: tuple[str, ...]
+    inactive: tuple[str, ...]
+    """The first of `inactive_count` objects that wait for the activation."""
+    inactive_count: int
+    drill: bool
+    activation_seen: str
+    activation_error: str
 
 
 def backup_view(document: Document) -> BackupView:
@@ -96,6 +104,7 @@ def backup_view(document: Document) -> BackupView:
         databases=(*status.get("databases", ()), *status.get("localDatabases", ())),
         tables=tuple(BackedUpTable(**table) for table in status.get("tables") or ()),
         tables_omitted=status.get("tablesOmitted", 0),
+        not_included=tuple(status.get("notIncluded") or ()),
         created_at=optional_moment(meta.get("creationTimestamp")),
     )
 
@@ -115,6 +124,12 @@ def restore_view(document: Document) -> RestoreView:
         finished_at=optional_moment(restore.get("finishedAt")),
         tables=restore.get("tables", 0),
         differing=tuple(restore.get("differing") or ()),
+        not_restored=tuple(restore.get("notRestored") or ()),
+        inactive=tuple(restore.get("inactive") or ()),
+        inactive_count=restore.get("inactiveCount", 0),
+        drill=(document["spec"].get("restoreFrom") or {}).get("drill", False),
+        activation_seen=restore.get("activationSeen", ""),
+        activation_error=restore.get("activationError", ""),
     )
 
 

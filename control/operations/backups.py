@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from control.contract.names import KEEP_FILES, NAMESPACE
+from control.contract.names import ACTIVATE, KEEP_FILES, NAMESPACE
 from control.operations.backup_view import BackupView, RestoreView, backup_view, restore_view, sized
 from control.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster, Document
 from control.operations.errors import InvalidRequestError, NotFoundError, OperationError
 from control.operations.restore_source import check_names, check_source
-from control.operations.services import existing_object
+from control.operations.services import existing_object, request
 from control.operations.waiting import Progress, existing, no_progress, wait_until
 from control.operations.warehouses import object_document
 from control.warehouses.backups.backup_record import backup_document
@@ -39,6 +39,7 @@ class Source:
     warehouse: str | None = None
     at: datetime | None = None
     """With `warehouse`: use the newest backup started at or before this time."""
+    drill: bool = False
 
     def __post_init__(self) -> None:
         if (self.backup is None) == (self.warehouse is None) or (self.at and not self.warehouse):
@@ -49,10 +50,11 @@ class Source:
 
     def section(self) -> dict[str, Any]:
         """As spec.restoreFrom of the new warehouse."""
+        drill = {"drill": True} if self.drill else {}
         if self.backup:
-            return {"backup": self.backup}
+            return {"backup": self.backup, **drill}
         moment = {"at": f"{self.at:%Y-%m-%dT%H:%M:%SZ}"} if self.at else {}
-        return {"warehouse": self.warehouse, **moment}
+        return {"warehouse": self.warehouse, **moment, **drill}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -127,7 +129,7 @@ class Backups:
         source_spec = self.spec_of(origin)
         backup = {**FOR_A_DRILL["backup"], **backup_bucket(source_spec)}
         spec = {**shared(source_spec), **FOR_A_DRILL, "backup": backup}
-        return self.create_restored(source, name, name, spec, SMALLEST)
+        return self.create_restored(replace(source, drill=True), name, name, spec, SMALLEST)
 
     def create_restored(
         self, source: Source, warehouse: str, service: str, spec: Document, primary: Document
@@ -152,6 +154,50 @@ class Backups:
             self.cluster.delete(WAREHOUSE, warehouse, self.namespace)
             raise
         return restore_view(made)
+
+    def inactive_in(self, warehouse: str) -> RestoreView:
+        """Raises OperationError if the warehouse cannot be activated."""
+        document = existing_object(self.cluster, WAREHOUSE, warehouse, self.namespace)
+        view = restore_view(document)
+        if "restoreFrom" not in document["spec"]:
+            raise OperationError(f"Warehouse {warehouse} was not restored from a backup.")
+        if view.drill:
+            raise OperationError(
+                f"Warehouse {warehouse} is a drill, whose objects stay inactive.",
+                "Restore the backup with `byoc backup restore`.",
+            )
+        if view.phase != "Done":
+            raise OperationError(
+                f"The restore into {warehouse} is {view.phase}, not Done.",
+                f"`byoc warehouse show {warehouse}` shows the details.",
+            )
+        return view
+
+    def activate(
+        self, warehouse: str, timeout: timedelta, progress: Progress = no_progress
+    ) -> RestoreView:
+        """Turns on what the restore left inactive. Raises OperationError if that fails."""
+        change = request(ACTIVATE)
+        asked = change["metadata"]["annotations"][ACTIVATE]
+        self.cluster.patch(WAREHOUSE, warehouse, self.namespace, change)
+        found = wait_until(
+            self.cluster,
+            WAREHOUSE,
+            warehouse,
+            self.namespace,
+            read=restore_view,
+            describe=lambda view: f"{view.inactive_count} objects are inactive",
+            reached=lambda view: view is None or view.activation_seen == asked,
+            timeout=timeout,
+            progress=progress,
+        )
+        view = existing(found, WAREHOUSE, warehouse)
+        if view.activation_error:
+            raise OperationError(
+                f"The activation of {warehouse} stopped: {view.activation_error}",
+                "Remove the cause and run the command again. It continues where it stopped.",
+            )
+        return view
 
     def delete_drill(self, name: str) -> None:
         """The controller deletes the service and the warehouse in order, even if nobody waits."""
@@ -207,6 +253,19 @@ class Backups:
         )
         return existing(view, WAREHOUSE, warehouse)
 
+    def wait_for_service(self, name: str, timeout: timedelta) -> None:
+        """Its phase follows the end of the restore a moment later."""
+        wait_until(
+            self.cluster,
+            SERVICE,
+            name,
+            self.namespace,
+            read=lambda document: str((document.get("status") or {}).get("phase")),
+            describe=str,
+            reached=lambda phase: phase != "Creating",
+            timeout=timeout,
+        )
+
 
 def has_ended(view: BackupView | None) -> bool:
     if view is None:
@@ -219,8 +278,8 @@ def has_ended(view: BackupView | None) -> bool:
     if view.phase == "Incomplete":
         raise OperationError(
             f"Backup {view.name} is incomplete: {view.message}",
-            "`byoc service show` says why a database is not shared. The rest of the backup can be"
-            " restored.",
+            "The rest of the backup can be restored. `byoc service show` says why a database is not"
+            " shared, and system.mutations why a mutation is unfinished.",
         )
     return view.phase == "Done"
 

@@ -95,6 +95,8 @@ def restored(stack: Checkout, under_load: dict[str, Any]) -> Iterator[Client]:
                 within_s=WITHIN_S,
                 what="a refused restore that is tried again",
             )
+            service = stack.kube().get(SERVICES, RESTORED, namespace=NAMESPACE)
+            assert service["status"]["phase"] == "Creating"
         wait_for(lambda: has_ended(stack, RESTORED), within_s=WITHIN_S, what="a restore")
         yield connect(stack, service_address(stack, RESTORED, RESTORED), warehouse=RESTORED)
     finally:

@@ -115,7 +115,7 @@ CONTROLLER_RIGHTS = (
         "secrets",
         {
             "get": "reads the password that it created, to log in",
-            "create": "creates the passwords and encrypted data keys of a new warehouse",
+            "create": "stores passwords, encrypted data keys and what a restore left inactive",
             "patch": "adds a data key, or re-encrypts the existing ones with another KMS key",
             "delete": "deletes them with the warehouse and its data",
         },

@@ -18,7 +18,7 @@ NameArgument = Annotated[str, typer.Argument(metavar="BACKUP", help="Name of the
 
 app = typer.Typer(
     name="backup",
-    help="Manage backups: create, list, show, delete, restore, drill.",
+    help="Manage backups: create, list, show, delete, restore, activate, drill.",
     no_args_is_help=True,
     add_completion=False,
     rich_markup_mode=None,
@@ -48,7 +48,7 @@ def create(
     as_json: JsonOption = False,
 ) -> None:
     """Back up a warehouse now."""
-    from control.cli.backups.tables import print_backups
+    from control.cli.backups.tables import print_backups, print_not_included
     from control.cli.connection import backups_of
     from control.cli.waiting import progress_lines
 
@@ -61,6 +61,7 @@ def create(
         print_json(view)
     else:
         print_backups([view])
+        print_not_included(view)
 
 
 @app.command("list")
@@ -138,4 +139,5 @@ def delete(
 
 
 app.command()(backup_restoring.restore)
+app.command()(backup_restoring.activate)
 app.command()(backup_restoring.drill)

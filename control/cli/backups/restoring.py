@@ -1,4 +1,4 @@
-"""`byoc backup restore | drill`: create a warehouse from a backup, permanently or as a test."""
+"""`byoc backup restore | activate | drill`: a warehouse from a backup, for good or as a test."""
 
 from __future__ import annotations
 
@@ -11,11 +11,12 @@ import typer
 from control.cli.amounts import moment
 from control.cli.errors import CliError
 from control.cli.options import JsonOption, NamespaceOption, TimeoutOption, WaitOption
-from control.cli.output import print_json, say
+from control.cli.output import print_json, print_line, say
 from control.cli.stack import StackOption
 from control.contract.names import NAMESPACE
 
 RESTORE_TIMEOUT_MINUTES = 240
+ACTIVATION_TIMEOUT_MINUTES = 30
 AtOption = Annotated[
     datetime | None,
     typer.Option(
@@ -60,7 +61,11 @@ def restore(
     timeout: TimeoutOption = RESTORE_TIMEOUT_MINUTES,
     as_json: JsonOption = False,
 ) -> None:
-    """Restore a backup into a new warehouse. The original is not changed."""
+    """Restore a backup into a new warehouse. The original is not changed.
+
+    Queues, refreshable views and tables that write elsewhere stay inactive until
+    `byoc backup activate`.
+    """
     from control.cli.backups.tables import print_restore
     from control.cli.connection import backups_of
     from control.cli.waiting import progress_lines
@@ -72,6 +77,7 @@ def restore(
     if wait:
         with progress_lines() as progress:
             view = backups.wait_for_restore(into, timedelta(minutes=timeout), progress)
+            backups.wait_for_service(service or into, timedelta(minutes=timeout))
     if as_json:
         print_json(view)
     else:
@@ -79,6 +85,31 @@ def restore(
         say(f"To add services: `byoc service create NAME --warehouse {into}`.")
     if view.differing:
         raise CliError(f"{len(view.differing)} tables differ from the backup.")
+
+
+def activate(
+    warehouse: Annotated[str, typer.Argument(metavar="WAREHOUSE", help="The restored warehouse.")],
+    stack: StackOption = None,
+    namespace: NamespaceOption = NAMESPACE,
+    timeout: TimeoutOption = ACTIVATION_TIMEOUT_MINUTES,
+) -> None:
+    """Turn on the queues, refreshable views and external tables of a restored warehouse.
+
+    They use the same topics, buckets and databases as the original, so stop that first.
+    """
+    from control.cli.backups.tables import print_inactive
+    from control.cli.connection import backups_of
+    from control.cli.waiting import progress_lines
+
+    backups = backups_of(stack, namespace)
+    view = backups.inactive_in(warehouse)
+    if not view.inactive_count:
+        print_line(f"Nothing is inactive in {warehouse}.")
+        return
+    print_inactive(view)
+    with progress_lines() as progress:
+        backups.activate(warehouse, timedelta(minutes=timeout), progress)
+    print_line(f"{view.inactive_count} objects of {warehouse} were activated.")
 
 
 def drill(

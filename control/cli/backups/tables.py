@@ -50,6 +50,7 @@ def print_backup(view: BackupView) -> None:
             "location": view.location or UNKNOWN,
         }
     )
+    print_not_included(view)
     heading("Tables")
     if view.tables:
         print_table(
@@ -65,6 +66,11 @@ def print_backup(view: BackupView) -> None:
         print_line(f"and {view.tables_omitted} without statistics")
 
 
+def print_not_included(view: BackupView) -> None:
+    for line in view.not_included:
+        print_line(f"not included: {line}")
+
+
 def print_restore(view: RestoreView) -> None:
     print_facts(
         {
@@ -77,6 +83,18 @@ def print_restore(view: RestoreView) -> None:
     )
     for line in view.differing:
         print_line(f"differs: {line}")
+    for line in view.not_restored:
+        print_line(f"not restored: {line}")
+    print_inactive(view)
+    if view.inactive_count and not view.drill:
+        print_line(f"To turn them on: `byoc backup activate {view.warehouse}`.")
+
+
+def print_inactive(view: RestoreView) -> None:
+    for line in view.inactive:
+        print_line(f"inactive: {line}")
+    if view.inactive_count > len(view.inactive):
+        print_line(f"inactive: {view.inactive_count - len(view.inactive)} more")
 
 
 def time_text(moment: datetime | None) -> str:

@@ -1,7 +1,8 @@
 """Access backup buckets with the controller's identity, or with the credentials of a customer's
 bucket."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from typing import Any
 
@@ -14,6 +15,7 @@ from control.warehouses.backups.storage import KEY, KEY_ID
 
 PAGES_AT_ONCE = 10
 """Pages of 1,000 objects that one pass deletes, so that other objects are not delayed."""
+READS_AT_ONCE = 8
 CHUNK_BYTES = 1 << 20
 MISSING = ("404", "NoSuchKey", "NotFound")
 ClientOf = Callable[[Place, Mapping[str, str]], Any]
@@ -40,6 +42,18 @@ class S3Store:
         with translated(f"read s3://{place.bucket}/{key}"):
             answer = self.client_of(place, keys).get_object(Bucket=place.bucket, Key=key)
             yield from answer["Body"].iter_chunks(CHUNK_BYTES)
+
+    def read_all(self, place: Place, keys: Mapping[str, str], paths: Sequence[str]) -> list[bytes]:
+        with translated(f"read s3://{place.bucket}/{place.prefix}"):
+            client = self.client_of(place, keys)
+
+        def read(path: str) -> bytes:
+            key = f"{place.prefix}{path}"
+            with translated(f"read s3://{place.bucket}/{key}"):
+                return bytes(client.get_object(Bucket=place.bucket, Key=key)["Body"].read())
+
+        with ThreadPoolExecutor(READS_AT_ONCE) as threads:
+            return list(threads.map(read, paths))
 
     def erase(self, place: Place, keys: Mapping[str, str], folder: str) -> bool:
         """Requires a folder, because an empty name would match everything."""

@@ -1,6 +1,6 @@
 """Access backup buckets with the controller's identity."""
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
 from google.api_core.exceptions import NotFound
@@ -34,6 +34,11 @@ class GcsStore:
         name = f"{place.prefix}{path}"
         with translated(f"read gs://{place.bucket}/{name}"), self.bucket(place) as bucket:
             yield bucket.blob(name).download_as_bytes(timeout=TIMEOUT_S, retry=RETRIES)
+
+    def read_all(self, place: Place, keys: Mapping[str, str], paths: Sequence[str]) -> list[bytes]:
+        with translated(f"read gs://{place.bucket}/{place.prefix}"), self.bucket(place) as bucket:
+            blobs = [bucket.blob(f"{place.prefix}{path}") for path in paths]
+            return [blob.download_as_bytes(timeout=TIMEOUT_S, retry=RETRIES) for blob in blobs]
 
     def erase(self, place: Place, keys: Mapping[str, str], folder: str) -> bool:
         """Requires a folder, because an empty name would match everything."""

@@ -1,13 +1,19 @@
 """Run backups and restores with SQL on one replica."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from datetime import timedelta
 
-from control.controller.clickhouse.sql_client import Row, Sql, SqlError
+from control.controller.backup_interfaces import RefusedError
+from control.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
 from control.controller.cluster import ClusterError, Login, Peer
+from control.warehouses.backups import completeness, inactive_objects
 from control.warehouses.backups import statements as backup_statements
 from control.warehouses.backups.backup import Backup, Place, TableFigures
+from control.warehouses.backups.completeness import LeftOut
 from control.warehouses.backups.decision import OnReplica, Progress
+from control.warehouses.backups.inactive_objects import Change
+from control.warehouses.backups.isolation import Isolated
 from control.warehouses.backups.restore import OperationState, Restore, RestoreStage
 from control.warehouses.backups.table_statistics import PartName, figures
 from control.warehouses.server import statements
@@ -15,12 +21,18 @@ from control.warehouses.server import statements
 MOST_PARTS = 100_000
 """Above this number, parts are not listed individually, and backups have no table statistics."""
 LONGEST_ERROR = 500
+LONG_STATEMENTS = {"max_query_size": 64 * 1024**2}
 
 OF_BACKUP = {
     "CREATING_BACKUP": OnReplica.WRITING,
     "BACKUP_CREATED": OnReplica.CREATED,
 }
 OF_RESTORE = {"RESTORING": OperationState.RUNNING, "RESTORED": OperationState.DONE}
+STATEMENTS = {
+    RestoreStage.STRUCTURE: backup_statements.restore_structure,
+    RestoreStage.DATA: backup_statements.restore_data,
+    RestoreStage.REWRITTEN: backup_statements.restore_rewritten,
+}
 
 
 class SqlBackups:
@@ -33,9 +45,11 @@ class SqlBackups:
         return shared, [row["name"] for row in rows if not row["replicated"]]
 
     def send(self, login: Login, peer: Peer, backup: Backup, base_path: str) -> None:
-        names = (*backup.databases, *backup.local_databases)
         disk = place_of(backup.name, backup.place).disk
-        statement = backup_statements.backup(names, disk, backup.path, backup.id, base_path)
+        version = self.sql.rows(login, peer.address, backup_statements.VERSION)[0]["version"]
+        statement = backup_statements.backup(
+            backup.all_databases, disk, backup.path, backup.id, base_path, version
+        )
         self.sql.run(login, peer.address, statement)
 
     def progress(self, login: Login, peer: Peer, identity: str) -> Progress:
@@ -63,6 +77,39 @@ class SqlBackups:
         asked = backup_statements.lagging(databases, int(age.total_seconds()))
         return tuple(row["name"] for row in self.sql.rows(login, peer.address, asked))
 
+    def changing(self, login: Login, peer: Peer, backup: Backup) -> tuple[str, ...]:
+        names = backup.all_databases
+        asked = completeness.changing(names)
+        if backup.sent:
+            asked = completeness.changed_since_start(names, backup.id)
+        rows = self.sql.rows(login, peer.address, asked)
+        return tuple(f"{row['database']}.{row['table']}" for row in rows)
+
+    def apply_patches(self, login: Login, peer: Peer, backup: Backup, age: timedelta) -> None:
+        asked = completeness.to_patch(backup.all_databases, int(age.total_seconds()) + 1)
+        for row in self.sql.rows(login, peer.address, asked):
+            with suppress(RejectedError):  # the table keeps its patches, and the backup names it
+                self.sql.run(login, peer.address, completeness.apply_patches(**row))
+
+    def gather(self, login: Login, peers: Iterable[Peer], databases: Sequence[str]) -> LeftOut:
+        missing: list[str] = []
+        notes: list[str] = []
+        for peer in peers:
+            for row in self.sql.rows(login, peer.address, completeness.buffered(databases)):
+                try:
+                    self.sql.run(login, peer.address, completeness.flush(**row))
+                except SqlError:
+                    missing.append(f"the rows in the buffer {row['database']}.{row['table']}")
+            missing += self.texts(login, peer, completeness.unsaved(databases))
+            try:
+                notes += self.texts(login, peer, completeness.unqueried(databases))
+            except SqlError:
+                notes.append(f"anything detached on replica {peer.rid}, which could not be listed")
+        return LeftOut(missing=tuple(missing), notes=tuple(sorted(set(notes))))
+
+    def texts(self, login: Login, peer: Peer, statement: str) -> list[str]:
+        return [row["text"] for row in self.sql.rows(login, peer.address, statement)]
+
     def cancel(self, login: Login, peer: Peer, identity: str) -> None:
         self.sql.run(login, peer.address, backup_statements.cancel(identity))
 
@@ -83,31 +130,60 @@ class SqlBackups:
             for name, identity in databases.items():
                 path = statements.keeper_path(name)
                 statement = statements.create_database(name, identity, path)
-                self.sql.run(login, peer.address, statement)
+                with refusals(f"could not create database {name}"):
+                    self.sql.run(login, peer.address, statement)
 
     def hold(self, login: Login, peers: Iterable[Peer], *, held: bool) -> None:
+        statement = backup_statements.HOLD if held else backup_statements.LET_GO
         for peer in peers:
-            for statement in backup_statements.HOLD if held else backup_statements.LET_GO:
+            with refusals(f"replica {peer.rid} refused {statement}"):
                 self.sql.run(login, peer.address, statement)
 
-    def empty_refreshed(self, login: Login, peer: Peer, restore: Restore) -> None:
-        """Refreshable views run as soon as their tables exist, but data can only be restored into
-        empty tables."""
-        names = (*restore.databases, *restore.local_databases)
-        asked = backup_statements.refreshing_views(names)
-        for view in self.sql.rows(login, peer.address, asked):
-            self.sql.run(login, peer.address, backup_statements.emptied(**view))
+    def create_rewritten(self, login: Login, peer: Peer, isolated: Sequence[Isolated]) -> None:
+        settings = self.creation_settings(login, peer)
+        for each in (each.definition for each in isolated if each.rewritten):
+            statement = inactive_objects.create_rewritten(each)
+            self.change(login, peer, Change(each, each.database, (statement,)), settings)
 
-    def send_restore(self, login: Login, peer: Peer, restore: Restore) -> None:
-        only_structure = restore.stage is RestoreStage.STRUCTURE
-        render = (
-            backup_statements.restore_structure
-            if only_structure
-            else backup_statements.restore_data
-        )
-        names = (*restore.databases, *restore.local_databases)
+    def send_restore(
+        self, login: Login, peer: Peer, restore: Restore, isolated: Sequence[Isolated]
+    ) -> None:
+        rewritten = restore.stage is RestoreStage.REWRITTEN
+        tables = [each.definition.key for each in isolated if each.rewritten or not rewritten]
         disk = place_of(restore.backup, restore.place).disk
-        self.sql.run(login, peer.address, render(names, disk, restore.path, restore.id))
+        statement = STATEMENTS[restore.stage](tables, disk, restore.path, restore.id)
+        try:
+            self.sql.run(login, peer.address, statement, LONG_STATEMENTS)
+        except RejectedError as error:
+            if self.restoring(login, peer, restore.id)[0] is not OperationState.UNKNOWN:
+                raise  # it may be running, and the next pass finds out
+            raise RefusedError(first_line(str(error))) from error
+
+    def activate(self, login: Login, peers: Sequence[Peer], isolated: Sequence[Isolated]) -> None:
+        """A database that could not be shared exists on one replica only."""
+        homes: dict[str, Peer] = {}
+        paused: dict[str, tuple[str, str]] = {}
+        for peer in peers:
+            shared, local = self.databases(login, peer)
+            homes = dict.fromkeys((*shared, *local), peer) | homes
+            for row in self.sql.rows(login, peer.address, inactive_objects.PAUSED_VIEWS):
+                paused.setdefault(row["mark"], (row["database"], row["name"]))
+        settings = self.creation_settings(login, peers[0])
+        for change in inactive_objects.activation(isolated, paused):
+            self.change(login, homes.get(change.database, peers[0]), change, settings)
+
+    def creation_settings(self, login: Login, peer: Peer) -> dict[str, int]:
+        rows = self.sql.rows(login, peer.address, inactive_objects.OPTIONAL_FEATURES)
+        return {row["name"]: 1 for row in rows} | inactive_objects.AS_RESTORED | LONG_STATEMENTS
+
+    def change(self, login: Login, peer: Peer, change: Change, settings: Mapping[str, int]) -> None:
+        """A statement may also time out for good, for example if a broker does not answer."""
+        try:
+            for statement in change.statements:
+                self.sql.run(login, peer.address, statement, settings)
+        except SqlError as error:
+            why = first_line(inactive_objects.without_secrets(str(error), change.definition))
+            raise RefusedError(f"could not create {change.definition.name}: {why}") from None
 
     def behind(
         self, login: Login, peers: Iterable[Peer], databases: Sequence[str]
@@ -132,6 +208,14 @@ class SqlBackups:
             return OperationState.UNKNOWN, ""
         state = OF_RESTORE.get(rows[0]["status"], OperationState.FAILED)
         return state, first_line(rows[0]["error"])
+
+
+@contextmanager
+def refusals(doing: str) -> Iterator[None]:
+    try:
+        yield
+    except RejectedError as error:
+        raise RefusedError(f"{doing}: {first_line(str(error))}") from error
 
 
 def filled_tables(rows: Iterable[Row]) -> set[tuple[str, str]]:

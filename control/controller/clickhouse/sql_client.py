@@ -20,6 +20,10 @@ class SqlError(ClusterError):
     """A replica did not respond, or rejected a statement."""
 
 
+class RejectedError(SqlError):
+    """The replica answered with an error."""
+
+
 class Sql(Protocol):
     def rows(self, login: Login, address: str, statement: str) -> list[Row]: ...
 
@@ -75,7 +79,7 @@ class HttpSql:
         finally:
             connection.close()
         if response.status != http.client.OK:
-            raise SqlError(
+            raise RejectedError(
                 f"{address}:{self.port} rejected the statement: {text.strip()[:LONGEST_ERROR]}"
             )
         return text

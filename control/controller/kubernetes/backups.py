@@ -4,18 +4,28 @@ import base64
 from collections.abc import Callable, Collection, Mapping, Sequence
 from datetime import datetime
 
+from control.contract.model import Warehouse
 from control.contract.names import FINALIZER, WAKE
+from control.controller.backup_interfaces import RefusedError
 from control.controller.cluster import ClusterError
 from control.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient
 from control.controller.kubernetes.events import event_document
 from control.warehouses.backups.backup import Backup
 from control.warehouses.backups.backup_record import backup_from, backup_status, scheduled_backup
 from control.warehouses.backups.decision import Sleeping
+from control.warehouses.backups.isolation import Isolated
+from control.warehouses.backups.isolation_record import (
+    KEY,
+    isolated_in,
+    isolation_secret,
+    secret_name,
+)
 from control.warehouses.backups.restore import RestorePhase
 from control.warehouses.lifecycle.idle_state import BACKUP_CALL
 from control.warehouses.lifecycle.status import changed
 
 UNDER_WAY = (RestorePhase.CHOSEN, RestorePhase.RESTORING)
+LARGEST_SECRET = 1024**2
 
 
 class KubeBackups:
@@ -79,3 +89,13 @@ class KubeBackups:
             )
         data = found.get("data") or {}
         return {key: base64.b64decode(value).decode() for key, value in data.items()}
+
+    def isolated(self, warehouse: Warehouse) -> Sequence[Isolated] | None:
+        found = self.kube.find("Secret", warehouse.namespace, secret_name(warehouse))
+        return isolated_in(found["data"]) if found else None
+
+    def record_isolated(self, warehouse: Warehouse, isolated: Sequence[Isolated]) -> None:
+        secret = isolation_secret(warehouse, isolated)
+        if len(base64.b64decode(secret["data"][KEY])) > LARGEST_SECRET:
+            raise RefusedError(f"the definitions of {len(isolated)} objects do not fit in a Secret")
+        self.kube.create(secret)

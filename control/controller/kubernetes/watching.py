@@ -6,6 +6,7 @@ from enum import StrEnum
 from typing import Any
 
 from control.contract.names import (
+    ACTIVATE,
     SERVICE_LABEL,
     SLEEP,
     SYSTEM_NAMESPACE,
@@ -135,6 +136,7 @@ def essence(document: Document) -> object:
         meta.get("deletionTimestamp"),
         asked.get(WAKE),
         asked.get(SLEEP),
+        asked.get(ACTIVATE),
     )
 
 
@@ -154,4 +156,5 @@ def public_face(document: Document) -> object:
         keeper.get("founded"),
         status.get("readyReplicas"),
         (status.get("restore") or {}).get("phase"),
+        (status.get("restore") or {}).get("activationSeen"),
     )

@@ -10,13 +10,16 @@ import structlog
 from control.contract.backup_schema import MOST_TABLES
 from control.contract.model import Desired, Service, Warehouse
 from control.contract.moments import moment_text
+from control.controller.backup_files import BackupFiles
 from control.controller.backup_interfaces import BackupTools, keys_of
 from control.controller.cluster import ClusterError, Key, Login, Peer, ReplicaObservation
+from control.controller.reconcile.activation import is_activation_requested, reconcile_activation
 from control.controller.reconcile.restore import reconcile_restore
 from control.controller.reconcile.service import NOW, World
 from control.scaling.replicas import PodPhase
-from control.warehouses.backups.backup import Backup, BackupReason
+from control.warehouses.backups.backup import MOST_MISSING, Backup, BackupReason, unapplied
 from control.warehouses.backups.chain import bases, finished
+from control.warehouses.backups.completeness import unmutated
 from control.warehouses.backups.decision import (
     BackupAction,
     BackupsSeen,
@@ -31,11 +34,10 @@ from control.warehouses.backups.decision import (
 )
 from control.warehouses.backups.schedule import next_due
 from control.warehouses.backups.storage import backup_place
-from control.warehouses.backups.table_statistics import parts_of
+from control.warehouses.backups.table_statistics import PartName, parts_of
 from control.warehouses.lifecycle.idle_state import IdleMemory
 from control.warehouses.lifecycle.status import Reported, changed
 
-LARGEST_MANIFEST = 64 * 1024**2
 QUIET = (BackupAction.FOLLOW, BackupAction.WAIT, BackupAction.GUARD, BackupAction.WAKE)
 PATIENT = (BackupAction.CANCEL, BackupAction.WAKE)
 """Actions that others carry out asynchronously."""
@@ -78,12 +80,16 @@ def reconcile_backups(key: Key, world: World) -> timedelta | None:
         return None
     if found is not None and is_restoring(found[0]):
         return reconcile_restore(found[0], world)
+    if found is not None and is_activation_requested(found[0]):
+        reconcile_activation(found[0], world)
+        return NOW
     now = world.clock()
     view = observe_backups(found, backups, key, world)
     for backup in noted(view.seen, now):
         tools.objects.report(backup)
     step = decide_backups(view.seen, now)
     take(step, view, key, tools)
+    apply_patches(step, view, tools, now)
     report_backups(view, key, world, now)
     if step.acts and step.action not in PATIENT:
         return NOW
@@ -172,10 +178,15 @@ def progress_of(
         return Progress(state=OnReplica.SILENT)
     peer = Peer(rid=backup.rid, service="", address=one.address)
     progress = tools.sql.progress(login, peer, backup.id)
+    if progress.state in (OnReplica.WRITING, OnReplica.CREATED) and not backup.files:
+        # The server counts files once it has chosen the parts. Later changes do not affect them.
+        changing = tools.sql.changing(login, peer, replace(backup, sent=True))
+        return replace(progress, changing=changing)
     if progress.state is not OnReplica.UNKNOWN or backup.sent:
         return progress
     age = now - (backup.started_at or now)
-    return replace(progress, lagging=tools.sql.lagging(login, peer, backup.databases, age))
+    lagging = tools.sql.lagging(login, peer, backup.databases, age)
+    return replace(progress, lagging=lagging, changing=tools.sql.changing(login, peer, backup))
 
 
 def take(step: BackupStep, view: BackupsPass, key: Key, tools: BackupTools) -> None:
@@ -195,7 +206,9 @@ def take(step: BackupStep, view: BackupsPass, key: Key, tools: BackupTools) -> N
         case BackupAction.FOLLOW:
             tools.objects.report(backup)
         case BackupAction.FINISH:
-            tools.objects.report(with_figures(backup, view, tools))
+            backup = verified(backup, view, tools)
+            tools.objects.report(backup)
+            step = replace(step, reason=backup.reason, message=backup.message)
             tools.metrics.attempts.labels(backup.warehouse, "done").inc()
         case BackupAction.FAIL:
             tools.objects.report(backup)
@@ -213,6 +226,15 @@ def take(step: BackupStep, view: BackupsPass, key: Key, tools: BackupTools) -> N
         case BackupAction.EXPIRE:
             tools.objects.delete(backup)
     announce(step, backup, tools)
+
+
+def apply_patches(step: BackupStep, view: BackupsPass, tools: BackupTools, now: datetime) -> None:
+    """While a backup waits for lightweight updates, which only a merge would apply otherwise."""
+    backup, progress = step.backup, view.seen.progress
+    if step.action is not BackupAction.FOLLOW or backup is None or backup.sent:
+        return
+    if progress is not None and progress.changing:
+        tools.sql.apply_patches(*view.peer(backup.rid), backup, now - (backup.started_at or now))
 
 
 def announce(step: BackupStep, backup: Backup, tools: BackupTools) -> None:
@@ -243,12 +265,20 @@ def with_databases(backup: Backup, view: BackupsPass, tools: BackupTools) -> Bac
         for other in others
         for name in tools.sql.databases(login, other)[1]
     ]
+    left_out = tools.sql.gather(login, [peer, *others], (*shared, *local))
+    notes = (*inactive_objects(view.warehouse), *left_out.notes)
     return replace(
         backup,
         databases=tuple(shared),
         local_databases=tuple(local),
-        missing_databases=tuple(missing),
-    )
+        missing_databases=(),
+        not_included=notes[:MOST_MISSING],
+    ).lacking((*missing, *left_out.missing))
+
+
+def inactive_objects(warehouse: Warehouse | None) -> list[str]:
+    count = warehouse.restore.inactive_count if warehouse and warehouse.restore else 0
+    return [f"the definitions of {count} objects that wait for activation"] if count else []
 
 
 def send(backup: Backup, view: BackupsPass, tools: BackupTools) -> None:
@@ -263,27 +293,29 @@ def send(backup: Backup, view: BackupsPass, tools: BackupTools) -> None:
     tools.objects.report(backup)
 
 
-def with_figures(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
-    """A backup is valid without table statistics, but then a restore cannot be verified."""
+def verified(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
+    """With its table statistics, and incomplete if it holds parts from before a mutation."""
+    if backup.place is None:
+        return backup
     try:
-        return counted(backup, view, tools)
+        keys = keys_of(tools, backup.namespace, backup.place)
+        parts = parts_of(tools.store.read(backup.place, keys, f"{backup.path}/.backup"))
+        files = BackupFiles(store=tools.store, place=backup.place, keys=keys, path=backup.path)
+        mutations = files.mutations()
+    except ClusterError as error:
+        return backup.lacking([f"any unfinished mutations, which could not be checked: {error}"])
+    backup = backup.lacking(map(unapplied, unmutated(mutations, parts)))
+    try:
+        return counted(backup, parts, view, tools)
     except ClusterError as error:
         log.warning("no table statistics for backup", backup=backup.name, error=str(error))
         return backup
 
 
-def counted(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
-    if backup.place is None:
-        return backup
-    manifest = f"{backup.path}/.backup"
-    keys = keys_of(tools, backup.namespace, backup.place)
-    size = tools.store.size(backup.place, keys, manifest)
-    if size is None or size > LARGEST_MANIFEST:
-        return backup
+def counted(backup: Backup, parts: set[PartName], view: BackupsPass, tools: BackupTools) -> Backup:
+    """A backup is valid without table statistics, but then a restore cannot be verified."""
     login, peer = view.peer(backup.rid)
-    parts = parts_of(tools.store.read(backup.place, keys, manifest))
-    names = (*backup.databases, *backup.local_databases)
-    tables = tools.sql.figures(login, peer, names, parts)
+    tables = tools.sql.figures(login, peer, backup.all_databases, parts)
     all_tables = {(part.database, part.table) for part in parts}
     kept = tuple(tables or ())[:MOST_TABLES]
     return replace(

@@ -7,12 +7,15 @@ from datetime import timedelta
 import structlog
 
 from control.contract.model import Service, Warehouse
-from control.controller.backup_interfaces import BackupTools, keys_of
+from control.controller.backup_files import BackupFiles
+from control.controller.backup_interfaces import BackupTools, RefusedError, StoreError, keys_of
 from control.controller.cluster import ClusterError, Key, Login, Peer
 from control.controller.reconcile.service import NOW, World
 from control.scaling.replicas import PodPhase
 from control.warehouses.backups.backup import Backup
+from control.warehouses.backups.isolation import Isolated, isolate, own_disk
 from control.warehouses.backups.restore import (
+    MOST_NAMED,
     OperationState,
     Restore,
     RestoreAction,
@@ -23,11 +26,11 @@ from control.warehouses.backups.restore import (
     RestoreStep,
     choose,
     compare,
+    failed,
     next_restore_step,
 )
 from control.warehouses.backups.restore_record import restore_status
 from control.warehouses.backups.table_statistics import databases_of
-from control.warehouses.lifecycle.phases import Phase
 from control.warehouses.lifecycle.status import changed
 from control.warehouses.server.statements import database_uuid
 
@@ -56,7 +59,13 @@ def reconcile_restore(warehouse: Warehouse, world: World) -> timedelta:
     now = world.clock()
     view = observe_restore(warehouse, world)
     step = next_restore_step(view.seen, now)
-    result = take(step, view, warehouse, world)
+    try:
+        result = take(step, view, warehouse, world)
+    except (RefusedError, StoreError) as error:
+        if step.action is not RestoreAction.SEND:
+            raise
+        step = failed(view.seen, RestoreReason.STATEMENT_FAILED, str(error), now)
+        result = take(step, view, warehouse, world)
     report(warehouse, result, world)
     if step.action in REPORTED:
         report_restore(warehouse, result, world)
@@ -107,7 +116,8 @@ def settled(primary: Service | None, world: World) -> tuple[str, ...]:
     if primary is None:
         return ()
     found = world.cluster.service(Key(primary.namespace, primary.name))
-    if found is None or found[1].phase is not Phase.RUNNING:
+    status = found[1].status if found else {}
+    if not status.get("readyReplicas") == len(status.get("replicas") or ()) == primary.replicas:
         return ()
     return tuple(sorted(peer.rid for peer in world.cluster.peers([primary])))
 
@@ -143,9 +153,12 @@ def take(step: RestoreStep, view: RestoreView, warehouse: Warehouse, world: Worl
     tools = world.backups
     match step.action:
         case RestoreAction.CHOOSE:
-            return with_databases(step.restore, warehouse, tools)
+            try:
+                return with_databases(step.restore, warehouse, tools)
+            except StoreError as error:
+                return Restore().because(RestoreReason.NO_BACKUP, str(error))
         case RestoreAction.SEND:
-            send(step.restore, view, warehouse, tools)
+            return send(step.restore, view, warehouse, world)
         case RestoreAction.COMPARE:
             return compared(step.restore, view, warehouse, world)
         case RestoreAction.FAIL:
@@ -166,15 +179,52 @@ def with_databases(restore: Restore, warehouse: Warehouse, tools: BackupTools) -
     return replace(restore, databases=tuple(names), path=restore.path.strip("/"))
 
 
-def send(restore: Restore, view: RestoreView, warehouse: Warehouse, tools: BackupTools) -> None:
+def send(restore: Restore, view: RestoreView, warehouse: Warehouse, world: World) -> Restore:
     login, peer = able(view)
+    tools = world.backups
+    isolated = find_isolated(restore, warehouse, tools)
     if restore.stage is RestoreStage.STRUCTURE:
         identities = {name: database_uuid(warehouse, name) for name in restore.databases}
         tools.sql.prepare(login, view.everywhere, identities)
+        restore = with_isolated(restore, isolated)
+        # Must be on record even if the controller stops after sending.
+        report(warehouse, replace(restore, sent=False), world)
     else:
+        if restore.stage is RestoreStage.REWRITTEN:
+            tools.sql.create_rewritten(login, peer, isolated)
         tools.sql.hold(login, view.everywhere, held=True)
-        tools.sql.empty_refreshed(login, peer, restore)
-    tools.sql.send_restore(login, peer, restore)
+    tools.sql.send_restore(login, peer, restore, isolated)
+    return restore
+
+
+def find_isolated(restore: Restore, warehouse: Warehouse, tools: BackupTools) -> Sequence[Isolated]:
+    """Reads the backup once, before anything of it is created."""
+    isolated = tools.objects.isolated(warehouse)
+    if isolated is not None:
+        return isolated
+    if restore.place is None:
+        raise RefusedError("the location of the backup is not known")
+    keys = keys_of(tools, warehouse.namespace, restore.place)
+    files = BackupFiles(store=tools.store, place=restore.place, keys=keys, path=restore.path)
+    isolated = isolate(files.definitions())
+    tools.objects.record_isolated(warehouse, isolated)
+    return isolated
+
+
+def with_isolated(restore: Restore, isolated: Sequence[Isolated]) -> Restore:
+    inactive = tuple(str(each) for each in isolated if each.inactive)
+    moved = [
+        f"the own disk of {each.definition.name}, whose rows are in the warehouse's storage"
+        for each in isolated
+        if each.rewritten and own_disk(each.definition)
+    ]
+    return replace(
+        restore,
+        inactive=inactive,
+        inactive_count=len(inactive),
+        rewritten=sum(each.rewritten for each in isolated),
+        not_restored=tuple(dict.fromkeys((*restore.not_restored, *moved[:MOST_NAMED]))),
+    )
 
 
 def compared(restore: Restore, view: RestoreView, warehouse: Warehouse, world: World) -> Restore:
@@ -208,9 +258,7 @@ def resume_merges(view: RestoreView, tools: BackupTools) -> None:
         login, _ = able(view)
         tools.sql.hold(login, view.everywhere, held=False)
     except ClusterError as error:
-        log.warning(
-            "merges and view refreshes stay paused until the replicas restart", error=str(error)
-        )
+        log.warning("merges stay paused until the replicas restart", error=str(error))
 
 
 def able(view: RestoreView) -> tuple[Login, Peer]:

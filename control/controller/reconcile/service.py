@@ -27,6 +27,7 @@ from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from control.scaling.steps import Action, WantedReplicas
 from control.scaling.time_limits import Limits
 from control.warehouses.admission import Verdict, admit, admit_stop
+from control.warehouses.backups.restore_conditions import phase_during_restore, with_restore
 from control.warehouses.lifecycle.client_routing import activator_port, front_of
 from control.warehouses.lifecycle.database_conditions import database_conditions
 from control.warehouses.lifecycle.idle_state import IdleMemory, awake, falling_asleep, noticed
@@ -113,7 +114,8 @@ def considered(
     service: Service, reported: Reported, world: World, now: datetime
 ) -> tuple[ServicePass, Decision]:
     view = observe_service(service, reported, world, now)
-    return view, decide(view.seen, now)
+    decision = decide(view.seen, now)
+    return view, replace(decision, phase=phase_during_restore(decision.phase, view.seen.warehouse))
 
 
 def freshened(view: ServicePass, world: World) -> bool:
@@ -291,7 +293,7 @@ def report(
         phase=decision.phase,
         op=decision.op,
         idle=remembered(seen, decision, now),
-        conditions=conditions,
+        conditions=with_restore(conditions, seen.warehouse),
         before=reported.status,
         now=now,
     )

@@ -24,6 +24,7 @@ from control.controller.reconcile.warehouse_keys import (
 )
 from control.scaling.steps import Action, Reason, State, Step
 from control.warehouses.backups.restore import RestorePhase
+from control.warehouses.backups.restore_conditions import activation_conditions
 from control.warehouses.keeper.members import MemberStep
 from control.warehouses.lifecycle.status import Condition, Reported, changed, warehouse_status
 from control.warehouses.server.storage_profiles import missing_engine
@@ -315,5 +316,6 @@ def restored(warehouse: Warehouse) -> list[Condition]:
     return [
         Condition(
             type="Restored", holds=whole, reason=restore.reason.value, message=restore.message
-        )
+        ),
+        *activation_conditions(warehouse),
     ]

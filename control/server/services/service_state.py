@@ -9,7 +9,7 @@ from typing import Any
 
 from control.contract.names import WAKE
 from control.warehouses.admission import Refusal
-from control.warehouses.lifecycle.phases import Phase
+from control.warehouses.lifecycle.phases import RESTORE_FAILED, Phase
 
 
 class ServiceState(StrEnum):
@@ -41,12 +41,15 @@ class Signs:
     ready_replicas: int = 1
     refusal: str = ""
     """Why the controller rejects the object."""
+    restore_failed: bool = False
 
 
 def state_of(signs: Signs) -> ServiceState:
     phase = signs.phase
     if signs.deleting or phase is Phase.DELETING:
         return ServiceState.TERMINATING
+    if signs.restore_failed:
+        return ServiceState.FAILED
     if phase in (None, Phase.PENDING, Phase.CREATING):
         # The warehouse of a new service is created a moment later.
         refused = signs.refusal not in ("", Refusal.NO_WAREHOUSE)
@@ -79,6 +82,9 @@ def signs_in(document: Mapping[str, Any]) -> Signs:
         sleeps=bool((spec.get("idle") or {}).get("enabled")),
         ready_replicas=status.get("readyReplicas") or 0,
         refusal=refusal_in(status),
+        restore_failed=any(
+            c.get("reason") == RESTORE_FAILED for c in status.get("conditions") or ()
+        ),
     )
 
 

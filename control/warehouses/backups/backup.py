@@ -1,6 +1,7 @@
 """Backup plans, locations and recorded backups."""
 
 import hashlib
+from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
@@ -12,6 +13,11 @@ PERIOD_HOURS_WITH_START = (24, 48)
 RETENTION_HOURS = tuple(range(24, 1080 + 1, 24))
 DAY = timedelta(hours=24)
 TWO_DAYS = timedelta(hours=48)
+MOST_MISSING = 100
+
+
+def unapplied(table: str) -> str:
+    return f"unfinished mutations or updates of {table}"
 
 
 class BackupPhase(StrEnum):
@@ -19,7 +25,7 @@ class BackupPhase(StrEnum):
     RUNNING = "Running"
     DONE = "Done"
     INCOMPLETE = "Incomplete"
-    """Can be restored, but lacks databases that exist only on another replica."""
+    """Can be restored, but lacks something that a query would have returned."""
     FAILED = "Failed"
 
 
@@ -126,7 +132,7 @@ class BackupLimits:
     first_retry: timedelta = timedelta(minutes=5)
     longest_retry: timedelta = timedelta(minutes=60)
     catch_up: timedelta = timedelta(minutes=10)
-    """How long a backup waits for rows that were inserted on other replicas."""
+    """How long a backup waits for rows that were inserted on other replicas, and for mutations."""
     unreachable: timedelta = timedelta(minutes=10)
     """How long the replica that writes a backup may be unresponsive."""
     poll: timedelta = timedelta(seconds=2)
@@ -186,7 +192,9 @@ class Backup:
     """Databases that exist only on this replica, because they were created without ENGINE =
     Replicated."""
     missing_databases: tuple[str, ...] = ()
-    """Databases that exist only on another replica and are not in this backup."""
+    """Databases, rows and changes that queries saw, but that are not in this backup."""
+    not_included: tuple[str, ...] = ()
+    """What no backup contains, such as detached parts and named collections."""
     files_written: int = 0
     size_bytes: int = 0
     """Bytes that this backup added to the bucket."""
@@ -228,6 +236,20 @@ class Backup:
         if self.started_at is None or self.finished_at is None:
             return None
         return max(self.finished_at - self.started_at, timedelta(0))
+
+    @property
+    def all_databases(self) -> tuple[str, ...]:
+        return (*self.databases, *self.local_databases)
+
+    def lacking(self, missing: Iterable[str]) -> "Backup":
+        """With more that it does not contain. If it has ended, it is then incomplete."""
+        everything = tuple(dict.fromkeys((*self.missing_databases, *missing)))[:MOST_MISSING]
+        found = replace(self, missing_databases=everything)
+        if not everything or not self.done:
+            return found
+        return replace(found, phase=BackupPhase.INCOMPLETE).because(
+            BackupReason.DATABASES_MISSING, f"not included: {'; '.join(everything)}"
+        )
 
     def because(self, reason: BackupReason, message: str = "") -> "Backup":
         return replace(self, reason=reason, message=message)

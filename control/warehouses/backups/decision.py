@@ -14,6 +14,7 @@ from control.warehouses.backups.backup import (
     BackupReason,
     BackupType,
     Place,
+    unapplied,
 )
 from control.warehouses.backups.chain import choose_base, dependents
 from control.warehouses.backups.retention import expired
@@ -57,6 +58,8 @@ class Progress:
     total_bytes: int = 0
     lagging: tuple[str, ...] = ()
     """Before it is sent: tables in which the replica lacks rows from before the backup began."""
+    changing: tuple[str, ...] = ()
+    """Tables with mutations or lightweight updates that the backup would not contain."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -161,6 +164,8 @@ def follow(seen: BackupsSeen, now: datetime) -> BackupStep | None:
     if backup is None or progress is None:
         return None
     look, limits = seen.limits.poll, seen.limits
+    if progress.state is not OnReplica.UNKNOWN:
+        backup = backup.lacking(map(unapplied, progress.changing))
     match progress.state:
         case OnReplica.CREATED:
             return act(BackupAction.FINISH, BackupReason.DONE, finish(backup, progress, seen, now))
@@ -173,27 +178,30 @@ def follow(seen: BackupsSeen, now: datetime) -> BackupStep | None:
             message = f"replica {backup.rid} was restarted during the backup"
             return failure(backup, BackupReason.REPLICA_LOST, message, limits, now)
         case OnReplica.UNKNOWN:
-            return send_when_caught_up(backup, progress.lagging, limits, now)
+            return send_when_caught_up(backup, progress, limits, now)
         case OnReplica.SILENT:
             return silence(backup, limits, now)
         case _:
             written = replace(
-                backup, sent=True, files_written=progress.files_written, seen_at=None
+                backup,
+                sent=True,
+                files_written=progress.files_written,
+                files=progress.files,
+                seen_at=None,
             ).because(BackupReason.WRITING)
             return follow_on(written, look)
 
 
 def send_when_caught_up(
-    backup: Backup, lagging: Sequence[str], limits: BackupLimits, now: datetime
+    backup: Backup, progress: Progress, limits: BackupLimits, now: datetime
 ) -> BackupStep:
     """One stuck table must not prevent all backups, so in the end an incomplete one is made."""
-    tables = ", ".join(lagging)
-    if lagging and now - (backup.started_at or now) < limits.catch_up:
-        message = f"waiting until replica {backup.rid} has the latest rows of {tables}"
+    missing = [f"the latest rows of {table}" for table in progress.lagging]
+    missing += map(unapplied, progress.changing)
+    if missing and now - (backup.started_at or now) < limits.catch_up:
+        message = f"replica {backup.rid} waits for {', '.join(missing)}"
         return follow_on(backup.because(BackupReason.STARTED, message), limits.poll)
-    rows = (f"the latest rows of {table}" for table in lagging)
-    missing = tuple(dict.fromkeys((*backup.missing_databases, *rows)))
-    sent = replace(backup, sent=True, missing_databases=missing).because(BackupReason.STARTED)
+    sent = replace(backup.lacking(missing), sent=True).because(BackupReason.STARTED)
     return act(BackupAction.SEND, BackupReason.STARTED, sent)
 
 
@@ -207,14 +215,10 @@ def silence(backup: Backup, limits: BackupLimits, now: datetime) -> BackupStep:
 
 
 def finish(backup: Backup, progress: Progress, seen: BackupsSeen, now: datetime) -> Backup:
-    missing = ", ".join(backup.missing_databases)
-    phase = BackupPhase.INCOMPLETE if missing else BackupPhase.DONE
-    reason = BackupReason.DATABASES_MISSING if missing else BackupReason.DONE
-    message = f"not included, because only another replica has it: {missing}" if missing else ""
     retention = backup.retention or (seen.plan.retention if seen.plan else BackupPlan().retention)
-    return replace(
+    done = replace(
         backup,
-        phase=phase,
+        phase=BackupPhase.DONE,
         sent=True,
         seen_at=None,
         finished_at=now,
@@ -223,14 +227,15 @@ def finish(backup: Backup, progress: Progress, seen: BackupsSeen, now: datetime)
         files_written=progress.files_written or progress.files,
         size_bytes=progress.size_bytes,
         total_bytes=progress.total_bytes,
-    ).because(reason, message)
+    )
+    return done.because(BackupReason.DONE).lacking(())
 
 
 def failure(
     backup: Backup, reason: BackupReason, message: str, limits: BackupLimits, now: datetime
 ) -> BackupStep:
     """Retry with increasing delays; the last failure is final."""
-    broken = replace(backup, sent=False, seen_at=None, id="", files_written=0)
+    broken = replace(backup, sent=False, seen_at=None, id="", files_written=0, files=0)
     if backup.attempt >= limits.attempts:
         given_up = replace(broken, phase=BackupPhase.FAILED, finished_at=now)
         text = f"{backup.attempt} attempts failed; last error: {message}"

@@ -29,6 +29,8 @@ class RestoreStage(StrEnum):
 
     STRUCTURE = "structure"
     DATA = "data"
+    REWRITTEN = "rewritten"
+    """Objects that get another definition than in the backup. They need the restored users."""
     COMPARE = "compare"
 
 
@@ -59,6 +61,8 @@ class RestoreFrom:
     at: datetime | None = None
     location: Place | None = None
     path: str = ""
+    drill: bool = False
+    """The restored objects are never activated."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -87,6 +91,15 @@ class Restore:
     finished_at: datetime | None = None
     tables: int = 0
     differing: tuple[str, ...] = ()
+    not_restored: tuple[str, ...] = ()
+    """What the original had and the new warehouse lacks."""
+    rewritten: int = 0
+    inactive: tuple[str, ...] = ()
+    """The first of `inactive_count` objects that wait for the activation."""
+    inactive_count: int = 0
+    activation_seen: str = ""
+    """The last request for activation that was answered."""
+    activation_error: str = ""
 
     @property
     def ended(self) -> bool:
@@ -143,6 +156,7 @@ def chosen(name: str, backup: Backup | None, by_name: Mapping[str, Backup]) -> R
         path=backup.path,
         databases=backup.databases,
         local_databases=backup.local_databases,
+        not_restored=(*backup.missing_databases, *backup.not_included),
     )
 
 
@@ -153,8 +167,7 @@ class Comparison:
     equal: int = 0
     differing: tuple[str, ...] = ()
     written: tuple[str, ...] = ()
-    """Tables that hold more than the backup, because views refresh and clients insert once data
-    exists."""
+    """Tables that hold more than the backup, because clients can insert once data exists."""
 
 
 def compare(recorded: Iterable[TableFigures], found: Iterable[TableFigures]) -> Comparison:
@@ -293,8 +306,11 @@ def follow(seen: RestoreSeen, now: datetime) -> RestoreStep:
 
 
 def advance(seen: RestoreSeen) -> RestoreStep:
-    structure = seen.restore.stage is RestoreStage.STRUCTURE
-    stage = RestoreStage.DATA if structure else RestoreStage.COMPARE
+    stage = RestoreStage.COMPARE
+    if seen.restore.stage is RestoreStage.STRUCTURE:
+        stage = RestoreStage.DATA
+    elif seen.restore.stage is RestoreStage.DATA and seen.restore.rewritten:
+        stage = RestoreStage.REWRITTEN
     further = replace(
         seen.restore,
         stage=stage,

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from control.contract.moments import optional_text
+from control.warehouses.backups.backup import MOST_MISSING
 from control.warehouses.backups.backup_record import moment_in, place_from, place_status
 from control.warehouses.backups.restore import (
     MOST_NAMED,
@@ -28,6 +29,7 @@ def restore_from_section(section: Document | None) -> RestoreFrom | None:
         at=moment_in(section, "at"),
         location=place_from(location) if location else None,
         path=location["path"] if location else "",
+        drill=section.get("drill", False),
     )
 
 
@@ -56,6 +58,12 @@ def recorded_restore(status: Document | None) -> Restore | None:
         finished_at=moment_in(status, "finishedAt"),
         tables=status.get("tables", 0),
         differing=tuple(status.get("differing") or ()),
+        not_restored=tuple(status.get("notRestored") or ()),
+        rewritten=status.get("rewritten", 0),
+        inactive=tuple(status.get("inactive") or ()),
+        inactive_count=status.get("inactiveCount", 0),
+        activation_seen=status.get("activationSeen", ""),
+        activation_error=status.get("activationError", ""),
     )
 
 
@@ -80,4 +88,10 @@ def restore_status(restore: Restore) -> dict[str, Any]:
         "finishedAt": optional_text(restore.finished_at),
         "tables": restore.tables,
         "differing": list(restore.differing[:MOST_NAMED]),
+        "notRestored": list(restore.not_restored),
+        "rewritten": restore.rewritten,
+        "inactive": list(restore.inactive[:MOST_MISSING]),
+        "inactiveCount": restore.inactive_count,
+        "activationSeen": restore.activation_seen or None,
+        "activationError": restore.activation_error[:1000] or None,
     }

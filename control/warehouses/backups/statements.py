@@ -1,7 +1,6 @@
 """SQL for backups and restores. Disks are preconfigured, so statements contain no credentials."""
 
-import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 
 from control.warehouses.server.statements import (
     FOR_BROKEN_TABLES,
@@ -10,8 +9,14 @@ from control.warehouses.server.statements import (
     literal,
 )
 
-ACCESS_TABLES = ("users", "roles", "settings_profiles", "row_policies", "quotas", "functions")
-"""Users, grants and functions created with SQL belong to the warehouse, like its tables."""
+Tables = Iterable[tuple[str, str]]
+
+SYSTEM_TABLES = (
+    *("users", "roles", "settings_profiles", "row_policies", "quotas"),
+    *("functions", "resources", "workloads"),
+)
+"""Users, grants, functions and workloads created with SQL belong to the warehouse, like its
+tables."""
 
 # External databases hold none of our data, and every server creates the built-in ones.
 # ClickHouse leaves its databases for broken tables behind even if they are empty.
@@ -43,13 +48,14 @@ SELECT database, table, parts,
 FROM system.replicas LEFT JOIN (
     SELECT database, table, count() AS parts FROM system.parts WHERE active GROUP BY ALL
 ) AS held USING (database, table)"""
-REFRESHING = """
-SELECT database, name, create_table_query AS definition FROM system.tables
-WHERE (database, name) IN (SELECT database, view FROM system.view_refreshes)"""
 JSON = "FORMAT JSONEachRow"
 SELF_CONTAINED = "decrypt_files_from_encrypted_disks = 1"
 """Backups do not need the data keys of the warehouse, so they remain usable if the keys are
 lost."""
+WITH_TARGETS = "backup_data_from_refreshable_materialized_view_targets = 1"
+"""By default, the server leaves out the rows of a table that a refreshable view replaces."""
+WITH_TARGETS_SINCE = (26, 1)
+VERSION = "SELECT version() AS version FORMAT JSONEachRow"
 
 
 def operation(identity: str) -> str:
@@ -58,33 +64,49 @@ def operation(identity: str) -> str:
 
 
 def backup(
-    databases: Iterable[str], disk: str, path: str, identity: str, base_path: str = ""
+    databases: Iterable[str], disk: str, path: str, identity: str, base_path: str, version: str
 ) -> str:
+    release = tuple(int(number) for number in version.split(".")[:2])
+    targets = f", {WITH_TARGETS}" if release >= WITH_TARGETS_SINCE else ""
     base = f", base_backup = {on_disk(disk, base_path)}" if base_path else ""
-    return (
-        f"BACKUP {elements(databases, ACCESS_TABLES)} TO {on_disk(disk, path)}"
-        f" SETTINGS id = {literal(identity)}, {SELF_CONTAINED}{base} ASYNC"
-    )
-
-
-def restore_structure(databases: Iterable[str], disk: str, path: str, identity: str) -> str:
-    return (
-        f"RESTORE {elements(databases)} FROM {on_disk(disk, path)} SETTINGS"
-        f" id = {literal(identity)}, structure_only = 1, allow_different_database_def = 1 ASYNC"
-    )
-
-
-def restore_data(databases: Iterable[str], disk: str, path: str, identity: str) -> str:
-    """Tables exist and are empty; the server rejects a restore into any other table."""
-    return (
-        f"RESTORE {elements(databases, ACCESS_TABLES)} FROM {on_disk(disk, path)} SETTINGS"
-        f" id = {literal(identity)}, allow_different_database_def = 1 ASYNC"
-    )
-
-
-def elements(databases: Iterable[str], access: Sequence[str] = ()) -> str:
     named = [f"DATABASE {identifier(name)}" for name in databases]
-    return ", ".join([*named, *(f"TABLE system.{name}" for name in access)])
+    elements = ", ".join([*named, *(f"TABLE system.{name}" for name in SYSTEM_TABLES)])
+    return (
+        f"BACKUP {elements} TO {on_disk(disk, path)}"
+        f" SETTINGS id = {literal(identity)}, {SELF_CONTAINED}{targets}{base} ASYNC"
+    )
+
+
+def restore_structure(without: Tables, disk: str, path: str, identity: str) -> str:
+    return restore(all_except(without), disk, path, identity, ", structure_only = 1")
+
+
+def restore_data(without: Tables, disk: str, path: str, identity: str) -> str:
+    """Tables exist and are empty; the server rejects a restore into any other table."""
+    return restore(all_except(without), disk, path, identity)
+
+
+def restore_rewritten(tables: Tables, disk: str, path: str, identity: str) -> str:
+    """The rows of tables that were created with another definition than in the backup."""
+    elements = ", ".join(f"TABLE {name}" for name in qualified(tables))
+    settings = ", allow_different_table_def = 1, create_table = 'must-exist'"
+    return restore(elements, disk, path, identity, settings)
+
+
+def restore(elements: str, disk: str, path: str, identity: str, settings: str = "") -> str:
+    return (
+        f"RESTORE {elements} FROM {on_disk(disk, path)} SETTINGS"
+        f" id = {literal(identity)}, allow_different_database_def = 1{settings} ASYNC"
+    )
+
+
+def all_except(tables: Tables) -> str:
+    names = ", ".join(qualified(tables))
+    return f"ALL EXCEPT TABLES {names}" if names else "ALL"
+
+
+def qualified(tables: Tables) -> list[str]:
+    return [f"{identifier(database)}.{identifier(table)}" for database, table in tables]
 
 
 def on_disk(disk: str, path: str) -> str:
@@ -127,20 +149,4 @@ def lagging(databases: Iterable[str], age_s: int) -> str:
     )
 
 
-def refreshing_views(databases: Iterable[str]) -> str:
-    return f"{REFRESHING} AND {among(databases)} {JSON}"
-
-
-NAME = r"(?:`(?:[^`\\]|\\.)*`|\w+)"
-TARGET = re.compile(rf" REFRESH .*? TO ({NAME}\.{NAME})[ (]")
-
-
-def emptied(database: str, name: str, definition: str) -> str:
-    """Removes the rows that a view has written, into its target table or its own."""
-    target = TARGET.search(definition)
-    view = f"{identifier(database)}.{identifier(name)}"
-    return f"TRUNCATE TABLE {target[1] if target else view} SYNC"
-
-
-HOLD = ("SYSTEM STOP MERGES", "SYSTEM STOP VIEWS")
-LET_GO = ("SYSTEM START MERGES", "SYSTEM START VIEWS")
+HOLD, LET_GO = "SYSTEM STOP MERGES", "SYSTEM START MERGES"

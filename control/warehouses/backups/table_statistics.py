@@ -28,7 +28,7 @@ def parts_of(manifest: Iterable[bytes]) -> set[PartName]:
         PartName(*(unquote(group.decode()) for group in found.groups()))
         for found in matches(FILE_NAME, manifest)
     )
-    return {name for name in names if name.database != ACCESS_DATABASE}
+    return {name for name in names if name.database != ACCESS_DATABASE and name.part != "mutations"}
 
 
 def databases_of(manifest: Iterable[bytes]) -> list[str]:

@@ -20,6 +20,8 @@ class Phase(StrEnum):
     DELETING = "Deleting"
 
 
+RESTORE_FAILED = "RestoreFailed"
+"""Reason of the condition Ready: the warehouse will never get the data of its backup."""
 NEVER_RAN = (None, Phase.PENDING, Phase.CREATING)
 ASLEEP = (Phase.STOPPED, Phase.IDLE, Phase.WAKING, Phase.STOPPING)
 

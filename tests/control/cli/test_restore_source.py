@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from control.contract.names import ACTIVATE
 from control.operations.cluster import BACKUP, SERVICE, WAREHOUSE
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play, play_on
 from tests.kube_api import KubeApi
+from tests.waiting import wait_for
 
 pytestmark = pytest.mark.cluster
 BEGUN = "2026-12-18T23:30:00Z"
@@ -78,3 +81,45 @@ def test_what_can_succeed_begins(play: Play, byoc: Byoc, options: list[str]) -> 
     byoc("backup", "restore", "again", *options, "--no-wait").ok()
     assert names(play, WAREHOUSE) == ["again", "main"]
     assert names(play, SERVICE) == ["again"]
+
+
+def restored_into(play: Play, phase: str, **source: Any) -> None:
+    play.make(WAREHOUSE, "again", {"restoreFrom": {"backup": "good", **source}})
+    restore = {"phase": phase, "inactive": ["shop.clicks (Kafka)"], "inactiveCount": 1}
+    play.report(WAREHOUSE, "again", {"restore": restore})
+
+
+def activation_request(play: Play) -> str | None:
+    found = play.client.get(WAREHOUSE.resource(), "again", namespace="clickhouse")
+    return (found["metadata"].get("annotations") or {}).get(ACTIVATE)
+
+
+@pytest.mark.parametrize(
+    ("phase", "drill", "says"),
+    [("Done", True, "is a drill"), ("Restoring", False, "is Restoring, not Done")],
+)
+def test_an_activation_that_cannot_succeed_is_not_requested(
+    play: Play, byoc: Byoc, phase: str, drill: bool, says: str
+) -> None:
+    restored_into(play, phase, drill=drill)
+    answer = byoc("backup", "activate", "again")
+    assert (answer.code, says in answer.err, activation_request(play)) == (1, True, None)
+
+
+@pytest.mark.parametrize(("error", "code"), [("", 0), ("no broker answers", 1)])
+def test_an_activation_reports_the_answer_to_its_request(
+    play: Play, byoc: Byoc, error: str, code: int
+) -> None:
+    restored_into(play, "Done")
+
+    def answer_it() -> None:
+        wait_for(lambda: activation_request(play), within_s=60, what="the request")
+        answered = {"activationSeen": activation_request(play), "activationError": error}
+        play.report(WAREHOUSE, "again", {"restore": answered})
+
+    controller = threading.Thread(target=answer_it)
+    controller.start()
+    answer = byoc("backup", "activate", "again", "--timeout", "1")
+    controller.join()
+    assert (answer.code, error in answer.err) == (code, True)
+    assert "shop.clicks (Kafka)" in answer.out

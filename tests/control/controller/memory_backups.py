@@ -5,12 +5,14 @@ from dataclasses import dataclass, field
 
 from prometheus_client import CollectorRegistry
 
-from control.controller.backup_interfaces import BackupTools
+from control.controller.backup_interfaces import BackupTools, RefusedError, StoreError
 from control.controller.backup_metrics import BackupMetrics
 from control.controller.cluster import Login, Peer
 from control.controller.kubernetes.backups import KubeBackups
 from control.warehouses.backups.backup import Backup, Place, TableFigures
+from control.warehouses.backups.completeness import LeftOut
 from control.warehouses.backups.decision import OnReplica, Progress
+from control.warehouses.backups.isolation import Isolated
 from control.warehouses.backups.restore import OperationState, Restore
 from control.warehouses.backups.table_statistics import PartName
 from tests.control.controller.memory_kube import MemoryKube
@@ -29,13 +31,24 @@ class MemoryStore:
     objects: dict[str, bytes] = field(default_factory=dict)
     """By bucket and key."""
     erased: list[str] = field(default_factory=list)
+    files: dict[str, bytes] = field(default_factory=dict)
+    """More files of each backup that is written, by name."""
+    denied: bool = False
 
     def write(self, place: Place, path: str) -> None:
-        self.objects[f"{place.bucket}/{place.prefix}{path}/.backup"] = MANIFEST + OTHERS
+        listed = "".join(f"<file><name>{name}</name><size>1</size></file>" for name in self.files)
+        files = {".backup": MANIFEST + OTHERS + listed.encode(), **self.files}
+        for name, content in files.items():
+            self.objects[f"{place.bucket}/{place.prefix}{path}/{name}"] = content
         self.objects[f"{place.bucket}/{place.prefix}{path}/data"] = b"rows"
 
     def read(self, place: Place, keys: Mapping[str, str], path: str) -> Iterable[bytes]:
+        if self.denied:
+            raise StoreError(f"could not read {path}: access denied")
         return [self.objects[f"{place.bucket}/{place.prefix}{path}"]]
+
+    def read_all(self, place: Place, keys: Mapping[str, str], paths: Sequence[str]) -> list[bytes]:
+        return [b"".join(self.read(place, keys, path)) for path in paths]
 
     def size(self, place: Place, keys: Mapping[str, str], path: str) -> int | None:
         found = self.objects.get(f"{place.bucket}/{place.prefix}{path}")
@@ -62,6 +75,10 @@ class MemoryBackupSql:
     local_databases: dict[str, list[str]] = field(default_factory=dict)
     """Databases that exist on one replica only."""
     lagging_tables: tuple[str, ...] = ()
+    changing_tables: tuple[str, ...] = ()
+    refusal: str = ""
+    """Why the servers reject the statements of restores and activations."""
+    activated: list[str] = field(default_factory=list)
     sent: list[str] = field(default_factory=list)
     bases: dict[str, str] = field(default_factory=dict)
     errors: list[str] = field(default_factory=list)
@@ -102,7 +119,7 @@ class MemoryBackupSql:
             return Progress(state=OnReplica.UNKNOWN)
         if left:
             self.operations[peer.address, identity] = left - 1
-            return Progress(state=OnReplica.WRITING, files_written=1)
+            return Progress(state=OnReplica.WRITING, files_written=1, files=1)
         if identity in self.failed:
             return Progress(state=OnReplica.FAILED, error=self.failed[identity])
         return Progress(state=OnReplica.CREATED, files=2, size_bytes=4, total_bytes=4)
@@ -111,6 +128,14 @@ class MemoryBackupSql:
         self, login: Login, peer: Peer, databases: Sequence[str], age: object
     ) -> tuple[str, ...]:
         return self.lagging_tables
+
+    def changing(self, login: Login, peer: Peer, backup: Backup) -> tuple[str, ...]:
+        return self.changing_tables
+
+    def apply_patches(self, login: Login, peer: Peer, backup: Backup, age: object) -> None: ...
+
+    def gather(self, login: Login, peers: Iterable[Peer], databases: Sequence[str]) -> LeftOut:
+        return LeftOut()
 
     def cancel(self, login: Login, peer: Peer, identity: str) -> None:
         self.operations[peer.address, identity] = 0
@@ -130,10 +155,19 @@ class MemoryBackupSql:
         for peer in peers:
             (self.held.add if held else self.held.discard)(peer.rid)
 
-    def empty_refreshed(self, login: Login, peer: Peer, restore: Restore) -> None: ...
+    def create_rewritten(self, login: Login, peer: Peer, isolated: Sequence[Isolated]) -> None: ...
 
-    def send_restore(self, login: Login, peer: Peer, restore: Restore) -> None:
+    def send_restore(
+        self, login: Login, peer: Peer, restore: Restore, isolated: Sequence[Isolated]
+    ) -> None:
+        if self.refusal:
+            raise RefusedError(self.refusal)
         self.begin(peer, restore.id)
+
+    def activate(self, login: Login, peers: Sequence[Peer], isolated: Sequence[Isolated]) -> None:
+        if self.refusal:
+            raise RefusedError(self.refusal)
+        self.activated += [each.definition.name for each in isolated]
 
     def behind(
         self, login: Login, peers: Iterable[Peer], databases: Sequence[str]

@@ -371,8 +371,8 @@ def test_a_controller_that_dies_in_a_restore_goes_on(lake: Stage) -> None:
     ask(lake, "first")
     finish(lake, "first")
     fill_pond(lake, backup="first")
-    lake.run_until_running("pool")
-    for dies_at in range(8):
+    lake.run(lambda: len(lake.serving("pool")) == 2)
+    for dies_at in range(14):
         stage = lake.copy()
         stage.kube.writes, stage.kube.dies_at = 0, dies_at
         stage.run(lambda stage=stage: restored(stage).get("phase") == "Done")
@@ -384,7 +384,6 @@ def test_a_bucket_that_refuses_now_and_then_does_not_spoil_a_restore(lake: Stage
     ask(lake, "first")
     finish(lake, "first")
     fill_pond(lake, backup="first")
-    lake.run_until_running("pool")
     lake.backup_sql.errors = ["denied", "", "denied", "denied"]
     lake.run(lambda: restored(lake).get("phase") == "Done")
     begun = [each for each in lake.backup_sql.sent if each.startswith("restore")]

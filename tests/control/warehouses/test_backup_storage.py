@@ -107,7 +107,7 @@ def test_who_restores_users_may_give_them_all_that_others_have() -> None:
 
 
 def test_statements_name_what_they_take_and_hold_no_credentials() -> None:
-    made = backup(["default", "o`dd"], "backups_1", "b-1/2", "b-1-2", "b-0/1")
+    made = backup(["default", "o`dd"], "backups_1", "b-1/2", "b-1-2", "b-0/1", "25.8.1.1")
     assert made.startswith("BACKUP DATABASE `default`, DATABASE `o\\`dd`, TABLE system.users, ")
     assert made.endswith(
         " TO Disk('backups_1', 'b-1/2') SETTINGS id = 'b-1-2',"
@@ -115,10 +115,9 @@ def test_statements_name_what_they_take_and_hold_no_credentials() -> None:
         " base_backup = Disk('backups_1', 'b-0/1') ASYNC"
     )
     structure, data = (
-        render(["default"], "backups_1", "b-1/2", "r")
+        render([("default", "o`dd")], "backups_1", "b-1/2", "r")
         for render in (restore_structure, restore_data)
     )
     assert "structure_only = 1" in structure
-    assert "system.users" not in structure
-    assert "system.users" in data
+    assert data.startswith("RESTORE ALL EXCEPT TABLES `default`.`o\\`dd` FROM ")
     assert "allow_non_empty_tables" not in data

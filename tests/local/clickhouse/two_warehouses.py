@@ -17,7 +17,7 @@ from moto.server import ThreadedMotoServer
 from control.clouds.aws.backup_store import S3Store
 from control.clouds.aws.servers import s3_servers
 from control.contract.model import Deployment, Warehouse
-from control.contract.names import REPLICA_LABEL, SERVICE_LABEL
+from control.contract.names import ACTIVATE, GROUP, REPLICA_LABEL, SERVICE_LABEL
 from control.controller.clickhouse.backups import SqlBackups
 from control.controller.clickhouse.sql_client import HttpSql, Row
 from control.controller.cluster import Key, Login
@@ -28,7 +28,13 @@ from control.warehouses.server.storage_profiles import POLICY, storage_configura
 from control.warehouses.server.xml_document import xml_document
 from local.clickhouse.engine import Engine
 from tests.control.controller.stage import PRIMARY, SMALL, Stage
-from tests.local.clickhouse.documents import SECRETS, replication, write_keeper, write_server
+from tests.local.clickhouse.documents import (
+    DEFAULT_DATABASE,
+    SECRETS,
+    replication,
+    write_keeper,
+    write_server,
+)
 from tests.local.clickhouse.processes import (
     OPERATOR_PASSWORD,
     Keeper,
@@ -46,7 +52,7 @@ CREDENTIALS = {
 OPERATOR = Login(user="byoc_operator", password=OPERATOR_PASSWORD)
 SOURCE, TARGET = "lake", "pond"
 SERVICES = {SOURCE: "main", TARGET: "pool"}
-ENDS_WITHIN_S = 15
+ENDS_WITHIN_S = 60
 STARTS_WITHIN_S = 40
 
 
@@ -100,6 +106,17 @@ class TwoWarehouses:
         made.connect()
         return made
 
+    def emptied(self) -> TwoWarehouses:
+        """With only an empty database `default`, and anew."""
+        names = "SELECT name FROM system.databases WHERE engine IN ('Replicated', 'Atomic')"
+        for servers in (self.source, self.target):
+            for each in servers:
+                for name in set(operator(each, names).split()) - {"system"}:
+                    operator(each, f"DROP DATABASE {name} SYNC")
+            for each in servers:
+                operator(each, DEFAULT_DATABASE)
+        return self.anew()
+
     def connect(self) -> None:
         self.sql.stage = self.stage
         tools = replace(
@@ -118,12 +135,19 @@ class TwoWarehouses:
 
         wait_for(look, within_s=ENDS_WITHIN_S, what=what)
 
-    def back_up(self, name: str, **spec: Any) -> dict[str, Any]:
-        """Its status once it has ended."""
+    def ask_for_backup(self, name: str, **spec: Any) -> None:
         self.stage.kube.create(
             backup_document(name, "clickhouse", {"warehouse": SOURCE, "type": "full", **spec})
         )
-        self.until(lambda: self.backup(name).get("phase") in ("Done", "Failed"), f"backup {name}")
+
+    def back_up(self, name: str, **spec: Any) -> dict[str, Any]:
+        """Its status once it has ended."""
+        self.ask_for_backup(name, **spec)
+        return self.ended(name)
+
+    def ended(self, name: str) -> dict[str, Any]:
+        phases = ("Done", "Incomplete", "Failed")
+        self.until(lambda: self.backup(name).get("phase") in phases, f"backup {name}")
         return self.backup(name)
 
     def backup(self, name: str) -> dict[str, Any]:
@@ -137,8 +161,18 @@ class TwoWarehouses:
         self.until(lambda: self.restored().get("phase") in ("Done", "Failed"), "the restore")
         return self.restored()
 
+    def activate(self, request: str = "1") -> dict[str, Any]:
+        change = {"metadata": {"annotations": {ACTIVATE: request}}}
+        self.stage.kube.patch(f"{GROUP}/Warehouse", "clickhouse", TARGET, change)
+        self.until(lambda: self.restored().get("activationSeen") == request, "the activation")
+        return self.restored()
+
     def restored(self) -> dict[str, Any]:
         return self.stage.status(TARGET, "Warehouse").get("restore") or {}
+
+
+def operator(server: Server, statement: str) -> str:
+    return server.query(statement, "byoc_operator", OPERATOR_PASSWORD, database="system")
 
 
 def s3_client(url: str) -> Any:
@@ -186,6 +220,8 @@ def disks(deployment: Deployment, warehouse: Warehouse, rid: str, folder: Path) 
             "storage_configuration": storage_configuration(deployment, warehouse, rid),
             **allowed_disks(deployment, warehouse),
             "merge_tree": {"storage_policy": POLICY},
+            "keeper_map_path_prefix": "/clickhouse/keeper_map",
+            "workload_zookeeper_path": "/clickhouse/workload/definitions.sql",
         },
     )
     inner = document.removeprefix("<clickhouse>").strip().removesuffix("</clickhouse>")

@@ -1,0 +1,58 @@
+"""Read the definitions and the mutations of tables from the files of a backup."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from control.controller.backup_interfaces import ObjectStore, StoreError
+from control.warehouses.backups.backup import Place
+from control.warehouses.backups.definition import Definition
+from control.warehouses.backups.manifest import (
+    DEFINITIONS,
+    MUTATIONS,
+    Manifest,
+    ManifestError,
+    locate_files,
+    read_manifest,
+    table_of,
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class BackupFiles:
+    store: ObjectStore
+    place: Place
+    keys: Mapping[str, str]
+    path: str
+
+    def definitions(self) -> list[Definition]:
+        return [
+            Definition(database=database, table=table, text=text)
+            for (database, table), text in self.read(DEFINITIONS)
+        ]
+
+    def mutations(self) -> list[tuple[tuple[str, str], str]]:
+        return self.read(MUTATIONS)
+
+    def read(self, names: bytes) -> list[tuple[tuple[str, str], str]]:
+        """The table and the text of each file whose name matches."""
+        try:
+            located = locate_files(self.chain(names))
+        except ManifestError as error:
+            raise StoreError(str(error)) from error
+        paths = sorted({piece for pieces in located.values() for piece in pieces})
+        content = dict(zip(paths, self.store.read_all(self.place, self.keys, paths), strict=True))
+        return sorted(
+            (table_of(name), b"".join(content[piece] for piece in pieces).decode(errors="replace"))
+            for name, pieces in located.items()
+        )
+
+    def chain(self, names: bytes) -> list[Manifest]:
+        """The manifest of the backup, and those of the bases that hold some of these files."""
+        path = self.path
+        chain: list[Manifest] = []
+        while all(path != manifest.path for manifest in chain):
+            chunks = self.store.read(self.place, self.keys, f"{path}/.backup")
+            chain.append(read_manifest(path, chunks, names))
+            if any(file.base_checksum for file in chain[-1].files):
+                path = chain[-1].base_path
+        return chain

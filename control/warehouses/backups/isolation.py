@@ -1,0 +1,123 @@
+"""Decide which objects of a backup could reach outside the new warehouse, or act on their own.
+
+An object that does not exist cannot act, on any replica and after any restart. So such objects are
+not created until the user activates them. Whatever is not recognized counts as one of them.
+"""
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from enum import StrEnum
+
+from control.warehouses.backups.definition import Definition, Item
+from control.warehouses.backups.statements import SYSTEM_TABLES
+
+OWN_DATA = frozenset(
+    {
+        *("Log", "TinyLog", "StripeLog", "Memory", "Set", "Join", "File", "EmbeddedRocksDB"),
+        *("KeeperMap", "TimeSeries", "Null", "Merge", "Dictionary", "GenerateRandom"),
+    }
+)
+"""Beside the MergeTree family, the engines that stay within the warehouse."""
+FORWARDING = {"Buffer": slice(0, 2), "Distributed": slice(1, 3), "Alias": slice(0, 2)}
+"""Engines that write to another table, and the arguments that name it. Servers know no clusters
+but those of their own warehouse."""
+READING = ("VIEW", "DICTIONARY")
+MATERIALIZED_VIEW = "MATERIALIZED VIEW"
+
+
+class Treatment(StrEnum):
+    WITHHELD = "withheld"
+    """Not created before the activation."""
+    PAUSED = "paused"
+    """A refreshable view: created with its rows, but without its schedule and query."""
+    MOVED = "moved"
+    """A table on a disk of its own: restored to the storage of the warehouse."""
+    SKIPPED = "skipped"
+    """A system table, which every server has already."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Isolated:
+    """An object that RESTORE must not create as the backup defines it."""
+
+    definition: Definition
+    treatment: Treatment
+
+    @property
+    def inactive(self) -> bool:
+        return self.treatment in (Treatment.WITHHELD, Treatment.PAUSED)
+
+    @property
+    def rewritten(self) -> bool:
+        return self.treatment in (Treatment.PAUSED, Treatment.MOVED)
+
+    def __str__(self) -> str:
+        each = self.definition
+        kind = each.engine if each.kind == "TABLE" else each.kind.lower()
+        return f"{each.name} ({'refreshable view' if each.schedule else kind or 'external'})"
+
+
+def isolate(definitions: Iterable[Definition]) -> list[Isolated]:
+    everything = list(definitions)
+    withheld = withheld_among([each for each in everything if each.database != "system"])
+    treated = ((each, treatment_of(each, withheld)) for each in everything)
+    return [Isolated(definition=each, treatment=how) for each, how in treated if how]
+
+
+def treatment_of(each: Definition, withheld: Collection[tuple[str, str]]) -> Treatment | None:
+    if each.database == "system":
+        return None if each.table in SYSTEM_TABLES else Treatment.SKIPPED
+    if each.key in withheld:
+        return Treatment.WITHHELD
+    if each.schedule:
+        return Treatment.PAUSED
+    return Treatment.MOVED if own_disk(each) else None
+
+
+def withheld_among(definitions: list[Definition]) -> set[tuple[str, str]]:
+    """External objects, and all that write to them, directly or through others."""
+    known = {each.key for each in definitions}
+    found = {each.key for each in definitions if is_external(each, known)}
+    while more := {d.key for d in definitions if d.key not in found and writes_to(d, found)}:
+        found |= more
+    return found
+
+
+def is_external(each: Definition, known: Collection[tuple[str, str]]) -> bool:
+    if each.kind in READING:
+        return False
+    if each.kind not in ("TABLE", MATERIALIZED_VIEW):
+        return True
+    if each.kind == MATERIALIZED_VIEW and not each.query:
+        return True
+    if each.target:  # one that is not in the backup may be in a database of another system
+        return each.target not in known
+    if each.engine in FORWARDING:
+        return destination(each)[1] is None
+    return not (each.engine.endswith("MergeTree") or each.engine in OWN_DATA)
+
+
+def writes_to(each: Definition, tables: Collection[tuple[str, str]]) -> bool:
+    if each.target:
+        return each.target in tables
+    if each.engine not in FORWARDING:
+        return False
+    database, table = destination(each)
+    if database:
+        return (database, table) in tables
+    return any(table in (name, f"{place}.{name}") for place, name in tables)
+
+
+def destination(each: Definition) -> tuple[str | None, str | None]:
+    """Database and table to which an engine forwards; None for what the arguments leave open."""
+    *_, database, table = [None, None, *each.arguments[FORWARDING[each.engine]]]
+    return database, table
+
+
+def own_disk(each: Definition) -> list[Item]:
+    """The setting `disk = disk(...)`, which points at the same bucket as in the original."""
+    words = [item.text for item in each.storage]
+    for at in range(len(words) - 3):
+        if words[at : at + 2] == ["disk", "="] and each.storage[at + 3].is_group:
+            return each.storage[at : at + 4]
+    return []

@@ -1,0 +1,59 @@
+"""How a restore shows in the conditions of its warehouse and of its services."""
+
+from dataclasses import replace
+
+from control.contract.model import Warehouse
+from control.warehouses.backups.restore import Restore, RestorePhase
+from control.warehouses.lifecycle.phases import RESTORE_FAILED, Phase
+from control.warehouses.lifecycle.status import Condition
+
+SERVING = (Phase.RUNNING, Phase.SCALING)
+
+
+def unfinished_restore(warehouse: Warehouse | None) -> Restore | None:
+    """The restore of a warehouse that does not have all its data."""
+    if warehouse is None or warehouse.restore_from is None:
+        return None
+    restore = warehouse.restore or Restore()
+    return None if restore.phase is RestorePhase.DONE else restore
+
+
+def phase_during_restore(phase: Phase, warehouse: Warehouse | None) -> Phase:
+    """Replicas serve while the data arrives, but the service is not running before it has."""
+    restore = unfinished_restore(warehouse)
+    if restore is None or phase not in SERVING:
+        return phase
+    return Phase.DEGRADED if restore.phase is RestorePhase.FAILED else Phase.CREATING
+
+
+def with_restore(conditions: list[Condition], warehouse: Warehouse | None) -> list[Condition]:
+    """The conditions of a service; `Ready` says that it waits for the restore."""
+    restore = unfinished_restore(warehouse)
+    if restore is None or restore.started_at is None:
+        return [*conditions, *activation_conditions(warehouse)]
+    failed = restore.phase is RestorePhase.FAILED
+    reason = RESTORE_FAILED if failed else "Restoring"
+    message = f"the data of the backup is not complete: {restore.message or restore.reason.value}"
+    return [
+        replace(each, holds=False, reason=reason, message=message) if each.type == "Ready" else each
+        for each in conditions
+    ]
+
+
+def activation_conditions(warehouse: Warehouse | None) -> list[Condition]:
+    """Only while something is inactive."""
+    if warehouse is None or warehouse.restore is None or unfinished_restore(warehouse):
+        return []
+    restore = warehouse.restore
+    if not restore.inactive_count:
+        return []
+    drill = warehouse.restore_from is not None and warehouse.restore_from.drill
+    remedy = f"`byoc backup activate {warehouse.name}` turns them on"
+    failure = f" (last attempt: {restore.activation_error})" if restore.activation_error else ""
+    message = (
+        f"{restore.inactive_count} objects are inactive since the restore;"
+        f" {'a drill never turns them on' if drill else remedy}{failure}:"
+        f" {', '.join(restore.inactive)}"
+    )
+    reason = "Drill" if drill else "AwaitingActivation"
+    return [Condition(type="Activated", holds=False, reason=reason, message=message)]
