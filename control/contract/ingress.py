@@ -1,6 +1,7 @@
-"""What the ingress proxy and the program that updates it agree on: files, sockets and tables."""
+"""What the ingress proxy and the programs beside it agree on: files, sockets and tables."""
 
 from dataclasses import dataclass
+from datetime import timedelta
 from enum import StrEnum
 
 
@@ -11,6 +12,9 @@ class Table(StrEnum):
     """Host name -> name of the client Service."""
     ADDRESSES = "addresses.map"
     """Name of the client Service -> its cluster address."""
+    REPLICAS = "replicas.map"
+    """Serving replicas. `SERVICE` -> their number; `SERVICE/INDEX` -> the CRC-32 of a replica's
+    name; `SERVICE/id/CRC` -> its address."""
     CLIENTS = "clients.map"
     """Prefixes of the client addresses that a service allows."""
     STATE = "state.map"
@@ -23,6 +27,7 @@ class IngressFiles:
 
     config: str = "/etc/ingress"
     run: str = "/run/ingress"
+    translator: str = "/run/translator"
 
     def table(self, table: Table) -> str:
         return f"{self.config}/{table}"
@@ -52,12 +57,43 @@ class IngressFiles:
     def metrics_socket(self) -> str:
         return f"{self.run}/metrics.sock"
 
+    @property
+    def progress_filter(self) -> str:
+        return f"{self.config}/progress.lua"
+
+    @property
+    def progress_socket(self) -> str:
+        return f"{self.run}/progress.sock"
+
+    @property
+    def http_socket(self) -> str:
+        return f"{self.translator}/http.sock"
+
+    @property
+    def native_socket(self) -> str:
+        return f"{self.translator}/native.sock"
+
+    @property
+    def directory(self) -> str:
+        return f"{self.translator}/replicas.json"
+
 
 CERTIFICATE_FOLDER = "/etc/ingress-tls"
 FILLED = "tables"
 """Key in STATE: exists once the proxy knows all services."""
 CERTIFICATE = "certificate"
 """Key in STATE: the certificate in use."""
+MIGRATIONS, DIRECT = "-migrations", "-direct"
+"""Suffixes of the first label of a host name. With the first, all clients get the same replica, and
+the native protocol is translated too. With the second, nothing is read or translated."""
+ADDRESS_HEADER = "x-byoc-address"
+"""Tells the translator which replica the proxy has chosen."""
+HELPER_QUERY = "byoc-ingress-"
+"""Prefix of the ids of the translator's own queries."""
+MAX_HEADER_BYTES = 256 * 1024
+"""For the URL and all headers of a request together."""
+NOTICED_AFTER = timedelta(seconds=20)
+"""Load balancers need this long to stop sending connections to a pod that is going to stop."""
 SERVICE = "{service}"
 """Placeholder in patterns of host names."""
 

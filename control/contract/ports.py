@@ -17,6 +17,7 @@ ACTIVATOR_PORTS_PER_SERVICE = 2
 METRICS_ENDPOINT_PORT = 9091
 """Metrics of all services, for scrapers outside the cluster."""
 INGRESS_HEALTH_PORT, INGRESS_METRICS_PORT = 8080, 9102
+TRANSLATOR_HEALTH_PORT = 9103
 
 MONITORING_PORTS = {
     "prometheus": 9090,

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import ipaddress
+import zlib
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from control.contract.ingress import Table, host_name
+from control.contract.model import Access
+from control.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOUSE_LABEL
+from control.ingress.directory import Replica
 from control.ingress.host_names import HostNames
 
 BITS_OF_A_DIGIT = 4
@@ -22,6 +26,7 @@ class RoutedService:
     """Name of the Kubernetes Service that leads to its replicas, or to the activator."""
     admitted: tuple[str, ...]
     """Beginnings of client addresses, as `admitted_by` writes them."""
+    read_only: bool = False
 
 
 def routed_service(document: Document) -> RoutedService | None:
@@ -36,6 +41,25 @@ def routed_service(document: Document) -> RoutedService | None:
         admitted=tuple(begin for cidr in allowlist for begin in admitted_by(cidr))
         if allowlist
         else ("",),
+        read_only=spec.get("access") == Access.READ_ONLY,
+    )
+
+
+def running_replica(pod: Document) -> Replica | None:
+    """From a server pod. None while it has no address, and after its server has ended for good."""
+    meta, status = pod["metadata"], pod.get("status") or {}
+    if not status.get("podIP") or status.get("phase") in ("Failed", "Succeeded"):
+        return None
+    labels, stopping = meta["labels"], "deletionTimestamp" in meta
+    conditions = {each["type"]: each["status"] for each in status.get("conditions") or ()}
+    is_admitted = labels.get(SERVING_LABEL) == "true"
+    return Replica(
+        name=meta["name"].removesuffix("-0"),
+        address=status["podIP"],
+        client_service=f"{labels[WAREHOUSE_LABEL]}-{labels[SERVICE_LABEL]}",
+        warehouse=labels[WAREHOUSE_LABEL],
+        serving=is_admitted and conditions.get("Ready") == "True" and not stopping,
+        stopping=stopping,
     )
 
 
@@ -74,3 +98,14 @@ def tables(
             for begin in service.admitted
         },
     }
+
+
+def replica_rows(replicas: Iterable[Replica]) -> dict[str, str]:
+    rows: dict[str, str] = {}
+    for replica in sorted(each for each in replicas if each.serving):
+        service, number = replica.client_service, zlib.crc32(replica.name.encode())
+        index = int(rows.get(service, 0))
+        rows[service] = str(index + 1)
+        rows[f"{service}/{index}"] = str(number)
+        rows[f"{service}/id/{number}"] = replica.address
+    return rows

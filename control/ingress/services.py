@@ -6,16 +6,20 @@ import os
 import ssl
 import threading
 from collections.abc import Generator
+from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path
 from typing import Any, TypeVar
 
 import httpx
 
-from control.contract.names import GROUP, SERVICE_LABEL, VERSION
-from control.ingress.routes import RoutedService, routed_service
+from control.contract.names import APP_LABEL, GROUP, SERVICE_LABEL, VERSION
+from control.ingress.directory import Replica
+from control.ingress.routes import RoutedService, routed_service, running_replica
 from control.object_cache.informer import Informer, Scope
 from control.object_cache.object_store import Change, ObjectStore
+from control.warehouses.manifests.parts import SERVER_APP
+from control.warehouses.manifests.service import ACTIVATOR_SELECTOR
 
 ACCOUNT = Path("/var/run/secrets/kubernetes.io/serviceaccount")
 OURS, KUBERNETES = "our Service", "Service"
@@ -30,6 +34,9 @@ class Services:
         self.routed: dict[str, RoutedService] = {}
         self.addresses: dict[str, str] = {}
         """Cluster addresses by name of the Kubernetes Service."""
+        self.asleep: dict[str, bool] = {}
+        """Kubernetes Services that lead to the activator."""
+        self.replicas: dict[str, Replica] = {}
         own = f"/apis/{GROUP}/{VERSION}/namespaces/{namespace}/services"
         plain = f"/api/v1/namespaces/{namespace}/services"
         self.informers = (
@@ -46,6 +53,13 @@ class Services:
                 http,
                 plain,
                 self.heard_address,
+            ),
+            Informer(
+                Scope(kind="Pod", namespace=namespace, labels=f"{APP_LABEL}={SERVER_APP}"),
+                ObjectStore(kind="Pod", keep=server_pod),
+                http,
+                f"/api/v1/namespaces/{namespace}/pods",
+                self.heard_pod,
             ),
         )
 
@@ -82,8 +96,28 @@ class Services:
         name = change.document["metadata"]["name"]
         address = change.document["spec"].get("clusterIP", "")
         gone = change.event == "DELETED" or address in ("", HEADLESS)
-        if change_entry(self.addresses, name, None if gone else address):
+        selector = change.document["spec"].get("selector") or {}
+        asleep = not gone and selector.get(APP_LABEL) == ACTIVATOR_SELECTOR[APP_LABEL]
+        moved = change_entry(self.addresses, name, None if gone else address)
+        if change_entry(self.asleep, name, asleep or None) or moved:
             self.changed.set()
+
+    def heard_pod(self, change: Change) -> None:
+        found = None if change.event == "DELETED" else running_replica(change.document)
+        if change_entry(self.replicas, change.document["metadata"]["name"], found):
+            self.changed.set()
+
+    def all_replicas(self) -> list[Replica]:
+        """A service gives its clients to the activator before its replicas stop."""
+        read_only = {each.client_service for each in list(self.routed.values()) if each.read_only}
+        return sorted(
+            replace(
+                each,
+                serving=each.serving and each.client_service not in self.asleep,
+                read_only=each.client_service in read_only,
+            )
+            for each in list(self.replicas.values())
+        )
 
 
 def change_entry(entries: dict[str, T], name: str, value: T | None) -> bool:
@@ -98,13 +132,21 @@ def change_entry(entries: dict[str, T], name: str, value: T | None) -> bool:
 
 
 def ours(document: Document) -> Document:
-    spec = {key: document["spec"].get(key) for key in ("warehouse", "allowlist")}
+    spec = {key: document["spec"].get(key) for key in ("warehouse", "allowlist", "access")}
     return {"metadata": kept_metadata(document), "spec": spec}
 
 
 def kubernetes(document: Document) -> Document:
-    address = document["spec"].get("clusterIP", "")
-    return {"metadata": kept_metadata(document), "spec": {"clusterIP": address}}
+    spec = {key: document["spec"].get(key, "") for key in ("clusterIP", "selector")}
+    return {"metadata": kept_metadata(document), "spec": spec}
+
+
+def server_pod(document: Document) -> Document:
+    status = document.get("status") or {}
+    return {
+        "metadata": kept_metadata(document) | {"labels": document["metadata"]["labels"]},
+        "status": {key: status.get(key) for key in ("podIP", "phase", "conditions")},
+    }
 
 
 def kept_metadata(document: Document) -> Document:

@@ -13,9 +13,10 @@ import structlog
 
 from control.contract.ingress import CERTIFICATE, FILLED, Table
 from control.ingress.certificate import expiry, read_certificate
+from control.ingress.directory import write_directory
 from control.ingress.host_names import HostNames
 from control.ingress.metrics import Metrics
-from control.ingress.routes import Tables, tables
+from control.ingress.routes import Tables, replica_rows, tables
 from control.ingress.runtime_api import ProxyError, RefusedError, RuntimeApi
 from control.ingress.services import Services
 from control.object_cache.informer import SILENT_FOR
@@ -68,7 +69,9 @@ class Updater:
 
     def compute(self) -> tuple[Tables, str]:
         services, addresses = list(self.services.routed.values()), dict(self.services.addresses)
-        found = tables(services, addresses, self.names)
+        replicas = self.services.all_replicas()
+        write_directory(Path(self.proxy.files.directory), replicas)
+        found = tables(services, addresses, self.names) | {Table.REPLICAS: replica_rows(replicas)}
         return found, hashlib.sha256(repr(found).encode()).hexdigest()[:16]
 
     def update_tables(self, state: dict[str, str]) -> None:

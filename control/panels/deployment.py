@@ -177,7 +177,7 @@ DEPLOYMENT = Board(
                 Line(
                     name="clients",
                     expression="sum by (proxy)"
-                    ' (haproxy_frontend_current_sessions{proxy!~"health|metrics"})',
+                    ' (haproxy_frontend_current_sessions{proxy!~"health|metrics|progress"})',
                     by="proxy",
                 ),
             ),

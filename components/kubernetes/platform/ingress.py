@@ -1,7 +1,7 @@
 """The ingress terminates TLS and routes clients to services by host name.
 
-Each pod has the proxy and a program that updates it. Both are the same for one service and for
-thousands.
+Each pod has the proxy, a program that updates it, and one that translates schema statements. They
+are the same for one service and for thousands.
 """
 
 import json
@@ -23,7 +23,6 @@ from components.kubernetes.platform.metrics_endpoint import create_metrics_endpo
 from components.kubernetes.platform.proxy_config import (
     ENTRANCES,
     LONGEST_DRAIN,
-    NOTICED_AFTER,
     FixedRoute,
     ProxyConfig,
 )
@@ -36,8 +35,13 @@ from components.kubernetes.volumes import (
 )
 from components.kubernetes.workload import Children, Metrics, Workload
 from components.kubernetes.workloads import create_deployment, create_service_account
-from control.contract.ingress import CERTIFICATE_FOLDER, IngressFiles, Table
-from control.contract.ports import INGRESS_HEALTH_PORT, INGRESS_METRICS_PORT, METRICS_ENDPOINT_PORT
+from control.contract.ingress import CERTIFICATE_FOLDER, NOTICED_AFTER, IngressFiles
+from control.contract.ports import (
+    INGRESS_HEALTH_PORT,
+    INGRESS_METRICS_PORT,
+    METRICS_ENDPOINT_PORT,
+    TRANSLATOR_HEALTH_PORT,
+)
 
 APP = "ingress"
 CONFIG = "ingress-proxy"
@@ -63,6 +67,16 @@ INGRESS_RIGHTS = (
         reasons={
             "list": "reads the cluster addresses of the services",
             "watch": "learns the address of a new service immediately",
+        },
+        namespaces=(Namespace.CLICKHOUSE,),
+    ),
+    Right(
+        feature="routes",
+        group="",
+        resource="pods",
+        reasons={
+            "list": "reads the addresses of the replicas, to keep each session on one of them",
+            "watch": "sees immediately when a replica starts or stops serving",
         },
         namespaces=(Namespace.CLICKHOUSE,),
     ),
@@ -103,19 +117,13 @@ def create_ingress(
 
 
 def config_files(deployment: Deployment, args: IngressArgs) -> dict[str, pulumi.Input[str]]:
-    """The tables and the list of certificates are empty: the proxy only needs their names."""
     balancers = deployment.cloud.load_balancers
     proxy = ProxyConfig(files=FILES, proxy_protocol_from=balancers.proxy_protocol_from)
     names = {
         "patterns": args.host_patterns,
         "fixed": {host: route.service for route in args.routes for host in route.hosts},
     }
-    texts = {
-        FILES.proxy_config: proxy.render(),
-        FILES.host_names: json.dumps(names, sort_keys=True),
-        FILES.certificate_list: "",
-        **{FILES.table(table): "" for table in Table},
-    }
+    texts = proxy.files_by_path() | {FILES.host_names: json.dumps(names, sort_keys=True)}
     return {path.rpartition("/")[2]: text for path, text in texts.items()}
 
 
@@ -149,10 +157,15 @@ def ingress_workload(
         service_account=ServiceAccount.INGRESS,
         uid=CONTROL_UID,
         priority=Priority.CONTROL,
-        containers=(proxy_container(deployment), updater_container(deployment)),
+        containers=(
+            proxy_container(deployment),
+            updater_container(deployment),
+            translator_container(deployment),
+        ),
         volumes=(
             config_map_volume("config", CONFIG),
             scratch_volume("run", size_mib=1),
+            scratch_volume("translator", size_mib=8),
             secret_volume("certificate", args.tls_secret, optional=True),
             account_token_volume("token"),
         ),
@@ -177,6 +190,7 @@ def proxy_container(deployment: Deployment) -> Container:
         mounts=(
             Mount(volume="config", path=FILES.config),
             Mount(volume="run", path=FILES.run, read_only=False),
+            Mount(volume="translator", path=FILES.translator, read_only=False),
         ),
         readiness=Probe(path="/ping", port="health", period_seconds=5),
         liveness=Probe(path="/alive", port="health", period_seconds=20),
@@ -195,9 +209,25 @@ def updater_container(deployment: Deployment) -> Container:
         mounts=(
             Mount(volume="config", path=FILES.config),
             Mount(volume="run", path=FILES.run, read_only=False),
+            Mount(volume="translator", path=FILES.translator, read_only=False),
             Mount(volume="certificate", path=CERTIFICATE_FOLDER),
             Mount(volume="token", path=TOKEN_FOLDER),
         ),
         readiness=Probe(path="/healthz", port="metrics"),
         liveness=Probe(path="/healthz", port="metrics", period_seconds=20),
+    )
+
+
+def translator_container(deployment: Deployment) -> Container:
+    """It parses what clients send, so it has neither credentials nor the proxy's runtime socket."""
+    return Container(
+        name="translator",
+        image=image(deployment, ImageName.CONTROL),
+        command=("python", "-m", "control.ingress.translator"),
+        args=(f"--address=$({LISTEN_ADDRESS})",),
+        compute=Compute(cpu="50m", cpu_limit="1", memory="192Mi"),
+        ports={"translator": TRANSLATOR_HEALTH_PORT},
+        mounts=(Mount(volume="translator", path=FILES.translator, read_only=False),),
+        readiness=Probe(path="/healthz", port="translator", period_seconds=5),
+        liveness=Probe(path="/healthz", port="translator", period_seconds=20),
     )

@@ -3,8 +3,19 @@
 
 from dataclasses import dataclass, field
 from datetime import timedelta
+from pathlib import Path
 
-from control.contract.ingress import FILLED, IngressFiles, Table
+from components.kubernetes.platform.proxy_routing import choose_replica, destination, http_rules
+from control.contract.ingress import (
+    ADDRESS_HEADER,
+    DIRECT,
+    FILLED,
+    MAX_HEADER_BYTES,
+    MIGRATIONS,
+    NOTICED_AFTER,
+    IngressFiles,
+    Table,
+)
 from control.contract.ports import (
     HTTP_PORT,
     HTTPS_PORT,
@@ -15,9 +26,21 @@ from control.contract.ports import (
 
 MOST_CONNECTIONS = 8_000
 """Each uses two file descriptors, and 22 to 55 KiB of memory."""
+MAX_BUFFERS = 1_200
+"""A transfer holds a few while its receiver is slow. Further ones wait, so that the proxy stays
+within its memory."""
 THREADS = 2
-NOTICED_AFTER = timedelta(seconds=20)
-"""Load balancers need this long to stop sending connections to a pod that is going to stop."""
+RESPONSE_HEADERS = (
+    *("Content-Type", "Content-Encoding", "Content-Length", "Transfer-Encoding", "Keep-Alive"),
+    *(
+        f"X-ClickHouse-{name}"
+        for name in (
+            *("Exception-Code", "Exception-Tag", "Format", "Progress", "Query-Id"),
+            *("Server-Display-Name", "Summary", "Timezone"),
+        )
+    ),
+)
+"""Scripts look for them in this spelling, and HAProxy would write them in lower case."""
 LONGEST_DRAIN = timedelta(minutes=9)
 """Running queries may finish. EKS gives up on a node that is not empty after 15 minutes."""
 
@@ -63,31 +86,80 @@ class ProxyConfig:
         )
         return "\n".join(parts)
 
+    def files_by_path(self) -> dict[str, str]:
+        """The tables and the list of certificates are empty: the proxy only needs their names."""
+        return {
+            self.files.proxy_config: self.render(),
+            self.files.progress_filter: Path(__file__).with_name("progress.lua").read_text(),
+            self.files.certificate_list: "",
+            **{self.files.table(table): "" for table in Table},
+        }
+
     def frontend(self, entrance: Entrance) -> str:
-        files = self.files
+        """A service's own name wins over a name with a suffix."""
+        files, hosts = self.files, self.files.table(Table.HOSTS)
         header = ""
         if self.proxy_protocol_from:
             networks = " ".join(self.proxy_protocol_from)
             header = f"\n    tcp-request connection expect-proxy layer4 if {{ src {networks} }}"
+        with_suffix = "".join(
+            f"""\
+    tcp-request session set-var(sess.suffix) str({suffix}) \
+if !known {{ ssl_fc_sni -i -m reg ^[^.]+{suffix}[.] }}
+    tcp-request session set-var(sess.service) \
+'ssl_fc_sni,lower,regsub("{suffix}[.]",.),map_str({hosts})' if !known
+"""
+            for suffix in (MIGRATIONS, DIRECT)
+        )
         return f"""\
 frontend {entrance.name}
     bind "${{LISTEN_ADDRESS}}:{entrance.port}" ssl crt-list {files.certificate_list} \
 strict-sni{entrance.options}{header}
-    tcp-request session set-var(sess.service) ssl_fc_sni,lower,map_str({files.table(Table.HOSTS)})
+    acl known var(sess.service) -m found
+    acl admitted var(sess.client),map_beg({files.table(Table.CLIENTS)}) -m found
+    acl for_migrations var(sess.suffix) -m str -- {MIGRATIONS}
+    acl direct var(sess.suffix) -m str -- {DIRECT}
+    acl placed var(txn.address) -m found
+    tcp-request session set-var(sess.service) ssl_fc_sni,lower,map_str({hosts})
+{with_suffix}\
     tcp-request session set-var-fmt(sess.client) \
 "%[var(sess.service)]/%[src,hex,length]/%[src,hex]"
     tcp-request session set-var(sess.port) int({entrance.target})
-    acl known var(sess.service) -m found
-    acl admitted var(sess.client),map_beg({files.table(Table.CLIENTS)}) -m found
-{self.metrics_rule(entrance)}{refusals(entrance)}
+{self.https_rules() if entrance.target == HTTP_PORT else native_rules(files)}\
     default_backend services
 """
 
-    def metrics_rule(self, entrance: Entrance) -> str:
-        """A service with the same name keeps it."""
-        if self.metrics is None or entrance.target != HTTP_PORT:
-            return ""
-        return f"    use_backend metrics if !known {{ ssl_fc_sni -i {self.metrics.host} }}\n"
+    def https_rules(self) -> str:
+        """Refused clients get the reason. The log has the first request of each connection."""
+        metrics = ""
+        if self.metrics is not None:  # a service with the same name keeps it
+            metrics = f"    use_backend metrics if !known {{ ssl_fc_sni -i {self.metrics.host} }}\n"
+        return f"""\
+    timeout client 24h
+    option h1-case-adjust-bogus-client
+    tcp-request content switch-mode http if known admitted !direct
+    http-request set-log-level silent unless {{ http_first_req }}
+    http-request allow if !known || !admitted
+{http_rules(self.files)}{metrics}\
+    use_backend unknown if !known
+    use_backend refused if !admitted
+    use_backend services if direct
+    use_backend http-translator if translated
+    use_backend replicas-for-http-1.0 if HTTP_1.0
+    use_backend replicas-with-progress if wants_progress
+    use_backend replicas if known
+"""
+
+
+def native_rules(files: IngressFiles) -> str:
+    phase = "tcp-request content"
+    return f"""\
+    {phase} reject if !known or !admitted
+    {phase} accept if !for_migrations
+    {phase} set-var(txn.draw) var(sess.service),crc32(1)
+{choose_replica(files, phase, "!placed")}{destination(files, phase)}\
+    use_backend native-translator if for_migrations
+"""
 
 
 def metrics_backend(route: FixedRoute) -> str:
@@ -97,15 +169,9 @@ backend metrics
 """
 
 
-def refusals(entrance: Entrance) -> str:
-    """HTTP clients get the reason."""
-    if entrance.target == HTTP_PORT:
-        return "    use_backend unknown if !known\n    use_backend refused if !admitted"
-    return "    tcp-request content reject if !known or !admitted"
-
-
 def global_part(files: IngressFiles) -> str:
     """Without `hard-stop-after`, one idle connection would keep a stopped proxy alive forever."""
+    spellings = "".join(f"    h1-case-adjust {name.lower()} {name}\n" for name in RESPONSE_HEADERS)
     return f"""\
 global
     log stdout format raw local0 info
@@ -119,6 +185,14 @@ global
     .else
     nbthread {THREADS}
     .endif
+    tune.bufsize {MAX_HEADER_BYTES + 16_384}
+    tune.buffers.limit {MAX_BUFFERS}
+    tune.http.maxhdr 2048
+    .if version_atleast(3.1)
+    tune.lua.bool-sample-conversion normal
+    .endif
+    lua-load-per-thread {files.progress_filter}
+{spellings}\
     ssl-default-bind-options ssl-min-ver TLSv1.2
     grace {NOTICED_AFTER.seconds}s
     hard-stop-after {LONGEST_DRAIN.seconds}s
@@ -137,7 +211,7 @@ LOGGED = {
     "end": '"%ts"',
 }
 CONNECTION_LOG = ", ".join(f'"{name}": {value}' for name, value in LOGGED.items())
-"""The proxy does not read what it forwards, so no password or query can get into its log."""
+"""No URL, header or body is logged, so no password or query can get into the log."""
 
 DEFAULTS = f"""\
 defaults
@@ -149,7 +223,8 @@ defaults
     timeout connect 10s
     timeout client 30s
     timeout server 30s
-    timeout http-request 10s
+    timeout http-request 60s
+    timeout http-keep-alive 300s
     timeout tunnel 24h
     timeout client-fin 60s
     # Finds dead peers, and keeps load balancers from closing connections that seem idle:
@@ -172,6 +247,45 @@ backend services
     tcp-request content set-dst var(sess.service),map_str_ip({files.table(Table.ADDRESSES)})
     tcp-request content set-dst-port var(sess.port)
     server service 0.0.0.0:0
+
+backend replicas
+    mode http
+    timeout server 24h
+    http-reuse never
+    server replica 0.0.0.0:0
+
+# ClickHouse sends these clients no length, so only closing the connection ends a response.
+backend replicas-for-http-1.0
+    mode http
+    timeout server 24h
+    option http-server-close
+    server replica 0.0.0.0:0
+
+backend sessions
+    stick-table type binary len 20 size 200k expire 1h store gpt0
+
+backend replicas-with-progress
+    mode http
+    timeout server 24h
+    http-reuse never
+    server progress unix@{files.progress_socket} send-proxy
+
+listen progress
+    bind unix@{files.progress_socket} mode 600 accept-proxy
+    tcp-request content set-log-level silent
+    timeout client 24h
+    timeout server 24h
+    filter lua.progress
+    server replica 0.0.0.0:0
+
+backend http-translator
+    mode http
+    timeout server 24h
+    http-request set-header {ADDRESS_HEADER} %[var(txn.address)]
+    server translator unix@{files.http_socket}
+
+backend native-translator
+    server translator unix@{files.native_socket} send-proxy
 
 backend unknown
     mode http

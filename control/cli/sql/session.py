@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import uuid
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
@@ -10,8 +11,9 @@ from control.cli.errors import CliError
 from control.cli.output import say
 from control.cli.sql.request import Request, send
 from control.cli.sql.statements import Rows, Statement
-from control.operations.sql.databases import everywhere
-from control.operations.sql.table_engines import NEEDS_REPLICATION, with_replicated_engine
+from control.sql.databases import everywhere
+from control.sql.refusals import SCHEMA_VERBS, Form, next_form
+from control.sql.statement import first_word
 
 if TYPE_CHECKING:
     import httpx
@@ -75,18 +77,23 @@ def send_all(
 
 
 def send_replicating(client: httpx.Client, target: Target, request: Request) -> None:
-    """Retries with a replicated table engine if the database requires one."""
-    replicated = with_replicated_engine(request.statement)
-    if replicated is None:
+    """Sends a schema statement again, in another form, if a Replicated database refuses it. Its
+    session stays open for that, and expires later."""
+    if first_word(request.statement) not in SCHEMA_VERBS:
         send(client, target, request)
         return
     still_open = {key: value for key, value in request.parameters.items() if key != "close_session"}
-    try:
-        send(client, target, replace(request, parameters=still_open))
-    except CliError as error:
-        if NEEDS_REPLICATION not in error.problem:
-            raise
-        send(client, target, replace(request, statement=replicated))
+    form: Form | None = Form(request.statement)
+    while form:
+        parameters = {**still_open, **form.settings}
+        try:
+            send(client, target, replace(request, statement=form.text, parameters=parameters))
+            return
+        except CliError as error:
+            code = re.match(r"Code: (\d+)", error.problem)
+            form = next_form(form, code[1]) if code else None
+            if form is None:
+                raise
 
 
 def place(statements: list[Statement], number: int) -> str:

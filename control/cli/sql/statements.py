@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import Enum, auto
 
 from control.cli.sql.insert import RowsPlace, rows_place
-from control.operations.sql.lexer import SEMICOLON, TokenKind, semicolon, tokens
+from control.sql.lexer import SEMICOLON, TokenKind, semicolon, tokens
 
 ENDED = re.compile(rb";|[ \t\f]+;[ \t\f]*(?=\r?\n|\Z)")
 """A semicolon after the format name, where rows would start."""

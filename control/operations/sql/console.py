@@ -23,12 +23,12 @@ from control.operations.sql.target import (
     find_target,
     kept_password,
 )
+from control.sql.refusals import EXCEPTION_CODE
 from control.warehouses.server.passwords import OPERATOR_USER
 from control.warehouses.server.statements import identifier, literal
 from control.warehouses.server.users import PRIVATE_NETWORKS
 
 AUTHENTICATION_FAILED = "516"
-EXCEPTION_CODE = "X-ClickHouse-Exception-Code"
 
 
 class ConsoleRole(StrEnum):

@@ -21,7 +21,6 @@ from starlette.requests import ClientDisconnect
 from control.operations.cluster import Cluster
 from control.operations.service_view import service_view
 from control.operations.sql.console import Console, ConsoleRole, find_console
-from control.operations.sql.databases import everywhere
 from control.server.api.access import Access, plane_of, unlimited_access
 from control.server.api.bodies import Body, described
 from control.server.api.problems import ApiError, Problem
@@ -32,6 +31,7 @@ from control.server.database.tables.organization import ActorKind
 from control.server.database.tables.query_endpoint import QueryEndpoint
 from control.server.identity.permissions import Permission
 from control.server.services.service_state import ServiceState, signs_in, state_of
+from control.sql.databases import everywhere
 
 RUN = "/service/{service_id}/run"
 WAKE = "wake-service"

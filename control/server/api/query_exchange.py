@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TypeVar
 from urllib.parse import urlencode
@@ -18,11 +18,11 @@ from starlette.types import Message, Receive, Scope, Send
 
 from control.operations.cluster import Cluster
 from control.operations.errors import OperationError
-from control.operations.sql.console import EXCEPTION_CODE, Console, post
-from control.operations.sql.table_engines import NEEDS_REPLICATION, with_replicated_engine
+from control.operations.sql.console import Console, post
 from control.operations.sql.target import Target, client_for
 from control.server.api.problems import ApiError, Problem, translated
 from control.server.api.responses import failure
+from control.sql.refusals import EXCEPTION_CODE, Form, next_form
 
 MOST_QUERIES = 200
 """Concurrent queries in each server process. Additional ones wait."""
@@ -128,17 +128,25 @@ class QueryResponse(Response):
         self._found = cluster, console = self.find()
         self._client = client = console.connect(cluster)
         if self.query.rows:
-            return self.ask(client, console.target, self.rows())
-        answer = self.ask(client, console.target, self.query.sql)
-        replicated = None if answer.is_success else with_replicated_engine(self.query.sql)
-        if replicated and NEEDS_REPLICATION.encode() in answer.read():
-            return self.ask(client, console.target, replicated)
-        return answer
+            return self.ask(client, console.target, self.rows(), {})
+        form = Form(self.query.sql)
+        while True:
+            answer = self.ask(client, console.target, form.text, form.settings)
+            following = next_form(form, answer.headers.get(EXCEPTION_CODE, ""))
+            if following is None:
+                return answer
+            answer.read()  # frees the connection
+            form = following
 
     def ask(
-        self, client: httpx.Client, target: Target, body: bytes | Iterator[bytes]
+        self,
+        client: httpx.Client,
+        target: Target,
+        body: bytes | Iterator[bytes],
+        settings: Mapping[str, str],
     ) -> httpx.Response:
         parameters = ENDS_WITH_CLIENT | self.query.parameters | {"query_id": self.query.query_id}
+        parameters.update(settings)
         request = client.build_request(
             "POST",
             f"{target.base}?{urlencode(parameters)}",

@@ -17,7 +17,7 @@ from control.warehouses.backups.storage import allowed_disks
 from control.warehouses.keeper.config import keeper_hosts
 from control.warehouses.manifests.parts import LISTEN_ADDRESS
 from control.warehouses.server.data_keys import KEYS_FILE, KEYS_FOLDER
-from control.warehouses.server.shared_database import TABLE_SETTINGS, known_to
+from control.warehouses.server.shared_database import DATABASE_SETTINGS, TABLE_SETTINGS, known_to
 from control.warehouses.server.storage_profiles import POLICY, PROFILES, storage_configuration
 from control.warehouses.server.xml_document import FromEnv, Node, xml_document
 
@@ -144,7 +144,6 @@ def coordination(warehouse: Warehouse, service: Service, rid: str) -> Mapping[st
         },
         "workload_zookeeper_path": "/clickhouse/workload/definitions.sql",
         "keeper_map_path_prefix": "/clickhouse/keeper_map",
-        "database_replicated": {"collection_name": AUTHENTICATION},
     }
 
 
@@ -157,7 +156,7 @@ def users(warehouse: Warehouse) -> Mapping[str, Node]:
             "replicated": {"zookeeper_path": "/clickhouse/access"},
         },
         "default_profile": "default",
-        "system_profile": "internal",
+        "system_profile": "background",
         "default_database": "default",
         "custom_settings_prefixes": "SQL_",
         "access_control_improvements": {
@@ -216,7 +215,8 @@ def tables(
         "storage_policy": POLICY,
         "old_parts_lifetime": int(MERGED_PARTS_KEPT.total_seconds()),
     }
-    settings |= known_to(server_image(deployment, warehouse, service), TABLE_SETTINGS)
+    image = server_image(deployment, warehouse, service)
+    settings |= known_to(image, TABLE_SETTINGS)
     settings |= dict(PROFILES[warehouse.profile].merge_tree)
     if service.read_only:
         settings |= {"always_fetch_merged_part": 1, "replicated_can_become_leader": 0}
@@ -227,6 +227,8 @@ def tables(
         "format_schema_path": "/var/lib/clickhouse/format_schemas/",
         "storage_configuration": storage_configuration(deployment, warehouse, rid),
         "merge_tree": settings,
+        "database_replicated": known_to(image, DATABASE_SETTINGS)
+        | {"collection_name": AUTHENTICATION},
         "default_replica_path": "/clickhouse/tables/{uuid}/{shard}",
         "default_replica_name": "{replica}",
         "wait_dictionaries_load_at_startup": False,

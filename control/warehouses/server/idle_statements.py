@@ -2,19 +2,21 @@
 
 from datetime import timedelta
 
+from control.contract.ingress import HELPER_QUERY
+
 QUIESCE = ("SYSTEM STOP MERGES", "SYSTEM STOP VIEWS")
 RESUME = ("SYSTEM START MERGES", "SYSTEM START VIEWS")
 FLUSH = "SYSTEM FLUSH LOGS"
 
 
-# User queries only: excludes ours, those of the exporter, and those between servers.
+# User queries only: not those of the controller, the exporter, the ingress or other servers.
 ACTIVITY = """
 SELECT
     (SELECT if(count() = 0, NULL,
             dateDiff('millisecond', max(event_time_microseconds), now64(6)))
         FROM system.query_log
         WHERE event_date >= toDate(now() - @within) AND event_time >= now() - @within
-            AND type != 'QueryStart' AND is_initial_query
+            AND type != 'QueryStart' AND is_initial_query AND NOT startsWith(query_id, '@helper')
             AND user NOT IN ('', 'byoc_operator') AND user NOT LIKE '\\_%') AS quiet_ms,
     (SELECT count() FROM system.parts WHERE active AND database != 'system') AS parts,
     (SELECT count() FROM system.merges WHERE database != 'system') AS merges,
@@ -25,4 +27,5 @@ FORMAT JSONEachRow
 
 def activity(within: timedelta) -> str:
     """Uses the clock of the replica; null if there were no queries within this time."""
-    return ACTIVITY.replace("@within", f"INTERVAL {int(within.total_seconds())} SECOND")
+    interval = f"INTERVAL {int(within.total_seconds())} SECOND"
+    return ACTIVITY.replace("@within", interval).replace("@helper", HELPER_QUERY)

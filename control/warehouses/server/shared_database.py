@@ -47,6 +47,12 @@ TABLE_SETTINGS = {
     "prefer_fetch_merged_part_size_threshold": Setting(0),
 }
 
+DATABASE_SETTINGS = {
+    # Otherwise an INSERT into a Distributed table writes to every replica, and each copy is
+    # replicated again.
+    "internal_replication": Setting(1, since=(26, 3)),
+}
+
 
 def known_to(image: str, settings: Mapping[str, Setting]) -> dict[str, Node]:
     """An image whose tag is not a version counts as new."""

@@ -7,9 +7,15 @@ from collections.abc import Mapping
 
 from control.contract.model import Service, Size
 from control.contract.query_settings import own_defaults
+from control.sql.refusals import DISTRIBUTED_PROFILE
 from control.warehouses.server.passwords import DEFAULT_USER, OPERATOR_USER
 from control.warehouses.server.query_limits import query_limits
-from control.warehouses.server.shared_database import PINNED_SETTINGS, QUERY_SETTINGS, known_to
+from control.warehouses.server.shared_database import (
+    DATABASE_SETTINGS,
+    PINNED_SETTINGS,
+    QUERY_SETTINGS,
+    known_to,
+)
 from control.warehouses.server.storage_profiles import PROFILES
 from control.warehouses.server.xml_document import Node, xml_document
 
@@ -28,7 +34,7 @@ def users_config(profile: str, service: Service, image: str) -> str:
     return xml_document(
         "clickhouse",
         {
-            "profiles": profiles(profile, service, image),
+            "profiles": profiles(profile, service, image) | any_engine_profiles(image),
             "quotas": {"default": {}},
             "users": {
                 DEFAULT_USER: user("default")
@@ -49,7 +55,7 @@ def user(profile: str) -> dict[str, Node]:
     }
 
 
-def profiles(profile: str, service: Service, image: str) -> Mapping[str, Node]:
+def profiles(profile: str, service: Service, image: str) -> dict[str, Node]:
     """Read-only access applies to users, not to replication, so DDL from other services still
     arrives.
 
@@ -70,6 +76,14 @@ def profiles(profile: str, service: Service, image: str) -> Mapping[str, Node]:
         "default": people | {"allow_ddl": False, "constraints": forbidden},
         "internal": controller | {"allow_ddl": True, "constraints": allowed},
     }
+
+
+def any_engine_profiles(image: str) -> dict[str, Node]:
+    """The server counts Distributed among the unreplicated engines. A replica that joins must be
+    able to create such tables. Users may only where the server writes their rows once."""
+    allowed = {"database_replicated_allow_only_replicated_engine": False}
+    found: dict[str, Node] = {"background": {"profile": "internal", **allowed}}
+    return found | ({DISTRIBUTED_PROFILE: allowed} if known_to(image, DATABASE_SETTINGS) else {})
 
 
 def query_settings(profile: str, size: Size) -> Mapping[str, Node]:

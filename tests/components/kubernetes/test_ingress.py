@@ -181,8 +181,9 @@ def test_only_the_updater_has_the_token_and_the_certificate():
         for name, container in ingress_containers().items()
     }
     assert mounts == {
-        "haproxy": {"config", "run"},
-        "updater": {"config", "run", "certificate", "token"},
+        "haproxy": {"config", "run", "translator"},
+        "updater": {"config", "run", "certificate", "token", "translator"},
+        "translator": {"translator"},
     }
     spec = pod_spec(found(everything(), "Deployment", "ingress"))
     assert spec["automountServiceAccountToken"] is False

@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from control.cli.sql.statements import Rows, split, statements
-from control.operations.sql.lexer import tokens
+from control.sql.lexer import tokens
 
 PIECES = (
     *("'", '"', "`", "\\", "$", "$a$", "$$", "--", "//", "/*", "*/", "# ", "#!", "#", "-", "/"),

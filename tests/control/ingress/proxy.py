@@ -19,7 +19,7 @@ import psutil
 from prometheus_client import CollectorRegistry
 
 from components.kubernetes.platform.proxy_config import FixedRoute, ProxyConfig
-from control.contract.ingress import IngressFiles, Table
+from control.contract.ingress import IngressFiles
 from control.contract.ports import HTTP_PORT, INGRESS_HEALTH_PORT, TCP_PORT
 from control.ingress.host_names import HostNames
 from control.ingress.metrics import Metrics
@@ -110,11 +110,10 @@ def running_proxy(
     folder: Path, proxy_protocol_from: tuple[str, ...] = (), metrics: FixedRoute | None = None
 ) -> Iterator[Proxy]:
     """Started and without services: its first answer comes after `give`."""
-    files = IngressFiles(config=str(folder), run=str(folder))
+    files = IngressFiles(config=str(folder), run=str(folder), translator=str(folder))
     config = ProxyConfig(files=files, proxy_protocol_from=proxy_protocol_from, metrics=metrics)
-    Path(files.proxy_config).write_text(config.render())
-    for name in (files.certificate_list, *map(files.table, Table)):
-        Path(name).write_text("")
+    for path, text in config.files_by_path().items():
+        Path(path).write_text(text)
     address = free_address()
     haproxy = program("haproxy")
     env = {**os.environ, **libraries_beside(haproxy), "LISTEN_ADDRESS": address}

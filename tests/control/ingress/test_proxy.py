@@ -220,3 +220,16 @@ def test_the_metrics_of_the_proxy_can_be_read(proxy: Proxy) -> None:
     page = proxy_metrics(proxy.files.metrics_socket).decode()
     assert 'haproxy_frontend_sessions_total{proxy="https"} 1' in page
     assert 'haproxy_frontend_current_sessions{proxy="native"} 0' in page
+
+
+def test_names_with_a_suffix_obey_the_allow_list_and_yield_to_a_service(
+    proxy: Proxy, replicas: dict[str, Replica]
+) -> None:
+    assert proxy.get(f"main-private-direct.{DOMAIN}").endswith("http main")
+    assert proxy.get(f"main-migrations.{DOMAIN}").endswith("http main")
+    known = addresses(replicas) | {"lake-main-direct": replicas["reports"].address}
+    proxy.give(service("main", "10.0.0.0/8"), service("main-direct"), addresses=known)
+    assert proxy.get(f"main-direct.{DOMAIN}").endswith("http reports")
+    assert proxy.get(f"main-private-direct.{DOMAIN}").startswith("HTTP/1.1 403")
+    assert proxy.get(f"main-migrations.{DOMAIN}").startswith("HTTP/1.1 403")
+    assert native(proxy, f"main-migrations.{DOMAIN}") == ""

@@ -9,8 +9,15 @@ from typing import Any
 import pytest
 
 from control.contract.ingress import Table
+from control.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOUSE_LABEL
 from control.ingress.host_names import HostNames
-from control.ingress.routes import RoutedService, admitted_by, routed_service, tables
+from control.ingress.routes import (
+    RoutedService,
+    admitted_by,
+    routed_service,
+    running_replica,
+    tables,
+)
 
 NAMES = HostNames(
     patterns=("{service}-private.db.example.com", "{service}.db.example.com"),
@@ -84,3 +91,24 @@ def test_the_own_name_of_a_service_wins_over_the_private_name_of_another() -> No
 
 def test_the_certificate_is_used_for_all_names() -> None:
     assert NAMES.wildcards == ("*.db.example.com", "*.example.org")
+
+
+@pytest.mark.parametrize(
+    ("labels", "ready", "more", "serving"),
+    [
+        ({SERVING_LABEL: "true"}, "True", {}, True),
+        ({}, "True", {}, False),
+        ({SERVING_LABEL: "true"}, "False", {}, False),
+        ({SERVING_LABEL: "true"}, "True", {"deletionTimestamp": "2026-01-01T00:00:00Z"}, False),
+    ],
+)
+def test_a_replica_gets_clients_while_it_is_admitted_and_ready(labels, ready, more, serving):
+    labels = labels | {WAREHOUSE_LABEL: "lake", SERVICE_LABEL: "main"}
+    pod = {
+        "metadata": {"name": "lake-main-k3x9q2-0", "labels": labels, **more},
+        "status": {"podIP": "10.0.0.7", "conditions": [{"type": "Ready", "status": ready}]},
+    }
+    found = running_replica(pod)
+    assert (found.name, found.client_service) == ("lake-main-k3x9q2", "lake-main")
+    assert found.serving is serving
+    assert running_replica(pod | {"status": {}}) is None

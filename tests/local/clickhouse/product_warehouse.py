@@ -69,4 +69,6 @@ def product_warehouse(
             server.wait_until_ready()
             for statement in ("DROP DATABASE IF EXISTS default SYNC", create_default(LAKE)):
                 server.query(statement, "byoc_operator", OPERATOR_PASSWORD, database="system")
+        for server in servers.values():
+            server.query("SYSTEM SYNC DATABASE REPLICA default")
         yield servers

@@ -11,7 +11,7 @@ import pytest
 from control.controller.clickhouse.databases import SqlDatabases
 from control.controller.clickhouse.sql_client import HttpSql
 from control.controller.cluster import Login, Peer
-from control.operations.sql.databases import everywhere
+from control.sql.databases import everywhere
 from control.warehouses.backups.statements import lagging
 from control.warehouses.server.log_statements import REMOTE_SETTINGS, copy
 from tests.local.clickhouse.documents import DEFAULT_DATABASE

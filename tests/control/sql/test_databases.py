@@ -1,10 +1,10 @@
-"""Statements about databases act on all replicas, unless they say themselves where."""
+"""Statements about databases act on all replicas."""
 
 from __future__ import annotations
 
 import pytest
 
-from control.operations.sql.databases import everywhere
+from control.sql.databases import everywhere
 
 ALL = "ON CLUSTER 'all_groups.default'"
 CHANGED = {
@@ -16,11 +16,23 @@ CHANGED = {
     "DROP DATABASE {name:Identifier} SYNC": f"DROP DATABASE {{name:Identifier}} {ALL} SYNC",
     "/* a */ DROP DATABASE shop SYNC": f"/* a */ DROP DATABASE shop {ALL} SYNC",
     "DROP DATABASE IF EXISTS shop": f"DROP DATABASE IF EXISTS shop {ALL}",
+    "DROP DATABASE shop ON CLUSTER '{cluster}' SYNC": f"DROP DATABASE shop {ALL} SYNC",
+    "CREATE DATABASE engine ON CLUSTER default ENGINE=Atomic;": (
+        f"CREATE DATABASE engine {ALL} ENGINE = Replicated;"
+    ),
+    "CREATE DATABASE s ENGINE = Replicated('/p', '{shard}', '{replica}')": (
+        f"CREATE DATABASE s {ALL} ENGINE = Replicated('/p', '{{shard}}', '{{replica}}')"
+    ),
+    "CREATE DATABASE pg ENGINE = PostgreSQL(orders)": (
+        f"CREATE DATABASE pg {ALL} ENGINE = PostgreSQL(orders)"
+    ),
+    "RENAME DATABASE a TO {b:Identifier}": f"RENAME DATABASE a TO {{b:Identifier}} {ALL}",
+    "ALTER DATABASE a MODIFY COMMENT 'x'": f"ALTER DATABASE a {ALL} MODIFY COMMENT 'x'",
 }
 SAME = (
     "CREATE DATABASE shop ENGINE = Replicated('/own/path', 'shard', 'one')",
-    "CREATE DATABASE files ENGINE = Filesystem('/data')",
-    "CREATE DATABASE shop ON CLUSTER 'default' ENGINE = Replicated",
+    "CREATE DATABASE cdc ENGINE = MaterializedPostgreSQL(orders)",
+    "RENAME DATABASE a TO",
     "DROP DATABASE shop ON CLUSTER 'all_groups.default'",
     "CREATE TABLE database (n Int8) ORDER BY n",
     "SELECT 'DROP DATABASE shop'",

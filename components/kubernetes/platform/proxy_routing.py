@@ -1,0 +1,88 @@
+"""HAProxy's rules that choose a replica for each HTTP request, and recognize schema statements."""
+
+from control.contract.ingress import IngressFiles, Table
+from control.sql.refusals import SCHEMA_VERBS
+
+BLOCK_COMMENT = r"(?<comment>/\*(?:[^*/]++|(?&comment)|\*(?!/)|/(?!\*))*+\*/)"
+BLANKS = rf"(?:\s|\xef\xbb\xbf|(?:--|//|#)[^\n]*+\n|{BLOCK_COMMENT})*+"
+"""White space and comments, which nest."""
+SCHEMA_STATEMENT = rf"^{BLANKS}(?:{'|'.join(verb.decode() for verb in SCHEMA_VERBS)})\b"
+FIRST_WORD = rf"^{BLANKS}[(a-z]\w*+[^\w]"
+STATEMENT_START_BYTES = 65_536
+"""A statement is recognized if its first word is within this many bytes of the body."""
+
+
+def choose_replica(files: IngressFiles, phase: str, condition: str) -> str:
+    """Sets txn.replica from the number txn.draw. It stays unset if no replica serves."""
+    table = files.table(Table.REPLICAS)
+    return f"""\
+    {phase} set-var(txn.count) var(sess.service),map_str({table}) if {condition}
+    {phase} set-var(txn.index) var(txn.draw),mod(txn.count) if {condition}
+    {phase} set-var(txn.replica) var(sess.service),concat(/,txn.index),map_str({table}) \
+if {condition}
+    {phase} set-var(txn.address) {address_of_replica(files)} if {condition}
+"""
+
+
+def address_of_replica(files: IngressFiles) -> str:
+    return f"var(sess.service),concat(/id/,txn.replica),map_str({files.table(Table.REPLICAS)})"
+
+
+def destination(files: IngressFiles, phase: str) -> str:
+    """Without a replica, the address of the service leads to the activator."""
+    return f"""\
+    {phase} set-var(txn.address) var(sess.service),map_str({files.table(Table.ADDRESSES)}) \
+if !placed
+    {phase} set-dst var(txn.address)
+    {phase} set-dst-port var(sess.port)
+"""
+
+
+def http_rules(files: IngressFiles) -> str:
+    return sticky_replica(files) + destination(files, "http-request") + RECOGNITION
+
+
+def sticky_replica(files: IngressFiles) -> str:
+    """A session, or else a connection, keeps its replica while that serves. New sessions are placed
+    by a hash, so that all ingress pods agree."""
+    return f"""\
+    acl in_session url_param(session_id) -m len 1:
+    http-request set-var-fmt(txn.session) %[var(sess.service)]/%[url_param(session_id)] \
+if in_session
+    # The threads of dbt have a session each, and read what the others have just written.
+    http-request set-var-fmt(txn.session) %[var(sess.service)]/%[src] \
+if {{ url_param(session_id) -m beg dbt }}
+    http-request set-var(txn.session) var(sess.service) if for_migrations
+    acl sticky var(txn.session) -m found
+    http-request track-sc0 var(txn.session),sha1 table sessions if sticky
+    http-request set-var(txn.replica) sc_get_gpt0(0) if sticky
+    http-request set-var(txn.replica) var(sess.replica) if !sticky
+    http-request set-var(txn.address) {address_of_replica(files)}
+    http-request set-var(txn.draw) var(txn.session),crc32(1) if sticky !placed
+    http-request set-var(txn.draw) rand if !sticky !placed
+{choose_replica(files, "http-request", "!placed")}\
+    http-request sc-set-gpt0(0) var(txn.replica) if sticky placed
+    http-request set-var(sess.replica) var(txn.replica) if !sticky placed
+    http-request set-var(txn.waking) bool(1) if !placed
+    # The response names the replica that the activator has chosen.
+    acl woke var(txn.waking) -m found
+    http-response set-var(sess.replica) res.fhdr(X-ClickHouse-Server-Display-Name),crc32 if woke
+    http-response sc-set-gpt0(0) var(sess.replica) if woke sticky
+"""
+
+
+RECOGNITION = f"""\
+    acl in_url url_param(query) -m len 1:
+    acl has_first_word req.body -i -m reg '{FIRST_WORD}'
+    acl compressed req.hdr(content-encoding) -m found
+    acl compressed url_param(decompress) -m str 1
+    http-request wait-for-body time 24h at-least 1 if METH_POST !in_url !compressed
+    http-request wait-for-body time 24h at-least {STATEMENT_START_BYTES} \
+if METH_POST !in_url !compressed !has_first_word
+    acl schema_in_url url_param(query),url_dec(1) -i -m reg '{SCHEMA_STATEMENT}'
+    acl schema_in_body req.body -i -m reg '{SCHEMA_STATEMENT}'
+    http-request set-var(txn.translated) bool(1) \
+if METH_POST schema_in_url || METH_POST !in_url !compressed schema_in_body
+    acl translated var(txn.translated) -m found
+    acl wants_progress url_param(send_progress_in_http_headers) -i -m str 1 true
+"""

@@ -1,0 +1,4 @@
+"""Runs the schema statements and mutations of clients, so that they hold on the whole warehouse.
+
+It has no credentials of its own: every query that it sends runs as the client's user.
+"""

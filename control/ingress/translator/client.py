@@ -1,0 +1,140 @@
+"""Sends queries to replicas over HTTP, as the user who sent a statement."""
+
+from __future__ import annotations
+
+import json
+import uuid
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+from urllib.parse import urlencode
+
+import httpx
+
+from control.contract.ingress import HELPER_QUERY
+from control.contract.ports import HTTP_PORT
+from control.sql.refusals import EXCEPTION_CODE, Form
+
+Pairs = Sequence[tuple[bytes, bytes]]
+DISPLAY_NAME = "X-ClickHouse-Server-Display-Name"
+LOGIN_HEADERS = (b"authorization", b"x-clickhouse-user", b"x-clickhouse-key", b"x-clickhouse-quota")
+LOGIN_PARAMETERS = (b"user", b"password", b"quota_key", b"role")
+SESSION_HEADERS = (b"x-clickhouse-database",)
+SESSION_PARAMETERS = (b"database", b"session_id", b"session_timeout", b"session_check")
+TIMEOUTS = httpx.Timeout(None, connect=5).as_dict()
+NETWORK_ERROR = "210"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Answer:
+    status: int
+    headers: httpx.Headers
+    body: bytes
+    """As the server sent it, possibly compressed."""
+
+    @property
+    def ok(self) -> bool:
+        return self.status == httpx.codes.OK and not self.code
+
+    @property
+    def code(self) -> str:
+        return str(self.headers.get(EXCEPTION_CODE, ""))
+
+    @property
+    def text(self) -> str:
+        return self.body.decode(errors="replace").strip()
+
+
+class StatementError(Exception):
+    """The client gets this answer."""
+
+    def __init__(self, answer: Answer) -> None:
+        super().__init__(answer.code)
+        self.answer = answer
+
+
+def refusal(code: str, message: str, status: int = httpx.codes.BAD_REQUEST) -> StatementError:
+    """In the format of the server's errors, which clients parse."""
+    headers = httpx.Headers({EXCEPTION_CODE: code, "Content-Type": "text/plain; charset=UTF-8"})
+    body = f"Code: {code}. DB::Exception: {message}\n".encode()
+    return StatementError(Answer(status=status, headers=headers, body=body))
+
+
+@dataclass(kw_only=True)
+class Client:
+    transport: httpx.AsyncBaseTransport
+    address: str
+    """Of the client's replica. While the service sleeps, it is that of the service."""
+    headers: Pairs
+    """Names are in lower case."""
+    parameters: Pairs
+    attachment: bytes | None = None
+    """A request body that is not the statement, such as external tables."""
+    replica: str = field(default="", init=False)
+    """Name of the replica that answered."""
+
+    @property
+    def query_parameters(self) -> Pairs:
+        return [pair for pair in self.parameters if pair[0].startswith(b"param_")]
+
+    async def run(self, form: Form) -> Answer:
+        """The client's own statement, with all its headers and parameters."""
+        chosen = {name.encode(): value.encode() for name, value in form.settings.items()}
+        chosen[b"wait_end_of_query"] = b"1"  # so that the status and the headers show each error
+        parameters = [pair for pair in self.parameters if pair[0] not in chosen] + [*chosen.items()]
+        if self.attachment is None:
+            answer = await self.post(self.address, self.headers, parameters, form.text)
+        else:
+            parameters.append((b"query", form.text))
+            answer = await self.post(self.address, self.headers, parameters, self.attachment)
+        self.replica = answer.headers.get(DISPLAY_NAME, self.replica)
+        return answer
+
+    async def rows(self, query: bytes) -> list[dict[str, Any]]:
+        """Our query in the client's session, with its query parameters."""
+        headers = only(self.headers, LOGIN_HEADERS + SESSION_HEADERS)
+        parameters = only(self.parameters, LOGIN_PARAMETERS + SESSION_PARAMETERS)
+        parameters += self.query_parameters
+        body = query + b" FORMAT JSONEachRow"
+        answer = await self.post(self.address, headers, [*parameters, helper_id()], body)
+        if not answer.ok:
+            raise StatementError(answer)
+        self.replica = answer.headers.get(DISPLAY_NAME, self.replica)
+        return [json.loads(line) for line in answer.text.split("\n") if line]
+
+    async def ask(self, address: str, query: str, settings: Mapping[str, int]) -> Answer:
+        """Our query on any replica, outside of the client's session."""
+        parameters = [*only(self.parameters, LOGIN_PARAMETERS), *self.query_parameters, helper_id()]
+        parameters += [(name.encode(), b"%d" % value) for name, value in settings.items()]
+        headers = only(self.headers, LOGIN_HEADERS)
+        return await self.post(address, headers, parameters, query.encode())
+
+    async def post(self, address: str, headers: Pairs, parameters: Pairs, body: bytes) -> Answer:
+        request = httpx.Request(
+            "POST",
+            httpx.URL(scheme="http", host=address, port=HTTP_PORT),
+            headers=headers,
+            content=body,
+            extensions={"target": f"/?{urlencode(parameters)}".encode(), "timeout": TIMEOUTS},
+        )
+        try:
+            response = await self.transport.handle_async_request(request)
+            content = b"".join([chunk async for chunk in response.aiter_raw()])
+        except httpx.HTTPError as error:
+            message = f"The connection to the replica at {address} failed ({type(error).__name__})."
+            return refusal(NETWORK_ERROR, message, httpx.codes.BAD_GATEWAY).answer
+        return Answer(status=response.status_code, headers=response.headers, body=content)
+
+
+def new_transport() -> httpx.AsyncBaseTransport:
+    """Keeps no connections: a stopping server would wait for them."""
+    limits = httpx.Limits(max_connections=None, max_keepalive_connections=0)
+    return httpx.AsyncHTTPTransport(limits=limits, verify=False)  # it speaks no TLS
+
+
+def only(pairs: Pairs, names: Sequence[bytes]) -> list[tuple[bytes, bytes]]:
+    return [pair for pair in pairs if pair[0] in names]
+
+
+def helper_id() -> tuple[bytes, bytes]:
+    return b"query_id", f"{HELPER_QUERY}{uuid.uuid4()}".encode()

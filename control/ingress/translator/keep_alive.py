@@ -1,0 +1,20 @@
+"""Keeps clients from timing out while a statement runs."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Coroutine
+from typing import Any
+
+from control.ingress.translator.client import Answer
+
+
+async def with_keep_alive(
+    work: Coroutine[Any, Any, Answer], client: asyncio.StreamWriter, sign: bytes, period_s: float
+) -> Answer:
+    """The statement runs to its end even if the client leaves, as on a server."""
+    task = asyncio.ensure_future(work)
+    while not (await asyncio.wait([task], timeout=period_s))[0]:
+        if not client.is_closing():
+            client.write(sign)
+    return task.result()

@@ -1,0 +1,176 @@
+"""Makes other replicas catch up with the client's replica."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+
+from control.ingress.directory import Directory, Replica
+from control.ingress.translator.client import NETWORK_ERROR, Answer, Client, StatementError, refusal
+from control.sql.mutations import names_in
+from control.sql.statement import Statement
+from control.warehouses.server.statements import identifier, literal
+
+SYNC_TIMEOUT_S = 120
+MERGES_TIMEOUT_S = 5
+DATABASE_TIMEOUT_S = 30
+RETRY_S = 0.25
+UNKNOWN_TABLE, UNKNOWN_DATABASE, TIMEOUT_EXCEEDED = "60", "81", "159"
+NOT_READY = (NETWORK_ERROR, UNKNOWN_TABLE, UNKNOWN_DATABASE, "236", "242", "667", "999")
+"""Errors of a replica that is starting or joining: also aborted, read-only, not initialized, and
+no connection to Keeper."""
+MAX_NAME_BYTES = 255
+
+TABLES = """
+SELECT database, name, toString(uuid) AS id, startsWith(engine, 'Replicated') AS replicated,
+    if(replicated, '', create_table_query) AS definition,
+    database IN (SELECT name FROM system.databases WHERE engine = 'Replicated') AS shared
+FROM system.tables
+WHERE (database = currentDatabase() OR database IN {databases}) AND {names}
+    AND database NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA')
+"""
+DATABASES = """
+SELECT name FROM system.databases
+WHERE engine = 'Replicated' AND (name = currentDatabase() OR name IN {databases})
+"""
+MUTATIONS = "SELECT count() FROM system.mutations WHERE (database, table, is_done) = ({}, {}, 0)"
+
+
+@dataclass(frozen=True, kw_only=True, order=True)
+class Table:
+    database: str
+    name: str
+    shared: bool
+    """Its database is on all replicas."""
+
+    def __str__(self) -> str:
+        return f"{identifier(self.database)}.{identifier(self.name)}"
+
+
+async def sync_sources(client: Client, directory: Directory, statement: Statement) -> None:
+    """Returns when all replicas that run mutations have the rows of the tables that the statement
+    may read. Raises StatementError otherwise. Sleeping and stopped replicas fetch the result."""
+    tables = await find_sources(client, statement)
+    own = await find_replica(client, directory)
+    deadline_s = time.monotonic() + SYNC_TIMEOUT_S
+    synced: set[Replica] = set()
+    while True:
+        left = [r for r in directory.warehouse_of(own) if not r.read_only and r not in synced]
+        if not left:
+            return
+        problems = await asyncio.gather(*(sync(client, r, tables, deadline_s) for r in left))
+        for replica, problem in zip(left, problems, strict=True):
+            if problem is None or (replica.stopping and problem.code == NETWORK_ERROR):
+                synced.add(replica)
+            elif problem.code not in NOT_READY or time.monotonic() > deadline_s:
+                reason = problem.text.partition("DB::Exception: ")[2] or problem.text
+                raise refusal(
+                    problem.code,
+                    "The mutation was not started. All replicas must first have the rows that its"
+                    f" subqueries read, and replica {replica.name} could not be synced: {reason}",
+                    problem.status,
+                )
+        if not synced.issuperset(left):
+            await asyncio.sleep(RETRY_S)
+
+
+async def find_sources(client: Client, statement: Statement) -> Sequence[Table]:
+    """Replicated tables that the statement names, also through views. One too many is harmless."""
+    names = names_in(statement) | parameter_names(client)
+    while True:
+        merges = not names.isdisjoint((b"merge", b"Merge"))  # it matches names with a pattern
+        chosen = "1" if merges else f"name IN {listed(names)}"
+        rows = await client.rows(TABLES.format(databases=listed(names), names=chosen).encode())
+        known = len(names)
+        for row in rows:
+            if not row["replicated"]:
+                names |= names_in(Statement.parse(row["definition"].encode()))
+                names.add(f".inner_id.{row['id']}".encode())
+        if len(names) == known:
+            return [
+                Table(database=row["database"], name=row["name"], shared=bool(row["shared"]))
+                for row in rows
+                if row["replicated"]
+            ]
+
+
+async def find_replica(client: Client, directory: Directory) -> Replica:
+    """The one that has just answered. The file may be a moment behind."""
+    for _ in range(40):
+        if found := directory.find(client.replica):
+            return found
+        await asyncio.sleep(RETRY_S)
+    raise refusal(NETWORK_ERROR, f"The ingress does not know replica {client.replica} yet.", 503)
+
+
+async def sync(
+    client: Client, replica: Replica, tables: Sequence[Table], deadline_s: float
+) -> Answer | None:
+    """The first error, if there is one."""
+    for table in tables:
+        answer = await sync_table(client, replica.address, table, deadline_s)
+        is_absent = not table.shared and answer.code in (UNKNOWN_TABLE, UNKNOWN_DATABASE)
+        if not answer.ok and not is_absent:
+            return answer
+    return None
+
+
+async def sync_table(client: Client, address: str, table: Table, deadline_s: float) -> Answer:
+    """Merges of a large table can take hours, so it waits for them only briefly. Inserts and
+    earlier mutations are always awaited."""
+    statement = f"SYSTEM SYNC REPLICA {table}"
+    answer = await client.ask(address, statement, {"receive_timeout": MERGES_TIMEOUT_S})
+    if answer.code != TIMEOUT_EXCEEDED:
+        return answer
+    pending = MUTATIONS.format(literal(table.database), literal(table.name))
+    mutations = await client.ask(address, pending, {})
+    mode = " LIGHTWEIGHT" if mutations.ok and mutations.text == "0" else ""
+    left_s = max(int(deadline_s - time.monotonic()), 1)
+    return await client.ask(address, statement + mode, {"receive_timeout": left_s})
+
+
+async def sync_schema(client: Client, directory: Directory, statement: Statement) -> None:
+    """The server waits only for the replicas of the client's service. The statement has succeeded,
+    so an error here is not reported: that replica applies it later."""
+    others = others_serving(client, directory)
+    if not others:
+        return
+    names = listed(names_in(statement) | parameter_names(client))
+    patience = {"receive_timeout": SYNC_TIMEOUT_S}
+    try:
+        databases = await client.rows(DATABASES.format(databases=names).encode())
+    except StatementError:
+        return
+    for row in databases:
+        query = f"SYSTEM SYNC DATABASE REPLICA {identifier(row['name'])}"
+        await asyncio.gather(*(client.ask(each.address, query, patience) for each in others))
+
+
+async def await_database(
+    client: Client, directory: Directory, name: bytes, *, exists: bool
+) -> None:
+    """ON CLUSTER does not wait for a replica that has not run such a statement before."""
+    query, outdated = f"EXISTS DATABASE {name.decode(errors='replace')}", str(int(not exists))
+    deadline_s = time.monotonic() + DATABASE_TIMEOUT_S
+    for replica in others_serving(client, directory):
+        while time.monotonic() < deadline_s:
+            if (await client.ask(replica.address, query, {})).text != outdated:
+                break
+            await asyncio.sleep(RETRY_S)
+
+
+def others_serving(client: Client, directory: Directory) -> Sequence[Replica]:
+    own = directory.find(client.replica)
+    return [r for r in directory.warehouse_of(own) if r.serving and r != own] if own else ()
+
+
+def parameter_names(client: Client) -> set[bytes]:
+    """Values of query parameters, such as {table:Identifier}."""
+    return {part for _, value in client.query_parameters for part in (value, *value.split(b"."))}
+
+
+def listed(names: Collection[bytes]) -> str:
+    texts = [name.decode(errors="replace") for name in names if len(name) <= MAX_NAME_BYTES]
+    return f"({', '.join(map(literal, ['', *sorted(texts)]))})"

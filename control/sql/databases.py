@@ -1,0 +1,89 @@
+"""Rewrites database statements to run on all replicas of a warehouse.
+
+A plain `CREATE DATABASE` creates the database only on the replica that answers.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from control.sql.statement import Statement, first_word
+
+EVERYWHERE = b" ON CLUSTER 'all_groups.default'"
+REPLICATED = b" ENGINE = Replicated"
+VERBS = (b"CREATE", b"DROP", b"RENAME", b"ALTER")
+CONDITIONS = ((b"IF", b"NOT", b"EXISTS"), (b"IF", b"EXISTS"), ())
+ORDINARY_ENGINES = (b"Atomic", b"Ordinary", b"Shared")
+ONE_REPLICA_ENGINES = (b"Memory", b"Lazy", b"MaterializedPostgreSQL")
+"""Copies of such a database would not share their tables, or would compete for one source."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class DatabaseStatement:
+    statement: Statement
+    """Without `ON CLUSTER`."""
+    verb: bytes
+    name: range
+    """Its tokens. There are several in a query parameter, such as {name:Identifier}."""
+
+    @property
+    def name_text(self) -> bytes:
+        return self.statement.source(self.name.start, self.name.stop)
+
+    @property
+    def new_name(self) -> range:
+        """In `RENAME DATABASE name TO new_name`."""
+        return range(self.name.stop + 1, self.statement.after(self.name.stop + 1))
+
+    @property
+    def outcome(self) -> bytes:
+        """The name of the database that exists afterwards, unless it is dropped."""
+        name = self.new_name if self.verb == b"RENAME" else self.name
+        return self.statement.source(name.start, name.stop)
+
+    def if_exists(self) -> bytes:
+        return self.statement.replace(2, self.name.start, b" IF EXISTS").text
+
+
+def database_statement(text: bytes) -> DatabaseStatement | None:
+    verb = first_word(text)
+    if verb not in VERBS:
+        return None
+    statement = Statement.parse(text).without_cluster()
+    first = 2 + next(len(each) for each in CONDITIONS if statement.has_words(2, *each))
+    if not statement.has_words(1, b"DATABASE") or not statement.text_at(first):
+        return None
+    name = range(first, statement.after(first))
+    return DatabaseStatement(statement=statement, verb=verb, name=name)
+
+
+def everywhere(text: bytes) -> bytes:
+    """Any cluster that the statement names is replaced: the only one is the warehouse."""
+    found = database_statement(text)
+    if found is None:
+        return text
+    statement: Statement | None = found.statement
+    end = found.name.stop
+    if found.verb == b"CREATE":
+        statement = with_shared_engine(found.statement, end)
+    elif found.verb == b"RENAME":
+        end = found.new_name.stop
+    if statement is None or end > len(statement.tokens):
+        return text
+    return statement.replace(end, end, EVERYWHERE).text
+
+
+def with_shared_engine(statement: Statement, name_end: int) -> Statement | None:
+    """None for a database that is meant for one replica."""
+    clause = statement.engine()
+    if statement.has_words(name_end, b"UUID"):
+        return None
+    if not clause:
+        return statement.replace(name_end, name_end, REPLICATED)
+    engine = statement.text_at(clause.stop - 1)
+    if engine in ORDINARY_ENGINES:
+        return statement.replace(clause.start, clause.stop, REPLICATED)
+    end = statement.after(clause.stop) if statement.text_at(clause.stop) == b"(" else clause.stop
+    arguments = [each.text for each in statement.tokens[clause.stop + 1 : end - 1]][::2]
+    names_replica = engine == b"Replicated" and any(b"{" not in each for each in arguments[2:])
+    return None if names_replica or engine in ONE_REPLICA_ENGINES else statement

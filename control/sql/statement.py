@@ -1,0 +1,94 @@
+"""One SQL statement as a list of tokens, with the edits that translations need."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from control.sql.lexer import Token, TokenKind, tokens
+
+DEPTH = {b"(": 1, b"[": 1, b"{": 1, b")": -1, b"]": -1, b"}": -1}
+ESCAPE = re.compile(rb"\\(.)|([`\"'])\2", re.DOTALL)
+
+
+@dataclass(frozen=True)
+class Statement:
+    text: bytes
+    tokens: tuple[Token, ...]
+    """Without blanks and comments."""
+
+    @staticmethod
+    def parse(text: bytes) -> Statement:
+        return Statement(text, tuple(significant(text)))
+
+    def has_words(self, at: int, *words: bytes) -> bool:
+        return tuple(each.word for each in self.tokens[at : at + len(words)]) == words
+
+    def text_at(self, index: int) -> bytes:
+        """Empty past the end."""
+        return self.tokens[index].text if index < len(self.tokens) else b""
+
+    def outermost(self) -> Iterator[int]:
+        """Indexes of the tokens outside of all brackets."""
+        depth = 0
+        for index, token in enumerate(self.tokens):
+            depth += DEPTH.get(token.text, 0)
+            if not depth:
+                yield index
+
+    def after(self, index: int) -> int:
+        """The index after this token, or after the brackets that it opens."""
+        if DEPTH.get(self.text_at(index)) != 1:
+            return index + 1
+        return next((each + 1 for each in self.outermost() if each > index), len(self.tokens))
+
+    def source(self, first: int, end: int) -> bytes:
+        return self.text[self.start_of(first) : self.tokens[end - 1].end]
+
+    def start_of(self, index: int) -> int:
+        return self.tokens[index].end - len(self.tokens[index].text)
+
+    def replace(self, first: int, end: int, text: bytes) -> Statement:
+        """Replaces these tokens and the blanks before them. With `first == end`, it inserts."""
+        start, stop = self.tokens[first - 1].end, self.tokens[end - 1].end
+        return Statement.parse(self.text[:start] + text + self.text[stop:])
+
+    def engine(self) -> range:
+        """The tokens of `ENGINE = Name`, without arguments; empty if there is no such clause."""
+        for index in self.outermost():
+            if self.has_words(index, b"SELECT"):
+                break
+            name = index + 1 + (self.text_at(index + 1) == b"=")
+            if self.has_words(index, b"ENGINE") and not self.is_name(index):
+                return range(index, min(name + 1, len(self.tokens)))
+        return range(0)
+
+    def is_name(self, index: int) -> bool:
+        """Whether a keyword is used as the name of a table or a database here."""
+        before = self.text_at(index - 1).upper()
+        return before in (b"TABLE", b"VIEW", b"DATABASE", b"EXISTS", b"AS", b"TO", b".")
+
+    def without_cluster(self) -> Statement:
+        for index in self.outermost():
+            if self.has_words(index, b"SELECT"):
+                break
+            if self.has_words(index, b"ON", b"CLUSTER") and self.text_at(index + 2):
+                return self.replace(index, self.after(index + 2), b"")
+        return self
+
+
+def significant(text: bytes) -> Iterator[Token]:
+    return (each for each in tokens(text) if each.kind is not TokenKind.BLANK)
+
+
+def first_word(text: bytes) -> bytes:
+    """Reads no further, so it is cheap for an INSERT with many rows."""
+    return next((each.word for each in significant(text)), b"")
+
+
+def unquoted(text: bytes) -> bytes:
+    """The content of a quoted name or string; other text is returned unchanged."""
+    if text[:1] not in (b"`", b'"', b"'"):
+        return text
+    return ESCAPE.sub(lambda found: found[1] or found[2], text[1:-1])
