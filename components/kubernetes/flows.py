@@ -145,6 +145,12 @@ FLOWS = (
         tcp(9363),
         "Checks that Keeper members are in sync before adding or removing one.",
     ),
+    flow(
+        CONTROLLER,
+        KEEPERS,
+        tcp(9181),
+        "Copies users and other definitions, and recovers a Keeper that lost its data.",
+    ),
     flow(CONTROLLER, PROMETHEUS, PROMETHEUS_HTTP, "Load of services, for autoscaling.", M),
     flow(CONTROLLER, Network.POD_IDENTITY, CREDENTIALS, "Credentials for the two rows below."),
     flow(

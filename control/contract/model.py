@@ -10,6 +10,7 @@ from control.scaling.upgrading import Channel, Images, Release, Window
 from control.warehouses.backups.backup import BackupPlan
 from control.warehouses.backups.restore import Restore, RestoreFrom
 from control.warehouses.keeper.ensemble import Ensemble, first_members
+from control.warehouses.keeper.recovery import Recovery, trouble_message
 from control.warehouses.lifecycle.idle_state import Requests
 from control.warehouses.server.cloud import ServerCloud
 
@@ -167,6 +168,9 @@ class Warehouse:
     keeper: KeeperSize = field(default_factory=KeeperSize)
     recorded: Ensemble = field(default_factory=Ensemble)
     """Recorded Keeper members; empty before the first record."""
+    keeper_data_lost: bool = False
+    recovery_request: str = ""
+    recovery: Recovery | None = None
     volume: Volume = field(default_factory=Volume)
     retention: Retention = Retention.RETAIN
     encryption: Encryption | None = None
@@ -190,6 +194,19 @@ class Warehouse:
     @property
     def keeper_name(self) -> str:
         return f"{self.name}-keeper"
+
+    @property
+    def keeper_copy_name(self) -> str:
+        """The Secret with the copy of the users and other definitions in Keeper."""
+        return f"{self.name}-keeper-copy"
+
+    @property
+    def recovering(self) -> bool:
+        return self.recovery is not None and self.recovery.active
+
+    @property
+    def keeper_trouble(self) -> str:
+        return trouble_message(self.name, self.recovery, lost=self.keeper_data_lost)
 
     @property
     def ensemble(self) -> Ensemble:

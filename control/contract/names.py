@@ -52,6 +52,9 @@ WAKE, SLEEP = f"{GROUP}/wake", f"{GROUP}/sleep"
 ACTIVATE = f"{GROUP}/activate"
 """Such a request to a restored warehouse: turn on the objects that are inactive."""
 
+RECOVER_KEEPER = f"{GROUP}/recover-keeper"
+"""A request to a warehouse, of the same kind."""
+
 FINALIZER = f"{GROUP}/removal"
 MANAGER = "clickhouse-byoc-controller"
 

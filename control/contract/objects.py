@@ -26,11 +26,12 @@ from control.contract.model import (
 )
 from control.contract.moments import moment_from as moment_from
 from control.contract.moments import moment_text as moment_text
-from control.contract.names import ACTIVATE, FINALIZER, SLEEP, WAKE
+from control.contract.names import ACTIVATE, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
 from control.scaling.upgrading import Channel, Images, Release, Window
 from control.warehouses.backups.backup_record import plan_from
 from control.warehouses.backups.restore_record import recorded_restore, restore_from_section
 from control.warehouses.keeper.ensemble import ensemble_from
+from control.warehouses.keeper.recovery import recovery_from
 from control.warehouses.lifecycle.idle_state import Requests
 from control.warehouses.lifecycle.scaling_settings import WEEKDAYS, schedule_text
 from control.warehouses.server.cloud import ServerCloud
@@ -67,6 +68,9 @@ def warehouse_from(document: Document) -> Warehouse:
             image=keeper.get("image", ""),
         ),
         recorded=ensemble_from(((status.get("keeper") or {}).get("ensemble")) or ()),
+        keeper_data_lost=(status.get("keeper") or {}).get("dataLost", False),
+        recovery_request=(meta.get("annotations") or {}).get(RECOVER_KEEPER, ""),
+        recovery=recovery_from(status.get("recovery")),
         volume=Volume(size_gib=volume["sizeGib"], storage_class=volume["storageClass"]),
         retention=Retention(spec["dataRetention"]),
         encryption=encryption_from(spec.get("encryption"), document.get("status") or {}),

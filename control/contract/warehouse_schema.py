@@ -25,6 +25,7 @@ from control.contract.schema_parts import (
 )
 from control.scaling.upgrading import WINDOW_HOURS
 from control.warehouses.keeper.ensemble import Standing
+from control.warehouses.keeper.recovery import RecoveryPhase
 from control.warehouses.server.data_keys import MOST_DATA_KEYS
 
 VERSION_PATTERN = r"^[0-9]+\.[0-9]+(\.[0-9]+){0,2}(-[a-z0-9.]+)?$"
@@ -251,6 +252,23 @@ BACKUPS_STATUS = record(
     },
 )
 
+RECOVERY_STATUS = record(
+    "The last recovery from a Keeper that lost its data.",
+    {
+        "request": text("Value of the annotation that requested it."),
+        "phase": choice("Current phase.", [phase.value for phase in RecoveryPhase]),
+        "startedAt": moment("Start time."),
+        "message": text("What it waits for, or why it was refused."),
+        "notes": {
+            "type": "array",
+            "description": "What is lost, or left for you to do.",
+            "items": {"type": "string"},
+        },
+        "renumberedAt": moment("Start time of the last recovery that registered the tables."),
+    },
+    required=["request", "phase", "startedAt"],
+)
+
 STATUS = record(
     "Observed state of the warehouse.",
     {
@@ -279,6 +297,7 @@ STATUS = record(
                 "ready": whole("Number of voting members that are ready."),
                 "counted": whole("Number of voting members."),
                 "founded": switch("Whether all initial members have been ready at the same time."),
+                "dataLost": switch("Whether too few members have their data for a majority."),
                 "summary": text("Number of ready, voting and target members."),
                 "image": text("Image that the members run."),
                 "ensemble": named_list(
@@ -305,6 +324,7 @@ STATUS = record(
         "since": moment("Start time of the current phase."),
         "backups": BACKUPS_STATUS,
         "restore": RESTORE_STATUS,
+        "recovery": RECOVERY_STATUS,
         "conditions": CONDITIONS,
     },
 )

@@ -28,6 +28,9 @@ from control.controller.clickhouse.databases import SqlDatabases
 from control.controller.clickhouse.paced_databases import PacedDatabases
 from control.controller.clickhouse.sql_client import HttpSql
 from control.controller.cluster import ClusterError
+from control.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
+from control.controller.keeper_recovery.replicas import ReplicaRecovery
+from control.controller.keeper_recovery.tools import RecoveryTools
 from control.controller.kubernetes.access import KubeAccess
 from control.controller.kubernetes.backups import KubeBackups
 from control.controller.kubernetes.cached_client import CachedKube, scopes
@@ -170,6 +173,11 @@ def build_world(
         clock=now,
         new_id=new_rid,
         data_keys=cloud.data_keys(now),
+        recovery=RecoveryTools(
+            definitions=KeeperDefinitions(),
+            copies=SecretCopies(kube),
+            replicas=ReplicaRecovery(sql=sql),
+        ),
         backups=BackupTools(
             objects=KubeBackups(kube, clock=now, scheme=store.scheme),
             sql=SqlBackups(sql),

@@ -7,6 +7,7 @@ from datetime import datetime
 
 from control.contract.moments import optional_moment
 from control.operations.service_view import UNKNOWN, ConditionView, Document, conditions_of
+from control.warehouses.keeper.recovery import Recovery, recovery_from
 
 NOT_HEARD = "the controller has not seen the change yet"
 
@@ -44,6 +45,8 @@ class WarehouseView:
     keeper_change: str = ""
     """The current change of the Keeper members; empty if there is none."""
     members: tuple[KeeperMemberView, ...] = ()
+    keeper_data_lost: bool = False
+    recovery: Recovery | None = None
 
     @property
     def encryption(self) -> str:
@@ -88,6 +91,8 @@ def warehouse_view(document: Document) -> WarehouseView:
         kms_keys=tuple(encryption.get("kmsKeyArns") or ()),
         created_at=optional_moment(meta.get("creationTimestamp")),
         conditions=conditions,
+        keeper_data_lost=keeper.get("dataLost", False),
+        recovery=recovery_from(status.get("recovery")),
         heard=is_heard(document),
         keeper_change=keeper_change(conditions),
         members=tuple(

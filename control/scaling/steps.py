@@ -74,6 +74,7 @@ class Reason(StrEnum):
     NOT_JOINED = "NotJoined"
     SYNCING = "Syncing"
     KEEPER_LOST = "KeeperLost"
+    KEEPER_DATA_LOST = "KeeperDataLost"
     SYNCED = "Synced"
     SOAKING = "Soaking"
     SOAK_FAILED = "SoakFailed"

@@ -11,7 +11,7 @@ from typing import Any
 
 import psutil
 from lightkube.operators import exists
-from lightkube.resources.core_v1 import Node, Pod
+from lightkube.resources.core_v1 import Node, PersistentVolumeClaim, Pod
 
 from control.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
 from control.scaling.time_limits import Limits
@@ -19,6 +19,7 @@ from tests.stack.checkout import Checkout
 from tests.stack.sql import NAMESPACE, WAREHOUSE, cell, connect, replica_addresses, service_address
 from tests.waiting import wait_for
 
+KEEPER = {"app.kubernetes.io/name": "clickhouse-keeper", WAREHOUSE_LABEL: WAREHOUSE}
 TINY = "64Mi"
 DOOMED = "reports"
 """The service whose changes fail. It has one replica, so each attempt starts only one server."""
@@ -162,9 +163,17 @@ def outages(stack: Checkout, asked: dict[str, Any] | None = None) -> dict[str, A
 
 def kill_keeper(stack: Checkout) -> None:
     """Its only member, and with it the leader."""
-    labels = {"app.kubernetes.io/name": "clickhouse-keeper", WAREHOUSE_LABEL: WAREHOUSE}
-    [pod] = stack.kube().list(Pod, namespace=NAMESPACE, labels=labels)
+    [pod] = stack.kube().list(Pod, namespace=NAMESPACE, labels=KEEPER)
     kill_servers(uid_of(pod))
+
+
+def destroy_keeper(stack: Checkout) -> None:
+    """All its members, with their volumes."""
+    kube = stack.kube()
+    for pod in list(kube.list(Pod, namespace=NAMESPACE, labels=KEEPER)):
+        assert pod.metadata and pod.metadata.name
+        kube.delete(PersistentVolumeClaim, f"data-{pod.metadata.name}", namespace=NAMESPACE)
+        kube.delete(Pod, pod.metadata.name, namespace=NAMESPACE)
 
 
 def restart_api(stack: Checkout) -> None:

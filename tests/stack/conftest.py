@@ -15,6 +15,7 @@ from tests.stack.deployed import deployed, mark_as_one_stack
 INTERRUPTIONS_S = (0.5, 2.0, 4.0)
 REPLACING = {
     "test_autoscaling.py",
+    "test_keeper_recovery.py",
     "test_life_cycle.py",
     "test_resize.py",
     "test_resize_under_faults.py",

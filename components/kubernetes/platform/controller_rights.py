@@ -114,9 +114,9 @@ CONTROLLER_RIGHTS = (
         "",
         "secrets",
         {
-            "get": "reads the password that it created, to log in",
-            "create": "stores passwords, encrypted data keys and what a restore left inactive",
-            "patch": "adds a data key, or re-encrypts the existing ones with another KMS key",
+            "get": "reads the password that it created, to log in, and its copy of SQL users",
+            "create": "stores passwords, data keys, that copy and what a restore left inactive",
+            "patch": "updates that copy, adds a data key, or re-encrypts the existing ones",
             "delete": "deletes them with the warehouse and its data",
         },
     ),

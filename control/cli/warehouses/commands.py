@@ -13,6 +13,7 @@ from control.cli.warehouses import create_delete
 from control.cli.warehouses import keys as warehouse_keys
 from control.cli.warehouses import members as warehouse_members
 from control.cli.warehouses import password as warehouse_password
+from control.cli.warehouses import recovery as warehouse_recovery
 from control.cli.warehouses import system_tables as warehouse_system_tables
 from control.cli.warehouses import upgrading as warehouse_upgrading
 from control.contract.names import NAMESPACE
@@ -89,6 +90,11 @@ def print_warehouse(view: WarehouseView, services: list[ServiceView]) -> None:
     )
     heading("Keeper")
     warehouse_members.print_members(view.members)
+    if (recovery := view.recovery) is not None:
+        heading("Recovery of Keeper")
+        print_line(f"{recovery.phase}, started {age(recovery.started_at)} ago")
+        for line in filter(None, (recovery.message, *recovery.notes)):
+            print_line(f"- {line}")
     heading("Services")
     if services:
         print_services(services)
@@ -131,6 +137,7 @@ def is_about(event: Document, warehouse: str) -> bool:
 app.command()(create_delete.create)
 app.command()(warehouse_upgrading.upgrade)
 app.command("scale-keeper")(warehouse_members.scale_keeper)
+app.command("recover-keeper")(warehouse_recovery.recover_keeper)
 app.command("rotate-key")(warehouse_keys.rotate_key)
 app.command("rotate-password")(warehouse_password.rotate_password)
 app.command()(create_delete.delete)

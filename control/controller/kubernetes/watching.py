@@ -7,6 +7,7 @@ from typing import Any
 
 from control.contract.names import (
     ACTIVATE,
+    RECOVER_KEEPER,
     SERVICE_LABEL,
     SLEEP,
     SYSTEM_NAMESPACE,
@@ -137,6 +138,7 @@ def essence(document: Document) -> object:
         asked.get(WAKE),
         asked.get(SLEEP),
         asked.get(ACTIVATE),
+        asked.get(RECOVER_KEEPER),
     )
 
 
@@ -154,6 +156,8 @@ def public_face(document: Document) -> object:
         status.get("phase"),
         keeper.get("ready"),
         keeper.get("founded"),
+        keeper.get("dataLost"),
+        (status.get("recovery") or {}).get("phase"),
         status.get("readyReplicas"),
         (status.get("restore") or {}).get("phase"),
         (status.get("restore") or {}).get("activationSeen"),

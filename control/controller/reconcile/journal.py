@@ -13,6 +13,7 @@ QUIET_ACTIONS = frozenset({Action.WAIT, Action.NOTE_PROGRESS, Action.NOTE_DATABA
 TROUBLES = frozenset(
     {
         Reason.KEEPER_LOST,
+        Reason.KEEPER_DATA_LOST,
         Reason.MEMBER_LOST,
         Reason.PARTS_NOT_PROVEN,
         Reason.IMAGE_PULL,

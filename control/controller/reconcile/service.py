@@ -18,6 +18,7 @@ from control.controller.cluster import (
     Peer,
 )
 from control.controller.data_keys import DataKeys
+from control.controller.keeper_recovery.tools import RecoveryTools
 from control.controller.parallel_queries import Ask, one_by_one
 from control.controller.reconcile.journal import Journal
 from control.controller.reconcile.keeper_reports import HttpKeeperReports, KeeperReports
@@ -71,6 +72,8 @@ class World:
     data_keys: DataKeys
     access: AccessTools
     keepers: KeeperReports = field(default_factory=HttpKeeperReports)
+    recovery: RecoveryTools | None = None
+    """None where no Keeper runs."""
     limits: Limits = field(default_factory=Limits)
     ask: Ask = one_by_one
 

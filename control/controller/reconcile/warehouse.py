@@ -9,11 +9,14 @@ from control.contract.model import Deployment, Service, Warehouse
 from control.controller.cluster import ClusterError, Key, WarehouseObservation
 from control.controller.reconcile.keeper_change import (
     LOOK_AGAIN,
+    LOOK_SOON,
     images_during_change,
     member_step,
     step_from,
     with_members,
 )
+from control.controller.reconcile.keeper_copy import COPY_EVERY, check_keeper
+from control.controller.reconcile.keeper_recovery import RecoveryPass, wants_recovery
 from control.controller.reconcile.service import NOW, World
 from control.controller.reconcile.warehouse_keys import (
     Keyring,
@@ -26,6 +29,7 @@ from control.scaling.steps import Action, Reason, State, Step
 from control.warehouses.backups.restore import RestorePhase
 from control.warehouses.backups.restore_conditions import activation_conditions
 from control.warehouses.keeper.members import MemberStep
+from control.warehouses.keeper.recovery import KeeperData
 from control.warehouses.lifecycle.status import Condition, Reported, changed, warehouse_status
 from control.warehouses.server.storage_profiles import missing_engine
 from control.warehouses.versions import next_images, upgrade_condition
@@ -45,12 +49,14 @@ def reconcile_warehouse(key: Key, world: World) -> timedelta | None:
     warehouse, reported = found
     try:
         view = observe_warehouse(warehouse, world)
-        if view.step.action in CAREFUL and world.cluster.freshen_warehouse(warehouse):
+        careful = view.step.action in CAREFUL or wants_recovery(warehouse)
+        if careful and world.cluster.freshen_warehouse(warehouse):
             found = world.cluster.warehouse(key)
             if found is None:
                 return None
             warehouse, reported = found
             view = observe_warehouse(warehouse, world)
+        view = with_keeper_data(view, world)
         report(view, reported, world)
         world.journal.step(warehouse, view.step, None)
         take(view, world)
@@ -72,6 +78,7 @@ class WarehousePass:
     members: MemberStep
     keyring: Keyring | None
     step: Step
+    copied: Condition | None = None
 
     @property
     def recorded(self) -> Warehouse:
@@ -107,6 +114,28 @@ def observe_warehouse(recorded: Warehouse, world: World) -> WarehousePass:
         step=refusal(deployment, warehouse)
         or next_warehouse_step(warehouse, observed, members, services, keyring),
     )
+
+
+def with_keeper_data(view: WarehousePass, world: World) -> WarehousePass:
+    """Copies the definitions in Keeper, or reports their loss, or works on the recovery."""
+    tools, step = world.recovery, view.step
+    check = check_keeper(view.warehouse, view.observed, tools, world.clock())
+    warehouse = replace(view.warehouse, keeper_data_lost=check.data is KeeperData.LOST)
+    if tools is not None and wants_recovery(warehouse) and not step.acts:
+        warehouse = RecoveryPass(
+            warehouse=warehouse,
+            observed=view.observed,
+            services=view.services,
+            data=check.data,
+            world=world,
+            tools=tools,
+        ).advance()
+    if warehouse.keeper_trouble and not step.acts:
+        step = step_of(Action.WAIT, Reason.KEEPER_DATA_LOST, warehouse.keeper_trouble)
+    if tools is not None:
+        soon = LOOK_SOON if warehouse.recovering else COPY_EVERY
+        step = replace(step, look_again=min(step.look_again, soon))
+    return replace(view, warehouse=warehouse, step=step, copied=check.copied)
 
 
 def current_warehouse(key: Key, world: World) -> tuple[Warehouse, Reported] | None:
@@ -222,6 +251,7 @@ def report(view: WarehousePass, reported: Reported, world: World) -> None:
         services=len(view.services),
         conditions=[
             *conditions_of(view, phase),
+            *filter(None, [view.copied]),
             *encrypted_condition(view.keyring),
             current,
         ],
@@ -248,6 +278,8 @@ def phase_of(view: WarehousePass, before: str | None) -> str:
     warehouse, reason = view.warehouse, view.step.reason
     if warehouse.deleting:
         return "Deleting"
+    if warehouse.keeper_trouble:
+        return "Degraded"
     if reason is Reason.STEADY:
         return "Ready"
     if has_majority(warehouse, view.observed) and reason is not Reason.MEMBER_LOST:
@@ -273,17 +305,11 @@ def is_resized(view: WarehousePass) -> bool:
 
 def conditions_of(view: WarehousePass, phase: str) -> list[Condition]:
     step, observed, warehouse = view.step, view.observed, view.warehouse
-    majority = has_majority(warehouse, observed)
     ready = phase in SERVING
     resized = is_resized(view)
     return [
         accepted(step),
-        Condition(
-            type="KeeperReady",
-            holds=majority,
-            reason="Majority" if majority else NOT_READY.value,
-            message=readiness_message(warehouse, observed),
-        ),
+        keeper_ready(warehouse, observed),
         Condition(
             type="KeeperSized",
             holds=not resized,
@@ -298,6 +324,17 @@ def conditions_of(view: WarehousePass, phase: str) -> list[Condition]:
         ),
         *restored(warehouse),
     ]
+
+
+def keeper_ready(warehouse: Warehouse, observed: WarehouseObservation) -> Condition:
+    trouble, majority = warehouse.keeper_trouble, has_majority(warehouse, observed)
+    reason = "Majority" if majority else NOT_READY.value
+    return Condition(
+        type="KeeperReady",
+        holds=majority and not trouble,
+        reason=Reason.KEEPER_DATA_LOST.value if trouble else reason,
+        message=trouble or readiness_message(warehouse, observed),
+    )
 
 
 def accepted(step: Step) -> Condition:

@@ -11,7 +11,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 
 from control.scaling.steps import Reason
-from control.warehouses.keeper.ensemble import Ensemble, Member, Standing
+from control.warehouses.keeper.ensemble import Ensemble, Member, Standing, first_members
 
 RESEND_AFTER = timedelta(minutes=5)
 """A configuration reaches a pod within two minutes, and is applied within seconds."""
@@ -82,12 +82,34 @@ class MemberStep:
 
 
 def next_member_step(seen: EnsembleSeen) -> MemberStep:
-    rules = (founding, leaving, joining, forgetting, dismissal, preparing, shrinking, growing)
+    rules = (
+        clearing,
+        founding,
+        leaving,
+        joining,
+        forgetting,
+        dismissal,
+        preparing,
+        shrinking,
+        growing,
+    )
     for rule in rules:
         step = rule(seen)
         if step is not None:
             return step
     return wait(seen, Reason.STEADY)
+
+
+def clearing(seen: EnsembleSeen) -> MemberStep | None:
+    """A recovery has dismissed all members. The new ones start once no old volume is left."""
+    if len(seen.ensemble.standing({Standing.DISMISSED})) < len(seen.ensemble.members):
+        return None
+    if any(look.has_pod or look.volume_ending for look in seen.members.values()):
+        return wait(seen, Reason.MEMBER_ENDING, "waiting for pods and volumes to be deleted")
+    if volumes := [number for number, look in seen.members.items() if look.has_volume]:
+        step = wait(seen, Reason.MEMBER_ENDING, f"the volume of member {volumes[0]}")
+        return replace(step, delete_volume=volumes[0])
+    return MemberStep(reason=Reason.MEMBER_MADE, ensemble=first_members(seen.wanted))
 
 
 def founding(seen: EnsembleSeen) -> MemberStep | None:

@@ -50,7 +50,8 @@ class Decision:
 def decide(seen: ServiceSeen, now: datetime) -> Decision:
     service = seen.service
     op = seen.replicas.op
-    if service.deleting:
+    recovering = seen.warehouse is not None and seen.warehouse.recovering
+    if service.deleting and (seen.primary_deleting or not recovering):
         return Decision(step=deletion(seen, now), phase=Phase.DELETING, op=op)
     begun = bool(seen.replicas.replicas)
     if not seen.verdict.accepted and not begun:
@@ -62,6 +63,9 @@ def decide(seen: ServiceSeen, now: datetime) -> Decision:
     if seen.objects_differ:
         step = guard(Action.ENSURE_OBJECTS, Reason.OBJECTS_DIFFER)
         return Decision(step=step, phase=before_objects(seen), op=op)
+    if seen.warehouse is not None and (trouble := seen.warehouse.keeper_trouble):
+        step = wait(Reason.KEEPER_DATA_LOST, trouble)
+        return Decision(step=step, phase=without_keeper(seen), op=op)
     if not seen.coordination_ready and not begun:
         step = wait(Reason.KEEPER_NOT_READY, "waiting for a majority of Keeper members")
         return Decision(step=step, phase=Phase.PENDING, op=op)
@@ -78,6 +82,14 @@ def before_objects(seen: ServiceSeen) -> Phase:
     if seen.previous is Phase.RUNNING:
         return running_phase(seen.replicas, seen.previous)
     return seen.previous or Phase.PENDING
+
+
+def without_keeper(seen: ServiceSeen) -> Phase:
+    """The recovery of the warehouse stops and starts the replicas. The service keeps whether it
+    is to run afterwards."""
+    if seen.previous in (Phase.PENDING, Phase.CREATING, Phase.IDLE, Phase.STOPPED):
+        return seen.previous
+    return Phase.DEGRADED if seen.previous else Phase.PENDING
 
 
 def resting(seen: ServiceSeen) -> Decision | None:

@@ -13,6 +13,7 @@ from control.scaling.selection import capacity
 from control.scaling.steps import Operation, Reason, State, Step
 from control.warehouses.admission import Verdict
 from control.warehouses.keeper.ensemble import ensemble_rows
+from control.warehouses.keeper.recovery import recovery_status
 from control.warehouses.lifecycle.idle_state import IdleMemory, idle_memory_from, idle_status
 from control.warehouses.lifecycle.phases import Phase
 from control.warehouses.manifests.service import endpoints
@@ -265,6 +266,7 @@ def warehouse_status(
         },
         "keeper": keeper_status(warehouse, keeper_ready, founded=keeper_founded)
         | {"image": images.keeper},
+        "recovery": recovery_status(warehouse.recovery),
         "encryption": encryption,
         "services": services,
         "credentialsSecret": warehouse.secret_name,
@@ -284,6 +286,7 @@ def keeper_status(warehouse: Warehouse, ready: Collection[int], *, founded: bool
         "counted": counted,
         "ready": able,
         "founded": founded,
+        "dataLost": warehouse.keeper_data_lost or None,
         "summary": f"{able}/{counted}{goal}",
         "ensemble": ensemble_rows(ensemble, ready),
     }

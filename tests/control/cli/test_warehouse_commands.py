@@ -16,6 +16,7 @@ from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import ConfigMap, Event, Namespace
 from lightkube.types import PatchType
 
+from control.contract.names import RECOVER_KEEPER
 from control.operations import waiting
 from control.operations.cluster import SERVICE, WAREHOUSE
 from tests.control.cli.conftest import Byoc
@@ -300,3 +301,46 @@ def test_what_cannot_be_rotated_is_said(
     answer = byoc("warehouse", "rotate-key", "lake")
     assert answer.code == 1
     assert said in answer.err
+
+
+def test_keeper_is_not_recovered_while_it_may_have_its_data(play: Play, byoc: Byoc) -> None:
+    play.make(WAREHOUSE, "lake", {})
+    answer = byoc("warehouse", "recover-keeper", "lake", "--yes")
+    assert (answer.code, "may still have the data" in answer.err) == (1, True)
+    assert recovery_request(play) is None
+
+
+def test_a_recovery_shows_its_plan_needs_consent_and_names_the_losses(
+    play: Play, byoc: Byoc
+) -> None:
+    play.make(WAREHOUSE, "lake", {})
+    keeper_said(play, sized("True", "AsWanted"), dataLost=True)
+    unasked = byoc("warehouse", "recover-keeper", "lake")
+    assert (unasked.code != 0, "KeeperMap" in unasked.err) == (True, True)
+    assert recovery_request(play) is None
+
+    def act() -> None:
+        done = {
+            "request": wait_for(lambda: recovery_request(play), within_s=20, what="the request"),
+            "phase": "Done",
+            "startedAt": "2026-01-05T12:00:00Z",
+            "notes": ["default.offsets: all rows are lost"],
+        }
+        resource: Any = WAREHOUSE.resource()
+        status = {"status": {"recovery": done}}
+        play.client.patch(
+            resource.Status, "lake", status, namespace=SPACE, patch_type=PatchType.MERGE
+        )
+
+    hand = threading.Thread(target=act)
+    hand.start()
+    answer = byoc("warehouse", "recover-keeper", "lake", "--yes").ok()
+    hand.join()
+    assert "default.offsets: all rows are lost" in answer.out
+    assert "default.offsets: all rows are lost" in byoc("warehouse", "show", "lake").ok().out
+    assert "default.offsets" in byoc("warehouse", "list", "--json").ok().out
+
+
+def recovery_request(play: Play) -> str | None:
+    document = found(play, "lake") or {}
+    return (document["metadata"].get("annotations") or {}).get(RECOVER_KEEPER)

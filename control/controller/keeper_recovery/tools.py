@@ -1,0 +1,13 @@
+"""What the controller needs to copy the definitions in Keeper, and to recover a warehouse."""
+
+from dataclasses import dataclass
+
+from control.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
+from control.controller.keeper_recovery.replicas import ReplicaRecovery
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecoveryTools:
+    definitions: KeeperDefinitions
+    copies: SecretCopies
+    replicas: ReplicaRecovery

@@ -1,0 +1,81 @@
+"""What the steps of a recovery work with: all replicas, and their progress in the new Keeper."""
+
+import hashlib
+import json
+import zlib
+from collections.abc import Collection, Mapping, Sequence
+from contextlib import AbstractContextManager
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from control.controller.clickhouse.sql_client import Row, Sql, SqlError
+from control.controller.cluster import Login, Peer
+from control.controller.keeper_recovery.keeper_client import KeeperSession, keeper_session
+from control.warehouses.keeper.recovery_statements import SCRATCH
+
+ROOT = "/byoc/recovery"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Workspace:
+    sql: Sql
+    login: Login
+    keeper_address: str
+    peers: Sequence[Peer]
+    """The current ones first."""
+    current: Collection[str]
+    """Replicas of the primary that have missed no statement."""
+    name: str
+    logs_since: datetime | None = None
+    """Parts in older rows of system.part_log had other block numbers."""
+
+    @property
+    def scratch(self) -> str:
+        """A recovery that was given up may have left the only copy of rows in its own."""
+        return f"{SCRATCH}_{digest(self.name)[:8]}"
+
+    def keeper(self) -> AbstractContextManager[KeeperSession]:
+        return keeper_session(self.keeper_address)
+
+    def rows(self, peer: Peer, statement: str) -> list[Row]:
+        return self.sql.rows(self.login, peer.address, statement)
+
+    def names(self, peer: Peer, statement: str) -> list[str]:
+        return [row["name"] for row in self.rows(peer, statement)]
+
+    def run(
+        self, peer: Peer, statement: str, settings: Mapping[str, str | int] | None = None
+    ) -> None:
+        """A statement outlives our timeout and the controller. Its id prevents a second one."""
+        named = {"query_id": f"recovery-{digest(statement.replace(self.login.password, ''))}"}
+        try:
+            self.sql.run(self.login, peer.address, statement, {**named, **(settings or {})})
+        except SqlError as error:
+            raise SqlError(without_password(str(error), self.login.password)) from None
+
+    def load(self, kind: str) -> dict[str, Any]:
+        """The stored values of this kind, by their keys."""
+        with self.keeper() as keeper:
+            nodes = keeper.read_trees([f"{ROOT}/{kind}"])
+        return dict(json.loads(zlib.decompress(data)) for data in nodes.values() if data)
+
+    def store(self, kind: str, key: str, value: object) -> None:
+        data = zlib.compress(json.dumps([key, value]).encode())
+        with self.keeper() as keeper:
+            keeper.put(f"{ROOT}/{kind}/{digest(key)}", data)
+
+    def note(self, text: str) -> None:
+        """Something that is lost, or left for the user to do."""
+        self.store("notes", text, None)
+
+
+def digest(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:24]
+
+
+def without_password(message: str, password: str) -> str:
+    """The message may have been cut off within it."""
+    message = message.replace(password, "[HIDDEN]")
+    start, quote, end = message.rpartition("'")
+    return start + quote if end and password.startswith(end) else message

@@ -1,0 +1,70 @@
+"""Find out whether Keeper still has its data, and keep the copy of its definitions up to date."""
+
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from control.contract.model import Warehouse
+from control.contract.moments import moment_text
+from control.controller.cluster import ClusterError, WarehouseObservation
+from control.controller.keeper_recovery.definitions import DefinitionsCopy
+from control.controller.keeper_recovery.tools import RecoveryTools
+from control.warehouses.keeper.ensemble import COUNTED, Standing
+from control.warehouses.keeper.recovery import KeeperData, RecoveryPhase
+from control.warehouses.lifecycle.status import Condition
+
+COPY_EVERY = timedelta(seconds=15)
+
+
+@dataclass(frozen=True, kw_only=True)
+class KeeperCheck:
+    data: KeeperData
+    copied: Condition | None = None
+
+
+def check_keeper(
+    warehouse: Warehouse, observed: WarehouseObservation, tools: RecoveryTools | None, now: datetime
+) -> KeeperCheck:
+    recovery = warehouse.recovery
+    founding = recovery is not None and recovery.phase is RecoveryPhase.FOUNDING
+    if founding or warehouse.deleting or not warehouse.ensemble.founded:
+        return KeeperCheck(data=KeeperData.UNKNOWN)
+    address = serving_address(warehouse, observed)
+    if address is None or tools is None:
+        lost = address is None and volumes_are_lost(warehouse, observed)
+        return KeeperCheck(data=KeeperData.LOST if lost else KeeperData.UNKNOWN)
+    data = KeeperData.UNKNOWN
+    try:
+        nodes, copy = tools.definitions.read(address), tools.copies.load(warehouse)
+        if nodes is None and (copy is not None or warehouse.recovering):
+            return KeeperCheck(data=KeeperData.LOST)
+        data = KeeperData.PRESENT
+        if warehouse.recovering:
+            return KeeperCheck(data=data)
+        if nodes is None:
+            tools.definitions.write(address, {})
+            nodes = tools.definitions.read(address)
+        if nodes is not None and (copy is None or copy.nodes != nodes):
+            copy = DefinitionsCopy(nodes=nodes, changed_at=now)
+            tools.copies.store(warehouse, copy)
+    except ClusterError as error:
+        return KeeperCheck(data=data, copied=copied("CopyFailed", str(error)))
+    changed = f"last changed at {moment_text(copy.changed_at)}" if copy else ""
+    return KeeperCheck(data=data, copied=copied("Copied", changed))
+
+
+def copied(reason: str, message: str) -> Condition:
+    return Condition(type="KeeperCopied", holds=reason == "Copied", reason=reason, message=message)
+
+
+def serving_address(warehouse: Warehouse, observed: WarehouseObservation) -> str | None:
+    """Of a member, if a majority is ready."""
+    counted = warehouse.ensemble.counted
+    ready = [each for number, each in observed.members.items() if number in counted and each.ready]
+    return ready[0].address if 2 * len(ready) > len(counted) else None
+
+
+def volumes_are_lost(warehouse: Warehouse, observed: WarehouseObservation) -> bool:
+    """Too few members have their data for a majority. One that is leaving may still vote."""
+    voting = warehouse.ensemble.standing({*COUNTED, Standing.LEAVING})
+    lost = sum(each.lost for number, each in observed.members.items() if number in voting)
+    return bool(voting) and 2 * lost >= len(voting)

@@ -1,0 +1,103 @@
+"""The record of a recovery from a Keeper that lost its data, and when one may start."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from enum import StrEnum
+from typing import Any
+
+from control.contract.moments import moment_from, moment_text, optional_moment, optional_text
+
+MAX_NOTES, MAX_NOTE_LENGTH = 200, 1000
+
+
+class KeeperData(StrEnum):
+    PRESENT = "Present"
+    LOST = "Lost"
+    UNKNOWN = "Unknown"
+    """Keeper does not serve, but its volumes may have the data."""
+
+
+class RecoveryPhase(StrEnum):
+    STOPPING = "StoppingServers"
+    FOUNDING = "FoundingKeeper"
+    RESTORING = "RestoringTables"
+    RESTARTING = "RestartingServers"
+    DONE = "Done"
+    REFUSED = "Refused"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Recovery:
+    request: str
+    phase: RecoveryPhase
+    started_at: datetime
+    message: str = ""
+    notes: tuple[str, ...] = ()
+    """What is lost, or left for the user to do."""
+    renumbered_at: datetime | None = None
+    """When the last finished recovery started to give parts new block numbers."""
+
+    @property
+    def active(self) -> bool:
+        return self.phase not in (RecoveryPhase.DONE, RecoveryPhase.REFUSED)
+
+
+def why_refused(data: KeeperData, profile: str) -> str:
+    """Empty if a recovery may delete the volumes of Keeper."""
+    if data is KeeperData.PRESENT:
+        return "Keeper still has its data"
+    if data is KeeperData.UNKNOWN:
+        return "Keeper does not serve, but a majority of its volumes may still have the data"
+    if profile != "replicated":
+        return (
+            f"with the storage profile {profile}, only Keeper knew which objects the replicas"
+            " share; restore a backup instead"
+        )
+    return ""
+
+
+def trouble_message(warehouse: str, recovery: Recovery | None, *, lost: bool) -> str:
+    """For the conditions of a warehouse and its services; empty if all is well."""
+    if lost and (recovery is None or recovery.phase is not RecoveryPhase.STOPPING):
+        return (
+            "Keeper has lost its data, so tables are read-only: run `byoc warehouse"
+            f" recover-keeper {warehouse}`"
+        )
+    if recovery is not None and recovery.active:
+        return f"Keeper lost its data and is being recovered: {recovery.phase}"
+    return ""
+
+
+def limited(notes: Sequence[str]) -> tuple[str, ...]:
+    """Without repetitions, and short enough for the status."""
+    unique = list(dict.fromkeys(note[:MAX_NOTE_LENGTH] for note in notes))
+    if len(unique) > MAX_NOTES:
+        unique[MAX_NOTES:] = [f"{len(unique) - MAX_NOTES} more are in the log of the controller"]
+    return tuple(unique)
+
+
+def recovery_from(status: Mapping[str, Any] | None) -> Recovery | None:
+    if not status:
+        return None
+    return Recovery(
+        request=status["request"],
+        phase=RecoveryPhase(status["phase"]),
+        started_at=moment_from(status["startedAt"]),
+        message=status.get("message", ""),
+        notes=tuple(status.get("notes", ())),
+        renumbered_at=optional_moment(status.get("renumberedAt")),
+    )
+
+
+def recovery_status(recovery: Recovery | None) -> dict[str, Any] | None:
+    if recovery is None:
+        return None
+    return {
+        "request": recovery.request,
+        "phase": recovery.phase.value,
+        "startedAt": moment_text(recovery.started_at),
+        "message": recovery.message[:MAX_NOTE_LENGTH],
+        "notes": list(recovery.notes),
+        "renumberedAt": optional_text(recovery.renumbered_at),
+    }
