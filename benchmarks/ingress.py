@@ -1,99 +1,97 @@
-"""Throughput and latency through the ingress, with TLS, against a direct connection without it."""
+"""What reading and routing each HTTP request costs, against forwarding the same TLS connection
+unread, as the name SERVICE-direct does."""
 
 from __future__ import annotations
 
+import multiprocessing
 import socket
 import tempfile
 import threading
-import time
+from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 import psutil
 
-from benchmarks.activator import BYTES, RUNS, cpu_s, request, running
-from benchmarks.activator_process import REPLICA_PORT
+from benchmarks.activator import BYTES, RUNS, cpu_s
 from benchmarks.measure import in_turn, report_ratio
-from control.contract.ports import HTTPS_PORT, NATIVE_TLS_PORT, TCP_PORT
+from control.contract.ingress import DIRECT
+from control.contract.ports import HTTP_PORT, HTTPS_PORT
+from control.ingress.directory import Replica
 from tests.control.ingress.proxy import DOMAIN, Proxy, running_proxy, service
 
 REPLICA = "127.250.0.4"
-NAME = f"main.{DOMAIN}"
 ROUND_TRIPS = 2000
-THROUGHPUT_GOAL, LATENCY_GOAL = 3.0, 3.0
+THROUGHPUT_GOAL, LATENCY_GOAL_US = 1.25, 1000
+CHUNK = b"x" * (1 << 18)
+QUERY = b"SELECT count() FROM visits WHERE day = today()"
+WAYS = {
+    "unread": (f"main{DIRECT}", ""),
+    "routed": ("main", "session_id=one"),
+    "routed, with progress": ("main", "session_id=one&send_progress_in_http_headers=1"),
+}
 
 
 def main() -> None:
-    echo = socket.create_server((REPLICA, TCP_PORT))
-    threading.Thread(target=answer, args=(echo,), daemon=True).start()
-    with (
-        tempfile.TemporaryDirectory() as folder,
-        running("replica", REPLICA, port=REPLICA_PORT, at=REPLICA),
-        running_proxy(Path(folder)) as proxy,
-    ):
+    listener = socket.create_server((REPLICA, HTTP_PORT))
+    multiprocessing.get_context("fork").Process(target=serve, args=(listener,), daemon=True).start()
+    with tempfile.TemporaryDirectory() as folder, running_proxy(Path(folder)) as proxy:
         proxy.renew(f"*.{DOMAIN}")
+        proxy.updater.services.replicas["a"] = Replica(
+            name="a", address=REPLICA, client_service="lake-main", warehouse="lake", serving=True
+        )
         proxy.give(service("main"), addresses={"lake-main": REPLICA})
         print(f"{BYTES >> 20} MiB from a replica to one client:")
-        subject, baseline = in_turn(
-            {
-                "through the ingress": lambda: fetch(proxy.connect(NAME, HTTPS_PORT)),
-                "direct": lambda: fetch(socket.create_connection((REPLICA, REPLICA_PORT))),
-            },
-            runs=RUNS,
-        )
-        report_ratio(subject, baseline, goal=THROUGHPUT_GOAL)
-        report_cpu(proxy)
-        print(f"{ROUND_TRIPS} small questions, one after the other, on one connection:")
-        subject, baseline = in_turn(
-            {
-                "through the ingress": lambda: ask(proxy.connect(NAME, NATIVE_TLS_PORT)),
-                "direct": lambda: ask(socket.create_connection((REPLICA, TCP_PORT))),
-            },
-            runs=RUNS,
-        )
-        report_ratio(subject, baseline, goal=LATENCY_GOAL)
-        for timing in (subject, baseline):
-            print(f"{timing.name:<34} {timing.median_s / ROUND_TRIPS * 1e6:8.0f} us for each")
+        runs = {name: partial(ask, proxy, name, size=BYTES, times=1) for name in WAYS}
+        baseline, *subjects = in_turn(runs, runs=RUNS)
+        for subject in subjects:
+            report_ratio(subject, baseline, goal=THROUGHPUT_GOAL)
+        for name, run in runs.items():
+            before_s = cpu_s(psutil.Process(proxy.process.pid))
+            run()
+            spent_s = cpu_s(psutil.Process(proxy.process.pid)) - before_s
+            print(f"{name:<34} {spent_s / (BYTES / 1e9):8.2f} s of the proxy's CPU for each GB")
+        print(f"{ROUND_TRIPS} small queries, one after the other, on one connection:")
+        runs = {name: partial(ask, proxy, name, size=2, times=ROUND_TRIPS) for name in WAYS}
+        baseline, *subjects = in_turn(runs, runs=RUNS)
+        print(baseline)
+        for subject in subjects:
+            more_us = (subject.median_s - baseline.median_s) / ROUND_TRIPS * 1e6
+            print(subject)
+            print(
+                f"ratio {subject.median_s / baseline.median_s:.2f},"
+                f" {more_us:.0f} us more for each (goal: at most {LATENCY_GOAL_US})"
+            )
 
 
-def report_cpu(proxy: Proxy) -> None:
-    """Other programs on the machine stretch the times above, and hardly this."""
-    process = psutil.Process(proxy.process.pid)
-    before_s, started_s = cpu_s(process), time.thread_time()
-    fetch(proxy.connect(NAME, HTTPS_PORT))
-    decrypted_s = time.thread_time()
-    fetch(socket.create_connection((REPLICA, REPLICA_PORT)))
-    spent_s = {
-        "CPU of the proxy": cpu_s(process) - before_s,
-        "CPU of the client, with TLS": decrypted_s - started_s,
-        "CPU of the client, direct": time.thread_time() - decrypted_s,
-    }
-    for name, seconds in spent_s.items():
-        print(f"{name:<34} {seconds / (BYTES / 1e9):8.2f} s for each GB")
-
-
-def fetch(connection: socket.socket) -> None:
-    with connection as client:
-        client.sendall(request())
-        left = BYTES
-        while left:
-            left -= len(client.recv(1 << 20))
-
-
-def ask(connection: socket.socket) -> None:
-    with connection as client:
+def ask(proxy: Proxy, way: str, *, size: int, times: int) -> None:
+    name, parameters = WAYS[way]
+    head = f"POST /{size}?{parameters} HTTP/1.1\r\nHost: h\r\nContent-Length: {len(QUERY)}\r\n\r\n"
+    with proxy.connect(f"{name}.{DOMAIN}", HTTPS_PORT) as client:
         client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        for _ in range(ROUND_TRIPS):
-            client.sendall(b"ping")
-            client.recv(64)
+        for _ in range(times):
+            client.sendall(head.encode() + QUERY)
+            left = size - len(client.recv(1 << 20).partition(b"\r\n\r\n")[2])
+            while left:
+                left -= len(client.recv(1 << 20))
 
 
-def answer(server: socket.socket) -> None:
+def serve(listener: socket.socket) -> None:
     while True:
-        client, _ = server.accept()
-        with client:
-            client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            while asked := client.recv(64):
-                client.sendall(asked)
+        threading.Thread(target=answer, args=(listener.accept()[0],), daemon=True).start()
+
+
+def answer(client: socket.socket) -> None:
+    """Sends as many bytes as the path says."""
+    with client, suppress(ConnectionError):
+        client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        while request := client.recv(4096):
+            while not request.endswith(QUERY):
+                request += client.recv(4096)
+            left = int(request.split(b"/")[1].partition(b"?")[0])
+            client.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % left + CHUNK[:left])
+            while (left := left - len(CHUNK)) > 0:
+                client.sendall(CHUNK[:left])
 
 
 if __name__ == "__main__":

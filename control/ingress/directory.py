@@ -17,7 +17,6 @@ class Replica:
     warehouse: str
     serving: bool
     """It is admitted and ready, so it gets clients."""
-    stopping: bool = False
     read_only: bool = False
 
 

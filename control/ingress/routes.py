@@ -59,7 +59,6 @@ def running_replica(pod: Document) -> Replica | None:
         client_service=f"{labels[WAREHOUSE_LABEL]}-{labels[SERVICE_LABEL]}",
         warehouse=labels[WAREHOUSE_LABEL],
         serving=is_admitted and conditions.get("Ready") == "True" and not stopping,
-        stopping=stopping,
     )
 
 

@@ -5,6 +5,9 @@ from __future__ import annotations
 from control.sql.lexer import TokenKind
 from control.sql.statement import Statement, unquoted
 
+SYNC_SETTINGS = ("alter_sync", "mutations_sync", "lightweight_deletes_sync")
+EVERY_REPLICA = (b"2", b"3")
+"""With these values, a statement fails while a replica sleeps, and waits for a joining one."""
 NOT_A_TABLE = (b"(", b"[", b"PARTITION")
 
 
@@ -35,3 +38,38 @@ def names_in(statement: Statement) -> set[bytes]:
             name = unquoted(token.text)
             found |= {name, *name.split(b".")}
     return found
+
+
+def with_condition(statement: Statement, condition: bytes) -> bytes:
+    """Each `WHERE x` of the mutation becomes `WHERE condition AND (x)`."""
+    outermost = list(statement.outermost())
+    text = statement.text
+    for start in reversed([index for index in outermost if statement.has_words(index, b"WHERE")]):
+        ends = (index for index in outermost if index > start + 1 and ends_clause(statement, index))
+        end = next(ends, len(statement.tokens))
+        first, last = statement.tokens[start].end, statement.tokens[end - 1].end
+        text = b"%s %s AND (%s)%s" % (text[:first], condition, text[first:last], text[last:])
+    return text
+
+
+def ends_clause(statement: Statement, index: int) -> bool:
+    """`settings` and `format` may also be columns."""
+    if statement.has_words(index, b"SETTINGS"):
+        return statement.text_at(index + 2) == b"="
+    if statement.has_words(index, b"FORMAT"):
+        is_last = statement.text_at(index + 2).upper() in (b"", b";", b"SETTINGS")
+        return is_last and statement.text_at(index + 1)[:1].isalpha()
+    return statement.text_at(index) in (b",", b";")
+
+
+def waiting_for_own_replica(statement: Statement) -> Statement:
+    """Lowers the values in a SETTINGS clause that would wait for every replica."""
+    for index in range(len(statement.tokens) - 2):
+        name, sign, value = (unquoted(statement.text_at(index + each)) for each in range(3))
+        if (
+            name.decode(errors="replace") in SYNC_SETTINGS
+            and sign == b"="
+            and value in EVERY_REPLICA
+        ):
+            statement = statement.replace(index + 2, index + 3, b" 1")
+    return statement

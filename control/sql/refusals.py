@@ -16,7 +16,7 @@ EXCEPTION_CODE = "X-ClickHouse-Exception-Code"
 UNKNOWN_STORAGE, INCORRECT_QUERY = "56", "80"
 SCHEMA_VERBS = (
     b"CREATE", b"REPLACE", b"ALTER", b"DROP", b"RENAME", b"EXCHANGE", b"ATTACH", b"DETACH",
-    b"TRUNCATE", b"DELETE",
+    b"TRUNCATE", b"DELETE", b"OPTIMIZE",
 )  # fmt: skip
 """Schema statements and mutations start with these words."""
 KINDS = (
@@ -29,6 +29,8 @@ REPLICATED_FORMS = {
     for prefix in (b"", b"Shared")
 }
 LOG_ENGINES = (b"Log", b"TinyLog", b"StripeLog")
+LIKE_A_LOG = b" ReplicatedMergeTree ORDER BY tuple() SETTINGS replicated_deduplication_window = 0"
+"""A log keeps a row that is inserted twice."""
 DISTRIBUTED_PROFILE = "distributed_tables"
 """Allows the engine Distributed. Replicas on which it would write rows twice do not have it."""
 
@@ -64,6 +66,5 @@ def with_shared_engine(form: Form) -> Form:
         return replace(form, text=form.text[:start] + REPLICATED_FORMS[engine] + form.text[end:])
     if engine in LOG_ENGINES:
         end = statement.after(clause.stop) if statement.text_at(clause.stop) == b"(" else name + 1
-        unsorted = b" ReplicatedMergeTree ORDER BY tuple()"
-        return replace(form, text=statement.replace(name, end, unsorted).text)
+        return replace(form, text=statement.replace(name, end, LIKE_A_LOG).text)
     return form

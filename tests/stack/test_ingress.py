@@ -9,6 +9,7 @@ import uuid
 from collections.abc import Iterator
 from typing import Any
 
+import httpx
 import pytest
 from lightkube.types import PatchType
 
@@ -29,7 +30,7 @@ def visitor(stack: Checkout) -> Iterator[Caller]:
     small = ("--read-only", "--replicas", "1", "--memory", "8", "--idle-after", "1440")
     stack.byoc("service", "create", NAME, "--warehouse", WAREHOUSE, *small).ok()
     endpoints = status(stack)["endpoints"]
-    (name,) = {each["host"] for each in endpoints if each["name"].startswith("ingress-")}
+    (name,) = {each["host"] for each in endpoints if each["name"] == "ingress-https"}
     authority = (stack.state_dir / "pki" / "ca.crt").read_text()
     address = resolved(name, stack.instance.kubelet_address)
     assert address, f"{name} has no address"
@@ -57,6 +58,35 @@ def test_both_protocols_answer_by_name(visitor: Caller) -> None:
     assert visitor.name.endswith(INGRESS_DOMAIN)
     assert asyncio.run(visitor.http("SELECT 40 + 2")) == "42"
     assert asyncio.run(visitor.native()) == "pong"
+
+
+def test_sessions_keep_their_replica_and_schemas_are_translated(
+    stack: Checkout, visitor: Caller
+) -> None:
+    """On the primary, which has two replicas."""
+    name = visitor.name.replace(NAME, "primary")
+    login = {"user": "default", "password": visitor.password}
+    with httpx.Client(verify=visitor.trusted, params=login, timeout=120, trust_env=False) as http:
+
+        def ask(statement: str, session: int = 0) -> str:
+            answer = http.post(
+                f"https://{visitor.address}:8443",
+                params={"session_id": f"session-{session}"},
+                content=statement,
+                extensions={"sni_hostname": name},
+            )
+            assert answer.is_success, answer.text
+            return answer.text.strip()
+
+        assert len({ask("SELECT displayName()", session) for session in range(24)}) == 2
+        ask("CREATE DATABASE outside")
+        for table in ("keys", "staged"):
+            ask(f"CREATE TABLE outside.{table} (id UInt32) ENGINE = MergeTree ORDER BY id")
+            ask(f"INSERT INTO outside.{table} SELECT * FROM numbers({len(table)})")
+        assert {ask("EXISTS outside.staged", session) for session in range(24)} == {"1"}
+        ask("DELETE FROM outside.staged WHERE id IN (SELECT id FROM outside.keys)")
+        assert ask("SELECT count() FROM outside.staged") == "2"
+        ask("DROP DATABASE outside SYNC")
 
 
 def test_a_changed_allow_list_applies_at_once(stack: Checkout, visitor: Caller) -> None:

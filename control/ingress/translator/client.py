@@ -13,6 +13,7 @@ import httpx
 
 from control.contract.ingress import HELPER_QUERY
 from control.contract.ports import HTTP_PORT
+from control.sql.mutations import SYNC_SETTINGS
 from control.sql.refusals import EXCEPTION_CODE, Form
 
 Pairs = Sequence[tuple[bytes, bytes]]
@@ -20,7 +21,14 @@ DISPLAY_NAME = "X-ClickHouse-Server-Display-Name"
 LOGIN_HEADERS = (b"authorization", b"x-clickhouse-user", b"x-clickhouse-key", b"x-clickhouse-quota")
 LOGIN_PARAMETERS = (b"user", b"password", b"quota_key", b"role")
 SESSION_HEADERS = (b"x-clickhouse-database",)
-SESSION_PARAMETERS = (b"database", b"session_id", b"session_timeout", b"session_check")
+SESSION_PARAMETERS = (
+    b"database",
+    b"session_id",
+    b"session_timeout",
+    b"session_check",
+    b"profile",
+    *map(str.encode, SYNC_SETTINGS),
+)
 TIMEOUTS = httpx.Timeout(None, connect=5).as_dict()
 NETWORK_ERROR = "210"
 

@@ -6,13 +6,20 @@ from dataclasses import replace
 
 from control.ingress.directory import Directory
 from control.ingress.translator.client import Answer, Client, StatementError, refusal
-from control.ingress.translator.syncing import await_database, sync_schema, sync_sources
+from control.ingress.translator.syncing import (
+    await_database,
+    sync_result,
+    sync_schema,
+    sync_sources,
+)
 from control.sql.databases import EVERYWHERE, DatabaseStatement, database_statement, everywhere
-from control.sql.mutations import is_mutation, reads_tables
+from control.sql.mutations import SYNC_SETTINGS, is_mutation, reads_tables, waiting_for_own_replica
 from control.sql.refusals import Form, next_form
 from control.sql.statement import Statement, unquoted
 
 BAD_ARGUMENTS, ACCESS_DENIED = "36", "497"
+TABLE_CHANGES = (b"ALTER", b"DELETE", b"TRUNCATE", b"OPTIMIZE")
+CHOSEN_SYNC = ("SELECT " + ", ".join(f"getSetting('{n}') AS {n}" for n in SYNC_SETTINGS)).encode()
 SUBQUERIES_ALLOWED = {"allow_nondeterministic_mutations": "1"}
 
 
@@ -21,13 +28,31 @@ async def execute(client: Client, directory: Directory, text: bytes) -> Answer:
     try:
         if database := database_statement(text):
             return await change_database(client, directory, database, text)
-        if is_mutation(statement):
-            return await mutate(client, directory, statement)
-        answer = await run_until_accepted(client, Form(text))
-        if answer.ok:
-            await sync_schema(client, directory, statement)
+        if statement.tokens and statement.tokens[0].word in TABLE_CHANGES:
+            return await change_table(client, directory, statement)
+        return await change_schema(client, directory, statement)
     except StatementError as error:
         return error.answer
+
+
+async def change_table(client: Client, directory: Directory, typed: Statement) -> Answer:
+    """Where the client wants to wait for every replica, it waits for the serving ones."""
+    statement = waiting_for_own_replica(typed)
+    [chosen] = await client.rows(CHOSEN_SYNC)
+    lowered = [name.encode() for name, value in chosen.items() if int(value) > 1]
+    kept = [pair for pair in client.parameters if pair[0] not in lowered]
+    client.parameters = [*kept, *((name, b"1") for name in lowered)]
+    change = mutate if is_mutation(statement) else change_schema
+    answer = await change(client, directory, statement)
+    if answer.ok and (lowered or statement != typed):
+        await sync_result(client, directory, typed)
+    return answer
+
+
+async def change_schema(client: Client, directory: Directory, statement: Statement) -> Answer:
+    answer = await run_until_accepted(client, Form(statement.text))
+    if answer.ok:
+        await sync_schema(client, directory, statement)
     return answer
 
 
@@ -60,10 +85,11 @@ async def for_all_replicas(client: Client, database: DatabaseStatement, text: by
 
 
 async def mutate(client: Client, directory: Directory, statement: Statement) -> Answer:
-    """Each replica evaluates the subqueries itself, and the first result counts for all. So all
-    must have the same rows before it starts."""
+    """Each replica evaluates the subqueries itself, and the first result counts for all. So only
+    replicas that have the client's rows may run it."""
     if reads_tables(statement):
-        await sync_sources(client, directory, statement)
+        text = await sync_sources(client, directory, statement)
+        return await run_until_accepted(client, Form(text, SUBQUERIES_ALLOWED))
     form = Form(statement.text)
     answer = await run_until_accepted(client, form)
     if answer.code == BAD_ARGUMENTS:

@@ -5,28 +5,27 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 
 from control.ingress.directory import Directory, Replica
 from control.ingress.translator.client import NETWORK_ERROR, Answer, Client, StatementError, refusal
-from control.sql.mutations import names_in
+from control.sql.mutations import names_in, with_condition
 from control.sql.statement import Statement
 from control.warehouses.server.statements import identifier, literal
 
 SYNC_TIMEOUT_S = 120
-MERGES_TIMEOUT_S = 5
+OTHERS_TIMEOUT_S = 10
+MERGES_TIMEOUT_S = 3
+CLOCK_SKEW_S = 5
 DATABASE_TIMEOUT_S = 30
 RETRY_S = 0.25
-UNKNOWN_TABLE, UNKNOWN_DATABASE, TIMEOUT_EXCEEDED = "60", "81", "159"
-NOT_READY = (NETWORK_ERROR, UNKNOWN_TABLE, UNKNOWN_DATABASE, "236", "242", "667", "999")
-"""Errors of a replica that is starting or joining: also aborted, read-only, not initialized, and
-no connection to Keeper."""
+TIMEOUT_EXCEEDED = "159"
 MAX_NAME_BYTES = 255
 
 TABLES = """
 SELECT database, name, toString(uuid) AS id, startsWith(engine, 'Replicated') AS replicated,
-    if(replicated, '', create_table_query) AS definition,
-    database IN (SELECT name FROM system.databases WHERE engine = 'Replicated') AS shared
+    if(replicated, '', create_table_query) AS definition
 FROM system.tables
 WHERE (database = currentDatabase() OR database IN {databases}) AND {names}
     AND database NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA')
@@ -35,6 +34,12 @@ DATABASES = """
 SELECT name FROM system.databases
 WHERE engine = 'Replicated' AND (name = currentDatabase() OR name IN {databases})
 """
+GUARD = (
+    "1 IN (SELECT 1 + throwIf(displayName() NOT IN {synced}"
+    " AND max(absolute_delay) > toInt64(now()) - {since},"
+    " 'This replica does not yet have the rows that the mutation reads')"
+    " FROM system.replicas WHERE (database, table) IN ({tables}))"
+)
 MUTATIONS = "SELECT count() FROM system.mutations WHERE (database, table, is_done) = ({}, {}, 0)"
 
 
@@ -42,38 +47,38 @@ MUTATIONS = "SELECT count() FROM system.mutations WHERE (database, table, is_don
 class Table:
     database: str
     name: str
-    shared: bool
-    """Its database is on all replicas."""
 
     def __str__(self) -> str:
         return f"{identifier(self.database)}.{identifier(self.name)}"
 
 
-async def sync_sources(client: Client, directory: Directory, statement: Statement) -> None:
-    """Returns when all replicas that run mutations have the rows of the tables that the statement
-    may read. Raises StatementError otherwise. Sleeping and stopped replicas fetch the result."""
+async def sync_sources(client: Client, directory: Directory, statement: Statement) -> bytes:
+    """Waits until the serving replicas have the rows of the tables that a mutation may read, and
+    returns the mutation with a guard against all others. Raises StatementError."""
     tables = await find_sources(client, statement)
     own = await find_replica(client, directory)
-    deadline_s = time.monotonic() + SYNC_TIMEOUT_S
-    synced: set[Replica] = set()
-    while True:
-        left = [r for r in directory.warehouse_of(own) if not r.read_only and r not in synced]
-        if not left:
-            return
-        problems = await asyncio.gather(*(sync(client, r, tables, deadline_s) for r in left))
-        for replica, problem in zip(left, problems, strict=True):
-            if problem is None or (replica.stopping and problem.code == NETWORK_ERROR):
-                synced.add(replica)
-            elif problem.code not in NOT_READY or time.monotonic() > deadline_s:
-                reason = problem.text.partition("DB::Exception: ")[2] or problem.text
-                raise refusal(
-                    problem.code,
-                    "The mutation was not started. All replicas must first have the rows that its"
-                    f" subqueries read, and replica {replica.name} could not be synced: {reason}",
-                    problem.status,
-                )
-        if not synced.issuperset(left):
-            await asyncio.sleep(RETRY_S)
+    others = [each for each in others_serving(client, directory) if not each.read_only]
+    started_s, deadline_s = time.time(), time.monotonic() + SYNC_TIMEOUT_S
+    problem, *problems = await asyncio.gather(
+        sync(client, own, tables, deadline_s),
+        *(sync(client, each, tables, time.monotonic() + OTHERS_TIMEOUT_S) for each in others),
+    )
+    if problem is not None:
+        reason = problem.text.partition("DB::Exception: ")[2] or problem.text
+        message = f"The mutation was not started, because its tables could not be synced: {reason}"
+        raise refusal(problem.code, message, problem.status)
+    synced = [own, *(each for each, error in zip(others, problems, strict=True) if error is None)]
+    return with_condition(statement, guard(synced, tables, started_s)) if tables else statement.text
+
+
+def guard(synced: Sequence[Replica], tables: Sequence[Table], started_s: float) -> bytes:
+    """A condition that fails on a replica that lacks rows from before the mutation, such as one
+    that is joining or waking up. That replica tries again, or fetches the result of another."""
+    return GUARD.format(
+        synced=listed([each.name.encode() for each in synced]),
+        since=int(started_s) + CLOCK_SKEW_S,
+        tables=", ".join(f"({literal(each.database)}, {literal(each.name)})" for each in tables),
+    ).encode()
 
 
 async def find_sources(client: Client, statement: Statement) -> Sequence[Table]:
@@ -90,7 +95,7 @@ async def find_sources(client: Client, statement: Statement) -> Sequence[Table]:
                 names.add(f".inner_id.{row['id']}".encode())
         if len(names) == known:
             return [
-                Table(database=row["database"], name=row["name"], shared=bool(row["shared"]))
+                Table(database=row["database"], name=row["name"])
                 for row in rows
                 if row["replicated"]
             ]
@@ -111,8 +116,7 @@ async def sync(
     """The first error, if there is one."""
     for table in tables:
         answer = await sync_table(client, replica.address, table, deadline_s)
-        is_absent = not table.shared and answer.code in (UNKNOWN_TABLE, UNKNOWN_DATABASE)
-        if not answer.ok and not is_absent:
+        if not answer.ok:
             return answer
     return None
 
@@ -146,6 +150,17 @@ async def sync_schema(client: Client, directory: Directory, statement: Statement
     for row in databases:
         query = f"SYSTEM SYNC DATABASE REPLICA {identifier(row['name'])}"
         await asyncio.gather(*(client.ask(each.address, query, patience) for each in others))
+
+
+async def sync_result(client: Client, directory: Directory, statement: Statement) -> None:
+    """After a statement has succeeded, so errors are not reported."""
+    with suppress(StatementError):
+        tables, deadline_s = (
+            await find_sources(client, statement),
+            time.monotonic() + SYNC_TIMEOUT_S,
+        )
+        others = others_serving(client, directory)
+        await asyncio.gather(*(sync(client, each, tables, deadline_s) for each in others))
 
 
 async def await_database(

@@ -1,5 +1,6 @@
 """Kubernetes objects of a service, other than its replicas."""
 
+from control.contract.ingress import MIGRATIONS
 from control.contract.model import Front, Service
 from control.contract.names import APP_LABEL, SERVING_LABEL
 from control.contract.ports import (
@@ -124,4 +125,10 @@ def endpoints(service: Service) -> list[Manifest]:
             {"name": f"ingress-{name}", "host": service.outer_host, "port": port}
             for name, port in (TLS_PORTS.items() if service.outer_host else ())
         ),
+        *([migrations_endpoint(service.outer_host)] if service.outer_host else []),
     ]
+
+
+def migrations_endpoint(outer_host: str) -> Manifest:
+    host = outer_host.replace(".", f"{MIGRATIONS}.", 1)
+    return {"name": "ingress-migrations", "host": host, "port": NATIVE_TLS_PORT}

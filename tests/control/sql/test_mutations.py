@@ -2,7 +2,7 @@
 
 import pytest
 
-from control.sql.mutations import is_mutation, names_in, reads_tables
+from control.sql.mutations import is_mutation, names_in, reads_tables, with_condition
 from control.sql.statement import Statement
 
 CASES = {
@@ -25,3 +25,18 @@ def test_a_mutation_and_its_subqueries_are_recognized(text, expected):
 def test_names_are_found_however_they_are_quoted():
     statement = Statement.parse(rb"""SELECT `a``b`, "c d".e, joinGet('f.g', 'it\'s')""")
     assert {b"a`b", b"c d", b"e", b"f", b"g", b"it's"} <= names_in(statement)
+
+
+@pytest.mark.parametrize(
+    "marked",
+    [
+        "DELETE FROM t WHERE< a OR b IN (SELECT b FROM s WHERE c, d)> -- why",
+        "ALTER TABLE t UPDATE a = 1, b = 2 WHERE< f(a, b)>, DELETE WHERE< [1, 2] = c>;",
+        "DELETE FROM t WHERE< settings = 1 AND format = x> SETTINGS mutations_sync = 2",
+        "ALTER TABLE t DELETE WHERE< a = {a:Map(String, Int8)}> FORMAT Native",
+    ],
+)
+def test_a_condition_is_added_to_each_command(marked):
+    typed = marked.replace("<", "").replace(">", "").encode()
+    sent = marked.replace("<", " g AND (").replace(">", ")").encode()
+    assert with_condition(Statement.parse(typed), b"g") == sent

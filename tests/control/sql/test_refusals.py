@@ -39,7 +39,8 @@ def test_other_statements_have_no_second_form(typed):
         (
             "CREATE TABLE t Engine=Log()",
             UNKNOWN_STORAGE,
-            "CREATE TABLE t Engine= ReplicatedMergeTree ORDER BY tuple()",
+            "CREATE TABLE t Engine= ReplicatedMergeTree ORDER BY tuple()"
+            " SETTINGS replicated_deduplication_window = 0",
         ),
         (
             "CREATE TABLE t ENGINE SharedMergeTree",

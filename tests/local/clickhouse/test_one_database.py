@@ -122,6 +122,18 @@ def test_a_schema_for_one_server_holds_everywhere_when_its_statements_return(ing
     assert on_all(servers, tables) == {"[]"}
 
 
+def test_a_repeated_insert_is_kept_where_the_manual_says_so(ingress):
+    sql = ingress.connect()
+    sql("CREATE TABLE journal (n Int8) ENGINE = Log COMMENT 'kept'")
+    sql("CREATE TABLE retried (n Int8) ENGINE = MergeTree ORDER BY n")
+    for _ in range(2):
+        sql("INSERT INTO journal VALUES (1)")
+        sql("INSERT INTO retried VALUES (1)")
+        sql("INSERT INTO retried VALUES (2)", deduplicate_insert="disable")
+    assert sql("SELECT count() FROM journal") == "2"
+    assert sql("SELECT n FROM retried ORDER BY n").split() == ["1", "2", "2"]
+
+
 def test_errors_are_the_servers_and_nothing_unreplicated_gets_through(ingress):
     sql = ingress.connect()
     for statement, error in {
@@ -215,28 +227,51 @@ def stage_rows(sql, servers, name, lagging):
 
 
 @pytest.mark.parametrize("source", ["(SELECT id FROM {}_keys)", "{}_new"])
-def test_a_mutation_waits_until_all_replicas_have_what_it_reads(ingress, servers, source):
-    """Also one that does not serve yet, and one of another service."""
+def test_a_mutation_waits_for_the_serving_replicas(ingress, servers, source):
     ingress.show(b={"serving": False})
     sql, name = ingress.connect(), f"facts{len(source)}"
-    stage_rows(sql, servers, name, lagging="bc")
+    stage_rows(sql, servers, name, lagging="c")
     with ThreadPoolExecutor() as pool:
         deleting = pool.submit(sql, f"DELETE FROM {name} WHERE id IN {source.format(name)}")
-        for rid in "bc":
-            time.sleep(0.7)
-            assert not deleting.done()
-            servers[rid].query(f"SYSTEM START FETCHES {name}_new")
+        time.sleep(1)
+        assert not deleting.done()
+        servers["c"].query(f"SYSTEM START FETCHES {name}_new")
         deleting.result()
     assert sql(f"SELECT count() FROM {name}") == "40"
     soon_on_all(servers, f"SELECT count() FROM {name}", "40")
 
 
-def test_a_mutation_fails_if_a_replica_does_not_catch_up(ingress, servers, monkeypatch):
+@pytest.mark.parametrize(
+    ("name", "mutation"),
+    [
+        ("light", "DELETE FROM {0} WHERE id IN {0}_new SETTINGS lightweight_deletes_sync = 0"),
+        ("heavy", "ALTER TABLE {0} DELETE WHERE id IN {0}_new SETTINGS mutations_sync = 0"),
+    ],
+)
+def test_a_replica_that_joins_or_wakes_cannot_run_a_mutation_without_its_rows(
+    ingress, servers, name, mutation
+):
+    """The client's replica is slow, so the others would be first."""
+    ingress.show(b={"serving": False}, c=None)
+    sql = ingress.connect()
+    stage_rows(sql, servers, name, lagging="bc")
+    sql(f"SYSTEM STOP MERGES {name}")
+    sql(mutation.format(name))
+    tried = "SELECT latest_fail_reason LIKE '%does not yet have the rows%' FROM system.mutations"
+    soon_on_all({rid: servers[rid] for rid in "bc"}, f"{tried} WHERE table = '{name}'", "1")
+    servers["b"].query(f"SYSTEM START FETCHES {name}_new")
+    soon_on_all({rid: servers[rid] for rid in "bc"}, f"SELECT count() FROM {name}", "40")
+
+
+def test_a_mutation_fails_if_its_own_replica_does_not_catch_up(ingress, servers, monkeypatch):
+    """The session has moved from the replica that took its rows."""
     monkeypatch.setattr(syncing, "SYNC_TIMEOUT_S", 1)
     monkeypatch.setattr(syncing, "MERGES_TIMEOUT_S", 1)
+    ingress.show(b={"serving": False})
     sql = ingress.connect()
-    stage_rows(sql, servers, "stuck", lagging="c")
-    with pytest.raises(QueryError, match=r"was not started.*lake-writer-c"):
+    stage_rows(sql, servers, "stuck", lagging="b")
+    ingress.show(a={"serving": False})
+    with pytest.raises(QueryError, match="was not started"):
         sql("ALTER TABLE stuck DELETE WHERE id IN (SELECT id FROM stuck_new)")
     assert sql("SELECT count() FROM system.mutations WHERE table = 'stuck'") == "0"
 
@@ -370,7 +405,13 @@ def test_a_sleeping_service_blocks_nothing_and_catches_up(ingress, servers):
     ingress.show(c=None)
     sql("DELETE FROM days WHERE id IN (SELECT id FROM days_new)")
     sql("DROP TABLE days_new SYNC")
-    sql("ALTER TABLE days ADD COLUMN note String")
+    sql("ALTER TABLE days ADD COLUMN note String SETTINGS alter_sync = 2")
+    sql("SET mutations_sync = 2, lightweight_deletes_sync = 2", session_id="strict")
+    sql("ALTER TABLE days UPDATE note = 'kept' WHERE 1", session_id="strict")
+    assert servers["a"].query("SELECT any(note) FROM days") == "kept"
+    assert servers["b"].query("SELECT any(note) FROM days") == "kept"
+    sql("DELETE FROM days WHERE id = 1000", session_id="strict")
+    sql("OPTIMIZE TABLE days FINAL", alter_sync=2)
     sql("CREATE DATABASE meanwhile")
     sql("CREATE TABLE meanwhile.t (n Int8) ENGINE = MergeTree ORDER BY n")
     sql("CREATE TABLE meanwhile.every AS meanwhile.t ENGINE = Distributed(default, meanwhile, t)")
