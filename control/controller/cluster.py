@@ -7,10 +7,12 @@ from typing import Any, Protocol
 
 from control.contract.model import Deployment, Service, Warehouse
 from control.scaling.copying import Contents, Work
-from control.scaling.replicas import Probe, ReplicaSeen
+from control.scaling.database_catalog import Catalog, Names, QueuedStatements
+from control.scaling.replicas import DatabaseChanges, Probe, ReplicaSeen
 from control.warehouses.keeper.members import MemberSeen
 from control.warehouses.lifecycle.status import Reported
 from control.warehouses.server.data_keys import DataKey
+from control.warehouses.server.inventory import Check
 
 
 class ClusterError(Exception):
@@ -59,6 +61,15 @@ class ReplicaActivity:
     """Time since its last query ended; None if it knows of none."""
     parts: int
     merges: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class Refusal:
+    """Why a database was not shared."""
+
+    why: str
+    passing: bool = False
+    """The reason ends without a user's help."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -114,6 +125,12 @@ class Cluster(Protocol):
 
     def keep_data_keys(self, warehouse: Warehouse, keys: Sequence[DataKey], version: str) -> None:
         """Replaces the keys read with this version, or fails if they have changed since."""
+        ...
+
+    def catalog(self, warehouse: Warehouse) -> Catalog: ...
+
+    def record_changes(self, warehouse: Warehouse, made: DatabaseChanges) -> None:
+        """Adds dropped and renamed databases to its catalog."""
         ...
 
     def keeper_pods(self, warehouse: Warehouse) -> int | None:
@@ -191,13 +208,24 @@ class Databases(Protocol):
         """`previous` is the time of the previous measurement."""
         ...
 
-    def names(self, login: Login, peer: Peer) -> Sequence[str]: ...
+    def names(self, login: Login, peer: Peer) -> Names:
+        """Its replicated databases."""
+        ...
 
     def join(
-        self, login: Login, warehouse: Warehouse, peer: Peer, others: Sequence[Peer]
+        self,
+        login: Login,
+        warehouse: Warehouse,
+        peer: Peer,
+        others: Sequence[Peer],
+        catalog: Catalog | None = None,
     ) -> None: ...
 
-    def leave(self, login: Login, peer: Peer) -> None: ...
+    def leave(
+        self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None
+    ) -> None:
+        """Fails unless the check holds at the last moment."""
+        ...
 
     def drop_broken_tables(self, login: Login, peer: Peer) -> None:
         """With their databases, on this replica only."""
@@ -205,30 +233,35 @@ class Databases(Protocol):
 
     def evict(self, login: Login, rid: str, survivors: Sequence[Peer]) -> None: ...
 
+    def queued(self, login: Login, peer: Peer) -> QueuedStatements: ...
+
     def dropped(
-        self, login: Login, rid: str, known: Mapping[str, str], survivors: Sequence[Peer]
+        self, login: Login, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
     ) -> Sequence[str]:
-        """Which of these databases, by name and UUID, were dropped on this replica."""
+        """The UUIDs of those that a user dropped on this replica. Fails if that is not known."""
         ...
 
-    def drop(self, login: Login, names: Sequence[str], survivors: Sequence[Peer]) -> None:
-        """On all replicas of the warehouse."""
+    def follow(self, login: Login, peer: Peer, changes: DatabaseChanges) -> None:
+        """Drops and renames databases on this replica only."""
         ...
 
     def share(
-        self, login: Login, peer: Peer, others: Sequence[Peer], names: Sequence[str]
-    ) -> Mapping[str, str]:
-        """Shares databases of one replica with the whole warehouse. Returns the reasons for those
-        that could not be shared, by name."""
+        self,
+        login: Login,
+        peer: Peer,
+        others: Sequence[Peer],
+        names: Sequence[str],
+        catalog: Catalog,
+    ) -> Mapping[str, Refusal]:
+        """Shares databases of one replica with the whole warehouse. Returns those that could not be
+        shared, by name."""
         ...
 
     def databases_left(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
         """Objects defined only on this replica, which `carry_databases` would copy."""
         ...
 
-    def carry_databases(
-        self, login: Login, warehouse: Warehouse, leaver: Peer, taker: Peer
-    ) -> None: ...
+    def carry_databases(self, login: Login, leaver: Peer, taker: Peer) -> None: ...
 
     def logs_left(self, login: Login, leaver: Peer, taker: Peer) -> int:
         """Number of statements that `carry_logs` needs to copy the system logs."""
@@ -236,9 +269,13 @@ class Databases(Protocol):
 
     def carry_logs(self, login: Login, leaver: Peer, taker: Peer) -> None: ...
 
-    def hold_all(
-        self, login: Login, rid: str, leaver: Peer | None, survivors: Sequence[Peer]
-    ) -> tuple[bool, str]: ...
+    def unaccounted(self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check) -> str:
+        """What would be lost with this replica, and how to save it; empty if nothing."""
+        ...
+
+    def missing_collections(self, login: Login, peer: Peer, source: Peer) -> str:
+        """Named collections of `source` that this replica lacks, and how to create them."""
+        ...
 
     def activity(self, login: Login, peer: Peer, within: timedelta) -> ReplicaActivity | None:
         """None if it is currently unknown."""

@@ -1,20 +1,51 @@
-"""Rules for databases that users create or drop on one replica instead of on all of them."""
+"""Rules for databases that users create, drop or rename on one replica instead of on all."""
 
-from datetime import datetime
+from datetime import datetime, timedelta
 
-from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
+from control.scaling.replicas import DatabaseChanges, ObservedReplicas, ReplicaSeen
 from control.scaling.selection import rids
 from control.scaling.steps import Action, Reason, State, Step
 
+SHORT_QUERY = timedelta(seconds=1)
+"""Sharing a database waits this long for running queries, and does not start beside longer ones."""
 
-def follow_drop(seen: ObservedReplicas, now: datetime) -> Step | None:
-    """Drop the database everywhere before its absence on one replica counts as missing data."""
-    dropping = rids(seen.replicas, lambda r: r.staying and r.dropped_databases)
-    if not dropping:
-        return None
+
+def record_changes(seen: ObservedReplicas, now: datetime) -> Step | None:
+    """Comes before any replica follows the catalog, stops, or gets a missing database again."""
+    for replica in seen.replicas:
+        if made := replica.database_plan.made:
+            return step_on(seen, replica, Action.RECORD_DATABASE_CHANGES, reason_of(made))
+    return None
+
+
+def follow_catalog(seen: ObservedReplicas, now: datetime) -> Step | None:
+    for replica in seen.replicas:
+        if due := replica.database_plan.due:
+            reason = reason_of(due)
+            drops = reason is Reason.DATABASE_DROPPED
+            action = Action.DROP_DATABASES if drops else Action.RENAME_DATABASES
+            return step_on(seen, replica, action, reason)
+    return None
+
+
+def step_on(seen: ObservedReplicas, replica: ReplicaSeen, action: Action, reason: Reason) -> Step:
     state = seen.op.state if seen.op else State.DONE
+    return Step(action=action, reason=reason, state=state, rids=(replica.rid,))
+
+
+def reason_of(changes: DatabaseChanges) -> Reason:
+    drops = any(name is None for _, name in changes)
+    return Reason.DATABASE_DROPPED if drops else Reason.DATABASE_RENAMED
+
+
+def share_before_serving(seen: ObservedReplicas, now: datetime) -> Step | None:
+    """A replica that wakes up may have an empty original of a database that is shared by now."""
+    back = [r for r in seen.replicas if r.staying and not r.serving and not r.fresh]
+    sharing = rids(back, lambda r: can_share(seen, r, now))[:1]
+    if not sharing:
+        return None
     return Step(
-        action=Action.DROP_DATABASES, reason=Reason.DATABASE_DROPPED, state=state, rids=dropping
+        action=Action.SHARE_DATABASES, reason=Reason.DATABASE_LOCAL, state=State.SYNC, rids=sharing
     )
 
 
@@ -43,7 +74,7 @@ def tidy(seen: ObservedReplicas, step: Step, now: datetime) -> Step:
     """
     staying = [r for r in seen.replicas if r.up and r.staying]
     sharing = rids(staying, lambda r: can_share(seen, r, now))[:1]
-    changed = rids(staying, has_changed)
+    changed = rids(seen.replicas, lambda r: r.database_plan.settled and r.database_plan.unrecorded)
     if step.acts or not (sharing or changed):
         return step
     if sharing:
@@ -55,16 +86,12 @@ def tidy(seen: ObservedReplicas, step: Step, now: datetime) -> Step:
 
 def can_share(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> bool:
     probe, before = replica.probe, replica.not_shared
-    if probe is None or not probe.local_databases or not probe.quiet or probe.keeper_lost:
+    if probe is None or not probe.local_databases or probe.keeper_lost or not probe.joined:
+        return False
+    brief = probe.oldest_query < SHORT_QUERY and not probe.backups
+    if not (probe.quiet or brief) or not replica.database_plan.settled:
         return False
     if before is None or set(before.databases) != set(probe.local_databases):
         return True
-    return now - before.tried_at >= seen.limits.share_again
-
-
-def has_changed(replica: ReplicaSeen) -> bool:
-    """A drop is only detected for databases that the replica is known to have had."""
-    probe = replica.probe
-    if probe is None or probe.lacks or replica.pod is not PodPhase.READY:
-        return False
-    return set(probe.databases) != set(replica.known_databases)
+    pause = seen.limits.share_soon if before.passing else seen.limits.share_again
+    return now - before.tried_at >= pause

@@ -119,7 +119,11 @@ def why_held(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Ste
 
 
 def carry(replica: ReplicaSeen, action: Action, reason: Reason) -> Step:
-    return Step(action=action, reason=reason, state=State.SYNC_OUT, rids=(replica.rid,))
+    names = ", ".join(replica.databases_left) if action is Action.CARRY_DATABASES else ""
+    message = f"replica {replica.rid}: copying the definitions of {names}" if names else ""
+    return Step(
+        action=action, reason=reason, state=State.SYNC_OUT, rids=(replica.rid,), message=message
+    )
 
 
 def sever(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Step | None:
@@ -139,6 +143,8 @@ def sever(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Step |
     older = probe is None or (not probe.quiet and probe.oldest_query > settled_for)
     if older and drained_for < seen.limits.drain:
         return wait_for(replica, State.DRAIN, Reason.QUERIES_RUNNING, soon)
+    if replica.survivors_hold_all is False:
+        return wait_for(replica, State.DRAIN, Reason.PARTS_NOT_PROVEN, soon)
     return Step(
         action=Action.STOP,
         reason=Reason.CONNECTIONS_LEFT,
@@ -164,7 +170,22 @@ def remove(seen: ObservedReplicas, now: datetime) -> Step | None:
 
 
 def next_removal(condemned: list[ReplicaSeen], look_again: timedelta) -> Step | None:
-    """Detach from the databases, stop, and delete the objects once the pod is gone."""
+    """Detach from the databases, stop, and delete the objects once the pod is gone. A replica that
+    has received data since it was condemned stays, or starts again, until the others have it."""
+    held = [r for r in condemned if r.whole and r.survivors_hold_all is False]
+    needed = rids(held, lambda r: r.stopped and r.pod is PodPhase.ABSENT)
+    if needed:
+        return removal(Action.START, Reason.PARTS_NOT_PROVEN, needed)
+    step = free_removal([r for r in condemned if r not in held], look_again)
+    if held and (step is None or not step.acts):
+        return wait_for(held[0], State.REMOVE, Reason.PARTS_NOT_PROVEN, look_again)
+    return step
+
+
+def free_removal(condemned: list[ReplicaSeen], look_again: timedelta) -> Step | None:
+    for replica in condemned:
+        if replica.databases_left:
+            return carry(replica, Action.CARRY_DATABASES, Reason.DATABASES_LEFT)
     leaving = rids(condemned, can_leave)
     if leaving:
         return removal(Action.LEAVE, Reason.LEAVING, leaving)
@@ -192,7 +213,7 @@ def can_leave(replica: ReplicaSeen) -> bool:
         and not replica.stopped
         and replica.pod is PodPhase.READY
         and probe is not None
-        and probe.joined
+        and (probe.joined or bool(probe.databases))
         and not probe.keeper_lost
     )
 

@@ -26,6 +26,8 @@ class Trouble(StrEnum):
 
 Databases = tuple[tuple[str, str], ...]
 """Pairs of name and UUID."""
+DatabaseChanges = tuple[tuple[str, str | None], ...]
+"""Pairs of UUID and new name, which is None for a drop."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -35,6 +37,35 @@ class NotShared:
     databases: tuple[str, ...]
     why: str
     tried_at: datetime
+    passing: bool = False
+    """A reason ends without a user's help."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Recorded:
+    """When the databases of a replica were last recorded, and the catalog's revision then."""
+
+    at: datetime
+    revision: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class DatabasePlan:
+    """How the databases of a replica differ from those of the warehouse."""
+
+    made: DatabaseChanges = ()
+    """Changes of users on this replica that the catalog lacks."""
+    due: DatabaseChanges = ()
+    """Changes in the catalog that this replica lacks."""
+    waits_for: str = ""
+    """Why neither is known yet."""
+    unrecorded: bool = False
+    notices: tuple[str, ...] = ()
+    """Differences that only a user can resolve."""
+
+    @property
+    def settled(self) -> bool:
+        return not (self.made or self.due or self.waits_for)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -101,10 +132,11 @@ class ReplicaSeen:
     probe: Probe | None = None
     known_databases: Databases = ()
     """Databases of the warehouse that it had when they were last recorded."""
-    dropped_databases: tuple[str, ...] = ()
-    """Known databases that a user has dropped on this replica."""
+    databases_recorded: Recorded | None = None
+    database_plan: DatabasePlan = field(default_factory=DatabasePlan)
     not_shared: NotShared | None = None
     survivors_hold_all: bool | None = None
+    """Whether its next step towards removal loses nothing; `detail` says what it would."""
     databases_left: tuple[str, ...] = ()
     """Databases, views and empty tables that exist on no other replica."""
     logs_left: int = 0
@@ -188,6 +220,7 @@ def is_synced(replica: ReplicaSeen, limits: Limits) -> bool:
         and replica.pod is PodPhase.READY
         and probe.joined
         and not probe.lacks
+        and replica.database_plan.settled
         and not probe.incomplete_databases
         and probe.readonly_tables == 0
         and probe.delay <= limits.synced_delay

@@ -29,6 +29,8 @@ class Limits:
     drain: timedelta = timedelta(hours=1)
     share_again: timedelta = timedelta(minutes=10)
     """Interval between attempts to share a database."""
+    share_soon: timedelta = timedelta(seconds=10)
+    """The same, if no user has to act."""
     first_backoff: timedelta = timedelta(minutes=5)
     longest_backoff: timedelta = timedelta(minutes=60)
     look_again: timedelta = timedelta(seconds=30)

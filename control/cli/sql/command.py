@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Annotated
 
 import typer
@@ -51,6 +52,15 @@ def send_sql(
             "--direct", help="Connect to the service's cluster IP, without port forwarding."
         ),
     ] = False,
+    replica: Annotated[
+        str | None,
+        typer.Option(
+            "--replica",
+            metavar="ID",
+            help="Run on this replica, also if it does not serve.",
+            show_default=False,
+        ),
+    ] = None,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
 ) -> None:
@@ -62,19 +72,16 @@ def send_sql(
     from control.cli.sql.input import STDIN, RowSource, wanted
     from control.cli.sql.password import password
     from control.cli.sql.session import send_all
-    from control.operations.sql.target import client_for, find_target
+    from control.operations.sql.target import client_for, find_target, replica_target
 
     found = wanted(query, rows)
     with RowSource(found, file=rows, stdin=query not in (None, STDIN)) as source:
         services = services_of(stack, namespace)
         cluster, view = services.cluster, services.get(service)
-        target = find_target(
-            cluster,
-            view,
-            user,
-            lambda: password(cluster, view, user),
-            direct=direct,
-            stay=len(found) > 1,
-        )
+        secret = partial(password, cluster, view, user)
+        if replica is None:
+            target = find_target(cluster, view, user, secret, direct=direct, stay=len(found) > 1)
+        else:
+            target = replica_target(cluster, view, replica, user, secret)
         with client_for(cluster, target) as client:
             send_all(client, target, found, source, database=database, output_format=output_format)

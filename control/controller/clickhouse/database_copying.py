@@ -1,24 +1,30 @@
 """Copies definitions that exist only on one replica: databases created without ENGINE = Replicated,
-with their views, dictionaries and empty tables."""
+with their views, dictionaries and empty tables, and workloads and resources."""
 
 from __future__ import annotations
 
-import re
+import uuid
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from control.contract.model import Warehouse
 from control.controller.clickhouse.sql_client import Row, Sql, SqlError
 from control.controller.cluster import Login, Peer
 from control.warehouses.server import statements
+from control.warehouses.server.sharing_plan import HIDDEN
+from control.warehouses.server.sharing_statements import replicated, settings_for
 
-HIDDEN = "[HIDDEN]"
 OF_TABLES = ("Atomic", "Ordinary", "Memory", "Lazy")
 """Database engines whose tables belong to ClickHouse itself. Others show external tables."""
-UNREPLICATED = re.compile(r" ENGINE = (?!Replicated|Shared)(\w*MergeTree)\b")
 
-Definitions = Mapping[str, str]
-"""CREATE statements by object name."""
+
+@dataclass(frozen=True, kw_only=True)
+class Definition:
+    statement: str
+    engine: str = ""
+
+
+Definitions = Mapping[str, Definition]
+"""By object name."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -27,57 +33,44 @@ class DatabaseCarrier:
 
     def left(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
         """Raises SqlError for objects that cannot be copied."""
-        self.check_named_collections(login, leaver, taker)
-        found = {**self.databases(login, leaver, taker), **self.objects(login, leaver, taker)}
-        closed = sorted(name for name, definition in found.items() if HIDDEN in definition)
+        found = self.missing(login, leaver, taker)
+        closed = sorted(name for name, one in found.items() if HIDDEN in one.statement)
         if closed:
             raise SqlError(
                 f"{', '.join(closed)}: exists only on this replica and contains a secret that"
-                " ClickHouse does not reveal; create it again through the address of the"
-                " service"
+                " ClickHouse does not reveal; create it again with"
+                f" byoc sql {taker.service} --replica {taker.rid}"
             )
         return sorted(found)
 
-    def check_named_collections(self, login: Login, leaver: Peer, taker: Peer) -> None:
-        """Each server keeps them on its own volume, and does not reveal their values."""
-        here, there = (
-            {row["name"] for row in self.rows(login, peer, statements.NAMED_COLLECTIONS)}
-            for peer in (leaver, taker)
-        )
-        if missing := sorted(here - there):
-            raise SqlError(
-                f"named collections are missing on replica {taker.rid}: {', '.join(missing)}; run"
-                " CREATE NAMED COLLECTION IF NOT EXISTS ... ON CLUSTER 'all_groups.default' for"
-                " each"
-            )
-
-    def carry(self, login: Login, warehouse: Warehouse, leaver: Peer, taker: Peer) -> None:
-        for name, definition in self.databases(login, leaver, taker).items():
-            identity = statements.database_uuid(warehouse, name)
-            path = statements.keeper_path(name)
-            shared = statements.create_database(name, identity, path)
-            self.sql.run(login, taker.address, definition or shared)
-        self.create_all(login, taker, list(self.objects(login, leaver, taker).values()))
-
-    def create_all(self, login: Login, taker: Peer, definitions: list[str]) -> None:
+    def carry(self, login: Login, leaver: Peer, taker: Peer) -> None:
         """Objects may depend on each other, so failures are retried. Raises the first error if a
         whole round makes no progress."""
-        while definitions:
-            failed: dict[str, SqlError] = {}
-            for definition in definitions:
+        left = list(self.missing(login, leaver, taker).values())
+        while left:
+            failed: dict[Definition, SqlError] = {}
+            for one in left:
                 try:
-                    self.sql.run(login, taker.address, definition)
+                    self.sql.run(login, taker.address, one.statement, settings_for(one.engine))
                 except SqlError as error:
-                    failed[definition] = error
-            if len(failed) == len(definitions):
+                    failed[one] = error
+            if len(failed) == len(left):
                 raise next(iter(failed.values()))
-            definitions = list(failed)
+            left = list(failed)
+
+    def missing(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
+        return {
+            **self.databases(login, leaver, taker),
+            **self.objects(login, leaver, taker),
+            **self.workloads(login, leaver, taker),
+        }
 
     def databases(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
-        """The definition is empty for a database that becomes one of the warehouse."""
         there = {row["name"] for row in self.rows(login, taker, statements.DATABASE_ENGINES)}
         return {
-            row["name"]: "" if row["engine"] in OF_TABLES else external(row)
+            row["name"]: Definition(
+                statement=shared(row) if row["engine"] in OF_TABLES else external(row)
+            )
             for row in self.rows(login, leaver, statements.DATABASE_ENGINES)
             if row["engine"] != "Replicated"
             and row["name"] not in there
@@ -85,10 +78,35 @@ class DatabaseCarrier:
         }
 
     def objects(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
-        there = {row["name"] for row in self.rows(login, taker, statements.OBJECTS)}
+        """Raises SqlError if the other replica has a different object with the same name."""
+        here = self.defined(self.rows(login, leaver, statements.LOCAL_OBJECTS))
+        there = self.defined(self.rows(login, taker, statements.OBJECTS)) if here else {}
+        if other := sorted(name for name in here if there.get(name, here[name]) != here[name]):
+            raise SqlError(
+                f"{', '.join(other)}: replica {taker.rid} has another definition; rename or drop"
+                f" this one with byoc sql {leaver.service} --replica {leaver.rid}"
+            )
+        return {name: one for name, one in here.items() if name not in there}
+
+    @staticmethod
+    def defined(rows: Sequence[Row]) -> Definitions:
         return {
-            row["name"]: replicated(row["definition"])
-            for row in self.rows(login, leaver, statements.LOCAL_OBJECTS)
+            row["name"]: Definition(
+                statement=replicated(row["definition"]),
+                engine=row["engine"].removeprefix("Replicated"),
+            )
+            for row in rows
+        }
+
+    def workloads(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
+        """Servers of earlier releases keep them on their volume."""
+        if not self.rows(login, leaver, statements.HAS_WORKLOADS):
+            return {}
+        here = self.rows(login, leaver, statements.WORKLOADS)
+        there = {row["name"] for row in self.rows(login, taker, statements.WORKLOADS)}
+        return {
+            row["name"]: Definition(statement=row["definition"])
+            for row in here
             if row["name"] not in there
         }
 
@@ -96,11 +114,11 @@ class DatabaseCarrier:
         return self.sql.rows(login, peer.address, statement)
 
 
+def shared(row: Row) -> str:
+    identity = str(uuid.uuid4())
+    return statements.create_database(row["name"], identity, statements.keeper_path(identity))
+
+
 def external(row: Row) -> str:
     name = statements.identifier(row["name"])
     return f"CREATE DATABASE IF NOT EXISTS {name} ENGINE = {row['engine_full']}"
-
-
-def replicated(definition: str) -> str:
-    """The definition that makes all replicas share the rows of the table."""
-    return UNREPLICATED.sub(r" ENGINE = Replicated\1", definition, count=1)

@@ -1,230 +1,323 @@
-"""Apply databases that users create or drop on one replica to the whole warehouse.
+"""Turns a database that exists only on some replicas into a database of the whole warehouse.
 
-`CREATE DATABASE` without a cluster creates the database only on the replica that runs it. Sharing
-renames the original, creates a replicated database under its name with the same definitions, and
-attaches the original's parts there. If that is interrupted, data that has not been moved stays in
-the renamed original, and no row is ever in both.
+`CREATE DATABASE` without `ENGINE = Replicated` creates an ordinary database: on one replica, or
+with ON CLUSTER on each. Sharing renames these originals, creates a replicated database under their
+name with the same definitions, and attaches their parts there. An original is dropped once it has
+no rows. After an interruption, sharing continues from the renamed originals.
 """
 
 from __future__ import annotations
 
+import time
 import uuid
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
+from control.controller.clickhouse.replica_inventory import ReplicaInventory
 from control.controller.clickhouse.sql_client import Row, Sql, SqlError
 from control.controller.cluster import Login, Peer
-from control.warehouses.server import sharing_statements, statements
+from control.scaling.database_catalog import IN_TRANSIT, Catalog
+from control.scaling.database_changes import SHORT_QUERY
+from control.warehouses.server import inventory, sharing_plan, sharing_statements, statements
+from control.warehouses.server.parts import uncovered
+from control.warehouses.server.sharing_plan import (
+    LocalTable,
+    NotShareableError,
+    NotYetError,
+    PartSeen,
+)
 
-HIDDEN = "[HIDDEN]"
-WITHOUT_ROWS = ("View", "MaterializedView", "Dictionary")
 BRIEFLY = {"receive_timeout": 10}
 """Seconds to wait for the tables. The statement outlives a client that gives up, by default for 5
 minutes, and blocks reads of `system.databases.engine_full` on that replica."""
 
 
-class NotShareableError(SqlError):
-    """The database is left unchanged; the message says why."""
+@dataclass(frozen=True, kw_only=True)
+class Original:
+    peer: Peer
+    name: str
+    uuid: str
 
 
 @dataclass(frozen=True, kw_only=True)
 class DatabaseSharing:
+    """Shares the database `name`. The first of `peers` creates the replicated one."""
+
     sql: Sql
+    login: Login
+    peers: Sequence[Peer]
+    name: str
+    catalog: Catalog
 
-    def share(self, login: Login, peer: Peer, others: Sequence[Peer], name: str) -> None:
-        """Raises NotShareableError if nothing was changed."""
-        tables = self.tables(login, peer, name)
-        check_definitions(tables)
-        self.check_others(login, others, name, tables)
-        aside = sharing_statements.set_aside(name, peer.rid)
-        with suppress(SqlError):  # the queue may not exist
-            self.sql.run(login, peer.address, sharing_statements.FLUSH_INSERTS)
-        self.rename(login, peer, name, aside)
-        if self.is_busy(login, peer):
-            self.rename(login, peer, aside, name)
-            raise NotShareableError("queries are running")
-        self.define(login, peer, others, name, aside, tables)
-        for other in others:
-            with suppress(SqlError):  # a replica without the database gets it later
-                self.create(login, other, self.shared(login, [peer], name))
-        self.move_rows(login, peer, name, aside, tables)
-        self.drop_here(login, peer, aside)
-        for other in others:
-            self.await_tables(login, other, [name])
-
-    def await_tables(self, login: Login, peer: Peer, names: Iterable[str]) -> None:
-        """Briefly. A slow replica creates them later, and the probe shows when it is done."""
-        with suppress(SqlError):
-            for name in names:
-                self.sql.run(login, peer.address, statements.sync_database(name), BRIEFLY)
-
-    def define(
-        self,
-        login: Login,
-        peer: Peer,
-        others: Sequence[Peer],
-        name: str,
-        aside: str,
-        tables: Sequence[Row],
-    ) -> None:
-        """Create the replicated database with its tables, or restore the original."""
-        found = self.shared(login, others, name)
-        new = found or {"name": name, "uuid": str(uuid.uuid4()), "path": ""}
+    def share(self) -> None:
+        """Raises NotShareableError if nothing was changed, or if it cannot continue."""
+        originals, shared = self.look()
+        if not originals:
+            return
+        begun = any(one.name != self.name for one in originals)
+        self.check(originals, shared, begun=begun)
+        self.check_quiet(originals, SHORT_QUERY.total_seconds())
+        aside: list[Original] = []
         try:
-            self.create(login, peer, new)
-            self.create_all(login, peer, definitions_of(tables))
-        except SqlError as error:
-            if found is None and not any(t["total"] for t in self.tables(login, peer, name)):
-                self.drop_here(login, peer, name)
-                self.rename(login, peer, aside, name)
-                raise NotShareableError(str(error)) from error
+            for one in originals:
+                aside.append(self.rename(one, sharing_statements.set_aside(self.name, one.uuid)))
+            self.await_queries(aside)
+            tables = self.check(aside, shared, begun=begun)
+            self.define(tables, shared)
+        except NotShareableError:
+            if not begun or not self.look()[1]:
+                for one in aside:
+                    self.rename(one, self.name)
             raise
+        self.await_writable(aside)
+        for copies in sharing_plan.copies_of(tables):
+            if any(table.rows for table in copies) or copies[0].path:
+                self.move_rows(copies, tables)
+        for one in aside:
+            self.drop_emptied(one)
 
-    def create_all(self, login: Login, peer: Peer, definitions: Iterable[str]) -> None:
-        """Objects may depend on each other, so failures are retried. Raises the first error if a
-        whole round makes no progress."""
-        left = list(definitions)
+    def look(self) -> tuple[list[Original], tuple[Peer, Row] | None]:
+        """The originals, and the replicated database with this name if a replica has one."""
+        originals, shared = [], None
+        for peer in self.peers:
+            for row in self.rows(peer, statements.DATABASE_ENGINES):
+                name = row["name"]
+                if row["engine"] == "Atomic" and original_name(name) == self.name:
+                    originals.append(Original(peer=peer, name=name, uuid=row["uuid"]))
+                latest = self.catalog.name_of(row["uuid"], name)
+                if row["engine"] == "Replicated" and latest == self.name:
+                    shared = shared or (peer, row)
+        return originals, shared
+
+    def check(
+        self, originals: Sequence[Original], shared: tuple[Peer, Row] | None, *, begun: bool
+    ) -> list[LocalTable]:
+        """Returns their tables."""
+        for one in originals:
+            self.check_rows(one)
+        tables = [table for one in originals for table in self.tables(one.peer, one.name)]
+        there = self.tables(shared[0], shared[1]["name"]) if shared else []
+        sharing_plan.check_tables(tables, {t.name: t.definition for t in there}, begun=begun)
+        for copies in sharing_plan.copies_of(tables):
+            if any(table.rows for table in copies):
+                sharing_plan.source_of(copies, self.writers)
+        return tables
+
+    def check_rows(self, original: Original) -> None:
+        """Only the active parts of MergeTree tables can be moved."""
+        replica = ReplicaInventory(sql=self.sql, login=self.login, peer=original.peer)
+        replica.flush_inserts()
+        tables = [t for t in replica.tables(original.name) if not t.engine.endswith("MergeTree")]
+        lasting = [*inventory.local_rows(tables), *replica.detached([])]
+        for error, findings in (
+            (NotShareableError, lasting),
+            (NotYetError, replica.waiting_rows()),
+        ):
+            if own := [finding for finding in findings if finding.database == original.name]:
+                raise error(f"replica {original.peer.rid} has {inventory.describe(own)}")
+
+    def check_quiet(self, originals: Sequence[Original], seconds: float) -> None:
+        for one in originals:
+            if self.rows(one.peer, sharing_statements.running_for(seconds))[0]["queries"]:
+                raise NotYetError(f"queries are running on replica {one.peer.rid}")
+
+    def await_queries(self, originals: Sequence[Original]) -> None:
+        """A query that started before an original was renamed may still write to it."""
+        try:
+            self.check_quiet(originals, 0)
+        except NotYetError:
+            time.sleep(SHORT_QUERY.total_seconds())
+            self.check_quiet(originals, SHORT_QUERY.total_seconds())
+
+    def await_writable(self, originals: Sequence[Original]) -> None:
+        """A new table is read-only for a moment on the replicas that did not create it."""
+        statement = sharing_statements.read_only_in(self.name)
+        if any(self.rows(one.peer, statement) for one in originals):
+            time.sleep(SHORT_QUERY.total_seconds())
+
+    def define(self, tables: Sequence[LocalTable], shared: tuple[Peer, Row] | None) -> None:
+        """Creates the replicated database on all replicas, then its tables. In this order each
+        replica creates a table with the settings of our statement."""
+        peer = self.peers[0]
+        identity = shared[1]["uuid"] if shared else str(uuid.uuid4())
+        path = statements.path_of(shared[1]["engine_full"]) if shared else None
+        statement = statements.create_database(
+            self.name, identity, path or statements.keeper_path(identity)
+        )
+        self.run(peer, statement)
+        rows = self.rows(peer, statements.DATABASE_ENGINES)
+        if not any((row["name"], row["uuid"]) == (self.name, identity) for row in rows):
+            raise SqlError(f"a client has just created another database {self.name}")
+        for other in self.peers[1:]:
+            with suppress(SqlError):  # a replica without the database gets it later
+                self.run(other, statement)
+                await_tables(self.sql, self.login, other, [self.name])
+        self.run(peer, statements.sync_database(self.name), BRIEFLY)
+        there = {table.name for table in self.tables(peer, self.name)}
+        new = {t.name: t for t in tables if t.name not in there and not t.name.startswith(".")}
+        try:
+            self.create_all(new.values())
+        except NotShareableError as error:
+            if shared is None and self.undefine(identity, new):
+                raise
+            raise SqlError(str(error)) from error
+
+    def create_all(self, tables: Iterable[LocalTable]) -> None:
+        """Objects may depend on each other, so failures are retried while there is progress."""
+        left = list(tables)
         while left:
-            failed: dict[str, SqlError] = {}
-            for definition in left:
+            failed: dict[LocalTable, SqlError] = {}
+            for table in left:
+                definition = sharing_statements.without_first_refresh(table.definition)
                 try:
-                    self.sql.run(login, peer.address, definition)
+                    self.run(
+                        self.peers[0], definition, sharing_statements.settings_for(table.engine)
+                    )
                 except SqlError as error:
-                    failed[definition] = error
+                    failed[table] = error
             if len(failed) == len(left):
-                raise next(iter(failed.values()))
+                table = min(failed, key=lambda one: one.engine.endswith(("View", "Dictionary")))
+                raise NotShareableError(f"table {table.name} is refused: {failed[table]}")
             left = list(failed)
 
-    def move_rows(
-        self, login: Login, peer: Peer, name: str, aside: str, tables: Sequence[Row]
-    ) -> None:
-        """Rename the source first, to mark that its rows may already have been moved. After an
-        interruption, they are never attached twice."""
-        targets = targets_of(tables, self.tables(login, peer, name))
-        for table in tables:
-            if not table["parts"]:
-                continue
-            source, target = table["name"], targets[table["name"]]
-            moving = source + sharing_statements.MOVING
-            for statement in (
-                sharing_statements.rename_table(aside, source, moving),
-                sharing_statements.attach_all(name, target, aside, moving),
-                sharing_statements.drop_table(aside, moving),
-            ):
-                self.sql.run(login, peer.address, statement, dict(sharing_statements.DESPITE_VIEWS))
+    def undefine(self, identity: str, ours: Container[str]) -> bool:
+        """Drops the database that was just created, unless a client has used it already."""
+        aside = [
+            self.rename(Original(peer=peer, name=self.name, uuid=identity), identity + IN_TRANSIT)
+            for peer in self.peers
+            if any(row["uuid"] == identity for row in self.rows(peer, statements.DATABASE_ENGINES))
+        ]
+        tables = [table for one in aside for table in self.tables(one.peer, one.name)]
+        used = any(t.rows or not (t.name in ours or t.name.startswith(".")) for t in tables)
+        for one in aside:
+            if used:
+                self.rename(one, self.name)
+            else:
+                self.run(one.peer, statements.drop_database(one.name), statements.UNCHECKED_DROP)
+        return not used
 
-    def check_others(
-        self, login: Login, others: Sequence[Peer], name: str, tables: Sequence[Row]
-    ) -> None:
-        own = {table["name"] for table in tables if not table["name"].startswith(".")}
-        for other in others:
-            if other.read_only:
-                continue
-            theirs = {table["name"] for table in self.tables(login, other, name)}
-            both = sorted(own & theirs)
-            if both:
-                raise NotShareableError(f"replica {other.rid} has its own table {name}.{both[0]}")
-
-    def shared(self, login: Login, peers: Sequence[Peer], name: str) -> Row | None:
-        """The replicated database with this name, if one of these replicas has it."""
-        for peer in peers:
-            for row in self.sql.rows(login, peer.address, statements.DATABASE_ENGINES):
-                path = statements.path_of(row["engine_full"])
-                if row["name"] == name and row["engine"] == "Replicated" and path:
-                    return {"name": name, "uuid": row["uuid"], "path": path}
-        return None
-
-    def create(self, login: Login, peer: Peer, database: Row | None) -> None:
-        if database is None:
+    def move_rows(self, copies: Sequence[LocalTable], tables: Sequence[LocalTable]) -> None:
+        """The copies are renamed first, to mark that their rows may already have been moved. They
+        all get the same name, so that each replica finds the parts in its own copy."""
+        if not any(self.parts(table) for table in copies):
             return
-        path = database["path"] or f"/clickhouse/databases/{database['uuid']}"
-        statement = statements.create_database(database["name"], database["uuid"], path)
-        self.sql.run(login, peer.address, statement)
+        source = sharing_plan.source_of(copies, self.writers)
+        peer = self.peer_of(source)
+        new = {table.name: table.uuid for table in self.tables(peer, self.name)}
+        target = sharing_plan.target_of(source, tables, new)
+        self.check_complete(source, copies)
+        twins = [self.mark(table, source) for table in copies if table is not source]
+        marked = self.mark(source, source)
+        partitions: Sequence[str | None] = [None]
+        if source.is_moving:
+            there = self.parts(replace(source, database=self.name, stored_as=target))
+            partitions = sharing_plan.partitions_left(source.stored_as, self.parts(source), there)
+        for partition in partitions:
+            place = (marked.database, marked.stored_as)
+            self.run(peer, sharing_statements.attach((self.name, target), place, partition))
+        for table in (*twins, marked):
+            with suppress(SqlError):  # it fetches them later
+                fetch = sharing_statements.fetch_parts(self.name, target)
+                self.run(self.peer_of(table), fetch, BRIEFLY)
+            statement = sharing_statements.drop_table(table.database, table.stored_as)
+            self.run(self.peer_of(table), statement, statements.UNCHECKED_DROP)
 
-    def rename(self, login: Login, peer: Peer, name: str, new_name: str) -> None:
-        statement = sharing_statements.rename_database(name, new_name)
+    def check_complete(self, source: LocalTable, copies: Sequence[LocalTable]) -> None:
+        place = (source.database, source.stored_as)
+        if source.path:
+            self.run(self.peer_of(source), sharing_statements.fetch_parts(*place), BRIEFLY)
+        held = [part.name for part in self.parts(source) if part.active]
+        for table in (table for table in copies if table is not source):
+            if uncovered((part.name for part in self.parts(table) if part.active), held):
+                raise SqlError(f"replica {source.rid} lacks parts of table {source.name}")
+
+    def mark(self, table: LocalTable, source: LocalTable) -> LocalTable:
+        peer, marked = self.peer_of(table), sharing_statements.moving(table.name, source.rid)
+        self.run(peer, sharing_statements.stop_merges(table.database, table.stored_as))
+        if table.stored_as != marked:
+            statement = sharing_statements.rename_table(table.database, table.stored_as, marked)
+            self.run(peer, statement, statements.DESPITE_VIEWS)
+        return replace(table, stored_as=marked)
+
+    def drop_emptied(self, original: Original) -> None:
+        self.check_rows(original)
+        there = {table.name for table in self.tables(self.peers[0], self.name)}
+        for table in self.tables(original.peer, original.name):
+            if table.rows or not (table.name in there or table.name.startswith(".")):
+                raise NotYetError(f"table {table.name} has not been moved")
+        self.run(original.peer, statements.drop_database(original.name), statements.UNCHECKED_DROP)
+
+    def rename(self, original: Original, name: str) -> Original:
+        """Verifies afterwards that it was this database."""
+        peer = original.peer
+        if original.name == name:
+            return original
         try:
-            self.sql.run(login, peer.address, statement, dict(sharing_statements.DESPITE_VIEWS))
+            self.run(
+                peer, statements.rename_database(original.name, name), statements.DESPITE_VIEWS
+            )
         except SqlError as error:
-            raise NotShareableError(str(error)) from error
+            raise NotYetError(str(error)) from error
+        rows = self.rows(peer, statements.DATABASE_ENGINES)
+        if not any((row["name"], row["uuid"]) == (name, original.uuid) for row in rows):
+            self.run(
+                peer, statements.rename_database(name, original.name), statements.DESPITE_VIEWS
+            )
+            raise NotYetError(f"a client has just replaced it on replica {peer.rid}")
+        return replace(original, name=name)
 
-    def drop_here(self, login: Login, peer: Peer, name: str) -> None:
-        statement = statements.drop_database(name)
-        self.sql.run(login, peer.address, statement, dict(sharing_statements.DESPITE_VIEWS))
+    def tables(self, peer: Peer, database: str) -> list[LocalTable]:
+        ours, theirs = (statements.identifier(name) for name in (self.name, database))
+        plain = self.name if self.name.isascii() and self.name.isidentifier() else ours
+        return [
+            LocalTable(
+                rid=peer.rid,
+                database=database,
+                stored_as=row["name"],
+                engine=row["engine"],
+                uuid=row["uuid"],
+                definition=sharing_statements.replicated(row["definition"]).replace(
+                    f"{theirs}.", f"{plain}."
+                ),
+                rows=row["rows"],
+                changing=bool(row["mutations"]),
+                patched=bool(row["patches"]),
+                path=row["path"],
+                replicas=row["replicas"],
+            )
+            for row in self.rows(peer, sharing_statements.tables_of(database))
+        ]
 
-    def is_busy(self, login: Login, peer: Peer) -> bool:
-        """A query that started before the original was renamed may still write to it."""
-        [row] = self.sql.rows(login, peer.address, sharing_statements.RUNNING)
-        return bool(row["queries"])
+    def parts(self, table: LocalTable) -> list[PartSeen]:
+        statement = sharing_statements.parts_of(table.database, table.stored_as)
+        return [
+            PartSeen(
+                name=r["name"], partition=r["partition_id"], active=r["active"], hash=r["hash"]
+            )
+            for r in self.rows(self.peer_of(table), statement)
+        ]
 
-    def tables(self, login: Login, peer: Peer, database: str) -> list[Row]:
-        return self.sql.rows(login, peer.address, sharing_statements.tables_of(database))
+    @property
+    def writers(self) -> list[str]:
+        return [peer.rid for peer in self.peers if not peer.read_only]
 
-    def dropped(
-        self, login: Login, rid: str, known: Mapping[str, str], survivors: Sequence[Peer]
-    ) -> list[str]:
-        """Databases that were dropped on a replica, among those that it no longer has.
+    def peer_of(self, table: LocalTable) -> Peer:
+        return next(peer for peer in self.peers if peer.rid == table.rid)
 
-        `DROP DATABASE` removes the replica from the database in Keeper. A replica that lost its
-        volume is still registered there.
-        """
-        for survivor in survivors:
-            try:
-                there = self.sql.rows(login, survivor.address, statements.DATABASE_ENGINES)
-                registered = self.sql.rows(login, survivor.address, statements.registered_in(rid))
-            except SqlError:
-                continue
-            same = {row["name"] for row in there if known.get(row["name"]) == row["uuid"]}
-            return sorted(same - {row["name"] for row in registered})
-        return []
+    def rows(self, peer: Peer, statement: str) -> list[Row]:
+        return self.sql.rows(self.login, peer.address, statement)
 
-    def drop(self, login: Login, names: Iterable[str], survivors: Sequence[Peer]) -> None:
-        """Subject to the usual size limits for DROP."""
-        if not survivors:
-            raise SqlError("no other replica responds")
+    def run(self, peer: Peer, statement: str, settings: dict[str, int] | None = None) -> None:
+        self.sql.run(self.login, peer.address, statement, settings)
+
+
+def original_name(database: str) -> str:
+    return sharing_statements.ASIDE.sub("", database)
+
+
+def await_tables(sql: Sql, login: Login, peer: Peer, names: Iterable[str]) -> None:
+    """Briefly. A slow replica creates them later, and the probe shows when it is done."""
+    with suppress(SqlError):
         for name in names:
-            statement = sharing_statements.drop_everywhere(name)
-            self.sql.run(login, survivors[0].address, statement)
-
-
-def check_definitions(tables: Iterable[Row]) -> None:
-    for table in tables:
-        name, engine = table["name"], table["engine"]
-        if HIDDEN in table["definition"]:
-            raise NotShareableError(f"ClickHouse does not reveal the secret in {name}")
-        if engine.startswith("Replicated"):
-            raise NotShareableError(f"table {name} has its own replicas")
-        holds_rows = table["total"] and engine not in WITHOUT_ROWS
-        if holds_rows and not engine.endswith("MergeTree"):
-            raise NotShareableError(
-                f"table {name} with engine {engine} does not replicate its rows"
-            )
-        if name.endswith(sharing_statements.MOVING):
-            raise NotShareableError(
-                f"moving table {name} was interrupted: compare its rows with the shared"
-                " database, then drop it"
-            )
-
-
-def definitions_of(tables: Iterable[Row]) -> list[str]:
-    """Without the inner tables, which materialized views create themselves."""
-    return [
-        sharing_statements.replicated(table["definition"])
-        for table in tables
-        if not table["name"].startswith(".")
-    ]
-
-
-def targets_of(tables: Sequence[Row], new: Sequence[Row]) -> dict[str, str]:
-    """Maps each table to the one that receives its rows. Inner tables are named after the UUID of
-    their view."""
-    new_ids = {table["name"]: table["uuid"] for table in new}
-    inner = sharing_statements.INNER
-    views = {
-        f"{inner}{table['uuid']}": f"{inner}{new_ids[table['name']]}"
-        for table in tables
-        if table["engine"] == "MaterializedView" and table["name"] in new_ids
-    }
-    names = [str(table["name"]) for table in tables]
-    return {name: views.get(name, name) for name in names}
+            sql.run(login, peer.address, statements.sync_database(name), BRIEFLY)

@@ -8,20 +8,23 @@ from control.contract.model import Warehouse
 from control.controller.clickhouse.activity import quiesce_replica, replica_activity, resume_replica
 from control.controller.clickhouse.copy_progress import replica_contents, replica_work
 from control.controller.clickhouse.database_copying import DatabaseCarrier
-from control.controller.clickhouse.database_sharing import DatabaseSharing, NotShareableError
+from control.controller.clickhouse.database_following import DatabaseFollower
+from control.controller.clickhouse.database_sharing import (
+    DatabaseSharing,
+    await_tables,
+    original_name,
+)
+from control.controller.clickhouse.replica_inventory import ReplicaInventory
 from control.controller.clickhouse.sql_client import Row, Sql, SqlError
 from control.controller.clickhouse.system_log_copying import LogCarrier
-from control.controller.cluster import Login, Peer, ReplicaActivity
+from control.controller.cluster import Login, Peer, Refusal, ReplicaActivity
 from control.scaling.copying import Contents, Work
-from control.scaling.replicas import Probe
+from control.scaling.database_catalog import IN_TRANSIT, Catalog, Names, QueuedStatements
+from control.scaling.replicas import DatabaseChanges, Probe
 from control.warehouses.server import statements
-from control.warehouses.server.parts import uncovered
+from control.warehouses.server.inventory import Check, describe
+from control.warehouses.server.sharing_plan import NotShareableError, NotYetError
 from control.warehouses.server.statements import DEFAULT_DATABASE, is_for_broken_tables
-
-PartsByTable = Mapping[tuple[str, str], Sequence[str]]
-
-NO_DROP_LIMIT = {"max_table_size_to_drop": 0, "max_partition_size_to_drop": 0}
-SHOWN = 3
 
 
 class SqlDatabases:
@@ -29,7 +32,6 @@ class SqlDatabases:
         self.sql = sql
         self.carrier = LogCarrier(sql=sql)
         self.databases = DatabaseCarrier(sql=sql)
-        self.sharing = DatabaseSharing(sql=sql)
 
     def forget(self, peer: Peer) -> None:
         """There is no cache to clear."""
@@ -73,24 +75,34 @@ class SqlDatabases:
     ) -> Work:
         return replica_work(self.sql, login, peer, now, previous, overdue_after)
 
-    def names(self, login: Login, peer: Peer) -> Sequence[str]:
-        rows = self.engines(login, peer)
-        return [row["name"] for row in rows if row["engine"] == "Replicated"]
+    def names(self, login: Login, peer: Peer) -> Names:
+        return DatabaseFollower(sql=self.sql, login=login).names(peer)
 
     def engines(self, login: Login, peer: Peer) -> list[Row]:
         return self.sql.rows(login, peer.address, statements.DATABASE_ENGINES)
 
-    def join(self, login: Login, warehouse: Warehouse, peer: Peer, others: Sequence[Peer]) -> None:
+    def join(
+        self,
+        login: Login,
+        warehouse: Warehouse,
+        peer: Peer,
+        others: Sequence[Peer],
+        catalog: Catalog | None = None,
+    ) -> None:
         """Create the databases of the warehouse on a replica. It creates their tables itself."""
         own = {row["name"]: row for row in self.engines(login, peer)}
         self.remove_default_database(login, peer, own.get(DEFAULT_DATABASE))
         self.sql.run(login, peer.address, statements.create_default(warehouse))
+        has = self.names(login, peer)
         for row in self.replicated(login, others):
+            name = (catalog or Catalog()).name_of(row["uuid"], row["name"])
             path = statements.path_of(row["engine_full"])
-            if row["name"] not in own and row["name"] != DEFAULT_DATABASE and path:
-                statement = statements.create_database(row["name"], row["uuid"], path)
+            if name is None or name.endswith(IN_TRANSIT) or not path:
+                continue
+            if row["uuid"] not in has and name not in (*own, DEFAULT_DATABASE):
+                statement = statements.create_database(name, row["uuid"], path)
                 self.sql.run(login, peer.address, statement)
-        self.sharing.await_tables(login, peer, self.names(login, peer))
+        await_tables(self.sql, login, peer, self.names(login, peer).values())
 
     def remove_default_database(self, login: Login, peer: Peer, found: Row | None) -> None:
         """A server creates an ordinary `default` database when it first starts."""
@@ -111,24 +123,38 @@ class SqlDatabases:
             with suppress(SqlError):
                 for row in self.engines(login, other):
                     if row["engine"] == "Replicated":
-                        found.setdefault(row["name"], row)
+                        found.setdefault(row["uuid"], row)
         return list(found.values())
 
-    def leave(self, login: Login, peer: Peer) -> None:
-        """Drop this replica's own copies. The default database comes last, which marks
-        completion."""
+    def leave(
+        self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None
+    ) -> None:
+        """Drop this replica's own copies, the default database last.
+
+        Views, queues and other replicas write to a replica without any client. They find tables by
+        name, so each database is renamed before its last check.
+        """
+        if check is not None and (found := self.unaccounted(login, peer, survivors, check)):
+            raise SqlError(f"replica {peer.rid} stays: {found}")
         self.drop_broken_tables(login, peer)
-        names = sorted(self.names(login, peer), key=lambda name: name == DEFAULT_DATABASE)
-        self.drop_copies(login, peer, names)
+        replica = ReplicaInventory(sql=self.sql, login=login, peer=peer)
+        follower = DatabaseFollower(sql=self.sql, login=login)
+        names = self.names(login, peer)
+        for uuid in sorted(names, key=lambda uuid: names[uuid] == DEFAULT_DATABASE):
+            name = names[uuid] if check is None else follower.set_aside(peer, uuid)
+            if name is None:
+                continue
+            if check is not None and (late := replica.late_writes(check, survivors, name)):
+                raise SqlError(f"replica {peer.rid} stays: only it has {describe(late)}")
+            self.drop_copy(login, peer, name)
 
     def drop_broken_tables(self, login: Login, peer: Peer) -> None:
-        rows = self.engines(login, peer)
-        names = [row["name"] for row in rows if is_for_broken_tables(row["name"], row["engine"])]
-        self.drop_copies(login, peer, names)
+        for row in self.engines(login, peer):
+            if is_for_broken_tables(row["name"], row["engine"]):
+                self.drop_copy(login, peer, row["name"])
 
-    def drop_copies(self, login: Login, peer: Peer, names: Sequence[str]) -> None:
-        for name in names:
-            self.sql.run(login, peer.address, statements.drop_database(name), NO_DROP_LIMIT)
+    def drop_copy(self, login: Login, peer: Peer, name: str) -> None:
+        self.sql.run(login, peer.address, statements.drop_database(name), statements.UNCHECKED_DROP)
 
     def evict(self, login: Login, rid: str, survivors: Sequence[Peer]) -> None:
         """Remove the remaining registrations of a stopped replica from Keeper."""
@@ -150,32 +176,47 @@ class SqlDatabases:
             statement = statements.drop_database_replica(row["name"], rid)
             self.sql.run(login, survivor.address, statement)
 
-    def dropped(
-        self, login: Login, rid: str, known: Mapping[str, str], survivors: Sequence[Peer]
-    ) -> Sequence[str]:
-        return self.sharing.dropped(login, rid, known, survivors)
+    def queued(self, login: Login, peer: Peer) -> QueuedStatements:
+        return DatabaseFollower(sql=self.sql, login=login).queued(peer)
 
-    def drop(self, login: Login, names: Sequence[str], survivors: Sequence[Peer]) -> None:
-        self.sharing.drop(login, names, survivors)
+    def dropped(
+        self, login: Login, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
+    ) -> Sequence[str]:
+        return DatabaseFollower(sql=self.sql, login=login).dropped(peer, vanished, since, others)
+
+    def follow(self, login: Login, peer: Peer, changes: DatabaseChanges) -> None:
+        DatabaseFollower(sql=self.sql, login=login).follow(peer, changes)
 
     def share(
-        self, login: Login, peer: Peer, others: Sequence[Peer], names: Sequence[str]
-    ) -> Mapping[str, str]:
+        self,
+        login: Login,
+        peer: Peer,
+        others: Sequence[Peer],
+        names: Sequence[str],
+        catalog: Catalog,
+    ) -> Mapping[str, Refusal]:
         refused = {}
         for name in names:
+            sharing = DatabaseSharing(
+                sql=self.sql,
+                login=login,
+                peers=(peer, *others),
+                name=original_name(name),
+                catalog=catalog,
+            )
             try:
-                self.sharing.share(login, peer, others, name)
+                sharing.share()
+            except (NotYetError, SqlError) as error:
+                refused[name] = Refusal(why=str(error), passing=True)
             except NotShareableError as error:
-                refused[name] = str(error)
+                refused[name] = Refusal(why=str(error))
         return refused
 
     def databases_left(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
         return self.databases.left(login, leaver, taker)
 
-    def carry_databases(
-        self, login: Login, warehouse: Warehouse, leaver: Peer, taker: Peer
-    ) -> None:
-        self.databases.carry(login, warehouse, leaver, taker)
+    def carry_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
+        self.databases.carry(login, leaver, taker)
 
     def logs_left(self, login: Login, leaver: Peer, taker: Peer) -> int:
         return len(self.carrier.load(login, leaver, taker).spans)
@@ -183,34 +224,20 @@ class SqlDatabases:
     def carry_logs(self, login: Login, leaver: Peer, taker: Peer) -> None:
         self.carrier.carry(login, leaver, taker)
 
-    def hold_all(
-        self, login: Login, rid: str, leaver: Peer | None, survivors: Sequence[Peer]
-    ) -> tuple[bool, str]:
-        """Whether one other replica has all parts of this one; otherwise, what is missing."""
-        if leaver is None:
-            return (
-                False,
-                "the replica does not respond, so it may hold data that no other replica has",
-            )
+    def unaccounted(self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check) -> str:
+        replica = ReplicaInventory(sql=self.sql, login=login, peer=peer)
         try:
-            local = self.sql.rows(login, leaver.address, statements.LOCAL_TABLES)
-            leaving = self.parts(login, leaver)
+            found = replica.findings(check, survivors)
         except SqlError as error:
-            return False, str(error)
-        if local:
-            names = ", ".join(row["name"] for row in local[:SHOWN])
-            return False, f"tables that are not replicated: {names}"
-        missing = "no other replica is serving"
-        for survivor in survivors:
-            try:
-                lacking = uncovered_parts(leaving, self.parts(login, survivor))
-            except SqlError as error:
-                missing = str(error)
-                continue
-            if not lacking:
-                return True, ""
-            missing = f"replica {survivor.rid} is missing parts: {', '.join(lacking[:SHOWN])}"
-        return False, missing
+            return f"its data cannot be checked: {error}"
+        if not found:
+            return ""
+        there = f"byoc sql {peer.service} --replica {peer.rid}"
+        return f"only it has {describe(found)}. `{there}` runs statements on it"
+
+    def missing_collections(self, login: Login, peer: Peer, source: Peer) -> str:
+        replica = ReplicaInventory(sql=self.sql, login=login, peer=peer)
+        return describe(replica.of(source).missing_collections(replica))
 
     def activity(self, login: Login, peer: Peer, within: timedelta) -> ReplicaActivity | None:
         try:
@@ -223,15 +250,3 @@ class SqlDatabases:
 
     def resume(self, login: Login, peer: Peer) -> None:
         resume_replica(self.sql, login, peer)
-
-    def parts(self, login: Login, peer: Peer) -> PartsByTable:
-        rows = self.sql.rows(login, peer.address, statements.HELD_PARTS)
-        return {(row["database"], row["table"]): row["names"] for row in rows}
-
-
-def uncovered_parts(leaving: PartsByTable, held: PartsByTable) -> list[str]:
-    return [
-        f"{database}.{table} {part}"
-        for (database, table), parts in leaving.items()
-        for part in uncovered(parts, held.get((database, table), ()))
-    ]

@@ -2,15 +2,25 @@
 
 import threading
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
 from control.contract.model import Warehouse
-from control.controller.cluster import ClusterError, Databases, Login, Peer, ReplicaActivity
+from control.controller.cluster import (
+    ClusterError,
+    Databases,
+    Login,
+    Peer,
+    Refusal,
+    ReplicaActivity,
+)
 from control.scaling.copying import Contents, Work
-from control.scaling.replicas import Probe
+from control.scaling.database_catalog import Catalog, Names, QueuedStatements
+from control.scaling.replicas import DatabaseChanges, Probe
+from control.warehouses.server.inventory import Check
 
 Seconds = Callable[[], float]
 
@@ -66,10 +76,10 @@ class PacedDatabases:
     ) -> Work:
         return self.inner.work(login, peer, now, previous, overdue_after)
 
-    def names(self, login: Login, peer: Peer) -> Sequence[str]:
+    def names(self, login: Login, peer: Peer) -> Names:
         known = self.known(self.known_names, peer, NAMES_COUNT)
         if known is not None:
-            found: Sequence[str] = known.value
+            found: Names = known.value
             return found
         if self.is_left_alone(peer):
             raise ClusterError(f"replica {peer.rid} did not respond recently")
@@ -91,15 +101,22 @@ class PacedDatabases:
             self.failed(peer, begun_s)
         return activity
 
-    def join(self, login: Login, warehouse: Warehouse, peer: Peer, others: Sequence[Peer]) -> None:
-        self.forget(peer)
-        self.inner.join(login, warehouse, peer, others)
-        self.forget(peer)
+    def join(
+        self,
+        login: Login,
+        warehouse: Warehouse,
+        peer: Peer,
+        others: Sequence[Peer],
+        catalog: Catalog | None = None,
+    ) -> None:
+        with self.changing(peer, *others):
+            self.inner.join(login, warehouse, peer, others, catalog)
 
-    def leave(self, login: Login, peer: Peer) -> None:
-        self.forget(peer)
-        self.inner.leave(login, peer)
-        self.forget(peer)
+    def leave(
+        self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None
+    ) -> None:
+        with self.changing(peer):
+            self.inner.leave(login, peer, survivors, check)
 
     def drop_broken_tables(self, login: Login, peer: Peer) -> None:
         self.inner.drop_broken_tables(login, peer)
@@ -108,32 +125,34 @@ class PacedDatabases:
     def evict(self, login: Login, rid: str, survivors: Sequence[Peer]) -> None:
         self.inner.evict(login, rid, survivors)
 
-    def dropped(
-        self, login: Login, rid: str, known: Mapping[str, str], survivors: Sequence[Peer]
-    ) -> Sequence[str]:
-        return self.inner.dropped(login, rid, known, survivors)
+    def queued(self, login: Login, peer: Peer) -> QueuedStatements:
+        return self.inner.queued(login, peer)
 
-    def drop(self, login: Login, names: Sequence[str], survivors: Sequence[Peer]) -> None:
-        self.inner.drop(login, names, survivors)
-        for survivor in survivors:
-            self.forget(survivor)
+    def dropped(
+        self, login: Login, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
+    ) -> Sequence[str]:
+        return self.inner.dropped(login, peer, vanished, since, others)
+
+    def follow(self, login: Login, peer: Peer, changes: DatabaseChanges) -> None:
+        with self.changing(peer):
+            self.inner.follow(login, peer, changes)
 
     def share(
-        self, login: Login, peer: Peer, others: Sequence[Peer], names: Sequence[str]
-    ) -> Mapping[str, str]:
-        try:
-            return self.inner.share(login, peer, others, names)
-        finally:
-            for changed in (peer, *others):
-                self.forget(changed)
+        self,
+        login: Login,
+        peer: Peer,
+        others: Sequence[Peer],
+        names: Sequence[str],
+        catalog: Catalog,
+    ) -> Mapping[str, Refusal]:
+        with self.changing(peer, *others):
+            return self.inner.share(login, peer, others, names, catalog)
 
     def databases_left(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
         return self.inner.databases_left(login, leaver, taker)
 
-    def carry_databases(
-        self, login: Login, warehouse: Warehouse, leaver: Peer, taker: Peer
-    ) -> None:
-        self.inner.carry_databases(login, warehouse, leaver, taker)
+    def carry_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
+        self.inner.carry_databases(login, leaver, taker)
         self.forget(taker)
 
     def logs_left(self, login: Login, leaver: Peer, taker: Peer) -> int:
@@ -142,10 +161,11 @@ class PacedDatabases:
     def carry_logs(self, login: Login, leaver: Peer, taker: Peer) -> None:
         self.inner.carry_logs(login, leaver, taker)
 
-    def hold_all(
-        self, login: Login, rid: str, leaver: Peer | None, survivors: Sequence[Peer]
-    ) -> tuple[bool, str]:
-        return self.inner.hold_all(login, rid, leaver, survivors)
+    def unaccounted(self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check) -> str:
+        return self.inner.unaccounted(login, peer, survivors, check)
+
+    def missing_collections(self, login: Login, peer: Peer, source: Peer) -> str:
+        return self.inner.missing_collections(login, peer, source)
 
     def quiesce(self, login: Login, peer: Peer) -> None:
         self.inner.quiesce(login, peer)
@@ -156,6 +176,14 @@ class PacedDatabases:
         self.forget(peer)
 
     # Memory
+
+    @contextmanager
+    def changing(self, *peers: Peer) -> Iterator[None]:
+        try:
+            yield
+        finally:
+            for peer in peers:
+                self.forget(peer)
 
     def known(self, answers: dict[str, Answer], peer: Peer, counts: timedelta) -> Answer | None:
         with self.lock:

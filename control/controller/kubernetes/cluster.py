@@ -33,6 +33,7 @@ from control.controller.kubernetes.client import (
     KubeConflictError,
     KubeNotFoundError,
 )
+from control.controller.kubernetes.database_catalog import read_catalog, record_changes
 from control.controller.kubernetes.earlier_replicas import record_requests
 from control.controller.kubernetes.events import event_document
 from control.controller.kubernetes.keeper_documents import is_rolling, members_seen
@@ -41,7 +42,8 @@ from control.controller.kubernetes.parsed_objects import ParsedObjects
 from control.controller.kubernetes.replica_documents import pod_phase, replicas_from
 from control.controller.kubernetes.replica_settings import ReplicaSettings
 from control.controller.kubernetes.server_passwords import ServerPasswords
-from control.scaling.replicas import PodPhase
+from control.scaling.database_catalog import Catalog
+from control.scaling.replicas import DatabaseChanges, PodPhase
 from control.warehouses.keeper.manifests import keeper_manifests
 from control.warehouses.lifecycle.status import Reported, reported_from
 from control.warehouses.manifests.data_keys import keyring_data, keyring_manifest, keyring_name
@@ -179,6 +181,12 @@ class KubernetesCluster:
             return
         change = {"metadata": {"resourceVersion": version}, "data": keyring_data(keys)}
         self.kube.patch("Secret", warehouse.namespace, keyring_name(warehouse), change)
+
+    def catalog(self, warehouse: Warehouse) -> Catalog:
+        return read_catalog(self.kube, warehouse)
+
+    def record_changes(self, warehouse: Warehouse, made: DatabaseChanges) -> None:
+        record_changes(self.kube, warehouse, made)
 
     def keeper_pods(self, warehouse: Warehouse) -> int | None:
         found = self.kube.find("StatefulSet", warehouse.namespace, warehouse.keeper_name)

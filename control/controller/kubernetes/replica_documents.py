@@ -9,6 +9,7 @@ from control.contract.names import (
     ABANDONED,
     ADMITTED_AT,
     DATABASES,
+    DATABASES_RECORDED,
     DRAINING_SINCE,
     NOT_SHARED,
     PROGRESS,
@@ -26,7 +27,7 @@ from control.contract.names import (
 from control.contract.objects import moment_from
 from control.controller.cluster import ReplicaObservation
 from control.controller.kubernetes.progress_note import progress_from
-from control.scaling.replicas import NotShared, PodPhase, ReplicaSeen, Trouble
+from control.scaling.replicas import NotShared, PodPhase, Recorded, ReplicaSeen, Trouble
 from control.warehouses.manifests.replica import SETTINGS_DIGEST, full_request
 
 Document = Mapping[str, Any]
@@ -88,6 +89,7 @@ def replica_from(
         sent_back_at=moment_in(notes, SENT_BACK_AT),
         progress=progress_from(notes.get(PROGRESS, "")),
         known_databases=tuple(sorted(json.loads(notes.get(DATABASES, "{}")).items())),
+        databases_recorded=recorded_from(notes.get(DATABASES_RECORDED, "")),
         not_shared=not_shared_from(notes.get(NOT_SHARED, "")),
     )
     return ReplicaObservation(
@@ -97,12 +99,22 @@ def replica_from(
     )
 
 
+def recorded_from(text: str) -> Recorded | None:
+    if not text:
+        return None
+    note = json.loads(text)
+    return Recorded(at=moment_from(note["at"]), revision=note["revision"])
+
+
 def not_shared_from(text: str) -> NotShared | None:
     if not text:
         return None
     note = json.loads(text)
     return NotShared(
-        databases=tuple(note["databases"]), why=note["why"], tried_at=moment_from(note["triedAt"])
+        databases=tuple(note["databases"]),
+        why=note["why"],
+        tried_at=moment_from(note["triedAt"]),
+        passing=note.get("passing", False),
     )
 
 

@@ -7,9 +7,12 @@ from dataclasses import dataclass, replace
 from control.contract.model import Service, Warehouse
 from control.controller.cluster import ClusterError, Databases, Login, Peer, ReplicaObservation
 from control.controller.parallel_queries import Ask
-from control.controller.reconcile.replica_steps import taker_of
-from control.scaling.replicas import PodPhase, ReplicaSeen
+from control.controller.reconcile.replica_steps import check_for, taker_of
+from control.scaling.database_catalog import IN_TRANSIT, Catalog, Comparison, Names
+from control.scaling.replicas import DatabasePlan, PodPhase, ReplicaSeen
 from control.warehouses.lifecycle.database_conditions import broken_tables
+from control.warehouses.server.inventory import Check
+from control.warehouses.server.statements import DEFAULT_DATABASE, database_uuid
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -21,72 +24,123 @@ class ReplicaReports:
     service: Service
     warehouse: Warehouse | None
     login: Login | None
+    catalog: Catalog
+    data_stays: bool
+    """False if the data of the warehouse is deleted with this service."""
 
     def replicas(
         self, observed: Sequence[ReplicaObservation], survivors: Sequence[Peer]
     ) -> list[ReplicaSeen]:
-        reference = self.reference(survivors)
+        draining = [self.peer(one) for one in observed if one.seen.draining and responds(one)]
+        reference = self.reference([*survivors, *draining])
         return [self.replica(one, survivors, reference) for one in observed]
 
-    def reference(self, survivors: Sequence[Peer]) -> Sequence[str]:
-        """Databases of the warehouse: all that any writing replica has."""
-        writers = [peer for peer in survivors if not peer.read_only]
-        return sorted(set().union(*self.ask(self.names, writers)))
+    def peer(self, one: ReplicaObservation) -> Peer:
+        service = self.service
+        return Peer(
+            rid=one.seen.rid, service=service.name, address=one.address, read_only=service.read_only
+        )
 
-    def names(self, peer: Peer) -> set[str]:
+    def reference(self, sources: Sequence[Peer]) -> Names:
+        """Databases of the warehouse: all that any writing replica has, unless they were
+        dropped."""
+        found: dict[str, str] = {}
+        for names in self.ask(self.names, [peer for peer in sources if not peer.read_only]):
+            found = {**names, **found}
+        current = self.catalog.current(found)
+        return {uuid: name for uuid, name in current.items() if not name.endswith(IN_TRANSIT)}
+
+    def names(self, peer: Peer) -> Names:
         with suppress(ClusterError):
             if self.login is not None:
-                return set(self.databases.names(self.login, peer))
-        return set()
+                return self.databases.names(self.login, peer)
+        return {}
 
     def replica(
-        self,
-        one: ReplicaObservation,
-        survivors: Sequence[Peer],
-        reference: Sequence[str],
+        self, one: ReplicaObservation, survivors: Sequence[Peer], reference: Names
     ) -> ReplicaSeen:
-        seen = one.seen
-        if seen.pod is not PodPhase.READY or not (one.address and self.login and self.warehouse):
-            return self.proven(seen, None, survivors)
-        peer = Peer(rid=seen.rid, service=self.service.name, address=one.address)
-        probe = self.databases.probe(self.login, self.warehouse, peer, reference)
-        return self.proven(self.with_drops(replace(seen, probe=probe), survivors), peer, survivors)
-
-    def with_drops(self, seen: ReplicaSeen, survivors: Sequence[Peer]) -> ReplicaSeen:
-        """Checks databases that are missing now but existed before."""
-        probe, known = seen.probe, dict(seen.known_databases)
-        missing = {name: known[name] for name in probe.lacks if name in known} if probe else {}
-        if not missing or probe is None or not probe.joined or self.login is None:
-            return seen
+        seen, peer = one.seen, self.peer(one)
         others = [survivor for survivor in survivors if survivor.rid != seen.rid]
-        dropped = self.databases.dropped(self.login, seen.rid, missing, others)
-        return replace(seen, dropped_databases=tuple(dropped))
+        if responds(one) and self.login and self.warehouse:
+            probe = self.databases.probe(self.login, self.warehouse, peer, ())
+            seen = self.with_plan(replace(seen, probe=probe), peer, others, reference)
+        return self.proven(seen, peer, others)
 
-    def proven(
-        self,
-        seen: ReplicaSeen,
-        peer: Peer | None,
-        survivors: Sequence[Peer],
+    def with_plan(
+        self, seen: ReplicaSeen, peer: Peer, others: Sequence[Peer], reference: Names
     ) -> ReplicaSeen:
-        """Verify the parts only if the removal of a replica depends on it."""
-        if not seen.draining or not seen.severed or seen.probe is None or self.login is None:
+        """Compares its databases with those of the warehouse."""
+        probe = seen.probe
+        if probe is None or seen.removing or self.warehouse is None:
             return seen
-        if self.service.read_only:
-            return self.with_logs(replace(seen, survivors_hold_all=True), peer, survivors)
-        if seen.probe.broken_tables_in:
+        default = database_uuid(self.warehouse, DEFAULT_DATABASE)
+        comparison = Comparison(
+            replica=seen, catalog=self.catalog, reference=reference, default_uuid=default
+        )
+        lacks, plan = comparison.lacks(), DatabasePlan()
+        if probe.databases and not probe.keeper_lost:
+            try:
+                plan = self.plan(comparison, peer, others)
+            except ClusterError as error:
+                plan = DatabasePlan(waits_for=str(error))
+        return replace(
+            seen,
+            probe=replace(probe, lacks=lacks if plan.settled else ()),
+            database_plan=plan,
+            detail=plan.waits_for or seen.detail,
+        )
+
+    def plan(self, comparison: Comparison, peer: Peer, others: Sequence[Peer]) -> DatabasePlan:
+        """Asks the replica only if something differs."""
+        seen, login = comparison.replica, self.login
+        assert login is not None and seen.probe is not None
+        notices = comparison.conflicts()
+        if seen.probe.incomplete_databases and others:
+            with suppress(ClusterError):
+                if missing := self.databases.missing_collections(login, peer, others[0]):
+                    notices.append(f"it cannot create the tables that use {missing}")
+        complete = comparison.reference.keys() <= comparison.has.keys()
+        if complete and not (comparison.unrecorded or comparison.due()):
+            return DatabasePlan(notices=tuple(notices))
+        comparison = replace(comparison, queued=self.databases.queued(login, peer))
+        self.databases.forget(peer)  # it may have run the last of them since the probe
+        if comparison.queued.pending or self.databases.names(login, peer) != comparison.has:
+            return DatabasePlan(waits_for="running statements that change databases")
+        made: dict[str, str | None] = dict(comparison.renamed())
+        vanished, record = comparison.vanished(), seen.databases_recorded
+        if vanished and record is not None and seen.probe.joined:
+            made |= dict.fromkeys(self.databases.dropped(login, peer, vanished, record.at, others))
+        due = {} if made else comparison.due()
+        return DatabasePlan(
+            made=tuple(made.items()),
+            due=tuple(due.items()),
+            unrecorded=comparison.unrecorded,
+            notices=() if made or due else tuple(notices),
+        )
+
+    def proven(self, seen: ReplicaSeen, peer: Peer, others: Sequence[Peer]) -> ReplicaSeen:
+        """Verify the data only if the removal of a replica depends on it."""
+        check = check_for(seen, self.service, data_stays=self.data_stays)
+        parting = seen.draining and seen.severed and seen.probe is not None
+        if self.login is None or (check is None and not parting):
+            return seen
+        if check is None:
+            return self.with_logs(replace(seen, survivors_hold_all=True), peer, others)
+        if check is Check.EVERYTHING and seen.probe and seen.probe.broken_tables_in:
             why = "; ".join(broken_tables(name) for name in seen.probe.broken_tables_in)
             return replace(seen, survivors_hold_all=False, detail=why)
-        others = [survivor for survivor in survivors if survivor.rid != seen.rid]
-        held, missing = self.databases.hold_all(self.login, seen.rid, peer, others)
-        proven = replace(seen, survivors_hold_all=held, detail=missing or seen.detail)
-        return self.with_databases(proven, peer, survivors) if held else proven
+        if found := self.databases.unaccounted(self.login, peer, others, check):
+            return replace(seen, survivors_hold_all=False, detail=found)
+        if check is not Check.EVERYTHING:
+            return seen
+        return self.with_databases(replace(seen, survivors_hold_all=True), peer, others)
 
     def with_databases(
-        self, seen: ReplicaSeen, peer: Peer | None, survivors: Sequence[Peer]
+        self, seen: ReplicaSeen, peer: Peer, survivors: Sequence[Peer]
     ) -> ReplicaSeen:
         """Adds the objects that users defined only on this replica."""
         taker = taker_of(seen.rid, survivors)
-        if taker is None or peer is None or self.login is None:
+        if taker is None or self.login is None:
             return replace(
                 seen, survivors_hold_all=False, detail="no other replica can take over from it"
             )
@@ -94,13 +148,12 @@ class ReplicaReports:
             left = self.databases.databases_left(self.login, peer, taker)
         except ClusterError as error:
             return replace(seen, survivors_hold_all=False, detail=str(error))
-        return self.with_logs(replace(seen, databases_left=tuple(left)), peer, survivors)
+        seen = replace(seen, databases_left=tuple(left))
+        return seen if seen.removing else self.with_logs(seen, peer, survivors)
 
-    def with_logs(
-        self, seen: ReplicaSeen, peer: Peer | None, survivors: Sequence[Peer]
-    ) -> ReplicaSeen:
+    def with_logs(self, seen: ReplicaSeen, peer: Peer, survivors: Sequence[Peer]) -> ReplicaSeen:
         """Adds the amount of its system logs that no other replica has yet."""
-        if self.warehouse is None or not self.warehouse.carry_logs or not (self.login and peer):
+        if self.warehouse is None or not self.warehouse.carry_logs or self.login is None:
             return seen
         taker = taker_of(seen.rid, survivors)
         if taker is None:
@@ -112,3 +165,7 @@ class ReplicaReports:
         except ClusterError as error:
             return replace(seen, survivors_hold_all=False, detail=str(error))
         return replace(seen, logs_left=left)
+
+
+def responds(one: ReplicaObservation) -> bool:
+    return one.seen.pod is PodPhase.READY and bool(one.address)

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -11,9 +12,11 @@ from control.contract.objects import moment_text
 from control.controller.cluster import Cluster, ClusterError, Databases, Login, Peer
 from control.controller.kubernetes.progress_note import progress_text
 from control.controller.reconcile.copy_meter import Meter
-from control.scaling.replicas import ReplicaSeen
+from control.scaling.database_catalog import Catalog
+from control.scaling.replicas import PodPhase, ReplicaSeen
 from control.scaling.steps import Action, Step
 from control.scaling.time_limits import Limits
+from control.warehouses.server.inventory import Check
 
 IdSource = Callable[[], str]
 
@@ -31,6 +34,7 @@ class Stage:
     replicas: dict[str, ReplicaSeen]
     addresses: dict[str, str]
     survivors: Sequence[Peer]
+    catalog: Catalog
     keep_volumes: bool
     must_evict: bool
     new_id: IdSource
@@ -44,6 +48,15 @@ class Stage:
             address=self.addresses[rid],
             read_only=self.service.read_only,
         )
+
+    def others(self, rid: str) -> list[Peer]:
+        return [peer for peer in self.survivors if peer.rid != rid]
+
+    def beside(self, rid: str, test: Callable[[ReplicaSeen], bool]) -> list[Peer]:
+        """The other survivors, and those of its own service that respond and pass the test."""
+        listed = {rid, *(peer.rid for peer in self.survivors)}
+        own = [r for r in self.replicas.values() if r.probe and r.rid not in listed and test(r)]
+        return [*self.others(rid), *(self.peer(replica.rid) for replica in own)]
 
 
 def take(step: Step, stage: Stage) -> None:
@@ -103,8 +116,9 @@ def start(stage: Stage, rid: str) -> None:
 
 
 def join(stage: Stage, rid: str) -> None:
-    others = [peer for peer in stage.survivors if peer.rid != rid]
-    stage.databases.join(login_of(stage), warehouse_of(stage), stage.peer(rid), others)
+    sources = stage.beside(rid, lambda r: r.draining)
+    login, warehouse = login_of(stage), warehouse_of(stage)
+    stage.databases.join(login, warehouse, stage.peer(rid), sources, stage.catalog)
 
 
 def note_progress(rids: Sequence[str], stage: Stage) -> None:
@@ -130,7 +144,13 @@ def serve(stage: Stage, rid: str) -> None:
 
 def known_databases(stage: Stage, rid: str) -> dict[str, str]:
     probe = stage.replicas[rid].probe
-    return {names.DATABASES: json.dumps(dict(probe.databases))} if probe else {}
+    if probe is None:
+        return {}
+    recorded = {"at": moment_text(stage.now), "revision": stage.catalog.revision}
+    return {
+        names.DATABASES: json.dumps(dict(probe.databases)),
+        names.DATABASES_RECORDED: json.dumps(recorded),
+    }
 
 
 def unserve(stage: Stage, rid: str) -> None:
@@ -173,11 +193,14 @@ def share_databases(stage: Stage, rid: str) -> None:
     probe = stage.replicas[rid].probe
     if probe is None:
         return
-    others = [peer for peer in stage.survivors if peer.rid != rid]
-    refused = stage.databases.share(login_of(stage), stage.peer(rid), others, probe.local_databases)
+    others = stage.beside(rid, lambda r: not r.removing and r.pod is PodPhase.READY)
+    refused = stage.databases.share(
+        login_of(stage), stage.peer(rid), others, probe.local_databases, stage.catalog
+    )
     note = {
         "databases": sorted(refused),
-        "why": "; ".join(f"{name}: {why}" for name, why in sorted(refused.items())),
+        "why": "; ".join(f"{name}: {refused[name].why}" for name in sorted(refused)),
+        "passing": any(refusal.passing for refusal in refused.values()),
         "triedAt": moment_text(stage.now),
     }
     if refused or stage.replicas[rid].not_shared:
@@ -185,16 +208,20 @@ def share_databases(stage: Stage, rid: str) -> None:
         stage.cluster.note(stage.service, rid, {names.NOT_SHARED: text})
 
 
-def drop_databases(stage: Stage, rid: str) -> None:
-    """Clear the record first, because a database created with the same name from now on is a new
-    one."""
-    replica = stage.replicas[rid]
-    known = {
-        name: i for name, i in replica.known_databases if name not in replica.dropped_databases
-    }
-    others = [peer for peer in stage.survivors if peer.rid != rid]
-    stage.databases.drop(login_of(stage), replica.dropped_databases, others)
-    stage.cluster.note(stage.service, rid, {names.DATABASES: json.dumps(known)})
+def record_database_changes(stage: Stage, rid: str) -> None:
+    """Other services would follow in their next pass. A dropped database is removed there at once,
+    so that it accepts no more rows."""
+    login, made = login_of(stage), stage.replicas[rid].database_plan.made
+    stage.cluster.record_changes(warehouse_of(stage), made)
+    drops = tuple((uuid, name) for uuid, name in made if name is None)
+    for peer in stage.others(rid) if drops else ():
+        with suppress(ClusterError):
+            if peer.rid not in stage.replicas and not stage.databases.queued(login, peer).pending:
+                stage.databases.follow(login, peer, drops)
+
+
+def follow_catalog(stage: Stage, rid: str) -> None:
+    stage.databases.follow(login_of(stage), stage.peer(rid), stage.replicas[rid].database_plan.due)
 
 
 def drop_broken_tables(stage: Stage, rid: str) -> None:
@@ -202,8 +229,7 @@ def drop_broken_tables(stage: Stage, rid: str) -> None:
 
 
 def carry_databases(stage: Stage, rid: str) -> None:
-    login, warehouse, taker = login_of(stage), warehouse_of(stage), taker_from(stage, rid)
-    stage.databases.carry_databases(login, warehouse, stage.peer(rid), taker)
+    stage.databases.carry_databases(login_of(stage), stage.peer(rid), taker_from(stage, rid))
 
 
 def carry_logs(stage: Stage, rid: str) -> None:
@@ -225,7 +251,19 @@ def taker_of(rid: str, survivors: Sequence[Peer]) -> Peer | None:
 
 
 def leave(stage: Stage, rid: str) -> None:
-    stage.databases.leave(login_of(stage), stage.peer(rid))
+    check = check_for(stage.replicas[rid], stage.service, data_stays=stage.must_evict)
+    stage.databases.leave(login_of(stage), stage.peer(rid), stage.others(rid), check)
+
+
+def check_for(replica: ReplicaSeen, service: Service, *, data_stays: bool) -> Check | None:
+    """The check before its next step towards removal. Users cannot write to a read-only replica."""
+    if replica.staying or replica.abandoned or service.read_only or not data_stays:
+        return None
+    if replica.probe is None:
+        return Check.AWAITED if replica.removing else None
+    if replica.admitted_at is None:
+        return Check.OWN_WRITES
+    return Check.EVERYTHING if replica.removing or replica.severed else Check.MEMORY
 
 
 def stop(stage: Stage, rid: str) -> None:
@@ -247,9 +285,12 @@ def resume(stage: Stage, rid: str) -> None:
 
 
 def delete(stage: Stage, rid: str) -> None:
+    """A replica that was never condemned has lost its objects to someone else. Nothing has verified
+    its volume, so that stays."""
+    unverified = stage.must_evict and stage.replicas[rid].removing_since is None
     if stage.must_evict and stage.login is not None:
         stage.databases.evict(stage.login, rid, stage.survivors)
-    stage.cluster.delete_replica(stage.service, rid, keep_volume=stage.keep_volumes)
+    stage.cluster.delete_replica(stage.service, rid, keep_volume=stage.keep_volumes or unverified)
 
 
 ON_ONE: dict[Action, Callable[[Stage, str], None]] = {
@@ -263,7 +304,9 @@ ON_ONE: dict[Action, Callable[[Stage, str], None]] = {
     Action.CONDEMN: condemn,
     Action.NOTE_DATABASES: note_databases,
     Action.SHARE_DATABASES: share_databases,
-    Action.DROP_DATABASES: drop_databases,
+    Action.RECORD_DATABASE_CHANGES: record_database_changes,
+    Action.DROP_DATABASES: follow_catalog,
+    Action.RENAME_DATABASES: follow_catalog,
     Action.DROP_BROKEN_TABLES: drop_broken_tables,
     Action.CARRY_DATABASES: carry_databases,
     Action.CARRY_LOGS: carry_logs,

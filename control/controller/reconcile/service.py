@@ -24,6 +24,7 @@ from control.controller.reconcile.journal import Journal
 from control.controller.reconcile.keeper_reports import HttpKeeperReports, KeeperReports
 from control.controller.reconcile.replica_reports import ReplicaReports
 from control.controller.reconcile.replica_steps import IdSource, Stage, take
+from control.scaling.database_catalog import Catalog
 from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from control.scaling.steps import Action, WantedReplicas
 from control.scaling.time_limits import Limits
@@ -52,6 +53,9 @@ TAKING_AWAY = frozenset(
         Action.SEND_BACK,
         Action.DRAIN,
         Action.CONDEMN,
+        Action.RECORD_DATABASE_CHANGES,
+        Action.DROP_DATABASES,
+        Action.RENAME_DATABASES,
         Action.LEAVE,
         Action.STOP,
         Action.DELETE,
@@ -87,6 +91,8 @@ class ServicePass:
     login: Login | None
     survivors: Sequence[Peer]
     pods: Mapping[str, tuple[str, str]]
+    catalog: Catalog
+    data_stays: bool
 
 
 def reconcile_service(key: Key, world: World) -> timedelta | None:
@@ -147,12 +153,17 @@ def observe_service(
         cluster.record_requests(deployment, warehouse, service, reported)
     observed = cluster.observe(service)
     survivors = survivors_of(service, siblings, cluster.peers(siblings))
+    catalog = cluster.catalog(warehouse) if warehouse else Catalog()
+    primary_deleting = any(s.is_primary and s.deleting for s in siblings)
+    data_stays = not (service.deleting and (service.is_primary or primary_deleting))
     reports = ReplicaReports(
         databases=world.databases,
         ask=world.ask,
         service=service,
         warehouse=warehouse,
         login=login,
+        catalog=catalog,
+        data_stays=data_stays,
     )
     replicas = reports.replicas(observed, survivors)
     memory = noticed(reported.idle, service.requests, now)
@@ -188,7 +199,7 @@ def observe_service(
             stop_verdict=admit_stop(service, siblings),
             replicas=within_window(existing, warehouse, reported.phase, now),
             secondaries=secondaries,
-            primary_deleting=any(s.is_primary and s.deleting for s in siblings),
+            primary_deleting=primary_deleting,
             # Read after the replicas were queried: no new clients reach them once this is settled.
             objects_differ=objects_differ(cluster, deployment, warehouse, service),
             coordination_ready=login is not None
@@ -201,6 +212,8 @@ def observe_service(
         login=login,
         survivors=survivors,
         pods={o.seen.rid: (o.pod, o.address) for o in observed},
+        catalog=catalog,
+        data_stays=data_stays,
     )
 
 
@@ -319,7 +332,6 @@ def first_refusal(*verdicts: Verdict) -> Verdict:
 
 def stage_of(view: ServicePass, world: World, now: datetime) -> Stage:
     seen = view.seen
-    going = seen.service.deleting and (seen.service.is_primary or seen.primary_deleting)
     return Stage(
         cluster=world.cluster,
         databases=world.databases,
@@ -330,8 +342,9 @@ def stage_of(view: ServicePass, world: World, now: datetime) -> Stage:
         replicas={replica.rid: replica for replica in seen.replicas.replicas},
         addresses={rid: address for rid, (_, address) in view.pods.items()},
         survivors=view.survivors,
+        catalog=view.catalog,
         keep_volumes=seen.service.deleting and keeps_data(seen),
-        must_evict=not going,
+        must_evict=view.data_stays,
         new_id=world.new_id,
         limits=world.limits,
         now=now,

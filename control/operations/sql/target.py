@@ -9,6 +9,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from control.contract.names import REPLICA_LABEL, SERVICE_LABEL
 from control.operations.errors import OperationError
 from control.operations.service_view import ServiceView
 
@@ -73,6 +74,27 @@ def find_target(
         password=password(),
         through=through,
     )
+
+
+def replica_target(
+    cluster: Cluster, view: ServiceView, rid: str, user: str, password: Callable[[], str]
+) -> Target:
+    """One replica, also if it does not serve."""
+    from control.operations.cluster import POD
+    from control.operations.sql.tunnel import PodPort
+
+    pods = cluster.list(POD, view.namespace, labels={SERVICE_LABEL: view.name})
+    ready = {pod["metadata"]["labels"].get(REPLICA_LABEL): pod for pod in pods if is_ready(pod)}
+    if rid not in ready:
+        raise OperationError(
+            f"{view.name} has no running replica {rid}.", "`byoc replica list` shows the replicas."
+        )
+    address, through = str(ready[rid]["status"].get("podIP", "")), None
+    if not is_reachable(address):
+        address = ready[rid]["metadata"]["name"]
+        through = PodPort(namespace=view.namespace, pod=address, port=HTTP_PORT)
+    base = f"http://{address}:{HTTP_PORT}/"
+    return Target(base=base, user=user, password=password(), through=through)
 
 
 def not_serving(view: ServiceView) -> OperationError:

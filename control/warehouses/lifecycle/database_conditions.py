@@ -4,7 +4,7 @@ from control.scaling.replicas import ObservedReplicas, ReplicaSeen
 from control.warehouses.lifecycle.status import Condition
 from control.warehouses.server.sharing_statements import drop_everywhere
 
-WAITS_FOR_QUERIES = "it will be shared once no queries are running on that replica"
+WAITS_FOR_QUERIES = "it will be shared once no long queries are running on that replica"
 
 
 def database_conditions(seen: ObservedReplicas) -> list[Condition]:
@@ -29,7 +29,8 @@ def local_databases(replica: ReplicaSeen) -> list[str]:
         for name in replica.probe.local_databases
     ]
     broken = replica.probe.broken_tables_in
-    return [*unshared, *(f"replica {replica.rid}: {broken_tables(name)}" for name in broken)]
+    notices = [*map(broken_tables, broken), *replica.database_plan.notices]
+    return [*unshared, *(f"replica {replica.rid}: {notice}" for notice in notices)]
 
 
 def broken_tables(database: str) -> str:

@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from control.contract.model import Desired, Retention, Service, Warehouse
-from control.scaling.database_changes import tidy
+from control.scaling.database_changes import record_changes, tidy
 from control.scaling.removal import next_removal, parting
 from control.scaling.replacement import next_step, record
 from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
@@ -70,7 +70,7 @@ def decide(seen: ServiceSeen, now: datetime) -> Decision:
         step = wait(Reason.KEEPER_NOT_READY, "waiting for a majority of Keeper members")
         return Decision(step=step, phase=Phase.PENDING, op=op)
     if service.desired is Desired.STOPPED and seen.stop_verdict.accepted:
-        return stopping(seen)
+        return stopping(seen, now)
     if wakes_for_window(seen.replicas, seen.warehouse, now):
         return running(seen, now)
     return resting(seen) or running(seen, now)
@@ -112,11 +112,11 @@ def running(seen: ServiceSeen, now: datetime) -> Decision:
     )
 
 
-def stopping(seen: ServiceSeen) -> Decision:
+def stopping(seen: ServiceSeen, now: datetime) -> Decision:
     """Replicas stay registered and keep their volumes. Replicas that are being removed are handled
     first."""
     op = seen.replicas.op
-    step = stop_step(seen)
+    step = record_changes(seen.replicas, now) or stop_step(seen)
     phase = Phase.STOPPED if step.reason is Reason.STOPPED else Phase.STOPPING
     return Decision(step=step, phase=phase, op=op, asleep=False)
 
@@ -179,7 +179,7 @@ def give_up_replicas(seen: ServiceSeen, now: datetime) -> Step:
     if barred:
         return act(Action.STOP, Reason.DELETE_WANTED, barred)
     removal = next_removal(condemned, soon)
-    leading = parting(seen.replicas, rest, now)
+    leading = record_changes(seen.replicas, now) or parting(seen.replicas, rest, now)
     if leading is not None and leading.acts:
         return leading
     return removal or leading or wait(Reason.POD_ENDING, look_again=soon)

@@ -1,66 +1,127 @@
-"""SQL that turns a database on one replica into a database of the whole warehouse."""
+"""SQL that turns a database on some replicas into a database of the whole warehouse."""
 
 import re
 
 from control.warehouses.server.statements import identifier, literal
 
-RUNNING = """
-SELECT count() AS queries FROM system.processes
-WHERE user NOT IN ('', 'byoc_operator') AND user NOT LIKE '\\_%' FORMAT JSONEachRow
-"""
-FLUSH_INSERTS = "SYSTEM FLUSH ASYNC INSERT QUEUE"
-DESPITE_VIEWS = {"check_table_dependencies": 0, "check_referential_table_dependencies": 0}
-"""Views and dictionaries refer to the database by name, so they use the new one."""
-MOVING = " (moving)"
-"""Suffix of a table whose rows may be in both databases."""
+ASIDE = re.compile(r" \(being shared [0-9a-f]{8}\)$")
+MOVING = re.compile(r" \(moving(?: from (\w+))?\)$")
+"""Suffix of a table whose rows may be in both databases, with the replica that moves them."""
 INNER = ".inner_id."
 """Prefix of the table in which a materialized view stores its rows."""
 
+TEXT = r"'(?:[^'\\]|\\.)*'"
+MERGE_TREE = re.compile(
+    rf" ENGINE = (?:Replicated(?P<kind>\w*MergeTree)\({TEXT}, {TEXT}(?:, |(?P<end>\)))"
+    r"|(?!Replicated|Shared)(?P<plain>\w*MergeTree)\b)"
+)
+REFRESH_START = re.compile(r"(?= (?:DEFINER = |SQL SECURITY |AS \(*(?:SELECT|WITH)\b))")
+
 TABLES = """
 SELECT name, engine, toString(uuid) AS uuid, create_table_query AS definition,
-    (SELECT count() FROM system.parts
-        WHERE active AND database = @database AND table = tables.name) AS parts,
-    ifNull(total_rows, 0) AS total
-FROM system.tables AS tables WHERE database = @database ORDER BY name FORMAT JSONEachRow
+    parts.rows AS rows, parts.patches AS patches, mutations.pending AS mutations,
+    replicas.zookeeper_path AS path, replicas.total_replicas AS replicas
+FROM (SELECT name, engine, uuid, create_table_query FROM system.tables
+    WHERE database = @database) AS tables
+LEFT JOIN (SELECT table, sum(rows) AS rows, countIf(startsWith(name, 'patch-')) AS patches
+    FROM system.parts WHERE active AND database = @database GROUP BY table) AS parts
+    ON parts.table = tables.name
+LEFT JOIN (SELECT table, count() AS pending FROM system.mutations
+    WHERE database = @database AND NOT is_done GROUP BY table) AS mutations
+    ON mutations.table = tables.name
+LEFT JOIN (SELECT table, zookeeper_path, total_replicas FROM system.replicas
+    WHERE database = @database) AS replicas ON replicas.table = tables.name
+ORDER BY name FORMAT JSONEachRow
 """
-
-NOT_REPLICATED = re.compile(r" ENGINE = (?!Replicated|Shared)(\w*MergeTree)\b")
 
 
 def tables_of(database: str) -> str:
     return TABLES.replace("@database", literal(database))
 
 
-def set_aside(database: str, rid: str) -> str:
-    """Name under which the original database keeps what has not been moved yet."""
-    return f"{database}_on_{rid}"
-
-
-def rename_database(name: str, new_name: str) -> str:
-    return f"RENAME DATABASE {identifier(name)} TO {identifier(new_name)}"
-
-
-def rename_table(database: str, name: str, new_name: str) -> str:
-    place = identifier(database)
-    return f"RENAME TABLE {place}.{identifier(name)} TO {place}.{identifier(new_name)}"
-
-
-def attach_all(database: str, name: str, source_database: str, source: str) -> str:
-    """Creates hard links to the parts, so this replica copies no data."""
+def parts_of(database: str, table: str) -> str:
+    """Includes parts that were merged in the last minutes."""
     return (
-        f"ALTER TABLE {identifier(database)}.{identifier(name)} ATTACH PARTITION ALL"
-        f" FROM {identifier(source_database)}.{identifier(source)}"
+        "SELECT name, partition_id, active, hash_of_all_files AS hash"  # noqa: S608 - quoted
+        f" FROM system.parts WHERE database = {literal(database)} AND table = {literal(table)}"
+        " AND rows > 0 FORMAT JSONEachRow"
     )
 
 
+def read_only_in(database: str) -> str:
+    where = f"database = {literal(database)} AND is_readonly"
+    return f"SELECT table FROM system.replicas WHERE {where} FORMAT JSONEachRow"  # noqa: S608
+
+
+def running_for(seconds: float) -> str:
+    """Queries of users that are at least this old, and our own moves, which outlive a timeout."""
+    return f"""
+SELECT count() AS queries FROM system.processes
+WHERE (user NOT IN ('', 'byoc_operator') AND user NOT LIKE '\\_%' AND elapsed >= {seconds:.3f})
+    OR (user = 'byoc_operator' AND query LIKE 'ALTER TABLE % ATTACH PARTITION %')
+FORMAT JSONEachRow
+"""  # noqa: S608 - a number
+
+
+def set_aside(database: str, uuid: str) -> str:
+    """Name under which the original database keeps what has not been moved yet."""
+    return f"{database} (being shared {uuid[:8]})"
+
+
+def moving(table: str, rid: str) -> str:
+    return f"{table} (moving from {rid})"
+
+
+def rename_table(database: str, name: str, new_name: str) -> str:
+    return f"RENAME TABLE {table_in(database, name)} TO {table_in(database, new_name)}"
+
+
+def stop_merges(database: str, name: str) -> str:
+    return f"SYSTEM STOP MERGES {table_in(database, name)}"
+
+
+def fetch_parts(database: str, name: str) -> str:
+    return f"SYSTEM SYNC REPLICA {table_in(database, name)} LIGHTWEIGHT"
+
+
+def attach(target: tuple[str, str], source: tuple[str, str], partition: str | None) -> str:
+    """All partitions for None. Creates hard links to the parts, so this replica copies no data."""
+    which = "ALL" if partition is None else f"ID {literal(partition)}"
+    return f"ALTER TABLE {table_in(*target)} ATTACH PARTITION {which} FROM {table_in(*source)}"
+
+
 def drop_table(database: str, name: str) -> str:
-    return f"DROP TABLE {identifier(database)}.{identifier(name)}"
+    return f"DROP TABLE {table_in(database, name)} SYNC"
 
 
 def drop_everywhere(database: str) -> str:
+    """For users to run. The controller never drops by name on other replicas."""
     return f"DROP DATABASE IF EXISTS {identifier(database)} ON CLUSTER 'all_groups.default'"
 
 
+def table_in(database: str, name: str) -> str:
+    return f"{identifier(database)}.{identifier(name)}"
+
+
 def replicated(definition: str) -> str:
-    """The definition that makes all replicas share the rows of the table."""
-    return NOT_REPLICATED.sub(r" ENGINE = Replicated\1", definition, count=1)
+    """The definition that makes all replicas share the rows of the table, at a new Keeper path."""
+
+    def engine(found: re.Match[str]) -> str:
+        more = "(" if found["kind"] and not found["end"] else ""
+        return f" ENGINE = Replicated{found['kind'] or found['plain']}{more}"
+
+    return MERGE_TREE.sub(engine, definition, count=1)
+
+
+def without_first_refresh(definition: str) -> str:
+    """A refreshable view would fill its table while the rows are being moved there."""
+    head = REFRESH_START.split(definition, maxsplit=1)[0]
+    if not definition.startswith("CREATE MATERIALIZED VIEW ") or " REFRESH " not in head:
+        return definition
+    return REFRESH_START.sub(" EMPTY", definition, count=1)
+
+
+def settings_for(engine: str) -> dict[str, int]:
+    """The rule against tables that are not replicated also refuses Distributed, which only has data
+    of its own until it is sent."""
+    return {"database_replicated_allow_only_replicated_engine": int(engine != "Distributed")}

@@ -53,39 +53,29 @@ SELECT name, engine, toString(uuid) AS uuid, engine_full,
 FROM system.databases FORMAT JSONEachRow
 """
 
-HELD_PARTS = """
-SELECT database, table, groupArray(name) AS names FROM system.parts
-WHERE active AND startsWith(engine, 'Replicated') GROUP BY database, table FORMAT JSONEachRow
-"""
-
-# User tables that are not replicated, so no other replica can have their data.
-LOCAL_TABLES = """
-SELECT database || '.' || name AS name FROM system.tables
-WHERE database NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA')
-    AND NOT is_temporary AND total_rows > 0
-    AND (engine LIKE '%MergeTree' OR engine LIKE '%Log'
-        OR engine IN ('EmbeddedRocksDB', 'Join', 'Set'))
-    AND NOT startsWith(engine, 'Replicated') AND NOT startsWith(engine, 'Shared')
-FORMAT JSONEachRow
-"""
-
-OBJECTS = """
-SELECT database || '.' || name AS name FROM system.tables
-WHERE database NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA')
-FORMAT JSONEachRow
-"""
-
-NAMED_COLLECTIONS = "SELECT name FROM system.named_collections FORMAT JSONEachRow"
-
 # Views store their rows in their own tables, whose names start with a dot.
-LOCAL_OBJECTS = """
-SELECT database || '.' || name AS name, create_table_query AS definition FROM system.tables
+OBJECTS = f"""
+SELECT database || '.' || name AS name, engine, create_table_query AS definition,
+    database IN (SELECT name FROM system.databases WHERE engine != 'Replicated') AS is_local
+FROM system.tables AS tables
 WHERE database IN (SELECT name FROM system.databases
-        WHERE engine IN ('Atomic', 'Ordinary', 'Memory', 'Lazy')
-            AND name NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA'))
-    AND NOT is_temporary AND NOT startsWith(name, '.')
-FORMAT JSONEachRow
+        WHERE engine IN ('Replicated', 'Atomic', 'Ordinary', 'Memory', 'Lazy')
+            AND name NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA')
+            AND NOT ({FOR_BROKEN_TABLES}))
+    AND NOT is_temporary AND NOT startsWith(tables.name, '.')
+"""  # noqa: S608 - all names are constants
+LOCAL_OBJECTS = f"{OBJECTS} AND is_local"
+
+WORKLOADS = """
+SELECT 'resource ' || name AS name, create_query AS definition FROM system.resources
+UNION ALL SELECT 'workload ' || name, create_query FROM system.workloads
 """
+HAS_WORKLOADS = "SELECT name FROM system.tables WHERE database = 'system' AND name = 'workloads'"
+
+DESPITE_VIEWS = {"check_table_dependencies": 0, "check_referential_table_dependencies": 0}
+"""Views and dictionaries refer to a database by name, so they use whichever has that name."""
+UNCHECKED_DROP = {**DESPITE_VIEWS, "max_table_size_to_drop": 0, "max_partition_size_to_drop": 0}
+"""The server's own guards would stop halfway through a database that has been verified."""
 
 
 def is_for_broken_tables(database: str, engine: str) -> bool:
@@ -123,6 +113,11 @@ def path_of(engine_full: str) -> str | None:
 def drop_database(name: str) -> str:
     """For a Replicated database, this only removes the copy on this replica."""
     return f"DROP DATABASE IF EXISTS {identifier(name)} SYNC"
+
+
+def rename_database(name: str, new_name: str) -> str:
+    """Also for a Replicated database, this only applies to this replica."""
+    return f"RENAME DATABASE {identifier(name)} TO {identifier(new_name)}"
 
 
 def sync_database(name: str) -> str:

@@ -68,6 +68,8 @@ def profiles(profile: str, service: Service, image: str) -> dict[str, Node]:
     fixed: dict[str, Node] = {name: {"const": ""} for name in pinned}
     people: dict[str, Node] = {**settings, **known_to(image, QUERY_SETTINGS), **chosen}
     controller: dict[str, Node] = {**own_defaults(list(chosen)), **settings}
+    # A new replica creates all tables with this profile, also those of engine Distributed.
+    controller["database_replicated_allow_only_replicated_engine"] = False
     if not service.read_only:
         return {"default": people | {"constraints": fixed}, "internal": controller}
     forbidden = fixed | {"allow_ddl": {"const": ""}}

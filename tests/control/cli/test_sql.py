@@ -18,7 +18,9 @@ from control.cli.errors import CliError
 from control.cli.sql.argument import comments_last
 from control.cli.sql.request import Request, send
 from control.cli.sql.rows import print_rows
+from control.contract.names import REPLICA_LABEL
 from control.operations.cluster import SERVICE
+from control.operations.errors import OperationError
 from control.operations.sql import target as sql_target
 from control.operations.sql.target import Target
 from control.operations.sql.tunnel import PodPort, client_through
@@ -259,6 +261,25 @@ def test_a_session_stays_on_one_replica_where_pods_can_be_reached() -> None:
     assert address("127.16.0.9", "127.16.0.10") == ("127.16.0.9", 8123)
     assert address("10.40.0.9") is None
     assert address() is None
+
+
+def test_one_replica_is_reached_also_if_it_does_not_serve() -> None:
+    def pod(rid: str, address: str) -> dict[str, Any]:
+        ready = [{"type": "Ready", "status": "True"}]
+        metadata = {"name": f"pod-{rid}", "labels": {REPLICA_LABEL: rid}}
+        return {"metadata": metadata, "status": {"podIP": address, "conditions": ready}}
+
+    pods = [pod("near", "127.16.0.9"), pod("far", "10.40.0.9")]
+    cluster: Any = SimpleNamespace(list=lambda *_, labels: pods)
+    view: Any = SimpleNamespace(name="sqlp", namespace="clickhouse")
+
+    def target(rid: str) -> Target:
+        return sql_target.replica_target(cluster, view, rid, "default", lambda: PASSWORD)
+
+    assert (target("near").base, target("near").through) == ("http://127.16.0.9:8123/", None)
+    assert target("far").through == PodPort(namespace="clickhouse", pod="pod-far", port=8123)
+    with pytest.raises(OperationError, match="no running replica gone"):
+        target("gone")
 
 
 ARGUMENTS = {

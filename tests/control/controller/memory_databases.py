@@ -6,15 +6,22 @@ from datetime import datetime, timedelta
 
 from control.contract.model import Warehouse
 from control.controller.clickhouse.sql_client import SqlError
-from control.controller.cluster import Login, Peer, ReplicaActivity
+from control.controller.cluster import Login, Peer, Refusal, ReplicaActivity
 from control.scaling.copying import Contents, Work
-from control.scaling.replicas import Probe
+from control.scaling.database_catalog import Catalog, Names, QueuedStatements
+from control.scaling.replicas import DatabaseChanges, Probe
+from control.warehouses.server.inventory import Check
 
 
 @dataclass
 class MemoryDatabases:
     joined: dict[str, set[str]] = field(default_factory=dict)
     """Databases by replica."""
+    ids: dict[tuple[str, str], str] = field(default_factory=dict)
+    """UUIDs by replica and name, where they are not `id-of-NAME`."""
+    queued_for: dict[str, QueuedStatements] = field(default_factory=dict)
+    only_here: dict[tuple[str, Check], str] = field(default_factory=dict)
+    """What a check finds on a replica, besides parts."""
     registered: set[str] = field(default_factory=set)
     parts: dict[str, set[str]] = field(default_factory=dict)
     queries: dict[str, int] = field(default_factory=dict)
@@ -56,7 +63,7 @@ class MemoryDatabases:
         return Probe(
             joined="default" in mine,
             lacks=tuple(sorted(set(reference) - mine)),
-            databases=tuple((name, f"id-of-{name}") for name in sorted(mine)),
+            databases=tuple((name, uuid) for uuid, name in self.held(peer.rid).items()),
             local_databases=tuple(self.created.get(peer.rid, ())),
             broken_tables_in=tuple(self.broken.get(peer.rid, ())),
             user_queries=self.queries.get(peer.rid, 0),
@@ -87,50 +94,80 @@ class MemoryDatabases:
         waiting = self.queue.get(peer.rid, 0)
         return Work(overdue=waiting, still_overdue=waiting)
 
-    def names(self, login: Login, peer: Peer) -> Sequence[str]:
-        self.answer()
-        return sorted(self.joined.get(peer.rid, set()))
+    def held(self, rid: str) -> dict[str, str]:
+        names = sorted(self.joined.get(rid, ()))
+        return {self.ids.get((rid, name), f"id-of-{name}"): name for name in names}
 
-    def join(self, login: Login, warehouse: Warehouse, peer: Peer, others: Sequence[Peer]) -> None:
+    def hold(self, rid: str, names: Names) -> None:
+        self.joined[rid] = set(names.values())
+        self.ids = {key: uuid for key, uuid in self.ids.items() if key[0] != rid}
+        self.ids |= {(rid, name): uuid for uuid, name in names.items()}
+
+    def names(self, login: Login, peer: Peer) -> Names:
+        self.answer()
+        return self.held(peer.rid)
+
+    def join(
+        self,
+        login: Login,
+        warehouse: Warehouse,
+        peer: Peer,
+        others: Sequence[Peer],
+        catalog: Catalog | None = None,
+    ) -> None:
         self.change()
         if self.join_errors:
             self.join_errors -= 1
             raise SqlError("Keeper session expired")
-        theirs = [self.joined.get(other.rid, set()) for other in others]
-        self.joined[peer.rid] = {"default"}.union(*theirs)
+        mine = self.held(peer.rid)
+        theirs = {uuid: name for one in others for uuid, name in self.held(one.rid).items()}
+        new = (catalog or Catalog()).current({"id-of-default": "default", **theirs})
+        self.hold(peer.rid, {u: n for u, n in new.items() if n not in mine.values()} | mine)
         self.registered.add(peer.rid)
         held = [self.parts.get(other.rid, set()) for other in others]
         self.parts.setdefault(peer.rid, set()).update(*held)
 
+    def queued(self, login: Login, peer: Peer) -> QueuedStatements:
+        self.answer()
+        return self.queued_for.get(peer.rid, QueuedStatements())
+
     def dropped(
-        self, login: Login, rid: str, known: Mapping[str, str], survivors: Sequence[Peer]
+        self, login: Login, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
     ) -> Sequence[str]:
         self.answer()
-        return [] if rid in self.lost_metadata else sorted(set(known) - self.joined[rid])
+        return [] if peer.rid in self.lost_metadata else sorted(vanished)
 
-    def drop(self, login: Login, names: Sequence[str], survivors: Sequence[Peer]) -> None:
+    def follow(self, login: Login, peer: Peer, changes: DatabaseChanges) -> None:
         self.change()
-        for mine in self.joined.values():
-            mine.difference_update(names)
+        wanted = {uuid: dict(changes).get(uuid, name) for uuid, name in self.held(peer.rid).items()}
+        kept = {uuid: name for uuid, name in wanted.items() if name is not None}
+        if len(set(kept.values())) < len(kept):
+            raise SqlError("database already exists")
+        self.hold(peer.rid, kept)
 
     def share(
-        self, login: Login, peer: Peer, others: Sequence[Peer], names: Sequence[str]
-    ) -> Mapping[str, str]:
+        self,
+        login: Login,
+        peer: Peer,
+        others: Sequence[Peer],
+        names: Sequence[str],
+        catalog: Catalog,
+    ) -> Mapping[str, Refusal]:
         self.change()
-        refused = {name: self.unshareable[name] for name in names if name in self.unshareable}
-        shared = set(names) - set(refused)
+        refused = {n: Refusal(why=self.unshareable[n]) for n in names if n in self.unshareable}
         self.created[peer.rid] = sorted(refused)
-        for one in (peer, *others):
-            self.joined[one.rid] |= shared
+        for name in set(names) - set(refused):
+            for one in (peer, *others):
+                mine = self.held(one.rid)
+                if name not in mine.values():
+                    self.hold(one.rid, mine | {f"{name}-of-{peer.rid}": name})
         return refused
 
     def databases_left(self, login: Login, leaver: Peer, taker: Peer) -> list[str]:
         self.answer()
         return self.local.get(leaver.rid, [])
 
-    def carry_databases(
-        self, login: Login, warehouse: Warehouse, leaver: Peer, taker: Peer
-    ) -> None:
+    def carry_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
         self.answer()
         self.local[taker.rid] = self.local.pop(leaver.rid)
 
@@ -143,8 +180,12 @@ class MemoryDatabases:
         self.logs[leaver.rid] -= 1
         self.carried.append((leaver.rid, taker.rid))
 
-    def leave(self, login: Login, peer: Peer) -> None:
+    def leave(
+        self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None
+    ) -> None:
         self.change()
+        if check is not None and (found := self.unaccounted(login, peer, survivors, check)):
+            raise SqlError(found)
         self.joined.pop(peer.rid, None)
         self.parts.pop(peer.rid, None)
 
@@ -158,16 +199,17 @@ class MemoryDatabases:
             raise SqlError("none serves")
         self.registered.discard(rid)
 
-    def hold_all(
-        self, login: Login, rid: str, leaver: Peer | None, survivors: Sequence[Peer]
-    ) -> tuple[bool, str]:
-        if self.down:
-            return False, "503 Slow Down"
-        mine = self.parts.get(rid, set())
-        for survivor in survivors:
-            if mine <= self.parts.get(survivor.rid, set()):
-                return True, ""
-        return False, f"parts held by nobody else: {sorted(mine)}"
+    def unaccounted(self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check) -> str:
+        if self.down and check is not Check.AWAITED:
+            return "503 Slow Down"
+        mine = self.parts.get(peer.rid, set())
+        held = any(mine <= self.parts.get(survivor.rid, set()) for survivor in survivors)
+        if check is Check.EVERYTHING and not held:
+            return f"parts held by nobody else: {sorted(mine)}"
+        return self.only_here.get((peer.rid, check), "")
+
+    def missing_collections(self, login: Login, peer: Peer, source: Peer) -> str:
+        return ""
 
     def activity(self, login: Login, peer: Peer, within: timedelta) -> ReplicaActivity | None:
         return ReplicaActivity(

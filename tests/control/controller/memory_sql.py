@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from control.controller.clickhouse.sql_client import Row, SqlError
 from control.controller.cluster import Login
-from control.warehouses.server import statements
+from control.warehouses.server import inventory_statements, statements
 
 
 @dataclass
@@ -16,7 +16,8 @@ class MemoryReplica:
     uuids: dict[str, str] = field(default_factory=dict)
     default_tables: int = 0
     parts: dict[str, list[str]] = field(default_factory=dict)
-    local_tables: list[str] = field(default_factory=list)
+    tables: dict[str, str] = field(default_factory=dict)
+    """Engines of the tables in `default`."""
     answers: bool = True
 
 
@@ -36,7 +37,7 @@ class MemorySql:
 
     def rows(self, login: Login, address: str, statement: str) -> list[Row]:
         one = self.replica(address)
-        if statement == statements.DATABASE_ENGINES:
+        if statement in (statements.DATABASE_ENGINES, inventory_statements.DATABASES):
             return [
                 {
                     "name": name,
@@ -47,10 +48,15 @@ class MemorySql:
                 }
                 for name, engine in one.engines.items()
             ]
-        if statement == statements.HELD_PARTS:
-            return [{"database": "default", "table": t, "names": n} for t, n in one.parts.items()]
-        if statement == statements.LOCAL_TABLES:
-            return [{"name": name} for name in one.local_tables]
+        if statement == inventory_statements.REPLICATED_PARTS:
+            return [
+                {"database": "default", "table": table, "id": table, "names": names}
+                for table, names in one.parts.items()
+            ]
+        if statement == inventory_statements.TABLES:
+            return [{"database": "default", "name": n, "engine": e} for n, e in one.tables.items()]
+        if statement in vars(inventory_statements).values():
+            return []
         asked = re.search(r"database_replica_name = '(\w+)'", statement)
         assert asked, statement
         return [{"name": name} for name, rid in sorted(self.registered) if rid == asked[1]]

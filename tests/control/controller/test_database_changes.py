@@ -4,6 +4,9 @@ from datetime import timedelta
 
 import pytest
 
+from control.contract.names import ABANDONED, DATABASES, REMOVING_SINCE
+from control.scaling.database_catalog import QueuedStatements
+from control.warehouses.server.inventory import Check
 from tests.control.controller.stage import Stage
 from tests.control.controller.test_reconcile import lake, running_lake
 
@@ -36,7 +39,7 @@ def test_a_running_query_is_not_disturbed(lake: Stage, on_one: str) -> None:
     lake.run(lambda: "DatabasesShared" in conditions(lake))
     told = lake.condition("main", "DatabasesShared")["message"]
     assert told == (
-        f"database shop exists only on replica {on_one}: it will be shared once no queries are"
+        f"database shop exists only on replica {on_one}: it will be shared once no long queries are"
         " running on that replica"
     )
     assert with_database(lake, "shop") == set()
@@ -73,6 +76,76 @@ def test_a_database_that_a_replica_lost_is_brought_back(lake: Stage, on_one: str
     lake.run(lambda: with_database(lake, "shop") == everyone(lake))
 
 
+def test_nothing_is_concluded_while_statements_with_on_cluster_are_on_their_way(
+    lake: Stage, on_one: str
+) -> None:
+    for names in lake.databases.joined.values():
+        names.add("shop")
+    lake.run(lambda: "shop" in noted(lake, on_one))
+    lake.databases.queued_for[on_one] = QueuedStatements(pending=True)
+    lake.databases.joined[on_one].discard("shop")
+    for _ in range(5):
+        lake.one_round()
+    assert with_database(lake, "shop") == everyone(lake) - {on_one}
+
+
+def test_a_drop_just_before_a_stop_is_recorded(lake: Stage) -> None:
+    [one] = lake.serving("reader")
+    for names in lake.databases.joined.values():
+        names.add("shop")
+    lake.run(lambda: "shop" in lake.sets("reader")[0]["metadata"]["annotations"][DATABASES])
+    lake.databases.joined[one].discard("shop")
+    lake.edit("reader", desired="Stopped")
+    lake.run(lambda: lake.status("reader")["phase"] == "Stopped")
+    assert with_database(lake, "shop") == set()
+
+
+def is_held(lake: Stage, why: str) -> bool:
+    op = lake.status("main").get("op") or {}
+    return op.get("reason") == "PartsNotProven" and why in op["message"]
+
+
+def test_rows_in_memory_keep_a_replica_from_restarting(lake: Stage, on_one: str) -> None:
+    pod = lake.kube.find("Pod", "clickhouse", f"lake-main-{on_one}-0")["metadata"]["uid"]
+    lake.databases.only_here[on_one, Check.MEMORY] = "rows of table cache"
+    lake.edit("main", restartToken="a")
+    lake.run(lambda: is_held(lake, "rows of table cache") and len(lake.sets("main")) == 3)
+    assert lake.kube.find("Pod", "clickhouse", f"lake-main-{on_one}-0")["metadata"]["uid"] == pod
+    abandon = {"metadata": {"annotations": {ABANDONED: "true"}}}
+    lake.kube.patch("StatefulSet", "clickhouse", f"lake-main-{on_one}", abandon)
+    lake.run_until_running("main")
+
+
+def test_data_that_arrives_after_the_proof_keeps_the_replica(lake: Stage, on_one: str) -> None:
+    lake.edit("main", restartToken="a")
+    lake.run(lambda: REMOVING_SINCE in notes(lake, on_one))
+    lake.databases.parts[on_one] = {"all_9_9_0"}
+    lake.run(lambda: is_held(lake, "all_9_9_0") and len(lake.sets("main")) == 3)
+    assert lake.databases.joined[on_one]
+
+
+@pytest.mark.parametrize("check", [Check.OWN_WRITES, Check.AWAITED])
+def test_what_a_replica_wrote_before_it_served_keeps_it(lake: Stage, check: Check) -> None:
+    old = lake.serving("main")
+    lake.edit("main", replicas=3)
+    lake.run(lambda: len(lake.status("main")["replicas"]) == 3)
+    [new] = {replica["rid"] for replica in lake.status("main")["replicas"]} - old
+    lake.databases.queue[new] = 1000
+    lake.run(lambda: new in lake.databases.joined)
+    lake.databases.only_here[new, check] = "parts of default.events"
+    lake.databases.silent = {new} if check is Check.AWAITED else set()
+    lake.edit("main", replicas=2)
+    lake.run(lambda: is_held(lake, "parts of default.events"))
+    lake.databases.only_here.clear()
+    lake.run(lambda: len(lake.sets("main")) == 2)
+
+
+def test_the_volume_stays_if_someone_else_deletes_a_replica(lake: Stage, on_one: str) -> None:
+    lake.kube.delete("StatefulSet", "clickhouse", f"lake-main-{on_one}")
+    lake.run(lambda: lake.kube.find("ConfigMap", "clickhouse", f"lake-main-{on_one}") is None)
+    assert lake.kube.find("PersistentVolumeClaim", "clickhouse", f"data-lake-main-{on_one}-0")
+
+
 def test_broken_tables_of_a_new_replica_do_not_stop_a_change(lake: Stage) -> None:
     old = lake.serving("main")
     lake.edit("main", restartToken="a")
@@ -100,9 +173,11 @@ def conditions(lake: Stage) -> dict[str, str]:
     return {c["type"]: c["message"] for c in lake.status("main")["conditions"]}
 
 
-def noted(lake: Stage, rid: str) -> str:
-    [replica] = [
-        found for found in lake.sets("main") if found["metadata"]["name"].endswith(f"-{rid}")
+def notes(lake: Stage, rid: str) -> dict[str, str]:
+    return lake.kube.find("StatefulSet", "clickhouse", f"lake-main-{rid}")["metadata"][
+        "annotations"
     ]
-    known: str = replica["metadata"]["annotations"]["byoc.clickhouse.dev/databases"]
-    return known
+
+
+def noted(lake: Stage, rid: str) -> str:
+    return notes(lake, rid)[DATABASES]

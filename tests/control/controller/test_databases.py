@@ -3,6 +3,7 @@ import pytest
 from control.controller.clickhouse.databases import SqlDatabases
 from control.controller.clickhouse.sql_client import SqlError
 from control.controller.cluster import Login, Peer
+from control.warehouses.server.inventory import Check
 from control.warehouses.server.statements import database_uuid
 from tests.control.controller.memory_sql import MemoryReplica, MemorySql
 from tests.control.warehouses.samples import LAKE
@@ -68,7 +69,7 @@ def test_leaving_gives_up_every_copy_and_the_default_database_last(
     sql: MemorySql, databases: SqlDatabases
 ) -> None:
     sql.replicas[B.address].engines["sales"] = "Replicated('/db/sales', '{shard}', '{replica}')"
-    databases.leave(LOGIN, B)
+    databases.leave(LOGIN, B, [], None)
     assert [statement for _, statement in sql.said] == [
         "DROP DATABASE IF EXISTS `sales` SYNC",
         "DROP DATABASE IF EXISTS `default` SYNC",
@@ -98,20 +99,36 @@ def test_evicting_without_survivors_is_an_error(databases: SqlDatabases) -> None
 
 
 def test_proof_needs_one_survivor_with_every_part(sql: MemorySql, databases: SqlDatabases) -> None:
+    databases.join(LOGIN, LAKE, C, [A])
     sql.replicas[B.address].parts = {"t": ["all_1_1_0", "all_2_2_0"]}
     sql.replicas[A.address].parts = {"t": ["all_1_1_0"]}
-    held, missing = databases.hold_all(LOGIN, "b", B, [A])
-    assert not held
-    assert missing == "replica a is missing parts: default.t all_2_2_0"
+    found = databases.unaccounted(LOGIN, B, [A], Check.EVERYTHING)
+    assert found.startswith("only it has parts of default.t: all_2_2_0 (replica a has not fetched")
     sql.replicas[C.address].parts = {"t": ["all_0_5_1"]}
-    assert databases.hold_all(LOGIN, "b", B, [A, C]) == (True, "")
+    assert databases.unaccounted(LOGIN, B, [A, C], Check.EVERYTHING) == ""
 
 
 def test_there_is_no_proof_for_what_cannot_be_asked(
     sql: MemorySql, databases: SqlDatabases
 ) -> None:
-    assert not databases.hold_all(LOGIN, "b", None, [A])[0]
-    assert databases.hold_all(LOGIN, "b", B, []) == (False, "no other replica is serving")
-    sql.replicas[B.address].local_tables = ["scratch.notes"]
-    held, missing = databases.hold_all(LOGIN, "b", B, [A])
-    assert (held, missing) == (False, "tables that are not replicated: scratch.notes")
+    assert "no other replica is serving" in databases.unaccounted(LOGIN, B, [], Check.EVERYTHING)
+    sql.replicas[A.address].answers = False
+    assert "does not respond" in databases.unaccounted(LOGIN, B, [A], Check.EVERYTHING)
+    assert "cannot be checked" in databases.unaccounted(LOGIN, A, [B], Check.EVERYTHING)
+
+
+def test_what_is_not_recognized_keeps_the_replica(sql: MemorySql, databases: SqlDatabases) -> None:
+    sql.replicas[B.address].tables = {"notes": "EngineOfNextYear"}
+    sql.replicas[B.address].engines["mirror"] = "MaterializedPostgreSQL"
+    with pytest.raises(SqlError, match=r"default\.notes with engine EngineOf.*database mirror"):
+        databases.leave(LOGIN, B, [A], Check.EVERYTHING)
+    assert not any(statement.startswith("DROP") for _, statement in sql.said)
+
+
+def test_a_database_that_no_other_replica_has_keeps_it(
+    sql: MemorySql, databases: SqlDatabases
+) -> None:
+    for peer in (A, B):
+        sql.replicas[peer.address].engines["sales"] = "Replicated('/db/sales')"
+        sql.replicas[peer.address].uuids["sales"] = f"sales-of-{peer.rid}"
+    assert "only it has database sales" in databases.unaccounted(LOGIN, B, [A], Check.EVERYTHING)

@@ -30,12 +30,12 @@ class Counting(MemoryDatabases):
             return None
         return super().probe(*question)
 
-    def names(self, *question: object) -> list[str]:
+    def names(self, *question: object) -> dict[str, str]:
         self.asked += 1
         if self.hangs:
             self.clock_s += 5
             raise ClusterError("timed out")
-        return ["default"]
+        return {"u": "default"}
 
 
 @pytest.fixture
@@ -105,7 +105,7 @@ def test_one_that_refuses_is_asked_again_at_once(inner: Counting, paced: PacedDa
 
 def test_names_of_databases_count_for_half_a_minute(inner: Counting, paced: PacedDatabases) -> None:
     for _ in range(3):
-        assert paced.names(LOGIN, PEER) == ["default"]
+        assert paced.names(LOGIN, PEER) == {"u": "default"}
     assert inner.asked == 1
     inner.clock_s += 30
     paced.names(LOGIN, PEER)

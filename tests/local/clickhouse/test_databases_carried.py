@@ -10,7 +10,6 @@ from control.controller.clickhouse.databases import SqlDatabases
 from control.controller.clickhouse.sql_client import HttpSql, SqlError
 from control.controller.cluster import Login, Peer
 from control.warehouses.server import statements
-from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
 
 LOGIN = Login(user="byoc_operator", password=OPERATOR_PASSWORD)
@@ -51,7 +50,7 @@ def test_definitions_are_carried_to_another_replica(
     for statement in DEFINED:
         a.query(statement)
     assert "reporting.a_top" in databases.databases_left(LOGIN, *peers)
-    databases.carry_databases(LOGIN, LAKE, *peers)
+    databases.carry_databases(LOGIN, *peers)
     assert databases.databases_left(LOGIN, *peers) == []
     assert b.query(NAMES) == a.query(NAMES)
     assert b.query(ENGINES) == "['Replicated']"
@@ -60,16 +59,12 @@ def test_definitions_are_carried_to_another_replica(
     assert b.query("SELECT * FROM reporting.totals") == "7"
 
 
-def test_a_replica_that_alone_has_rows_or_a_secret_is_kept(
+def test_a_replica_that_alone_has_a_secret_is_kept(
     warehouse: Mapping[str, Server], peers: tuple[Peer, Peer]
 ) -> None:
     a = warehouse["a"]
     databases = SqlDatabases(HttpSql())
     a.query("CREATE DATABASE reporting")
-    a.query("CREATE TABLE reporting.pages (n UInt64) ENGINE = MergeTree ORDER BY n")
-    a.query("INSERT INTO reporting.pages VALUES (1)")
-    held, why = databases.hold_all(LOGIN, "a", peers[0], peers[1:])
-    assert (held, why) == (False, "tables that are not replicated: reporting.pages")
     a.query(
         "CREATE DICTIONARY reporting.names (n UInt64, word String) PRIMARY KEY n"
         " SOURCE(CLICKHOUSE(HOST 'db.example.com' USER 'x' PASSWORD 'y' TABLE 'words'))"
@@ -79,20 +74,14 @@ def test_a_replica_that_alone_has_rows_or_a_secret_is_kept(
         databases.databases_left(LOGIN, *peers)
 
 
-def test_a_replica_that_alone_has_a_named_collection_is_kept(
+def test_another_view_with_the_same_name_is_no_copy(
     warehouse: Mapping[str, Server], peers: tuple[Peer, Peer]
 ) -> None:
-    a, databases = warehouse["a"], SqlDatabases(HttpSql())
-    for peer in peers:
-        databases.join(LOGIN, LAKE, peer, [])
-    a.query("CREATE NAMED COLLECTION orders AS password = 'y'")
-    with pytest.raises(SqlError, match="named collections are missing on replica b: orders;"):
-        databases.databases_left(LOGIN, *peers)
-    a.query(
-        "CREATE NAMED COLLECTION IF NOT EXISTS orders ON CLUSTER 'all_groups.default'"
-        " AS password = 'y'"
-    )
-    assert databases.databases_left(LOGIN, *peers) == []
+    for number, rid in enumerate("ab"):
+        warehouse[rid].query("CREATE DATABASE reporting")
+        warehouse[rid].query(f"CREATE VIEW reporting.top AS SELECT {number} AS n")
+    with pytest.raises(SqlError, match=r"reporting\.top: replica b has another definition"):
+        SqlDatabases(HttpSql()).databases_left(LOGIN, *peers)
 
 
 def test_a_database_of_elsewhere_stays_what_it_is() -> None:

@@ -1,18 +1,22 @@
-"""A database that was created or dropped on one replica, applied to all of them."""
+"""A database that was created on one replica, or on each, becomes one of the warehouse."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 
 import pytest
 
-from control.controller.clickhouse.database_sharing import DatabaseSharing, NotShareableError
 from control.controller.clickhouse.databases import SqlDatabases
-from control.controller.clickhouse.sql_client import HttpSql
+from control.controller.clickhouse.sql_client import HttpSql, Sql
 from control.controller.cluster import Login, Peer
-from control.warehouses.server.statements import DATABASE_ENGINES
-from tests.control.warehouses.samples import LAKE
+from control.scaling.database_catalog import Catalog
+from control.warehouses.server import statements
+from local.clickhouse.engine import Engine
+from tests.control.warehouses.samples import LAKE, MAIN, READER
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
+from tests.local.clickhouse.product_warehouse import product_warehouse
 from tests.waiting import wait_for
 
 LOGIN = Login(user="byoc_operator", password=OPERATOR_PASSWORD)
@@ -35,127 +39,151 @@ TOTALS = (
 )
 
 
-@pytest.fixture
-def peers(warehouse: Mapping[str, Server]) -> Iterator[dict[str, Peer]]:
-    """Replicas that have joined the warehouse."""
-    found = {
-        rid: Peer(rid=rid, service="main", address=warehouse[rid].address, read_only=rid == "c")
-        for rid in ("a", "b", "c")
-    }
-    for peer in found.values():
-        SqlDatabases(HttpSql()).join(LOGIN, LAKE, peer, [])
-    yield found
-    for rid in ("a", "b", "c"):
-        for name in ("shop", "shop_on_a"):
-            DatabaseSharing(sql=HttpSql()).drop_here(LOGIN, found[rid], name)
+@pytest.fixture(scope="module")
+def running(
+    engine: Engine, network: str, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Mapping[str, Server]]:
+    services = {"a": MAIN, "b": MAIN, "c": READER}
+    with product_warehouse(engine, network, tmp_path_factory.mktemp("shared"), services) as made:
+        yield made
 
 
 @pytest.fixture
-def sharing() -> DatabaseSharing:
-    return DatabaseSharing(sql=HttpSql())
+def servers(running: Mapping[str, Server]) -> Iterator[Mapping[str, Server]]:
+    yield running
+    for server in running.values():
+        for name in shops(server):
+            statement = statements.drop_database(name)
+            HttpSql().run(LOGIN, server.address, statement, statements.UNCHECKED_DROP)
 
 
-def fill(server: Server, *more: str) -> None:
-    for statement in (*SHOP, *more):
-        server.query(statement)
+def shops(server: Server) -> dict[str, str]:
+    """Engines by name."""
+    rows = HttpSql().rows(LOGIN, server.address, statements.DATABASE_ENGINES)
+    return {row["name"]: row["engine"] for row in rows if re.search("^shop|[(]", row["name"])}
 
 
-def databases_of(server: Server) -> dict[str, str]:
-    rows = HttpSql().rows(LOGIN, server.address, DATABASE_ENGINES)
-    return {row["name"]: row["engine"] for row in rows}
+def share(servers: Mapping[str, Server], rids: str = "abc", sql: Sql | None = None) -> str:
+    """Shares what the first replica has. Returns why that was refused."""
+    first, *others = (
+        Peer(rid=rid, service="main", address=servers[rid].address, read_only=rid == "c")
+        for rid in rids
+    )
+    names = [name for name, engine in shops(servers[first.rid]).items() if engine == "Atomic"]
+    refused = SqlDatabases(sql or HttpSql()).share(LOGIN, first, others, names, Catalog())
+    return "; ".join(refusal.why for refusal in refused.values())
 
 
-def test_a_shared_database_has_all_rows_on_every_replica(
-    warehouse: Mapping[str, Server], peers: dict[str, Peer], sharing: DatabaseSharing
-) -> None:
-    a, b, c = (warehouse[rid] for rid in ("a", "b", "c"))
-    fill(a)
+def run(server: Server, *queries: str) -> None:
+    for query in queries:
+        server.query(query, allow_suspicious_low_cardinality_types=1)
+
+
+def test_a_shared_database_has_all_rows_on_every_replica(servers: Mapping[str, Server]) -> None:
+    a, b, c = (servers[rid] for rid in "abc")
+    run(
+        a, *SHOP, "CREATE TABLE shop.front AS shop.sales ENGINE = Distributed(default, shop, sales)"
+    )
     before, totals = a.query(COUNTS), a.query(TOTALS)
-    sharing.share(LOGIN, peers["a"], [peers["b"], peers["c"]], "shop")
+    assert share(servers, "ab") == ""
+    joining, source = (Peer(rid=s.rid, service="main", address=s.address) for s in (c, a))
+    SqlDatabases(HttpSql()).join(LOGIN, LAKE, joining, [source])
     for server in (a, b, c):
-        assert databases_of(server)["shop"] == "Replicated"
-        assert "shop_on_a" not in databases_of(server)
+        assert shops(server) == {"shop": "Replicated"}
+        HttpSql().run(LOGIN, server.address, statements.sync_database("shop"))
         wait_for(lambda s=server: s.query(COUNTS) == before, within_s=20, what="all rows")
         wait_for(lambda s=server: s.query(TOTALS) == totals, within_s=20, what="all totals")
+    assert b.query("SELECT count() FROM shop.front") == "1000"
     b.query("INSERT INTO shop.sales VALUES ('2026-05-01', 1001)")
     wait_for(lambda: a.query("SELECT count() FROM shop.large") == "100", within_s=20, what="row")
     wait_for(lambda: a.query(TOTALS) != totals, within_s=20, what="its total")
 
 
-@pytest.mark.parametrize(
-    ("more", "why"),
-    {
-        "rows that no replica fetches": (
-            (
-                "CREATE TABLE shop.notes (n UInt64) ENGINE = Log",
-                "INSERT INTO shop.notes VALUES (1)",
-            ),
-            "table notes with engine Log does not replicate its rows",
+REFUSED = {
+    "rows that no replica fetches": (
+        (
+            "CREATE TABLE shop.notes (n UInt64) ENGINE = TinyLog",
+            "INSERT INTO shop.notes VALUES (1)",
         ),
-        "a secret": (
-            (
-                "CREATE DICTIONARY shop.remote (n UInt64, word String) PRIMARY KEY n"
-                " SOURCE(CLICKHOUSE(HOST 'db.example.com' USER 'x' PASSWORD 'y' TABLE 'words'))"
-                " LAYOUT(FLAT()) LIFETIME(0)",
-            ),
-            "does not reveal the secret in remote",
+        "rows of table shop.notes, whose engine TinyLog does not replicate them",
+    ),
+    "a secret": (
+        (
+            "CREATE DICTIONARY shop.remote (n UInt64, word String) PRIMARY KEY n"
+            " SOURCE(CLICKHOUSE(HOST 'db.example.com' USER 'x' PASSWORD 'y' TABLE 'words'))"
+            " LAYOUT(FLAT()) LIFETIME(0)",
         ),
-    }.values(),
-    ids=["rows that no replica fetches", "a secret"],
-)
+        "does not reveal the secret in table remote",
+    ),
+    "a detached partition": (
+        ("ALTER TABLE shop.sales DETACH PARTITION 202601",),
+        "detached data of shop.sales",
+    ),
+    "a detached table": (("DETACH VIEW shop.large PERMANENTLY",), "detached table shop.large"),
+    "a definition that the server refuses": (
+        ("CREATE TABLE shop.odd (n LowCardinality(UInt8)) ENGINE = MergeTree ORDER BY n",),
+        "table odd is refused: ",
+    ),
+}
+
+
+@pytest.mark.parametrize(("more", "why"), REFUSED.values(), ids=REFUSED.keys())
 def test_what_cannot_be_shared_whole_stays_as_it_is(
-    warehouse: Mapping[str, Server],
-    peers: dict[str, Peer],
-    sharing: DatabaseSharing,
-    more: tuple[str, ...],
-    why: str,
+    servers: Mapping[str, Server], more: tuple[str, ...], why: str
 ) -> None:
-    a, b = warehouse["a"], warehouse["b"]
-    fill(a, *more)
+    a, b = servers["a"], servers["b"]
+    run(a, *SHOP, *more)
     before = a.query(COUNTS)
-    with pytest.raises(NotShareableError, match=why):
-        sharing.share(LOGIN, peers["a"], [peers["b"], peers["c"]], "shop")
-    assert (a.query(COUNTS), databases_of(a)["shop"]) == (before, "Atomic")
-    assert "shop" not in databases_of(b)
+    assert why in share(servers)
+    assert (a.query(COUNTS), shops(a), shops(b)) == (before, {"shop": "Atomic"}, {})
 
 
-def test_a_definition_that_is_refused_puts_the_original_back(
-    warehouse: Mapping[str, Server], peers: dict[str, Peer], sharing: DatabaseSharing
-) -> None:
-    a = warehouse["a"]
-    fill(a)
-    a.query(
-        "CREATE TABLE shop.odd (n LowCardinality(UInt8)) ENGINE = MergeTree ORDER BY n",
-        allow_suspicious_low_cardinality_types=1,
+def test_a_table_of_the_same_name_elsewhere_is_not_mixed_in(servers: Mapping[str, Server]) -> None:
+    run(servers["a"], *SHOP)
+    run(servers["b"], *SHOP)
+    assert "replica b has its own table" in share(servers)
+
+
+def on_cluster(servers: Mapping[str, Server]) -> None:
+    run(
+        servers["a"],
+        "CREATE DATABASE shop ON CLUSTER default",
+        "CREATE TABLE shop.sales ON CLUSTER default (n UInt64) ENGINE = ReplicatedMergeTree"
+        " PARTITION BY n % 2 ORDER BY n",
     )
-    before = a.query(COUNTS)
-    with pytest.raises(NotShareableError, match="LowCardinality"):
-        sharing.share(LOGIN, peers["a"], [peers["b"], peers["c"]], "shop")
-    assert (a.query(COUNTS), databases_of(a)["shop"]) == (before, "Atomic")
-    assert "shop_on_a" not in databases_of(a)
+    for first, rid in ((0, "a"), (50, "b")):
+        run(servers[rid], f"INSERT INTO shop.sales SELECT number FROM numbers({first}, 50)")
 
 
-def test_a_table_of_the_same_name_elsewhere_is_not_mixed_in(
-    warehouse: Mapping[str, Server], peers: dict[str, Peer], sharing: DatabaseSharing
+def test_a_table_is_not_moved_without_all_of_its_replicas(servers: Mapping[str, Server]) -> None:
+    on_cluster(servers)
+    assert share(servers, "ac") == "table sales has 2 replicas, of which 1 respond"
+
+
+class KilledError(Exception):
+    """The controller's process ends."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Mortal(HttpSql):
+    last: str
+
+    def run(self, login, address, statement, settings=None):
+        super().run(login, address, statement, settings)
+        if re.match(self.last, statement):
+            raise KilledError
+
+
+@pytest.mark.parametrize(
+    "last", ["RENAME DATABASE", "CREATE TABLE", "RENAME TABLE", "ALTER .* ATTACH", "DROP TABLE"]
+)
+def test_interrupted_sharing_continues_with_each_row_once(
+    servers: Mapping[str, Server], last: str
 ) -> None:
-    fill(warehouse["a"])
-    fill(warehouse["b"])
-    with pytest.raises(NotShareableError, match=r"replica b has its own table shop\.\w+"):
-        sharing.share(LOGIN, peers["a"], [peers["b"], peers["c"]], "shop")
-
-
-def test_a_dropped_database_is_told_from_a_lost_volume(
-    warehouse: Mapping[str, Server], peers: dict[str, Peer], sharing: DatabaseSharing
-) -> None:
-    a, b, c = (warehouse[rid] for rid in ("a", "b", "c"))
-    operator = {"user": LOGIN.user, "password": LOGIN.password}
-    a.query("CREATE DATABASE shop ON CLUSTER 'all_groups.default' ENGINE = Replicated", **operator)
-    rows = HttpSql().rows(LOGIN, a.address, DATABASE_ENGINES)
-    known = {row["name"]: row["uuid"] for row in rows if row["name"] == "shop"}
-    assert sharing.dropped(LOGIN, "a", known, [peers["b"]]) == []
-    a.query("DROP DATABASE shop")
-    assert sharing.dropped(LOGIN, "a", {"shop": "another"}, [peers["b"]]) == []
-    assert sharing.dropped(LOGIN, "a", known, [peers["b"]]) == ["shop"]
-    sharing.drop(LOGIN, ["shop"], [peers["b"]])
-    for server in (a, b, c):
-        wait_for(lambda s=server: "shop" not in databases_of(s), within_s=20, what="dropped")
+    on_cluster(servers)
+    with pytest.raises(KilledError):
+        share(servers, sql=Mortal(last=last))
+    wait_for(lambda: not share(servers, "bac"), within_s=20, what="it is shared")
+    for server in servers.values():
+        assert shops(server) == {"shop": "Replicated"}
+        wait_for(lambda s=server: s.query(COUNTS) == "100\t4950", within_s=20, what="all rows")

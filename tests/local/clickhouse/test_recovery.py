@@ -78,7 +78,7 @@ def test_a_database_is_incomplete_until_all_its_tables_exist(pair: tuple[Server,
     a, b = pair
     run(a, SOURCE, create_shop(), "CREATE TABLE shop.sales (n UInt64) ENGINE = URL(source)")
     DATABASES.join(LOGIN, LAKE, peer(b), [peer(a)])
-    assert DATABASES.names(LOGIN, peer(b)) == ["default", "shop"]
+    assert sorted(DATABASES.names(LOGIN, peer(b)).values()) == ["default", "shop"]
     assert (probe(a).incomplete_databases, probe(b).incomplete_databases) == ((), ("shop",))
     run(b, SOURCE)
     wait_for(lambda: not probe(b).incomplete_databases, within_s=20, what="all tables")
@@ -97,7 +97,7 @@ def test_broken_tables_are_dropped_on_that_replica(
     recovered: tuple[Server, Server], step: str, left: list[str]
 ) -> None:
     a, b = recovered
-    getattr(DATABASES, step)(LOGIN, peer(b))
+    getattr(DATABASES, step)(LOGIN, peer(b), *([[], None] if step == "leave" else []))
     assert (shop_databases(a), shop_databases(b)) == (["shop"], left)
 
 

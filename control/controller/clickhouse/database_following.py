@@ -1,0 +1,107 @@
+"""Verifies that a user dropped a database on one replica, and applies changes to the others."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import UTC, datetime
+
+from control.controller.clickhouse.sql_client import Row, Sql, SqlError
+from control.controller.cluster import Login, Peer
+from control.scaling.database_catalog import IN_TRANSIT, Names, QueuedStatements
+from control.scaling.replicas import DatabaseChanges
+from control.warehouses.server import change_statements, inventory_statements, statements
+
+
+@dataclass(frozen=True, kw_only=True)
+class DatabaseFollower:
+    sql: Sql
+    login: Login
+
+    def queued(self, peer: Peer) -> QueuedStatements:
+        rows = self.rows(peer, change_statements.queued_for(peer.rid))
+        created = {}
+        for row in rows:
+            if row["done"] and (found := change_statements.created_by(row["query"])):
+                created[found[0]] = (found[1], datetime.fromtimestamp(row["at"], UTC))
+        return QueuedStatements(pending=any(row["pending"] for row in rows), created=created)
+
+    def dropped(
+        self, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
+    ) -> list[str]:
+        """The UUIDs that a user dropped on this replica. Raises SqlError if that is not known yet.
+
+        `DROP DATABASE` removes the replica from the database in Keeper. A replica that detached it,
+        or lost its volume, is still registered there.
+        """
+        held = {other: self.names(other) for other in others}
+        self.sql.run(self.login, peer.address, change_statements.FLUSH_LOGS)
+        return [
+            uuid
+            for uuid, name in vanished.items()
+            if self.was_dropped(
+                peer, name, since, {other: has[uuid] for other, has in held.items() if uuid in has}
+            )
+        ]
+
+    def was_dropped(
+        self, peer: Peer, name: str, since: datetime, witnesses: Mapping[Peer, str]
+    ) -> bool:
+        """`witnesses` still have the database, each under the name given."""
+        logged = self.rows(peer, change_statements.dropped_at(name, since))
+        if not witnesses:
+            return bool(logged)
+        if set(witnesses.values()) != {name}:
+            raise SqlError(f"database {name} is being renamed on another replica")
+        witness = next(iter(witnesses))
+        rows = self.rows(witness, change_statements.REGISTERED)
+        registered = next((row["replicas"] for row in rows if row["name"] == name), ())
+        if witness.rid not in registered or (logged and peer.rid in registered):
+            raise SqlError(f"replica {witness.rid} does not know the replicas of {name} yet")
+        if peer.rid in registered:
+            return False
+        return not (logged and any(self.is_used(one, name, logged[0]["at"]) for one in witnesses))
+
+    def is_used(self, witness: Peer, name: str, since_us: int) -> bool:
+        """A client that creates the database again may reach a replica that still has the old one.
+        It then holds the client's new tables."""
+        self.sql.run(self.login, witness.address, change_statements.FLUSH_LOGS)
+        return bool(self.rows(witness, change_statements.created_at(name, since_us)))
+
+    def follow(self, peer: Peer, changes: DatabaseChanges) -> None:
+        """Drops come first, because they free names. All renames go through a private name, which
+        also lets two databases swap theirs."""
+        for uuid, name in changes:
+            if name is None:
+                self.drop(peer, uuid)
+        renames = [(self.set_aside(peer, uuid), name) for uuid, name in changes if name is not None]
+        for aside, name in renames:
+            if aside is not None:
+                self.rename(peer, aside, name)
+
+    def drop(self, peer: Peer, uuid: str) -> None:
+        aside = self.set_aside(peer, uuid)
+        if aside is not None:
+            statement = statements.drop_database(aside)
+            self.sql.run(self.login, peer.address, statement, statements.UNCHECKED_DROP)
+
+    def set_aside(self, peer: Peer, uuid: str) -> str | None:
+        """Statements only take names, and a client can give a name to another database at any time.
+        So this returns a name that no client uses, once the database with this UUID has it."""
+        name, aside = self.names(peer).get(uuid), uuid + IN_TRANSIT
+        if name is None or name == aside:
+            return name
+        self.rename(peer, name, aside)
+        if self.names(peer).get(uuid) != aside:
+            self.rename(peer, aside, name)
+            raise SqlError(f"a client has just replaced database {name} on replica {peer.rid}")
+        return aside
+
+    def rename(self, peer: Peer, name: str, new_name: str) -> None:
+        statement = statements.rename_database(name, new_name)
+        self.sql.run(self.login, peer.address, statement, statements.DESPITE_VIEWS)
+
+    def names(self, peer: Peer) -> dict[str, str]:
+        rows = self.rows(peer, inventory_statements.DATABASES)
+        return {row["uuid"]: row["name"] for row in rows if row["engine"] == "Replicated"}
+
+    def rows(self, peer: Peer, statement: str) -> list[Row]:
+        return self.sql.rows(self.login, peer.address, statement)

@@ -1,0 +1,244 @@
+"""Reads what users have made on a replica, and compares it with the replicas that stay."""
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+
+from control.controller.clickhouse.sql_client import Row, Sql, SqlError
+from control.controller.cluster import Login, Peer
+from control.warehouses.server import inventory, inventory_statements
+from control.warehouses.server.inventory import Check, Finding, Stored, TableSeen, qualified
+from control.warehouses.server.statements import identifier
+
+NOBODY = Finding(what="its data", way_out="no other replica is serving")
+
+
+@dataclass(frozen=True, kw_only=True)
+class ReplicaInventory:
+    """Raises SqlError if the replica does not answer a question."""
+
+    sql: Sql
+    login: Login
+    peer: Peer
+
+    def findings(self, check: Check, survivors: Sequence[Peer]) -> list[Finding]:
+        match check:
+            case Check.MEMORY:
+                return list(self.in_memory())
+            case Check.AWAITED:
+                return self.awaited(survivors)
+            case Check.OWN_WRITES:
+                return [*self.unreplicated(), *self.awaited(survivors)]
+            case Check.EVERYTHING:
+                return [
+                    *self.detached(self.same_service(survivors)),
+                    *self.unreplicated(),
+                    *self.files(),
+                    *self.on_best(survivors, self.missing_collections),
+                    *self.on_best(survivors, self.missing_databases),
+                    *self.on_best(survivors, self.missing_parts),
+                ]
+
+    def late_writes(self, check: Check, survivors: Sequence[Peer], database: str) -> list[Finding]:
+        """The part of `findings` that can change without a client, for one database."""
+        if check is not Check.EVERYTHING:
+            return self.awaited(survivors)
+
+        def missing(other: ReplicaInventory) -> list[Finding]:
+            return [one for one in self.missing_parts(other) if one.database == database]
+
+        return self.on_best(survivors, missing)
+
+    def in_memory(self) -> Iterator[Finding]:
+        """A server writes buffers and asynchronous inserts when it stops, if their table exists."""
+        self.flush_inserts()
+        rows = self.rows(inventory_statements.TABLES)
+        transient = {name for name, engine in self.engines().items() if engine == "Memory"}
+        for name in sorted(transient & {row["database"] for row in rows}):
+            what = f"the tables of database {name}, whose engine is Memory"
+            yield Finding(what=what, way_out=f"DROP DATABASE {identifier(name)}")
+        yield from inventory.local_rows(
+            self.table(row)
+            for row in rows
+            if row["engine"] in ("Memory", "Buffer") or row["transient"]
+        )
+
+    def unreplicated(self) -> Iterator[Finding]:
+        self.flush_inserts()
+        yield from self.waiting_rows()
+        yield from inventory.local_rows(self.tables())
+        yield from inventory.unknown_databases(self.engines())
+
+    def waiting_rows(self) -> Iterator[Finding]:
+        for row in self.rows(inventory_statements.UNSENT):
+            name = qualified(row["database"], row["table"])
+            yield Finding(
+                what=f"rows that table {name} has not sent yet",
+                way_out=f"SYSTEM FLUSH DISTRIBUTED {name}; to discard them, TRUNCATE TABLE {name}",
+                database=row["database"],
+            )
+        for row in self.rows(inventory_statements.BUFFERED_INSERTS):
+            yield Finding(
+                what=f"asynchronous inserts into {qualified(row['database'], row['table'])}",
+                way_out=inventory_statements.FLUSH_INSERTS,
+                database=row["database"],
+            )
+
+    def flush_inserts(self) -> None:
+        with suppress(SqlError):  # the queue may not exist
+            self.sql.run(self.login, self.peer.address, inventory_statements.FLUSH_INSERTS)
+
+    def tables(self, database: str | None = None) -> list[TableSeen]:
+        """Buffers come first, because they write to other tables."""
+
+        def listed() -> list[Row]:
+            rows = self.rows(inventory_statements.TABLES)
+            return [row for row in rows if database in (None, row["database"])]
+
+        rows = listed()
+        buffers = [self.table(row) for row in rows if row["engine"] == "Buffer"]
+        others = [row for row in (listed() if buffers else rows) if row["engine"] != "Buffer"]
+        return [*buffers, *map(self.table, others)]
+
+    def table(self, row: Row) -> TableSeen:
+        has_rows = self.has_rows(row)
+        return TableSeen(
+            database=row["database"], name=row["name"], engine=row["engine"], has_rows=has_rows
+        )
+
+    def has_rows(self, row: Row) -> bool | None:
+        engine, place = row["engine"], (row["database"], row["name"])
+        if inventory.WITHOUT_LOCAL_ROWS.fullmatch(engine):
+            return False
+        if inventory.COUNTED.fullmatch(engine) and row["total_rows"] is not None:
+            return bool(row["total_rows"])
+        with suppress(SqlError):
+            if engine in inventory.NOT_COUNTED:
+                return bool(self.rows(inventory_statements.first_row(*place)))
+            if engine == "Buffer":
+                if row["total_bytes"]:
+                    flush = inventory_statements.flush_buffer(*place)
+                    self.sql.run(self.login, self.peer.address, flush)
+                return False
+        return None
+
+    def detached(self, holders: Sequence[Peer]) -> list[Finding]:
+        """Detached data is safe if a replica that clients reach has the same."""
+        parts, tables = self.detached_parts(), self.detached_tables()
+        if not parts and not tables:
+            return []
+        their_parts: list[Stored] = []
+        their_tables: list[Stored] = []
+        for other in map(self.of, holders):
+            with suppress(SqlError):
+                their_parts += other.detached_parts()
+                their_tables += other.detached_tables()
+        return [
+            *inventory.detached_parts(parts, their_parts),
+            *inventory.detached_tables(tables, their_tables),
+        ]
+
+    def same_service(self, survivors: Sequence[Peer]) -> Sequence[Peer]:
+        return [peer for peer in survivors if peer.service == self.peer.service] or survivors
+
+    def detached_parts(self) -> list[Stored]:
+        grouped: dict[tuple[str, str, str, str], list[str]] = defaultdict(list)
+        for row in self.rows(inventory_statements.DETACHED_PARTS):
+            if row["reason"] not in inventory.DETACHED_BY_SERVER:
+                key = (row["database"], row["table"], row["id"], row["partition_id"])
+                grouped[key].append(row["name"])
+        return [
+            Stored(database=database, table=table, uuid=uuid, partition=where, parts=tuple(names))
+            for (database, table, uuid, where), names in grouped.items()
+        ]
+
+    def detached_tables(self) -> list[Stored]:
+        return self.stored(inventory_statements.DETACHED_TABLES)
+
+    def files(self) -> Iterator[Finding]:
+        if self.rows(inventory_statements.HAS_QUERY_LOG):
+            logged = self.rows(inventory_statements.FREEZES)
+            yield from inventory.frozen_parts((row["query"], row["table"]) for row in logged)
+        for row in self.rows(inventory_statements.USER_FILES):
+            way_out = "read it with file(), then delete it with kubectl exec"
+            yield Finding(what=f"file {row['path']}", way_out=way_out)
+
+    def on_best(
+        self, survivors: Sequence[Peer], compare: Callable[["ReplicaInventory"], list[Finding]]
+    ) -> list[Finding]:
+        """Empty if one of them has everything."""
+        found = [NOBODY]
+        for survivor in survivors:
+            try:
+                found = compare(self.of(survivor))
+            except SqlError as error:
+                found = [Finding(what=NOBODY.what, way_out=str(error))]
+            if not found:
+                break
+        return found
+
+    def missing_parts(self, other: "ReplicaInventory") -> list[Finding]:
+        here, there = (one.stored(inventory_statements.REPLICATED_PARTS) for one in (self, other))
+        return list(inventory.missing_parts(here, there, other.peer.rid))
+
+    def missing_databases(self, other: "ReplicaInventory") -> list[Finding]:
+        there = {row["uuid"] for row in other.rows(inventory_statements.DATABASES)}
+        return [
+            Finding(
+                what=f"database {row['name']}",
+                way_out=f"replica {other.peer.rid} lacks it; if it has another one with this name,"
+                " RENAME DATABASE",
+            )
+            for row in self.rows(inventory_statements.DATABASES)
+            if row["engine"] == "Replicated" and row["uuid"] not in there
+        ]
+
+    def missing_collections(self, other: "ReplicaInventory") -> list[Finding]:
+        """Servers of earlier releases keep them on their volume, and do not reveal their values.
+        ON CLUSTER does not help: servers that keep them in Keeper race to create the same one."""
+        here, there = (
+            {row["name"] for row in one.rows(inventory_statements.NAMED_COLLECTIONS)}
+            for one in (self, other)
+        )
+        taker = other.peer
+        return [
+            Finding(
+                what=f"named collection {name}",
+                way_out=f"byoc sql {taker.service} --replica {taker.rid}"
+                f' "CREATE NAMED COLLECTION {name} AS ..."',
+            )
+            for name in sorted(here - there)
+        ]
+
+    def awaited(self, survivors: Sequence[Peer]) -> list[Finding]:
+        """Parts that this replica wrote, if every replica that responds still waits for some."""
+        names: list[str] = []
+        for other in map(self.of, survivors):
+            with suppress(SqlError):
+                rows = other.rows(inventory_statements.awaited_from(self.peer.rid))
+                names = [row["name"] for row in rows]
+                if not names:
+                    break
+        way_out = "the others have not fetched them: see their system.replication_queue"
+        return [Finding(what=f"parts of {name}", way_out=way_out) for name in names]
+
+    def engines(self) -> dict[str, str]:
+        return {row["name"]: row["engine"] for row in self.rows(inventory_statements.DATABASES)}
+
+    def stored(self, statement: str) -> list[Stored]:
+        return [
+            Stored(
+                database=row["database"],
+                table=row["table"],
+                uuid=row["id"],
+                parts=tuple(row.get("names", ())),
+            )
+            for row in self.rows(statement)
+        ]
+
+    def of(self, peer: Peer) -> "ReplicaInventory":
+        return ReplicaInventory(sql=self.sql, login=self.login, peer=peer)
+
+    def rows(self, statement: str) -> list[Row]:
+        return self.sql.rows(self.login, self.peer.address, statement)
