@@ -58,7 +58,7 @@ class CountingKube(CachedKube):
 async def run() -> None:
     kube = CountingKube(Client(KubeConfig.from_env()), scopes(NAMESPACE))
     world = build_world(kube, CollectorRegistry(), cloud_of_pod())
-    world = replace(world, databases=PacedDatabases(MemoryDatabases()), limits=QUICK)
+    world = replace(world, databases=PacedDatabases(MemoryDatabases()), limits=QUICK, recovery=None)
     async with running(Operator(world), kube):
         while await asyncio.to_thread(sys.stdin.readline):
             print(json.dumps({WRITES: kube.writes}), flush=True)

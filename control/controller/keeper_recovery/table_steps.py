@@ -27,7 +27,6 @@ ROW_BY_ROW: Settings = {
     "max_insert_threads": 1,
     "optimize_on_insert": 0,
     "insert_allow_materialized_columns": 1,
-    "max_query_size": 0,
 }
 """All rows, unchanged and in their order."""
 
@@ -89,7 +88,7 @@ class TableRecovery:
         rows = sql.rows_of(table, piece.parts)
         compare = sql.compare_counts(twin, piece.partition, rows)
         # With one id, none of them starts while an earlier copy still runs.
-        settings = ROW_BY_ROW | {"query_id": f"recovery-{digest(twin)}"}
+        settings: Settings = {"query_id": f"recovery-{digest(twin)}", "max_query_size": 0}
         try:
             self.run(compare, settings)
         except SqlError as error:
@@ -97,7 +96,7 @@ class TableRecovery:
                 raise
             columns = [name for name in self.leader.columns if name in source.columns]
             self.run(sql.drop_partition(twin, piece.partition), settings | NO_DROP_LIMIT)
-            self.run(sql.copy_rows(twin, columns, rows), settings)
+            self.run(sql.copy_rows(twin, columns, rows), settings | ROW_BY_ROW)
             self.run(compare, settings)
 
     def register_leader(self) -> None:
@@ -149,7 +148,7 @@ class TableRecovery:
                 self.forget_checksums()
                 self.run(sql.attach_part(self.leader.table, name))
         own = {name for piece in self.plan.pieces if not piece.source for name in piece.parts}
-        if left := own & self.detached(self.leader):
+        if left := own & {name.removeprefix("attaching_") for name in self.detached(self.leader)}:
             raise SqlError(f"part {min(left)} was not attached")
 
     def forget_checksums(self) -> None:

@@ -90,7 +90,11 @@ def unreadable_parts(database: str, name: str, columns: Sequence[str]) -> str:
 
 
 def once_held(uuid: str, names: Sequence[str], since: datetime | None) -> str:
-    """Those of the parts of which this replica has had rows."""
+    """Those of the parts of which this replica has had rows. Most of its log is about lower blocks,
+    which are skipped first."""
+    highest_first = sorted(map(part_from, names), key=lambda part: -part.first)
+    lowest = {part.partition: part.first for part in highest_first}
+    bounds = ", ".join(f"{literal(partition)}, {first}" for partition, first in lowest.items())
     ranges = ", ".join(
         f"({literal(name)}, {literal(part.partition)}, {part.first}, {part.last})"
         for name, part in zip(names, map(part_from, names), strict=True)
@@ -101,8 +105,11 @@ def once_held(uuid: str, names: Sequence[str], since: datetime | None) -> str:
         " AND toInt64OrZero(fields[2]) <= p.4 AND p.3 <= toInt64OrZero(fields[3]),"
         f" [{ranges}])).1 AS name"
         f" FROM system.part_log WHERE table_uuid = {literal(uuid)} AND error = 0"
+        f" AND partition_id IN ({', '.join(map(literal, lowest))})"
+        f" AND toInt64OrZero(fields[3]) >= map({bounds})[partition_id]"
         " AND toString(event_type) IN ('NewPart', 'DownloadPart', 'MergeParts', 'MutatePart')"
         f" AND event_time >= toDateTime({int(since.timestamp()) if since else 0})"
+        f" LIMIT {len(names)}"
     )
 
 
