@@ -4,7 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from control.controller.backup_interfaces import ObjectStore, StoreError
-from control.warehouses.backups.backup import Place
+from control.warehouses.backups.backup import Place, unapplied
+from control.warehouses.backups.completeness import unmutated
 from control.warehouses.backups.definition import Definition
 from control.warehouses.backups.manifest import (
     DEFINITIONS,
@@ -15,6 +16,7 @@ from control.warehouses.backups.manifest import (
     read_manifest,
     table_of,
 )
+from control.warehouses.backups.table_statistics import PartName, parts_of
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -30,8 +32,12 @@ class BackupFiles:
             for (database, table), text in self.read(DEFINITIONS)
         ]
 
-    def mutations(self) -> list[tuple[tuple[str, str], str]]:
-        return self.read(MUTATIONS)
+    def parts(self) -> set[PartName]:
+        return parts_of(self.store.read(self.place, self.keys, f"{self.path}/.backup"))
+
+    def unapplied(self, parts: set[PartName]) -> list[str]:
+        """The mutations that these parts of the backup have not had, by table."""
+        return [unapplied(table) for table in unmutated(self.read(MUTATIONS), parts)]
 
     def read(self, names: bytes) -> list[tuple[tuple[str, str], str]]:
         """The table and the text of each file whose name matches."""

@@ -17,9 +17,8 @@ from control.controller.reconcile.activation import is_activation_requested, rec
 from control.controller.reconcile.restore import reconcile_restore
 from control.controller.reconcile.service import NOW, World
 from control.scaling.replicas import PodPhase
-from control.warehouses.backups.backup import MOST_MISSING, Backup, BackupReason, unapplied
+from control.warehouses.backups.backup import MOST_MISSING, Backup, BackupReason
 from control.warehouses.backups.chain import bases, finished
-from control.warehouses.backups.completeness import unmutated
 from control.warehouses.backups.decision import (
     BackupAction,
     BackupsSeen,
@@ -34,7 +33,7 @@ from control.warehouses.backups.decision import (
 )
 from control.warehouses.backups.schedule import next_due
 from control.warehouses.backups.storage import backup_place
-from control.warehouses.backups.table_statistics import PartName, parts_of
+from control.warehouses.backups.table_statistics import PartName
 from control.warehouses.lifecycle.idle_state import IdleMemory
 from control.warehouses.lifecycle.status import Reported, changed
 
@@ -299,12 +298,11 @@ def verified(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
         return backup
     try:
         keys = keys_of(tools, backup.namespace, backup.place)
-        parts = parts_of(tools.store.read(backup.place, keys, f"{backup.path}/.backup"))
         files = BackupFiles(store=tools.store, place=backup.place, keys=keys, path=backup.path)
-        mutations = files.mutations()
+        parts = files.parts()
+        backup = backup.lacking(files.unapplied(parts))
     except ClusterError as error:
         return backup.lacking([f"any unfinished mutations, which could not be checked: {error}"])
-    backup = backup.lacking(map(unapplied, unmutated(mutations, parts)))
     try:
         return counted(backup, parts, view, tools)
     except ClusterError as error:

@@ -186,7 +186,9 @@ def send(restore: Restore, view: RestoreView, warehouse: Warehouse, world: World
     if restore.stage is RestoreStage.STRUCTURE:
         identities = {name: database_uuid(warehouse, name) for name in restore.databases}
         tools.sql.prepare(login, view.everywhere, identities)
-        restore = with_isolated(restore, isolated)
+        # Backups of earlier releases and of other clusters have no record of their mutations.
+        files = files_of(restore, warehouse, tools)
+        restore = with_findings(restore, isolated, files.unapplied(files.parts()))
         # Must be on record even if the controller stops after sending.
         report(warehouse, replace(restore, sent=False), world)
     else:
@@ -202,28 +204,32 @@ def find_isolated(restore: Restore, warehouse: Warehouse, tools: BackupTools) ->
     isolated = tools.objects.isolated(warehouse)
     if isolated is not None:
         return isolated
-    if restore.place is None:
-        raise RefusedError("the location of the backup is not known")
-    keys = keys_of(tools, warehouse.namespace, restore.place)
-    files = BackupFiles(store=tools.store, place=restore.place, keys=keys, path=restore.path)
-    isolated = isolate(files.definitions())
+    isolated = isolate(files_of(restore, warehouse, tools).definitions())
     tools.objects.record_isolated(warehouse, isolated)
     return isolated
 
 
-def with_isolated(restore: Restore, isolated: Sequence[Isolated]) -> Restore:
+def files_of(restore: Restore, warehouse: Warehouse, tools: BackupTools) -> BackupFiles:
+    if restore.place is None:
+        raise RefusedError("the location of the backup is not known")
+    keys = keys_of(tools, warehouse.namespace, restore.place)
+    return BackupFiles(store=tools.store, place=restore.place, keys=keys, path=restore.path)
+
+
+def with_findings(restore: Restore, isolated: Sequence[Isolated], unapplied: list[str]) -> Restore:
     inactive = tuple(str(each) for each in isolated if each.inactive)
     moved = [
         f"the own disk of {each.definition.name}, whose rows are in the warehouse's storage"
         for each in isolated
         if each.rewritten and own_disk(each.definition)
     ]
+    lacking = (*restore.not_restored, *unapplied[:MOST_NAMED], *moved[:MOST_NAMED])
     return replace(
         restore,
         inactive=inactive,
         inactive_count=len(inactive),
         rewritten=sum(each.rewritten for each in isolated),
-        not_restored=tuple(dict.fromkeys((*restore.not_restored, *moved[:MOST_NAMED]))),
+        not_restored=tuple(dict.fromkeys(lacking)),
     )
 
 

@@ -135,3 +135,14 @@ def test_an_update_after_the_parts_were_chosen_does_not_spoil_a_backup(lake: Sta
     lake.run(lambda: status(lake, "second").get("files"))
     lake.backup_sql.changing_tables = ("default.orders",)
     finish(lake, "second")
+
+
+def test_a_restore_names_mutations_that_the_record_of_its_backup_does_not(lake: Stage) -> None:
+    """As in a backup of an earlier release, or of another cluster."""
+    objects, name = lake.backup_sql.store.objects, "data/default/orders/mutations/1.txt"
+    [manifest] = [key for key in objects if key.endswith("/.backup")]
+    objects[manifest] += f"<file><name>{name}</name><size>1</size></file>".encode()
+    objects[manifest.replace(".backup", name)] = b"block number: 1\ncommands: (DELETE WHERE 1)"
+    fill_pond(lake, backup="first")
+    until(lake, "Done")
+    assert restored(lake)["notRestored"] == ["unfinished mutations or updates of default.orders"]
