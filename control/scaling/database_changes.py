@@ -1,5 +1,6 @@
 """Rules for databases that users create, drop or rename on one replica instead of on all."""
 
+from dataclasses import replace
 from datetime import datetime, timedelta
 
 from control.scaling.replicas import DatabaseChanges, ObservedReplicas, ReplicaSeen
@@ -75,13 +76,21 @@ def tidy(seen: ObservedReplicas, step: Step, now: datetime) -> Step:
     staying = [r for r in seen.replicas if r.up and r.staying]
     sharing = rids(staying, lambda r: can_share(seen, r, now))[:1]
     changed = rids(seen.replicas, lambda r: r.database_plan.settled and r.database_plan.unrecorded)
-    if step.acts or not (sharing or changed):
+    if step.acts:
         return step
+    if not (sharing or changed):
+        again = any(r.not_shared and r.not_shared.passing and has_local(r) for r in staying)
+        soon = min(step.look_again, seen.limits.share_soon)
+        return replace(step, look_again=soon) if again else step
     if sharing:
         action, reason = Action.SHARE_DATABASES, Reason.DATABASE_LOCAL
     else:
         action, reason = Action.NOTE_DATABASES, Reason.DATABASES_CHANGED
     return Step(action=action, reason=reason, state=step.state, rids=sharing or changed)
+
+
+def has_local(replica: ReplicaSeen) -> bool:
+    return replica.probe is not None and bool(replica.probe.local_databases)
 
 
 def can_share(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> bool:

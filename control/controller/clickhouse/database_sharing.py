@@ -13,6 +13,7 @@ import uuid
 from collections.abc import Container, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from datetime import timedelta
 
 from control.controller.clickhouse.replica_inventory import ReplicaInventory
 from control.controller.clickhouse.sql_client import Row, Sql, SqlError
@@ -49,6 +50,7 @@ class DatabaseSharing:
     peers: Sequence[Peer]
     name: str
     catalog: Catalog
+    calm: timedelta
 
     def share(self) -> None:
         """Raises NotShareableError if nothing was changed, or if it cannot continue."""
@@ -57,6 +59,8 @@ class DatabaseSharing:
             return
         begun = any(one.name != self.name for one in originals)
         self.check(originals, shared, begun=begun)
+        if not begun:
+            self.check_calm(originals)
         self.check_quiet(originals, SHORT_QUERY.total_seconds())
         aside: list[Original] = []
         try:
@@ -116,6 +120,12 @@ class DatabaseSharing:
         ):
             if own := [finding for finding in findings if finding.database == original.name]:
                 raise error(f"replica {original.peer.rid} has {inventory.describe(own)}")
+
+    def check_calm(self, originals: Sequence[Original]) -> None:
+        """Sharing would interrupt a migration that is still running."""
+        statement = sharing_statements.changed_within(self.name, self.calm.total_seconds())
+        if any(self.rows(one.peer, statement) for one in originals):
+            raise NotYetError("its tables are still being created or changed")
 
     def check_quiet(self, originals: Sequence[Original], seconds: float) -> None:
         for one in originals:

@@ -26,10 +26,14 @@ from control.warehouses.server.inventory import Check, describe
 from control.warehouses.server.sharing_plan import NotShareableError, NotYetError
 from control.warehouses.server.statements import DEFAULT_DATABASE, is_for_broken_tables
 
+CALM = timedelta(seconds=5)
+"""A database is shared once its schema has not changed for this long."""
+
 
 class SqlDatabases:
-    def __init__(self, sql: Sql) -> None:
+    def __init__(self, sql: Sql, calm: timedelta = CALM) -> None:
         self.sql = sql
+        self.calm = calm
         self.carrier = LogCarrier(sql=sql)
         self.databases = DatabaseCarrier(sql=sql)
 
@@ -203,6 +207,7 @@ class SqlDatabases:
                 peers=(peer, *others),
                 name=original_name(name),
                 catalog=catalog,
+                calm=self.calm,
             )
             try:
                 sharing.share()

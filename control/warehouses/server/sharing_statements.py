@@ -48,6 +48,11 @@ def parts_of(database: str, table: str) -> str:
     )
 
 
+def changed_within(database: str, seconds: float) -> str:
+    recent = f"now() - metadata_modification_time < {seconds:.0f}"
+    return f"SELECT name FROM system.tables WHERE database = {literal(database)} AND {recent}"  # noqa: S608
+
+
 def read_only_in(database: str) -> str:
     where = f"database = {literal(database)} AND is_readonly"
     return f"SELECT table FROM system.replicas WHERE {where} FORMAT JSONEachRow"  # noqa: S608

@@ -100,6 +100,8 @@ def controlled_warehouse(engine: Engine, network: str, folder: Path) -> Iterator
     stage.run_until_running("writer")
     with product_warehouse(engine, network, folder, SERVICES) as servers:
         made = Controlled(stage=stage, servers=servers)
-        stage.world = replace(stage.world, databases=SqlDatabases(made), limits=LIMITS)
+        stage.world = replace(
+            stage.world, databases=SqlDatabases(made, calm=AT_ONCE), limits=LIMITS
+        )
         made.settle()
         yield made

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from datetime import timedelta
 
 import pytest
 
@@ -63,14 +64,17 @@ def shops(server: Server) -> dict[str, str]:
     return {row["name"]: row["engine"] for row in rows if re.search("^shop|[(]", row["name"])}
 
 
-def share(servers: Mapping[str, Server], rids: str = "abc", sql: Sql | None = None) -> str:
+def share(
+    servers: Mapping[str, Server], rids: str = "abc", sql: Sql | None = None, calm_s: int = 0
+) -> str:
     """Shares what the first replica has. Returns why that was refused."""
     first, *others = (
         Peer(rid=rid, service="main", address=servers[rid].address, read_only=rid == "c")
         for rid in rids
     )
     names = [name for name, engine in shops(servers[first.rid]).items() if engine == "Atomic"]
-    refused = SqlDatabases(sql or HttpSql()).share(LOGIN, first, others, names, Catalog())
+    databases = SqlDatabases(sql or HttpSql(), calm=timedelta(seconds=calm_s))
+    refused = databases.share(LOGIN, first, others, names, Catalog())
     return "; ".join(refusal.why for refusal in refused.values())
 
 
@@ -158,6 +162,11 @@ def on_cluster(servers: Mapping[str, Server]) -> None:
 def test_a_table_is_not_moved_without_all_of_its_replicas(servers: Mapping[str, Server]) -> None:
     on_cluster(servers)
     assert share(servers, "ac") == "table sales has 2 replicas, of which 1 respond"
+
+
+def test_a_running_migration_is_not_interrupted(servers: Mapping[str, Server]) -> None:
+    run(servers["a"], *SHOP[:2])
+    assert share(servers, calm_s=3600) == "its tables are still being created or changed"
 
 
 class KilledError(Exception):

@@ -80,6 +80,8 @@ def test_a_database_is_incomplete_until_all_its_tables_exist(pair: tuple[Server,
     DATABASES.join(LOGIN, LAKE, peer(b), [peer(a)])
     assert sorted(DATABASES.names(LOGIN, peer(b)).values()) == ["default", "shop"]
     assert (probe(a).incomplete_databases, probe(b).incomplete_databases) == ((), ("shop",))
+    way_out = 'byoc sql main --replica b "CREATE NAMED COLLECTION source AS ..."'
+    assert way_out in DATABASES.missing_collections(LOGIN, peer(b), peer(a))
     run(b, SOURCE)
     wait_for(lambda: not probe(b).incomplete_databases, within_s=20, what="all tables")
     assert b.query("EXISTS TABLE shop.sales") == "1"

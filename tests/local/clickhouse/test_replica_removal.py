@@ -199,8 +199,12 @@ def test_named_collections_of_an_earlier_release_are_named_and_workloads_copied(
     assert "workload etl" in DATABASES.databases_left(OPERATOR, peer(c), peer(a))
     run(c, "DROP DATABASE own")
     DATABASES.carry_databases(OPERATOR, peer(c), peer(a))
-    assert DATABASES.databases_left(OPERATOR, peer(c), peer(a)) == []
-    assert "weight = 3" in a.query("SELECT create_query FROM system.workloads WHERE name = 'etl'")
+    wait_for(
+        lambda: not DATABASES.databases_left(OPERATOR, peer(c), peer(b)),
+        within_s=20,
+        what="the other new replica has them",
+    )
+    assert "weight = 3" in b.query("SELECT create_query FROM system.workloads WHERE name = 'etl'")
 
 
 @pytest.mark.parametrize("check", [Check.EVERYTHING, Check.OWN_WRITES])
