@@ -29,6 +29,20 @@ def reads_tables(statement: Statement) -> bool:
     return False
 
 
+def uses_local_parts(statement: Statement) -> bool:
+    """Whether the server looks only at the parts that one replica has: it copies or moves them to
+    another table, or drops a table if there are none."""
+    outermost = list(statement.outermost())
+
+    def has(*words: bytes) -> bool:
+        return any(statement.has_words(index, *words) for index in outermost)
+
+    if statement.has_words(0, b"ALTER", b"TABLE"):
+        copies = has(b"ATTACH", b"PARTITION") or has(b"REPLACE", b"PARTITION")
+        return (copies and has(b"FROM")) or has(b"TO", b"TABLE")
+    return has(b"IF", b"EMPTY")
+
+
 def names_in(statement: Statement) -> set[bytes]:
     """Everything that may be the name of a table or a database. Strings count too, because table
     functions and engines take names as strings, also in the form 'database.table'."""
@@ -54,17 +68,21 @@ def with_condition(statement: Statement, condition: bytes) -> bytes:
 
 def ends_clause(statement: Statement, index: int) -> bool:
     """`settings` and `format` may also be columns."""
-    if statement.has_words(index, b"SETTINGS"):
-        return statement.text_at(index + 2) == b"="
     if statement.has_words(index, b"FORMAT"):
         is_last = statement.text_at(index + 2).upper() in (b"", b";", b"SETTINGS")
         return is_last and statement.text_at(index + 1)[:1].isalpha()
-    return statement.text_at(index) in (b",", b";")
+    return statement.text_at(index) in (b",", b";") or starts_settings(statement, index)
+
+
+def starts_settings(statement: Statement, index: int) -> bool:
+    assigns = statement.has_words(index, b"SETTINGS") and statement.text_at(index + 2) == b"="
+    return assigns and statement.tokens[index + 1].kind is not TokenKind.MARK
 
 
 def waiting_for_own_replica(statement: Statement) -> Statement:
     """Lowers the values in a SETTINGS clause that would wait for every replica."""
-    for index in range(len(statement.tokens) - 2):
+    clauses = (index for index in statement.outermost() if starts_settings(statement, index))
+    for index in range(next(clauses, len(statement.tokens)), len(statement.tokens)):
         name, sign, value = (unquoted(statement.text_at(index + each)) for each in range(3))
         if (
             name.decode(errors="replace") in SYNC_SETTINGS

@@ -1,23 +1,20 @@
-"""Tools of other projects take their first steps against a service with two replicas, as
-docs/clients.md describes them."""
+"""Tools of other projects take their first steps at the address inside the cluster, where nothing
+is translated. tests/local/clickhouse/test_applications.py goes through the ingress."""
 
 from __future__ import annotations
 
-import hashlib
 import os
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
-from local.cache import building, cache_dir
+from tests.client_tools import client_tools
 from tests.stack.checkout import Checkout
 from tests.stack.sql import cell, connect, password, replica_addresses, service_address
 from tests.waiting import wait_for
 
 TOOLS = Path(__file__).parent / "tools"
-LOCK = TOOLS / "requirements.lock"
 STEPS = {
     "dbt": (
         ["dbt", "run", "--project-dir", "dbt", "--profiles-dir", "dbt"],
@@ -35,24 +32,9 @@ STEPS = {
 }
 
 
-@pytest.fixture(scope="module")
-def programs() -> Path:
-    """An environment of their own, in the cache: their dependencies are not ours."""
-    digest = hashlib.sha256(LOCK.read_bytes()).hexdigest()[:12]
-    target = cache_dir(os.environ) / "tests" / f"tools-{digest}"
-    uv = [str(Path(sys.executable).with_name("uv"))]
-    with building(target) as draft:
-        if draft is not None:
-            subprocess.run([*uv, "venv", "--quiet", "--relocatable", "--clear", draft], check=True)
-            install = ["pip", "install", "--quiet", "--python", draft / "bin" / "python"]
-            subprocess.run([*uv, *install, "--require-hashes", "-r", LOCK], check=True)
-    return target / "bin"
-
-
 @pytest.mark.parametrize(("command", "tables"), STEPS.values(), ids=STEPS.keys())
 def test_the_first_steps_reach_every_replica(
     stack: Checkout,
-    programs: Path,
     tmp_path: Path,
     command: list[str],
     tables: dict[str, int],
@@ -61,7 +43,7 @@ def test_the_first_steps_reach_every_replica(
     stack.byoc("sql", "primary", f"CREATE DATABASE {database}").ok()
     env = {
         **os.environ,
-        "PATH": f"{programs}:{os.environ['PATH']}",
+        "PATH": f"{client_tools()}:{os.environ['PATH']}",
         "CLICKHOUSE_HOST": service_address(stack, "primary"),
         "CLICKHOUSE_PASSWORD": password(stack),
         "DB_HOST": service_address(stack, "primary"),

@@ -8,12 +8,20 @@ from control.ingress.directory import Directory
 from control.ingress.translator.client import Answer, Client, StatementError, refusal
 from control.ingress.translator.syncing import (
     await_database,
+    find_sources,
+    sync_own,
     sync_result,
     sync_schema,
     sync_sources,
 )
 from control.sql.databases import EVERYWHERE, DatabaseStatement, database_statement, everywhere
-from control.sql.mutations import SYNC_SETTINGS, is_mutation, reads_tables, waiting_for_own_replica
+from control.sql.mutations import (
+    SYNC_SETTINGS,
+    is_mutation,
+    reads_tables,
+    uses_local_parts,
+    waiting_for_own_replica,
+)
 from control.sql.refusals import Form, next_form
 from control.sql.statement import Statement, unquoted
 
@@ -50,6 +58,8 @@ async def change_table(client: Client, directory: Directory, typed: Statement) -
 
 
 async def change_schema(client: Client, directory: Directory, statement: Statement) -> Answer:
+    if uses_local_parts(statement):
+        await sync_own(client, directory, await find_sources(client, statement))
     answer = await run_until_accepted(client, Form(statement.text))
     if answer.ok:
         await sync_schema(client, directory, statement)

@@ -56,19 +56,23 @@ async def sync_sources(client: Client, directory: Directory, statement: Statemen
     """Waits until the serving replicas have the rows of the tables that a mutation may read, and
     returns the mutation with a guard against all others. Raises StatementError."""
     tables = await find_sources(client, statement)
-    own = await find_replica(client, directory)
+    started_s = time.time()
+    own = await sync_own(client, directory, tables)
     others = [each for each in others_serving(client, directory) if not each.read_only]
-    started_s, deadline_s = time.time(), time.monotonic() + SYNC_TIMEOUT_S
-    problem, *problems = await asyncio.gather(
-        sync(client, own, tables, deadline_s),
-        *(sync(client, each, tables, time.monotonic() + OTHERS_TIMEOUT_S) for each in others),
-    )
-    if problem is not None:
-        reason = problem.text.partition("DB::Exception: ")[2] or problem.text
-        message = f"The mutation was not started, because its tables could not be synced: {reason}"
-        raise refusal(problem.code, message, problem.status)
+    deadline_s = time.monotonic() + OTHERS_TIMEOUT_S
+    problems = await asyncio.gather(*(sync(client, each, tables, deadline_s) for each in others))
     synced = [own, *(each for each, error in zip(others, problems, strict=True) if error is None)]
     return with_condition(statement, guard(synced, tables, started_s)) if tables else statement.text
+
+
+async def sync_own(client: Client, directory: Directory, tables: Sequence[Table]) -> Replica:
+    """Gives the client's replica the rows that others have taken. Raises StatementError."""
+    own = await find_replica(client, directory)
+    if problem := await sync(client, own, tables, time.monotonic() + SYNC_TIMEOUT_S):
+        reason = problem.text.partition("DB::Exception: ")[2] or problem.text
+        message = f"The statement was not started, because its tables could not be synced: {reason}"
+        raise refusal(problem.code, message, problem.status)
+    return own
 
 
 def guard(synced: Sequence[Replica], tables: Sequence[Table], started_s: float) -> bytes:

@@ -2,7 +2,14 @@
 
 import pytest
 
-from control.sql.mutations import is_mutation, names_in, reads_tables, with_condition
+from control.sql.mutations import (
+    is_mutation,
+    names_in,
+    reads_tables,
+    uses_local_parts,
+    waiting_for_own_replica,
+    with_condition,
+)
 from control.sql.statement import Statement
 
 CASES = {
@@ -22,6 +29,38 @@ def test_a_mutation_and_its_subqueries_are_recognized(text, expected):
     assert (is_mutation(statement), reads_tables(statement)) == expected
 
 
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("ALTER TABLE t ATTACH PARTITION tuple() FROM s", True),
+        ("alter table t replace partition id '1' from d.s", True),
+        ("ALTER TABLE t MOVE PARTITION 1 TO TABLE s", True),
+        ("DROP TABLE IF EXISTS IF EMPTY t", True),
+        ("ALTER TABLE t ATTACH PARTITION 1", False),
+        ("ALTER TABLE t MOVE PARTITION 1 TO DISK 'cold'", False),
+        ("CREATE VIEW v AS SELECT if(empty(x), 1, 2) FROM s", False),
+        ("DROP TABLE IF EXISTS empty", False),
+    ],
+)
+def test_statements_that_see_the_parts_of_one_replica_are_recognized(text, expected):
+    assert uses_local_parts(Statement.parse(text.encode())) == expected
+
+
+@pytest.mark.parametrize(
+    "marked",
+    [
+        "ALTER TABLE t DROP INDEX i SETTINGS alter_sync = ?",
+        "TRUNCATE t settings a = 2, mutations_sync = ?, alter_sync = ?;",
+        "ALTER TABLE t DELETE WHERE 1 SETTINGS mutations_sync = 0",
+        "ALTER TABLE t UPDATE settings = 1, alter_sync = 2 WHERE 1 SETTINGS alter_sync = ?",
+        "DELETE FROM t WHERE settings != 1 AND mutations_sync = 2",
+    ],
+)
+def test_a_wait_for_all_replicas_is_lowered_and_columns_are_left_alone(marked):
+    typed = Statement.parse(marked.replace("?", "2").encode())
+    assert waiting_for_own_replica(typed).text == marked.replace("?", "1").encode()
+
+
 def test_names_are_found_however_they_are_quoted():
     statement = Statement.parse(rb"""SELECT `a``b`, "c d".e, joinGet('f.g', 'it\'s')""")
     assert {b"a`b", b"c d", b"e", b"f", b"g", b"it's"} <= names_in(statement)
@@ -34,6 +73,7 @@ def test_names_are_found_however_they_are_quoted():
         "ALTER TABLE t UPDATE a = 1, b = 2 WHERE< f(a, b)>, DELETE WHERE< [1, 2] = c>;",
         "DELETE FROM t WHERE< settings = 1 AND format = x> SETTINGS mutations_sync = 2",
         "ALTER TABLE t DELETE WHERE< a = {a:Map(String, Int8)}> FORMAT Native",
+        "DELETE FROM t WHERE< a AND settings != 1>",
     ],
 )
 def test_a_condition_is_added_to_each_command(marked):

@@ -1,0 +1,1 @@
+SELECT * FROM {{ ref('by_delete_insert') }}

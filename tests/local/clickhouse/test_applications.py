@@ -1,0 +1,195 @@
+"""What applications and migration tools send, through the ingress and with their settings for
+ClickHouse Cloud. dbt is the genuine program.
+
+Replicas a and b belong to the service `main`, c to `writer`.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from tests.client_tools import client_tools
+from tests.control.ingress.proxy import DOMAIN
+from tests.local.clickhouse.ingress import running_ingress
+from tests.local.clickhouse.processes import DEFAULT_PASSWORD, QueryError
+from tests.local.clickhouse.product_warehouse import product_warehouse
+from tests.waiting import wait_for
+
+DBT_PROJECT = Path(__file__).with_name("dbt")
+GOLANG_MIGRATE_REVISION = 54213
+LZ4, METHOD_AT = 0x82, 16
+
+
+@pytest.fixture(scope="module")
+def servers(engine, network, tmp_path_factory):
+    with product_warehouse(engine, network, tmp_path_factory.mktemp("applications")) as made:
+        yield made
+
+
+@pytest.fixture
+def ingress(servers, tmp_path):
+    with running_ingress(tmp_path, servers) as made:
+        yield made
+
+
+@contextlib.contextmanager
+def writer_asleep(ingress):
+    ingress.servers["c"].stop()
+    ingress.show(c=None)
+    try:
+        yield
+    finally:
+        ingress.servers["c"].start()
+        ingress.show()
+
+
+def soon_on_all(servers, query, expected):
+    def agree():
+        with contextlib.suppress(QueryError):  # a replica that has slept may lack the table
+            return {server.query(query) for server in servers.values()} == {expected}
+
+    wait_for(agree, within_s=30, what=f"{query} gives {expected!r}")
+
+
+def finish_after(ingress, statement, release):
+    """The statement must still be waiting when `release` is sent to replica b."""
+    with ThreadPoolExecutor() as pool:
+        running = pool.submit(statement)
+        time.sleep(1.5)
+        was_waiting = not running.done()
+        ingress.servers["b"].query(release)
+        running.result()
+    assert was_waiting
+
+
+def test_java_clients_get_the_only_compression_that_they_can_read(ingress):
+    sql = ingress.connect()
+    assert sql.post(b"SELECT version()", compress=1).content[METHOD_AT] == LZ4
+
+
+def test_a_table_that_replaces_another_gets_the_rows_of_all_replicas(ingress, servers):
+    """As Opik's migrations do it. The client's replica b lacks rows that a has taken."""
+    ingress.show(a={"serving": False})
+    sql, engine = ingress.connect(), "ReplicatedMergeTree('/tables/{shard}/spans', '{replica}')"
+    sql("CREATE TABLE spans (id UInt64) ENGINE = MergeTree ORDER BY id")
+    sql(f"CREATE TABLE spans1 ON CLUSTER '{{cluster}}' (id UInt64) ENGINE = {engine} ORDER BY id")
+    servers["a"].query("SYSTEM SYNC DATABASE REPLICA default")
+    servers["b"].query("SYSTEM STOP FETCHES spans")
+    servers["a"].query("INSERT INTO spans VALUES (1), (2)")
+    copy = "ALTER TABLE spans1 ATTACH PARTITION tuple() FROM spans"
+    finish_after(ingress, lambda: sql(copy), "SYSTEM START FETCHES spans")
+    sql("ALTER TABLE spans DETACH PARTITION tuple() SETTINGS max_partition_size_to_drop = 0")
+    sql("DROP TABLE spans SYNC SETTINGS max_table_size_to_drop = 0")
+    sql("RENAME TABLE spans1 TO spans")
+    soon_on_all(servers, "SELECT sum(id) FROM spans", "3")
+
+
+def test_a_table_is_not_empty_if_another_replica_has_rows(ingress, servers):
+    ingress.show(a={"serving": False})
+    sql = ingress.connect()
+    sql("CREATE TABLE rare (id UInt64) ENGINE = MergeTree ORDER BY id")
+    servers["a"].query("SYSTEM SYNC DATABASE REPLICA default")
+    servers["b"].query("SYSTEM STOP FETCHES rare")
+    servers["a"].query("INSERT INTO rare VALUES (1)")
+    drop = "DROP TABLE IF EXISTS IF EMPTY rare ON CLUSTER '{cluster}' SYNC"
+    with pytest.raises(QueryError, match="TABLE_NOT_EMPTY"):
+        finish_after(ingress, lambda: sql(drop), "SYSTEM START FETCHES rare")
+    soon_on_all(servers, "SELECT count() FROM rare", "1")
+
+
+@pytest.mark.parametrize(
+    ("table", "end"),
+    [
+        ("goose_db_version", " -- of goose"),
+        ("default.`schema_migrations`", " SETTINGS index_granularity = 64;"),
+        ("alembic_version", " COMMENT 'applied';"),
+    ],
+)
+def test_a_migration_that_is_rolled_back_and_applied_again_is_recorded(ingress, table, end):
+    sql = ingress.connect()
+    columns = "version Int64, at DateTime DEFAULT now()"
+    sql(f"CREATE TABLE IF NOT EXISTS {table} ({columns}) ENGINE = MergeTree() ORDER BY (at){end}")
+    for version in (1, 2):
+        sql(f"INSERT INTO {table} (version) VALUES ({version})")
+    sql(f"OPTIMIZE TABLE {table} FINAL")
+    sql(f"ALTER TABLE {table} DELETE WHERE version = 2 SETTINGS mutations_sync = 2")
+    sql(f"INSERT INTO {table} (version) VALUES (2)")
+    assert sql(f"SELECT sum(version) FROM {table}") == "3"
+
+
+def test_migrations_that_wait_for_all_replicas_run_while_a_service_sleeps(ingress, servers):
+    """Langfuse and goose put the setting into the statement, dbt into the URL."""
+    sql = ingress.connect()
+    with writer_asleep(ingress):
+        sql("CREATE DATABASE tracing")
+        tool = ingress.native(client_revision=GOLANG_MIGRATE_REVISION, database="tracing")
+        for statement in (
+            "CREATE TABLE versions (version Int64, dirty UInt8) Engine=TinyLog",
+            "CREATE TABLE traces ON CLUSTER default (id UInt64, at DateTime64(3))"
+            " ENGINE = ReplicatedReplacingMergeTree(at) ORDER BY id",
+            "CREATE TABLE ids (id UInt64) ENGINE = AggregatingMergeTree ORDER BY id",
+            "CREATE MATERIALIZED VIEW to_ids ON CLUSTER default TO ids AS SELECT id FROM traces",
+            "INSERT INTO traces SELECT number, now() FROM numbers(10)",
+            "ALTER TABLE traces ON CLUSTER default ADD INDEX by_time at TYPE minmax"
+            " SETTINGS alter_sync = 2",
+            "ALTER TABLE traces MATERIALIZE INDEX by_time SETTINGS mutations_sync = 2",
+            "SET mutations_sync = 2",
+            "ALTER TABLE traces DELETE WHERE id = 0",
+        ):
+            tool.execute(statement)
+        cloud = {"database": "tracing", "alter_sync": 3, "lightweight_deletes_sync": 3}
+        sql("DELETE FROM traces WHERE id IN ({ids: Array(UInt64)})", param_ids="[1,2]", **cloud)
+        sql("OPTIMIZE TABLE traces FINAL", **cloud)
+        sql("TRUNCATE TABLE ids", **cloud)
+    counts = "SELECT count(), (SELECT count() FROM tracing.ids) FROM tracing.traces"
+    soon_on_all(servers, counts, "7\t0")
+
+
+def dbt_build(ingress, folder: Path, run: int) -> None:
+    env = {
+        **os.environ,
+        "CLICKHOUSE_HOST": ingress.proxy.address,
+        "CLICKHOUSE_NAME": f"main.{DOMAIN}",
+        "CLICKHOUSE_PASSWORD": DEFAULT_PASSWORD,
+        "DBT_SEND_ANONYMOUS_USAGE_STATS": "false",
+        "DBT_TARGET_PATH": str(folder / "target"),
+        "DBT_LOG_PATH": str(folder / "logs"),
+        "RUN": str(run),
+    }
+    days = ["--event-time-start", f"2030-01-0{run}", "--event-time-end", f"2030-01-0{run + 2}"]
+    command = [client_tools() / "dbt", "build", *days]
+    ran = subprocess.run(
+        command, cwd=DBT_PROJECT, env=env, capture_output=True, text=True, check=False
+    )
+    assert ran.returncode == 0, ran.stdout + ran.stderr
+
+
+def test_dbt_with_four_threads_gives_every_replica_the_right_rows(ingress, servers, tmp_path):
+    """The second run changes the orders of day 2 and adds day 3, while a service sleeps."""
+    dbt_build(ingress, tmp_path / "dbt", run=1)
+    with writer_asleep(ingress):
+        dbt_build(ingress, tmp_path / "dbt", run=2)
+    replaced, appended = ((1, 1), (2, 2), (3, 2)), ((1, 1), (2, 1), (2, 2), (3, 2))
+    days_and_runs = {
+        "orders": ((2, 2), (3, 2)),
+        "by_default": replaced,
+        "by_legacy": replaced,
+        "by_delete_insert": replaced,
+        "by_insert_overwrite": replaced,
+        "by_microbatch": replaced,
+        "plain_view": replaced,
+        "by_append": appended,
+        "fed_by_view": appended,
+        "history": appended,
+        "history WHERE dbt_valid_to IS NULL": replaced,
+    }
+    for model, groups in days_and_runs.items():
+        query = f"SELECT day, run, count() FROM by_dbt.{model} GROUP BY ALL ORDER BY ALL"
+        soon_on_all(servers, query, "\n".join(f"{day}\t{run}\t1000" for day, run in groups))
