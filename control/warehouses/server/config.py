@@ -156,7 +156,7 @@ def users(warehouse: Warehouse) -> Mapping[str, Node]:
             "replicated": {"zookeeper_path": "/clickhouse/access"},
         },
         "default_profile": "default",
-        "system_profile": "background",
+        "system_profile": "internal",
         "default_database": "default",
         "custom_settings_prefixes": "SQL_",
         "access_control_improvements": {

@@ -19,6 +19,7 @@ from control.warehouses.server.shared_database import (
 from control.warehouses.server.storage_profiles import PROFILES
 from control.warehouses.server.xml_document import Node, xml_document
 
+ANY_ENGINE = {"database_replicated_allow_only_replicated_engine": False}
 PRIVATE_NETWORKS = (
     "127.0.0.0/8",
     "10.0.0.0/8",
@@ -34,7 +35,7 @@ def users_config(profile: str, service: Service, image: str) -> str:
     return xml_document(
         "clickhouse",
         {
-            "profiles": profiles(profile, service, image) | any_engine_profiles(image),
+            "profiles": profiles(profile, service, image) | distributed_profile(image),
             "quotas": {"default": {}},
             "users": {
                 DEFAULT_USER: user("default")
@@ -69,7 +70,7 @@ def profiles(profile: str, service: Service, image: str) -> dict[str, Node]:
     people: dict[str, Node] = {**settings, **known_to(image, QUERY_SETTINGS), **chosen}
     controller: dict[str, Node] = {**own_defaults(list(chosen)), **settings}
     # A new replica creates all tables with this profile, also those of engine Distributed.
-    controller["database_replicated_allow_only_replicated_engine"] = False
+    controller |= ANY_ENGINE
     if not service.read_only:
         return {"default": people | {"constraints": fixed}, "internal": controller}
     forbidden = fixed | {"allow_ddl": {"const": ""}}
@@ -80,12 +81,10 @@ def profiles(profile: str, service: Service, image: str) -> dict[str, Node]:
     }
 
 
-def any_engine_profiles(image: str) -> dict[str, Node]:
-    """The server counts Distributed among the unreplicated engines. A replica that joins must be
-    able to create such tables. Users may only where the server writes their rows once."""
-    allowed = {"database_replicated_allow_only_replicated_engine": False}
-    found: dict[str, Node] = {"background": {"profile": "internal", **allowed}}
-    return found | ({DISTRIBUTED_PROFILE: allowed} if known_to(image, DATABASE_SETTINGS) else {})
+def distributed_profile(image: str) -> dict[str, Node]:
+    """The server counts Distributed among the unreplicated engines. Users may create such tables
+    where it writes their rows once."""
+    return {DISTRIBUTED_PROFILE: ANY_ENGINE} if known_to(image, DATABASE_SETTINGS) else {}
 
 
 def query_settings(profile: str, size: Size) -> Mapping[str, Node]:
