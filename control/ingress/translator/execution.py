@@ -14,6 +14,7 @@ from control.ingress.translator.syncing import (
     sync_schema,
     sync_sources,
 )
+from control.sql.alters import change_and_materialization
 from control.sql.databases import EVERYWHERE, DatabaseStatement, database_statement, everywhere
 from control.sql.mutations import (
     SYNC_SETTINGS,
@@ -25,7 +26,7 @@ from control.sql.mutations import (
 from control.sql.refusals import Form, next_form
 from control.sql.statement import Statement, unquoted
 
-BAD_ARGUMENTS, ACCESS_DENIED = "36", "497"
+BAD_ARGUMENTS, QUERY_IS_PROHIBITED, ACCESS_DENIED = "36", "392", "497"
 TABLE_CHANGES = (b"ALTER", b"DELETE", b"TRUNCATE", b"OPTIMIZE")
 CHOSEN_SYNC = ("SELECT " + ", ".join(f"getSetting('{n}') AS {n}" for n in SYNC_SETTINGS)).encode()
 SUBQUERIES_ALLOWED = {"allow_nondeterministic_mutations": "1"}
@@ -61,6 +62,10 @@ async def change_schema(client: Client, directory: Directory, statement: Stateme
     if uses_local_parts(statement):
         await sync_own(client, directory, await find_sources(client, statement))
     answer = await run_until_accepted(client, Form(statement.text))
+    if answer.code == QUERY_IS_PROHIBITED and (steps := change_and_materialization(statement)):
+        answer = await client.run(Form(steps[0], {"alter_sync": "1"}))
+        if answer.ok:
+            answer = await client.run(Form(steps[1]))
     if answer.ok:
         await sync_schema(client, directory, statement)
     return answer

@@ -124,6 +124,22 @@ def test_a_migration_that_is_rolled_back_and_applied_again_is_recorded(ingress, 
     assert sql(f"SELECT sum(version) FROM {table}") == "3"
 
 
+def test_an_index_is_added_and_materialized_in_one_statement(ingress, servers):
+    """As Opik's migrations do it. Other mixtures change nothing."""
+    sql = ingress.connect()
+    sql("CREATE TABLE scores (id UInt64, value UInt64) ENGINE = MergeTree ORDER BY id")
+    sql("INSERT INTO scores SELECT number, number FROM numbers(10)")
+    with pytest.raises(QueryError, match="ALTERs of different types"):
+        sql("ALTER TABLE scores DROP COLUMN value, DROP PARTITION tuple(), MATERIALIZE COLUMN id")
+    sql(
+        "ALTER TABLE default.scores ON CLUSTER '{cluster}'"
+        " ADD INDEX by_value value TYPE minmax GRANULARITY 1, MATERIALIZE INDEX by_value"
+    )
+    built = "SELECT marks_bytes > 0 FROM system.data_skipping_indices WHERE name = 'by_value'"
+    soon_on_all(servers, built, "1")
+    soon_on_all(servers, "SELECT sum(value) FROM scores", "45")
+
+
 def test_migrations_that_wait_for_all_replicas_run_while_a_service_sleeps(ingress, servers):
     """Langfuse and goose put the setting into the statement, dbt into the URL."""
     sql = ingress.connect()
