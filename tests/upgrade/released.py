@@ -1,4 +1,4 @@
-"""The released version: its own code, in an environment of its own, on its own local cloud."""
+"""A released version: its own code, in an environment of its own, on its own local cloud."""
 
 from __future__ import annotations
 
@@ -6,6 +6,8 @@ import json
 import shlex
 import shutil
 import subprocess
+from collections.abc import Mapping
+from dataclasses import dataclass
 from pathlib import Path
 
 import psutil
@@ -15,27 +17,46 @@ from tests.kube_api import launcher
 from tests.programs import program
 from tests.stack.checkout import PROJECT, Checkout, shell_env
 
-RELEASED = "f55375277565aa88d1c74fb49a9973c0ac2097bb"
 STACK_FILE = "Pulumi.local.yaml"
-SIZES = {"memoryGib: 8": "memoryGib: 32", "m7g.2xlarge": "m7g.8xlarge"}
-"""A genuine server refuses that release's configuration for replicas of up to 24 GiB: its merge
-pool is below the server's own thresholds. So a deployment that exists has larger ones."""
 
 
-def released(folder: Path) -> Checkout:
+@dataclass(frozen=True, kw_only=True)
+class Release:
+    commit: str
+    edits: Mapping[str, str]
+    """Of its stack file."""
+
+
+RELEASES = (
+    # A genuine server refuses its configuration for replicas of up to 24 GiB: the merge pool is
+    # below the server's own thresholds. So a deployment that exists has larger ones.
+    Release(
+        commit="f55375277565aa88d1c74fb49a9973c0ac2097bb",
+        edits={"memoryGib: 8": "memoryGib: 32", "m7g.2xlarge": "m7g.8xlarge"},
+    ),
+    # Without Tailscale, whose local server that release would have to build.
+    Release(
+        commit="f2fb81a8de1866f3163d6cdc0d7de1fd10436ea7",
+        edits={"tailscale:\n    enabled: true": "tailscale:\n    enabled: false"},
+    ),
+)
+
+
+def released(release: Release, folder: Path) -> Checkout:
     """The files of that commit, with the environment installed."""
     folder.mkdir()
-    archive = git("archive", RELEASED)
+    commit = release.commit
+    archive = git("archive", commit)
     if archive.returncode:  # a shallow clone has the newest commits alone
-        git("fetch", "--depth=1", "origin", RELEASED)
-        archive = git("archive", RELEASED)
-    assert archive.returncode == 0, f"commit {RELEASED} is needed: {archive.stderr!r}"
+        git("fetch", "--depth=1", "origin", commit)
+        archive = git("archive", commit)
+    assert archive.returncode == 0, f"commit {commit} is needed: {archive.stderr!r}"
     subprocess.run(["tar", "-x", "-C", str(folder)], input=archive.stdout, check=True)
     env = shell_env()
     env.pop("PYTHON", None)  # its kubelet does not run on conda's Python
     checkout = Checkout(folder=folder, env=env)
     text = (folder / STACK_FILE).read_text()
-    for before, after in SIZES.items():
+    for before, after in release.edits.items():
         assert before in text
         text = text.replace(before, after)
     (folder / STACK_FILE).write_text(text)
@@ -45,13 +66,17 @@ def released(folder: Path) -> Checkout:
 
 
 def use_present_tools(folder: Path) -> None:
-    """Pulumi and Kubernetes are not what is upgraded, and building them takes minutes. That release
-    had the control plane in one program, with the flags of today's launcher."""
+    """Pulumi and Kubernetes are not what is upgraded, and building them takes minutes. The releases
+    had the control plane in one program, with the flags of today's launcher. Add-ons are not built
+    either: their pods start under today's kubelet."""
     kubernetes = folder / "present-tools" / "byoc-kubernetes"
     write_atomically(kubernetes, f'#!/bin/sh\nexec {shlex.join(launcher())} "$@"\n', mode=0o755)
     present = {"pulumi": program("pulumi"), kubernetes.name: str(kubernetes)}
     with (folder / "local" / "go_tools.py").open("a") as file:
-        file.write(f"GoTool.target = lambda tool, cache: Path({present}[tool.name]).parent\n")
+        file.write(f"PRESENT = {present}\n")
+        file.write("GoTool.target = lambda t, _: Path(PRESENT.get(t.name, '/absent/-')).parent\n")
+    if (builds := folder / "local" / "builds.py").exists():
+        builds.write_text(builds.read_text() + "BUILDS = ()\n")
 
 
 def git(*arguments: str) -> subprocess.CompletedProcess[bytes]:

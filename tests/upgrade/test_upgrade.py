@@ -1,23 +1,25 @@
-"""A deployment of the released version goes on under today's program, controller and plugins."""
+"""A deployment of each released version goes on under today's program, controller and plugins."""
 
 from __future__ import annotations
 
 import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
 
+from control.contract.scaling_schema import DAYS
 from local.environment import turn_off_debug_log
 from tests.stack.checkout import Checkout, clone
 from tests.stack.deployed import processes_below
 from tests.stack.load import SERVICES, every_row_is_there_once, steady_load
-from tests.stack.operating import controllers, edit_service, settle
+from tests.stack.operating import controllers, edit_service, edit_warehouse, rids, settle
 from tests.stack.sql import connect, service_address
 from tests.stack.traffic import Traffic
 from tests.upgrade.holdings import ANSWERS, answers, cloud, create, objects
-from tests.upgrade.released import released, take_over
+from tests.upgrade.released import RELEASES, released, take_over
 from tests.waiting import wait_for
 
 BACKUP, RESTORED = "before-the-upgrade", "again"
@@ -31,11 +33,14 @@ class Deployed:
     objects: dict[str, str]
     cloud: dict[str, Any]
     controllers: list[str]
+    replicas: set[str]
 
 
-@pytest.fixture(scope="module")
-def old(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Deployed]:
-    checkout = released(tmp_path_factory.mktemp("released") / "clone")
+@pytest.fixture(scope="module", params=RELEASES, ids=lambda release: release.commit[:8])
+def old(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Deployed]:
+    checkout = released(request.param, tmp_path_factory.mktemp("released") / "clone")
     try:
         checkout.byoc("local", "up").ok()
         shutil.rmtree(checkout.state_dir / "pulumi" / "logs", ignore_errors=True)
@@ -43,20 +48,33 @@ def old(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Deployed]:
         checkout.byoc("up", "--stack", "local", "--yes").ok()
         create(connect(checkout, service_address(checkout, "primary")))
         checkout.byoc("backup", "create", "main", "--name", BACKUP).ok()
+        set_window(checkout, datetime.now(UTC) + timedelta(days=3))
         yield Deployed(
             checkout=checkout,
             objects=objects(checkout),
             cloud=cloud(checkout),
             controllers=controllers(checkout.kube()),
+            replicas=replicas(checkout),
         )
     finally:
         checkout.run("make", "down").ok()
+
+
+def set_window(stack: Checkout, open_at: datetime) -> None:
+    window = {"weekday": DAYS[open_at.weekday()], "startHourUtc": open_at.hour // 6 * 6}
+    edit_warehouse(stack, "main", maintenanceWindow=window)
+
+
+def replicas(stack: Checkout) -> set[str]:
+    return {rid for name in SERVICES for rid in rids(stack, name)}
 
 
 @dataclass(frozen=True, kw_only=True)
 class Upgraded:
     checkout: Checkout
     load: Traffic
+    replicas_before_window: set[str]
+    shown_before_window: str
 
 
 @pytest.fixture(scope="module")
@@ -80,7 +98,20 @@ def upgraded(old: Deployed, present: Checkout) -> Upgraded:
         for name in SERVICES:  # a request that only today's controller can answer
             edit_service(present, name, displayName=f"{name} after the upgrade")
         settle(present, *SERVICES, within_s=300)
-    return Upgraded(checkout=present, load=load)
+        present.byoc("backup", "create", "main", "--name", "before-the-window").ok()
+        shown = present.byoc("service", "show", "primary").ok().out
+        waiting = replicas(present)
+        wait_for(lambda: all_begun(present, waiting), within_s=120, what="new replicas")
+        settle(present, *SERVICES, within_s=300)
+    return Upgraded(
+        checkout=present, load=load, replicas_before_window=waiting, shown_before_window=shown
+    )
+
+
+def all_begun(stack: Checkout, waiting: set[str]) -> bool:
+    """Opens the window at each look, because the test may run just as one ends."""
+    set_window(stack, datetime.now(UTC))
+    return all(rids(stack, name) - waiting for name in SERVICES)
 
 
 def successor(stack: Checkout, before: list[str]) -> bool:
@@ -91,6 +122,15 @@ def successor(stack: Checkout, before: list[str]) -> bool:
 def test_no_row_is_lost_and_no_query_fails(upgraded: Upgraded) -> None:
     assert upgraded.load.failures == []
     every_row_is_there_once(upgraded.checkout, upgraded.load)
+
+
+def test_replicas_are_replaced_in_the_window_and_not_before(
+    old: Deployed, upgraded: Upgraded
+) -> None:
+    assert upgraded.replicas_before_window == old.replicas
+    assert "maintenance window, which opens at" in upgraded.shown_before_window
+    now = replicas(upgraded.checkout)
+    assert (len(now), now & old.replicas) == (len(old.replicas), set())
 
 
 def test_nothing_that_holds_data_is_replaced(old: Deployed, upgraded: Upgraded) -> None:
