@@ -65,8 +65,9 @@ def admit(seen: ObservedReplicas, now: datetime) -> Step | None:
 
 
 def send_back(seen: ObservedReplicas, now: datetime) -> Step | None:
-    """Restart admission for a new replica that fails while the old ones still serve."""
-    if not stale(seen):
+    """Restart admission for a new replica that fails while the old ones still serve. Not while
+    others are copying, because it would have to wait for them."""
+    if not stale(seen) or any(r.admitted_at is None for r in keepers(seen)):
         return None
     failing = rids(
         keepers(seen), lambda r: r.admitted_at and r.served_at and not r.up and not r.stopped

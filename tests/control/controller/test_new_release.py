@@ -149,6 +149,16 @@ def test_a_copy_goes_on_after_the_window_closes(lake: Stage, release: Release) -
     assert existing(lake) == {"r00002", "r00003"}
 
 
+def test_an_added_replica_keeps_its_clients_during_the_copy(lake: Stage, release: Release) -> None:
+    rounds(release(lake), 1)
+    lake.edit("main", replicas=3)
+    lake.run_until_running("main").kube.now += UNTIL_TUESDAY
+    copy_until_the_window_has_closed(lake)
+    lake.databases.silent.add("r00002")
+    rounds(lake, 1)
+    assert lake.serving("main") == OLD | {"r00002"}
+
+
 def test_a_failed_attempt_waits_for_the_next_window_three_times(
     lake: Stage, release: Release
 ) -> None:
