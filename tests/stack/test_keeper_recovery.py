@@ -20,9 +20,11 @@ from tests.waiting import wait_for
 COMMAND = ("warehouse", "recover-keeper", WAREHOUSE)
 LOGIN = ("survivor", "only-for-this-test")
 BEFORE = (
-    "CREATE TABLE in_bucket (n UInt8) ORDER BY n",
+    "CREATE TABLE in_bucket (n UInt8) ORDER BY n"
+    " SETTINGS enable_block_number_column = 1, enable_block_offset_column = 1",
     "INSERT INTO in_bucket VALUES (1)",
-    "ALTER TABLE in_bucket ADD COLUMN v UInt8 DEFAULT 5",
+    "ALTER TABLE in_bucket ADD COLUMN v UInt8",
+    "UPDATE in_bucket SET v = 5 WHERE n = 1",
     "INSERT INTO in_bucket VALUES (2, 2)",
     "CREATE TABLE offsets (k String, v String) ENGINE = KeeperMap('/offsets') PRIMARY KEY k",
     "CREATE FUNCTION doubled AS x -> 2 * x",
