@@ -10,7 +10,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from control.sql.databases import database_statement
-from control.sql.statement import Statement, first_word, unquoted
+from control.sql.mutations import ends_clause
+from control.sql.statement import Statement, first_word
 
 EXCEPTION_CODE = "X-ClickHouse-Exception-Code"
 UNKNOWN_STORAGE, INCORRECT_QUERY = "56", "80"
@@ -30,10 +31,6 @@ REPLICATED_FORMS = {
 }
 LOG_ENGINES = (b"Log", b"TinyLog", b"StripeLog")
 KEEP_REPEATS = b" replicated_deduplication_window = 0"
-LIKE_A_LOG = b" ReplicatedMergeTree ORDER BY tuple() SETTINGS" + KEEP_REPEATS
-"""A log keeps a row that is inserted twice."""
-VERSION_TABLES = (b"goose_db_version", b"schema_migrations", b"schema_versions", b"alembic_version")
-"""Migration tools insert the same row again when they apply a migration that was rolled back."""
 DISTRIBUTED_PROFILE = "distributed_tables"
 """Allows the engine Distributed. Replicas on which it would write rows twice do not have it."""
 
@@ -67,21 +64,35 @@ def with_shared_engine(form: Form) -> Form:
     if engine in REPLICATED_FORMS:
         start, end = statement.start_of(name), statement.tokens[name].end
         text = form.text[:start] + REPLICATED_FORMS[engine] + form.text[end:]
-        return replace(form, text=keeping_versions(Statement.parse(text)).text)
+        return replace(form, text=text if engine.startswith(b"Shared") else keeping_repeats(text))
     if engine in LOG_ENGINES:
         end = statement.after(clause.stop) if statement.text_at(clause.stop) == b"(" else name + 1
-        return replace(form, text=statement.replace(name, end, LIKE_A_LOG).text)
+        unsorted = statement.replace(name, end, b" ReplicatedMergeTree ORDER BY tuple()")
+        return replace(form, text=keeping_repeats(unsorted.text))
     return form
 
 
-def keeping_versions(statement: Statement) -> Statement:
-    """Turns off deduplication if the statement creates the version table of a migration tool."""
-    outermost, engine = list(statement.outermost()), statement.engine().start
-    if not any(unquoted(statement.text_at(i)) in VERSION_TABLES for i in outermost if i < engine):
-        return statement
-    ends = (b"SETTINGS", b"COMMENT", b"EMPTY", b"AS", b"FORMAT", b";")
-    found = (i for i in outermost if i > engine and statement.text_at(i).upper() in ends)
+def keeping_repeats(definition: bytes) -> bytes:
+    """A replicated table skips an INSERT that repeats a recent one, even if those rows have been
+    deleted since. An unreplicated table does so only if its definition asks for it."""
+    statement = Statement.parse(definition)
+    if any(each.word.endswith(b"REPLICATED_DEDUPLICATION_WINDOW") for each in statement.tokens):
+        return definition
+    engine = statement.engine().stop
+    found = (i for i in statement.outermost() if i >= engine and ends_keys(statement, i))
     end = next(found, len(statement.tokens))
     if statement.has_words(end, b"SETTINGS"):
-        return statement.replace(end + 1, end + 1, KEEP_REPEATS + b",")
-    return statement.replace(end, end, b" SETTINGS" + KEEP_REPEATS)
+        return statement.replace(end + 1, end + 1, KEEP_REPEATS + b",").text
+    return statement.replace(end, end, b" SETTINGS" + KEEP_REPEATS).text
+
+
+def ends_keys(statement: Statement, index: int) -> bool:
+    """Whether a clause starts here that cannot come before SETTINGS. Its first word may also be a
+    column in a key."""
+    word, following = statement.text_at(index).upper(), statement.text_at(index + 1).upper()
+    if word in (b"EMPTY", b"POPULATE", b"CLONE"):
+        return following in (b"AS", b"DEFINER", b"SQL")
+    if word == b"COMMENT":
+        return following.startswith(b"'")
+    is_security = (word, following) in ((b"DEFINER", b"="), (b"SQL", b"SECURITY"))
+    return word == b"AS" or is_security or (word != b"," and ends_clause(statement, index))

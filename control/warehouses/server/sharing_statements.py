@@ -2,6 +2,7 @@
 
 import re
 
+from control.sql.refusals import keeping_repeats
 from control.warehouses.server.statements import identifier, literal
 
 ASIDE = re.compile(r" \(being shared [0-9a-f]{8}\)$")
@@ -115,7 +116,9 @@ def replicated(definition: str) -> str:
         more = "(" if found["kind"] and not found["end"] else ""
         return f" ENGINE = Replicated{found['kind'] or found['plain']}{more}"
 
-    return MERGE_TREE.sub(engine, definition, count=1)
+    found = MERGE_TREE.search(definition)
+    shared = MERGE_TREE.sub(engine, definition, count=1)
+    return keeping_repeats(shared.encode()).decode() if found and found["plain"] else shared
 
 
 def without_first_refresh(definition: str) -> str:

@@ -5,13 +5,19 @@ import pytest
 from control.sql.refusals import INCORRECT_QUERY, UNKNOWN_STORAGE, Form, next_form
 
 CHANGED = (
-    "CREATE TABLE t (n Int8) ENGINE = ^MergeTree ORDER BY n",
-    "create or replace table t (n Int8) engine=^ReplacingMergeTree(n) order by n",
-    "REPLACE TABLE t AS other ENGINE /* old */ ^MergeTree()",
-    "CREATE TABLE engine (a Bool DEFAULT engine = MergeTree) ENGINE = ^SummingMergeTree",
-    "CREATE MATERIALIZED VIEW v ENGINE = ^AggregatingMergeTree AS SELECT engine = MergeTree",
+    "CREATE TABLE t (n Int8) ENGINE = ^MergeTree ORDER BY n~",
+    "create or replace table t (n Int8) engine=^ReplacingMergeTree(n) order by n~; -- done",
+    "REPLACE TABLE t AS other ENGINE /* old */ ^MergeTree()~",
+    "CREATE TABLE engine (a Bool DEFAULT engine = MergeTree) ENGINE = ^SummingMergeTree~",
+    "CREATE MATERIALIZED VIEW v ENGINE = ^AggregatingMergeTree~ AS SELECT engine = MergeTree",
+    "CREATE MATERIALIZED VIEW v ENGINE = ^MergeTree ORDER BY n~ SQL SECURITY NONE AS SELECT 1",
+    "CREATE TABLE t ENGINE = ^MergeTree PARTITION BY empty(format) ORDER BY comment~ COMMENT 'x'",
+    "CREATE TABLE t ENGINE = ^MergeTree TTL a, b TO DISK 'd'~ EMPTY AS SELECT 1",
+    "CREATE TABLE t ENGINE = ^MergeTree ORDER BY settings SETTINGS+ index_granularity = 4",
+    "CREATE TABLE t ENGINE = ^MergeTree SETTINGS non_replicated_deduplication_window = 9",
 )
-"""^ marks the place."""
+"""^ marks the place of the prefix; ~ and + that of the setting."""
+KEEP = " replicated_deduplication_window = 0"
 UNCHANGED = (
     "CREATE TABLE t (n Int8) ENGINE = ReplicatedMergeTree",
     "CREATE TABLE t (n Int8) ENGINE = Set COMMENT 'ENGINE = MergeTree'",
@@ -24,8 +30,11 @@ UNCHANGED = (
 
 @pytest.mark.parametrize("marked", CHANGED)
 def test_an_engine_of_the_family_is_replaced(marked):
-    typed, sent = (marked.replace("^", word).encode() for word in ("", "Replicated"))
-    assert next_form(Form(typed), UNKNOWN_STORAGE) == Form(sent)
+    typed = marked.translate({ord(mark): "" for mark in "^~+"})
+    sent = (
+        marked.replace("^", "Replicated").replace("~", f" SETTINGS{KEEP}").replace("+", f"{KEEP},")
+    )
+    assert next_form(Form(typed.encode()), UNKNOWN_STORAGE) == Form(sent.encode())
 
 
 @pytest.mark.parametrize("typed", UNCHANGED)

@@ -16,7 +16,10 @@ ENGINES = {
 @pytest.mark.parametrize(("engine", "expected"), ENGINES.items())
 def test_a_shared_table_is_replicated_at_a_new_path(engine: str, expected: str) -> None:
     definition = "CREATE TABLE a.t (`n` UInt8) ENGINE = {} ORDER BY n"
-    assert replicated(definition.format(engine)) == definition.format(expected)
+    shared = replicated(definition.format(engine))
+    keeps_repeats = " SETTINGS replicated_deduplication_window = 0"
+    assert shared.replace(keeps_repeats, "") == definition.format(expected)
+    assert (keeps_repeats in shared) == ("Replicated" not in engine and "MergeTree" in engine)
 
 
 def test_only_a_refreshable_view_is_created_empty() -> None:

@@ -122,16 +122,22 @@ def test_a_schema_for_one_server_holds_everywhere_when_its_statements_return(ing
     assert on_all(servers, tables) == {"[]"}
 
 
-def test_a_repeated_insert_is_kept_where_the_manual_says_so(ingress):
+@pytest.mark.parametrize(
+    ("declared", "rows"),
+    [
+        ("Log COMMENT 'kept'", 2),
+        ("MergeTree ORDER BY n", 2),
+        ("MergeTree ORDER BY n SETTINGS non_replicated_deduplication_window = 9", 1),
+        ("ReplicatedMergeTree ORDER BY n", 1),
+    ],
+)
+def test_a_repeated_insert_is_skipped_only_where_one_server_would(ingress, declared, rows):
     sql = ingress.connect()
-    sql("CREATE TABLE journal (n Int8) ENGINE = Log COMMENT 'kept'")
-    sql("CREATE TABLE retried (n Int8) ENGINE = MergeTree ORDER BY n")
+    sql(f"CREATE OR REPLACE TABLE repeats (n Int8) ENGINE = {declared}")
     for _ in range(2):
-        sql("INSERT INTO journal VALUES (1)")
-        sql("INSERT INTO retried VALUES (1)")
-        sql("INSERT INTO retried VALUES (2)", deduplicate_insert="disable")
-    assert sql("SELECT count() FROM journal") == "2"
-    assert sql("SELECT n FROM retried ORDER BY n").split() == ["1", "2", "2"]
+        sql("INSERT INTO repeats VALUES (1)")
+        sql("INSERT INTO repeats VALUES (2)", deduplicate_insert="disable")
+    assert sql("SELECT countIf(n = 1), countIf(n = 2) FROM repeats") == f"{rows}\t2"
 
 
 def test_errors_are_the_servers_and_nothing_unreplicated_gets_through(ingress):
