@@ -40,9 +40,7 @@ class SqlDatabases:
     def forget(self, peer: Peer) -> None:
         """There is no cache to clear."""
 
-    def probe(
-        self, login: Login, warehouse: Warehouse, peer: Peer, reference: Sequence[str]
-    ) -> Probe | None:
+    def probe(self, login: Login, warehouse: Warehouse, peer: Peer) -> Probe | None:
         try:
             row = self.sql.rows(login, peer.address, statements.PROBE)[0]
         except SqlError:
@@ -55,7 +53,6 @@ class SqlDatabases:
         user_queries, sub_queries, oldest_s = row["queries"]
         return Probe(
             joined=mine.get(DEFAULT_DATABASE) == identity,
-            lacks=tuple(sorted(set(reference) - set(mine))),
             databases=tuple(sorted(mine.items())),
             local_databases=tuple(local),
             incomplete_databases=tuple(incomplete),

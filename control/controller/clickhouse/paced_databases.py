@@ -51,21 +51,19 @@ class PacedDatabases:
         self.known_names: dict[str, Answer] = {}
         self.silent_until_s: dict[str, float] = {}
 
-    def probe(
-        self, login: Login, warehouse: Warehouse, peer: Peer, reference: Sequence[str]
-    ) -> Probe | None:
+    def probe(self, login: Login, warehouse: Warehouse, peer: Peer) -> Probe | None:
         known = self.known(self.probes, peer, PROBE_COUNTS)
-        if known is not None and known.value[0] == tuple(reference):
-            found: Probe | None = known.value[1]
+        if known is not None:
+            found: Probe | None = known.value
             return found
         if self.is_left_alone(peer):
             return None
         begun_s = self.seconds()
-        probe = self.inner.probe(login, warehouse, peer, reference)
+        probe = self.inner.probe(login, warehouse, peer)
         if probe is None:
             self.failed(peer, begun_s)
         else:
-            self.keep(self.probes, peer, (tuple(reference), probe), begun_s)
+            self.keep(self.probes, peer, probe, begun_s)
         return probe
 
     def contents(self, login: Login, peer: Peer) -> Contents:

@@ -62,7 +62,7 @@ class ReplicaReports:
         seen, peer = one.seen, self.peer(one)
         others = [survivor for survivor in survivors if survivor.rid != seen.rid]
         if responds(one) and self.login and self.warehouse:
-            probe = self.databases.probe(self.login, self.warehouse, peer, ())
+            probe = self.databases.probe(self.login, self.warehouse, peer)
             seen = self.with_plan(replace(seen, probe=probe), peer, others, reference)
         return self.proven(seen, peer, others)
 

@@ -54,15 +54,12 @@ class MemoryDatabases:
     def forget(self, peer: Peer) -> None:
         """Its answers are of now."""
 
-    def probe(
-        self, login: Login, warehouse: Warehouse, peer: Peer, reference: Sequence[str]
-    ) -> Probe | None:
+    def probe(self, login: Login, warehouse: Warehouse, peer: Peer) -> Probe | None:
         if self.down or peer.rid in self.silent:
             return None
         mine = self.joined.get(peer.rid, set())
         return Probe(
             joined="default" in mine,
-            lacks=tuple(sorted(set(reference) - mine)),
             databases=tuple((name, uuid) for uuid, name in self.held(peer.rid).items()),
             local_databases=tuple(self.created.get(peer.rid, ())),
             broken_tables_in=tuple(self.broken.get(peer.rid, ())),

@@ -50,33 +50,32 @@ def paced(inner: Counting) -> PacedDatabases:
 
 def test_a_burst_of_passes_asks_once(inner: Counting, paced: PacedDatabases) -> None:
     for _ in range(5):
-        assert paced.probe(LOGIN, LAKE, PEER, ["default"]) is not None
+        assert paced.probe(LOGIN, LAKE, PEER) is not None
     assert inner.asked == 1
     inner.clock_s += 1
-    paced.probe(LOGIN, LAKE, PEER, ["default"])
+    paced.probe(LOGIN, LAKE, PEER)
     assert inner.asked == 2
 
 
-def test_another_question_or_another_pod_is_asked(inner: Counting, paced: PacedDatabases) -> None:
-    paced.probe(LOGIN, LAKE, PEER, ["default"])
-    paced.probe(LOGIN, LAKE, PEER, ["default", "sales"])
-    paced.probe(LOGIN, LAKE, Peer(rid="r1", service="main", address="10.0.0.2"), ["default"])
-    assert inner.asked == 3
+def test_another_pod_is_asked(inner: Counting, paced: PacedDatabases) -> None:
+    paced.probe(LOGIN, LAKE, PEER)
+    paced.probe(LOGIN, LAKE, Peer(rid="r1", service="main", address="10.0.0.2"))
+    assert inner.asked == 2
 
 
 def test_joining_makes_the_answer_void(inner: Counting, paced: PacedDatabases) -> None:
-    before = paced.probe(LOGIN, LAKE, PEER, ["default"])
+    before = paced.probe(LOGIN, LAKE, PEER)
     assert before is not None
     assert not before.joined
     paced.join(LOGIN, LAKE, PEER, [])
-    after = paced.probe(LOGIN, LAKE, PEER, ["default"])
+    after = paced.probe(LOGIN, LAKE, PEER)
     assert after is not None
     assert after.joined
 
 
 def test_what_is_to_be_forgotten_is_asked_anew(inner: Counting, paced: PacedDatabases) -> None:
     for _ in range(2):
-        paced.probe(LOGIN, LAKE, PEER, [])
+        paced.probe(LOGIN, LAKE, PEER)
         paced.names(LOGIN, PEER)
         paced.forget(PEER)
     assert inner.asked == 4
@@ -86,21 +85,21 @@ def test_a_replica_that_hangs_is_left_alone_for_a_while(
     inner: Counting, paced: PacedDatabases
 ) -> None:
     inner.hangs = True
-    assert paced.probe(LOGIN, LAKE, PEER, []) is None
-    assert paced.probe(LOGIN, LAKE, PEER, []) is None
+    assert paced.probe(LOGIN, LAKE, PEER) is None
+    assert paced.probe(LOGIN, LAKE, PEER) is None
     with pytest.raises(ClusterError, match="recently"):
         paced.names(LOGIN, PEER)
     assert inner.asked == 1
     inner.hangs = False
     inner.clock_s += 15
-    assert paced.probe(LOGIN, LAKE, PEER, []) is not None
+    assert paced.probe(LOGIN, LAKE, PEER) is not None
 
 
 def test_one_that_refuses_is_asked_again_at_once(inner: Counting, paced: PacedDatabases) -> None:
     inner.refuses = True
-    assert paced.probe(LOGIN, LAKE, PEER, []) is None
+    assert paced.probe(LOGIN, LAKE, PEER) is None
     inner.refuses = False
-    assert paced.probe(LOGIN, LAKE, PEER, []) is not None
+    assert paced.probe(LOGIN, LAKE, PEER) is not None
 
 
 def test_names_of_databases_count_for_half_a_minute(inner: Counting, paced: PacedDatabases) -> None:

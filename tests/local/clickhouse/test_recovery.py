@@ -34,7 +34,7 @@ def run(server: Server, *queries: str) -> None:
 
 
 def probe(server: Server) -> Probe:
-    found = DATABASES.probe(LOGIN, LAKE, peer(server), [])
+    found = DATABASES.probe(LOGIN, LAKE, peer(server))
     assert found is not None
     return found
 
