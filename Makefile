@@ -17,7 +17,7 @@ ifdef CLICKHOUSE
 export BYOC_CLICKHOUSE := $(CLICKHOUSE)
 endif
 
-.PHONY: up down machine check test test-all suite programs lint venv lock clean
+.PHONY: up down machine check test test-all suite differential programs lint venv lock clean
 
 up: machine venv
 	$(BYOC) local up --cloud $(CLOUD)
@@ -39,6 +39,10 @@ test test-all: machine venv
 
 suite: machine venv
 	@$(RUN_TESTS) suite $(NAME)
+
+# The long mode of the differential test.
+differential: up
+	$(VENV)/bin/python -m tests.differential --minutes $(or $(MINUTES),60) --seed $(or $(SEED),1)
 
 # Downloads or builds now what the suites would get when they start.
 programs: venv

@@ -1,0 +1,86 @@
+"""A client that sends each statement to the warehouse and to the plain server."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field
+
+from tests.differential.comparison import Ask, differences, read_schema
+from tests.differential.connection import Answer
+from tests.differential.plain_server import for_one_server
+from tests.differential.refusals import find_refusal, rewrite
+from tests.differential.script import Address, Statement
+from tests.differential.table_statements import NO_WAIT
+
+SCHEMA_STATEMENTS = ("CREATE", "DROP", "RENAME", "EXCHANGE", "ALTER TABLE", "ATTACH", "DETACH")
+
+
+@dataclass(frozen=True, kw_only=True)
+class Difference:
+    client: str
+    """Empty if it concerns all."""
+    place: int
+    """Of the step in the script."""
+    kind: str
+    details: tuple[str, ...]
+
+
+@dataclass(kw_only=True)
+class Client:
+    name: str
+    warehouse: Ask
+    plain: Ask
+    serving: Callable[[], Mapping[str, Ask]]
+    found: list[Difference] = field(default_factory=list)
+    counts: Counter[str] = field(default_factory=Counter)
+    ended: bool = False
+    """Its objects differ, so nothing after that could be judged."""
+
+    def send(self, place: int, statement: Statement) -> None:
+        answer = self.ask_warehouse(place, statement)
+        expected = self.plain(for_one_server(statement.sql))
+        self.counts["failed on one server too" if expected.failed else "statements"] += 1
+        if answer.meaning != expected.meaning:
+            self.report(place, "another answer", [f"{answer}; on one server: {expected}"])
+            self.ended = not statement.sql.startswith("SELECT")
+        elif holds_at_once(statement):
+            self.compare_schemas(place)
+
+    def ask_warehouse(self, place: int, statement: Statement) -> Answer:
+        answer = self.warehouse(statement.sql)
+        refusal = find_refusal(statement.sql, answer)
+        if refusal is None:
+            return answer
+        if statement.address in refusal.addresses:
+            self.counts[f"refused: {refusal.name}"] += 1
+        else:
+            self.report(place, "refused at this address", [str(answer)])
+        return self.warehouse(rewrite(statement.sql, refusal))
+
+    def compare_schemas(self, place: int) -> None:
+        expected = read_schema(self.plain, self.name)
+        seen = {replica: read_schema(ask, self.name) for replica, ask in self.serving().items()}
+        late = [
+            f"{replica}: {line}"
+            for replica, schema in seen.items()
+            for line in differences(expected, schema)
+            if replica in self.serving()  # it may have left in the meantime
+        ]
+        if late:
+            self.report(place, "not on all serving replicas when it returned", late)
+
+    def report(self, place: int, kind: str, details: Iterable[str]) -> None:
+        """Only the first of each kind."""
+        if all(each.kind != kind for each in self.found):
+            self.found.append(
+                Difference(client=self.name, place=place, kind=kind, details=tuple(details))
+            )
+
+
+def holds_at_once(statement: Statement) -> bool:
+    """The ingress promises it for schema statements."""
+    translated = statement.address is not Address.INSIDE
+    return (
+        translated and statement.sql.startswith(SCHEMA_STATEMENTS) and NO_WAIT not in statement.sql
+    )
