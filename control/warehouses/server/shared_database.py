@@ -53,6 +53,9 @@ DATABASE_SETTINGS = {
     # Otherwise an INSERT into a Distributed table writes to every replica, and each copy is
     # replicated again.
     "internal_replication": Setting(1, since=(26, 3)),
+    # A replica that joined while a table was detached cannot run its ATTACH. It tries every 5
+    # seconds, and then reads the whole schema from Keeper.
+    "max_retries_before_automatic_recovery": Setting(3, since=(26, 3)),
 }
 
 

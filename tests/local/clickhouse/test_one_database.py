@@ -19,6 +19,7 @@ from control.contract.ingress import DIRECT, MIGRATIONS
 from control.contract.ports import HTTPS_PORT
 from control.ingress.translator import syncing
 from control.warehouses.server.idle_statements import FLUSH, activity
+from control.warehouses.server.statements import create_database
 from tests.control.ingress.proxy import DOMAIN, read_all
 from tests.local.clickhouse.ingress import running_ingress
 from tests.local.clickhouse.processes import DEFAULT_PASSWORD, OPERATOR_PASSWORD, QueryError
@@ -424,3 +425,19 @@ def test_a_sleeping_service_blocks_nothing_and_catches_up(ingress, servers):
     servers["c"].start()
     soon_on_all(servers, "SELECT count() FROM system.tables WHERE database = 'meanwhile'", "2")
     soon_on_all(servers, "SELECT count() FROM days", "40")
+
+
+def test_a_replica_that_joined_while_a_table_was_detached_gets_it_back(servers):
+    """It cannot run the ATTACH, because it never had the definition."""
+    a, c = servers["a"].query, servers["c"].query
+    join = create_database("archive", "0d1f3c5e-7a9b-4c2d-8e6f-0a1b2c3d4e5f", "/archive")
+    a(join)
+    a("CREATE TABLE archive.t (n Int8) ORDER BY n")
+    a("INSERT INTO archive.t VALUES (1)")
+    a("DETACH TABLE archive.t")
+    c(join)
+    c("SYSTEM SYNC DATABASE REPLICA archive")
+    a("ATTACH TABLE archive.t")
+    a("CREATE TABLE archive.later (n Int8) ORDER BY n")
+    rows = "SELECT sum(total_rows), count() FROM system.tables WHERE database = 'archive'"
+    wait_for(lambda: c(rows) == "1\t2", within_s=30, what="the replica recovers the database")
