@@ -9,6 +9,7 @@ from control.ingress.translator.client import Answer, Client, StatementError, re
 from control.ingress.translator.syncing import (
     await_database,
     find_sources,
+    sync_columns,
     sync_own,
     sync_result,
     sync_schema,
@@ -55,6 +56,8 @@ async def change_table(client: Client, directory: Directory, typed: Statement) -
     answer = await change(client, directory, statement)
     if answer.ok and (lowered or statement != typed):
         await sync_result(client, directory, typed)
+    elif answer.ok and not is_mutation(statement):
+        await sync_columns(client, directory, typed)
     return answer
 
 

@@ -156,6 +156,16 @@ async def sync_schema(client: Client, directory: Directory, statement: Statement
         await asyncio.gather(*(client.ask(each.address, query, patience) for each in others))
 
 
+async def sync_columns(client: Client, directory: Directory, statement: Statement) -> None:
+    """Other replicas apply an ALTER from the queue of the table, not from that of the database. It
+    takes a moment, but the queue may also hold long merges, so this waits only briefly."""
+    with suppress(StatementError):
+        others, briefly = others_serving(client, directory), {"receive_timeout": MERGES_TIMEOUT_S}
+        for table in await find_sources(client, statement) if others else ():
+            query = f"SYSTEM SYNC REPLICA {table}"
+            await asyncio.gather(*(client.ask(each.address, query, briefly) for each in others))
+
+
 async def sync_result(client: Client, directory: Directory, statement: Statement) -> None:
     """After a statement has succeeded, so errors are not reported."""
     with suppress(StatementError):

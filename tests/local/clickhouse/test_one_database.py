@@ -163,6 +163,20 @@ def test_errors_are_the_servers_and_nothing_unreplicated_gets_through(ingress):
         ingress.connect(f"main{DIRECT}")(plain)
 
 
+def test_an_alter_waits_for_the_queue_of_its_table(ingress, servers, monkeypatch):
+    monkeypatch.setattr(syncing, "MERGES_TIMEOUT_S", 60)
+    sql = ingress.connect()
+    sql("CREATE TABLE wide (n Int8, old Int8) ENGINE = MergeTree ORDER BY n")
+    servers["c"].query("SYSTEM STOP REPLICATION QUEUES wide")
+    with ThreadPoolExecutor() as pool:
+        altering = pool.submit(sql, "ALTER TABLE wide DROP COLUMN old")
+        time.sleep(2)
+        assert not altering.done()
+        servers["c"].query("SYSTEM START REPLICATION QUEUES wide")
+        altering.result()
+    assert on_all(servers, "SELECT count() FROM system.columns WHERE table = 'wide'") == {"1"}
+
+
 def test_a_replica_that_lacks_a_database_does_not_get_another_one(ingress, servers):
     """As one that is still joining."""
     path = "'/clickhouse/databases/early', '{shard}', '{replica}'"
