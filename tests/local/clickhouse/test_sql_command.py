@@ -77,7 +77,7 @@ def sql(running: Server, capfdbinary: Capture, monkeypatch: pytest.MonkeyPatch) 
 
 
 def test_use_holds_for_the_statements_after_it(sql: Typed) -> None:
-    sql("CREATE DATABASE shop ENGINE = Atomic; CREATE TABLE prices (n Int8) ORDER BY n")
+    sql("CREATE DATABASE shop ENGINE = Memory; CREATE TABLE prices (n Int8) ORDER BY n")
     sql("USE shop; CREATE TABLE prices (n Int8) ORDER BY n; USE shop; DROP TABLE prices")
     assert sql("EXISTS shop.prices; EXISTS default.prices") == "0\n1\n"
 
