@@ -50,7 +50,7 @@ def holders(folder: Path, secrets: dict[str, str]) -> list[tuple[str, str]]:
 
 def test_the_state_holds_no_secret(stack: Checkout, secrets: dict[str, str]) -> None:
     assert holders(stack.state_dir / "state", secrets) == []
-    exported = stack.pulumi("stack", "export").ok().out.encode()
+    exported = stack.pulumi("stack", "export", "--stack", stack.stack_name).ok().out.encode()
     assert [name for name, value in spelled(secrets).items() if value in exported] == []
 
 
