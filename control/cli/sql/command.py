@@ -82,6 +82,6 @@ def send_sql(
         if replica is None:
             target = find_target(cluster, view, user, secret, direct=direct, stay=len(found) > 1)
         else:
-            target = replica_target(cluster, view, replica, user, secret)
+            target = replica_target(cluster, view, replica, user, secret, direct=direct)
         with client_for(cluster, target) as client:
             send_all(client, target, found, source, database=database, output_format=output_format)

@@ -77,7 +77,13 @@ def find_target(
 
 
 def replica_target(
-    cluster: Cluster, view: ServiceView, rid: str, user: str, password: Callable[[], str]
+    cluster: Cluster,
+    view: ServiceView,
+    rid: str,
+    user: str,
+    password: Callable[[], str],
+    *,
+    direct: bool = False,
 ) -> Target:
     """One replica, also if it does not serve."""
     from control.operations.cluster import POD
@@ -90,7 +96,7 @@ def replica_target(
             f"{view.name} has no running replica {rid}.", "`byoc replica list` shows the replicas."
         )
     address, through = str(ready[rid]["status"].get("podIP", "")), None
-    if not is_reachable(address):
+    if not (direct or is_reachable(address)):
         address = ready[rid]["metadata"]["name"]
         through = PodPort(namespace=view.namespace, pod=address, port=HTTP_PORT)
     base = f"http://{address}:{HTTP_PORT}/"
@@ -160,10 +166,8 @@ def is_ready(pod: Mapping[str, Any]) -> bool:
 
 
 def is_reachable(address: str) -> bool:
-    """True only on this machine or inside a cluster. Elsewhere, the same private address may belong
-    to another host, which must not receive the password."""
-    if "KUBERNETES_SERVICE_HOST" in os.environ:
-        return True
+    """True only on this machine. A private address may belong to another host, which must not
+    receive the password. That also holds in a pod, which can be in any cluster."""
     try:
         return ipaddress.ip_address(address).is_loopback
     except ValueError:

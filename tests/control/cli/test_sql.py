@@ -278,6 +278,8 @@ def test_one_replica_is_reached_also_if_it_does_not_serve() -> None:
 
     assert (target("near").base, target("near").through) == ("http://127.16.0.9:8123/", None)
     assert target("far").through == PodPort(namespace="clickhouse", pod="pod-far", port=8123)
+    asked = sql_target.replica_target(cluster, view, "far", "default", lambda: "", direct=True)
+    assert (asked.base, asked.through) == ("http://10.40.0.9:8123/", None)
     with pytest.raises(OperationError, match="no running replica gone"):
         target("gone")
 
@@ -322,8 +324,23 @@ def test_a_password_is_sent_only_where_the_address_is_surely_ours(
     folder: Path, address: str, expected: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert sql_target.is_reachable(address) is expected
-    monkeypatch.setenv("KUBERNETES_SERVICE_HOST", "172.20.0.1")
-    assert sql_target.is_reachable(address)
+    monkeypatch.setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
+    assert sql_target.is_reachable(address) is expected
+
+
+@pytest.mark.parametrize("stay", [False, True])
+def test_a_pod_of_another_cluster_connects_through_the_api_server(
+    stay: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
+    ports = [{"port": 8123, "targetPort": "http"}]
+    spec = {"clusterIP": "172.20.5.9", "selector": {"a": "b"}, "ports": ports}
+    cluster: Any = SimpleNamespace(get=lambda *_: {"spec": spec}, list=Pods("10.40.0.9").list)
+    view: Any = SimpleNamespace(
+        name="sqlp", warehouse="main", namespace="clickhouse", ready_replicas=1, endpoints=()
+    )
+    target = sql_target.find_target(cluster, view, "default", lambda: PASSWORD, stay=stay)
+    assert target.through == PodPort(namespace="clickhouse", pod="main-sqlp-0", port=8123)
 
 
 def console() -> Console:
