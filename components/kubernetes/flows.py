@@ -103,6 +103,7 @@ LOG_MANAGER = Pods(namespace=Namespace.SYSTEM, app="log-manager")
 LOG_STORE = Pods(namespace=Namespace.CLICKHOUSE, app="clickhouse-server", warehouse=names.LOG_STORE)
 
 DNS = (Port(number=53, protocol="UDP"), Port(number=53))
+GOSSIP = (Port(number=9094, protocol="UDP"), Port(number=9094))
 STUN = (Port(number=3478, protocol="UDP"),)
 PROMETHEUS_HTTP = tcp(MONITORING_PORTS["prometheus"])
 ALERTMANAGER_HTTP = tcp(MONITORING_PORTS["alertmanager"])
@@ -245,7 +246,7 @@ FLOWS = (
     flow(METRICS_ENDPOINT, PROMETHEUS, PROMETHEUS_HTTP, "Metrics of services.", *E),
     flow(PROMETHEUS, METRICS_ENDPOINT, tcp(9100), "Metrics.", *E),
     flow(KUBE_STATE_METRICS, Network.API_SERVER, HTTPS, "Watches our custom resources.", M),
-    flow(ALERTMANAGER, ALERTMANAGER, tcp(9094), "Peers agree on who sends notifications.", M),
+    flow(ALERTMANAGER, ALERTMANAGER, GOSSIP, "Peers agree on who sends notifications.", M),
     flow(GRAFANA, PROMETHEUS, PROMETHEUS_HTTP, "Queries of dashboards.", M),
     # Logs
     flow(

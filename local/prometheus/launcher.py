@@ -22,7 +22,7 @@ import httpx
 import yaml
 
 from local.prometheus.discovery import Api, api_of_pod, found_targets, write_if_changed
-from local.prometheus.translation import Search, searches, translated
+from local.prometheus.translation import Search, older_flags, searches, translated
 
 CONFIG_FLAG = "--config.file="
 PAUSE_S = 5.0
@@ -43,7 +43,9 @@ def run(program: str, arguments: Sequence[str], env: Mapping[str, str]) -> int:
         yaml.safe_dump(translated(document, folder, config.parent), sort_keys=False)
     )
     others = [argument for argument in arguments if not is_config(argument)]
-    child = subprocess.Popen([program, f"{CONFIG_FLAG}{own_config}", *others])
+    child = subprocess.Popen(
+        [program, f"{CONFIG_FLAG}{own_config}", *others, *older_flags(document)]
+    )
     hand_on_signals(child)
     ended = threading.Event()
     looker = threading.Thread(

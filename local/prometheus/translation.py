@@ -1,4 +1,4 @@
-"""A configuration for a Prometheus that was built without Kubernetes discovery (Debian's)."""
+"""A configuration for a Prometheus of version 2 without Kubernetes discovery (Debian's)."""
 
 from __future__ import annotations
 
@@ -37,7 +37,16 @@ def translated(document: Document, folder: Path, config_folder: Path) -> Documen
         "alerting": alerting
         | {"alertmanagers": [with_files(one, folder) for one in alerting.get("alertmanagers", [])]},
     }
-    return document | changed
+    return {key: value for key, value in document.items() if key != "storage"} | changed
+
+
+def older_flags(document: Document) -> list[str]:
+    """Flags for what Prometheus 3 reads from its configuration, or does by default."""
+    retention = document.get("storage", {}).get("tsdb", {}).get("retention", {})
+    return [
+        "--enable-feature=expand-external-labels",
+        *(f"--storage.tsdb.retention.{key}={value}" for key, value in retention.items()),
+    ]
 
 
 def with_files(section: Document, folder: Path) -> Document:

@@ -9,9 +9,9 @@ from components.kubernetes.containers import LISTEN_ADDRESS, Compute, Container,
 from components.kubernetes.images import image
 from components.kubernetes.labels import metadata
 from components.kubernetes.monitoring.alerts import ALERTS
-from components.kubernetes.monitoring.args import MonitoringArgs, PrometheusArgs
+from components.kubernetes.monitoring.args import MonitoringArgs
 from components.kubernetes.monitoring.recordings import RECORDINGS, STEP
-from components.kubernetes.monitoring.rules import duration, rules_document
+from components.kubernetes.monitoring.rules import rules_document
 from components.kubernetes.monitoring.scrape_config import prometheus_document
 from components.kubernetes.monitoring.thanos import (
     CONFIG_FILE,
@@ -101,7 +101,7 @@ def create_prometheus(children: Children, args: MonitoringArgs) -> pulumi.Resour
 
 def configuration(args: MonitoringArgs) -> dict[str, pulumi.Input[str]]:
     documents: dict[str, pulumi.Input[str]] = {
-        "prometheus.yaml": prometheus_document(args.deployment),
+        "prometheus.yaml": prometheus_document(args.deployment, args.prometheus),
         "rules.yaml": rules_document(RECORDINGS, ALERTS, step=STEP),
     }
     if args.thanos is not None:
@@ -139,7 +139,7 @@ def prometheus_container(args: MonitoringArgs) -> Container:
     return Container(
         name=APP,
         image=image(args.deployment, ImageName.PROMETHEUS),
-        args=(*server_flags(settings), *(BLOCK_FLAGS if args.thanos is not None else ())),
+        args=(*SERVER_FLAGS, *(BLOCK_FLAGS if args.thanos is not None else ())),
         compute=Compute(cpu=settings.cpu, cpu_limit=settings.cpu_limit, memory=settings.memory),
         ports={"http": PORT},
         mounts=(CONFIG, DATA, SCRATCH),
@@ -149,19 +149,12 @@ def prometheus_container(args: MonitoringArgs) -> Container:
     )
 
 
-def server_flags(settings: PrometheusArgs) -> tuple[str, ...]:
-    """Flags that both Prometheus 2.42 and 3 support."""
-    return (
-        f"--config.file={CONFIG.path}/prometheus.yaml",
-        f"--storage.tsdb.path={DATA.path}",
-        f"--storage.tsdb.retention.time={duration(settings.retention)}",
-        # Leaves space for the write-ahead log and compaction.
-        f"--storage.tsdb.retention.size={settings.volume_gib * 8 // 10}GB",
-        f"--web.listen-address=$({LISTEN_ADDRESS}):{PORT}",
-        "--enable-feature=expand-external-labels",
-        "--log.format=json",
-    )
-
+SERVER_FLAGS = (
+    f"--config.file={CONFIG.path}/prometheus.yaml",
+    f"--storage.tsdb.path={DATA.path}",
+    f"--web.listen-address=$({LISTEN_ADDRESS}):{PORT}",
+    "--log.format=json",
+)
 
 # Thanos uploads blocks unchanged, so Prometheus must not compact them first.
 BLOCK_FLAGS = ("--storage.tsdb.min-block-duration=2h", "--storage.tsdb.max-block-duration=2h")

@@ -8,6 +8,7 @@ from typing import Any
 import yaml
 
 from components.kubernetes.deployment import Deployment
+from components.kubernetes.monitoring.args import PrometheusArgs
 from components.kubernetes.monitoring.rules import duration
 from components.kubernetes.names import PART_OF, WITH_PODS, Feature, Namespace
 
@@ -75,8 +76,13 @@ POD_LABELS = (
 )
 
 
-def prometheus_document(deployment: Deployment) -> str:
-    """The configuration, compatible with Prometheus 2.42 and 3."""
+def prometheus_document(deployment: Deployment, settings: PrometheusArgs) -> str:
+    """The configuration, for Prometheus 3.11 and later."""
+    retention = {
+        "time": duration(settings.retention),
+        # Leaves space for the write-ahead log and compaction.
+        "size": f"{settings.volume_gib * 8 // 10}GB",
+    }
     agents = (Namespace.LOGS,) if Feature.LOGS in deployment.features else ()
     document = {
         "global": {
@@ -89,6 +95,7 @@ def prometheus_document(deployment: Deployment) -> str:
                 "prometheus_replica": "${POD_NAME}",
             },
         },
+        "storage": {"tsdb": {"retention": retention}},
         "rule_files": [RULES_FILE],
         "alerting": alerting(),
         "scrape_configs": [

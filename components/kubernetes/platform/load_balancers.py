@@ -13,7 +13,11 @@ from components.kubernetes.platform.args import LoadBalancerArgs
 from components.kubernetes.platform.proxy_config import ENTRANCES
 from components.kubernetes.workload import Children
 
-HOSTS_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
+HOSTS_ANNOTATIONS = (
+    "external-dns.alpha.kubernetes.io/hostname",
+    "external-dns.kubernetes.io/hostname",
+)
+"""external-dns reads the second since 0.22. It deletes the records of hosts that it cannot see."""
 
 
 class Exposure(StrEnum):
@@ -70,7 +74,7 @@ def annotations(
     return {
         **(by_cloud.public if exposure is Exposure.PUBLIC else by_cloud.private),
         **(by_cloud.offered if args.offered else {}),
-        **({HOSTS_ANNOTATION: ",".join(args.hosts)} if args.hosts else {}),
+        **(dict.fromkeys(HOSTS_ANNOTATIONS, ",".join(args.hosts)) if args.hosts else {}),
     }
 
 

@@ -133,7 +133,8 @@ strict-sni{entrance.options}{header}
         """Refused clients get the reason. The log has the first request of each connection."""
         metrics = ""
         if self.metrics is not None:  # a service with the same name keeps it
-            metrics = f"    use_backend metrics if !known {{ ssl_fc_sni -i {self.metrics.host} }}\n"
+            named = f"{{ ssl_fc_sni -i {self.metrics.host} }}"
+            metrics = f"    use_backend metrics-endpoint if !known {named}\n"
         return f"""\
     timeout client 24h
     option h1-case-adjust-bogus-client
@@ -164,7 +165,7 @@ def native_rules(files: IngressFiles) -> str:
 
 def metrics_backend(route: FixedRoute) -> str:
     return f"""\
-backend metrics
+backend metrics-endpoint
     server metrics {route.address}:{route.port}
 """
 

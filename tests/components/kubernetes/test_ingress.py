@@ -1,6 +1,7 @@
 """Clients come in by the declared load balancers and reach the service they name."""
 
 import json
+import re
 from dataclasses import replace
 from datetime import timedelta
 
@@ -10,7 +11,12 @@ from components.aws.cloud import aws_cloud
 from components.aws.load_balancers import LoadBalancerController
 from components.errors import ConfigError
 from components.kubernetes.platform import IngressArgs, LoadBalancerArgs, PlatformArgs, Route
-from components.kubernetes.platform.proxy_config import LONGEST_DRAIN, NOTICED_AFTER
+from components.kubernetes.platform.proxy_config import (
+    LONGEST_DRAIN,
+    NOTICED_AFTER,
+    FixedRoute,
+    ProxyConfig,
+)
 from control.contract.ingress import Table
 from control.ingress.host_names import host_names_from
 from tests.components.kubernetes.baseline import (
@@ -106,10 +112,11 @@ def test_whoever_makes_the_load_balancer_is_told_in_its_words(controller, name, 
     assert expected.items() <= annotations.items()
 
 
-def test_names_are_pointed_at_the_load_balancer_that_lists_them():
+@pytest.mark.parametrize("prefix", ["external-dns.alpha", "external-dns"])
+def test_names_are_pointed_at_the_load_balancer_that_lists_them(prefix):
     public = replace(INGRESS.public, hosts=("a.example.com", "b.example.com"))
     made = balancers(with_ingress(public=public))
-    annotation = "external-dns.alpha.kubernetes.io/hostname"
+    annotation = f"{prefix}.kubernetes.io/hostname"
     annotations = {name: one["metadata"]["annotations"] for name, one in made.items()}
     assert annotations["ingress-public"][annotation] == "a.example.com,b.example.com"
     assert annotation not in annotations["ingress-private"]
@@ -196,6 +203,15 @@ def test_running_queries_have_time_to_finish_before_the_pod_is_killed():
         "terminationGracePeriodSeconds"
     ]
     assert NOTICED_AFTER + LONGEST_DRAIN < timedelta(seconds=grace_s) < timedelta(minutes=15)
+
+
+def test_no_two_sections_of_the_proxy_share_a_name():
+    """HAProxy 3.2 warns of that, and later versions do not start."""
+    route = FixedRoute(host="metrics.example.com", address="127.0.0.1", port=9100)
+    config = ProxyConfig(metrics=route).render()
+    names = re.findall(r"^(?:frontend|backend|listen) (\S+)", config, re.MULTILINE)
+    assert len(names) == len(set(names))
+    assert set(re.findall(r"_backend (\S+)", config)) <= set(names)
 
 
 def test_destroy_waits_longer_than_the_pods_may_drain():

@@ -155,6 +155,12 @@ def test_what_leaves_the_deployment_is_declared():
     }
 
 
+@pytest.mark.parametrize("protocol", ["TCP", "UDP"])
+def test_alertmanagers_reach_each_other(protocol):
+    peer = end(Pods(namespace=Namespace.MONITORING, app="alertmanager"))
+    assert allowed(policies(with_logs()), peer, peer, 9094, protocol)
+
+
 def test_a_pod_without_rows_may_only_resolve_names():
     stranger = PodEnd(namespace="clickhouse", labels=(("app", "stranger"),))
     seen = policies(with_logs())

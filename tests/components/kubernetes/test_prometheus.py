@@ -51,7 +51,11 @@ def test_samples_say_where_they_are_from():
     assert labels["deployment"] == "acme"
     assert labels["region"] == "eu-west-1"
     assert labels["prometheus_replica"] == "${POD_NAME}"
-    assert "--enable-feature=expand-external-labels" in server()["args"]
+
+
+def test_no_flag_is_one_that_prometheus_3_warns_of():
+    outdated = ("--enable-feature=expand-external-labels", "--storage.tsdb.retention")
+    assert not [flag for flag in server()["args"] if flag.startswith(outdated)]
 
 
 def test_alerts_of_two_servers_are_one_alert():
@@ -80,9 +84,7 @@ def test_the_kubelet_is_read_over_verified_tls(job):
 
 
 def test_samples_on_the_volume_are_bounded_in_time_and_size():
-    flags = set(server()["args"])
-    assert f"--storage.tsdb.retention.time={15 * 86400}s" in flags
-    assert "--storage.tsdb.retention.size=40GB" in flags
+    assert CONFIG["storage"] == {"tsdb": {"retention": {"time": f"{15 * 86400}s", "size": "40GB"}}}
 
 
 def test_no_door_to_change_or_delete_samples_is_open():

@@ -109,6 +109,8 @@ def test_a_genuine_prometheus_finds_a_server_with_its_own_rights(cluster, kube_a
         seen = wait_for(labels_of_server, within_s=60, what="a sample of the server")
         rules = answer(f"http://{address}:9090/api/v1/rules")
         config = answer(f"http://{address}:9090/api/v1/status/config")
+        runtime = answer(f"http://{address}:9090/api/v1/status/runtimeinfo")
+    assert runtime["data"]["storageRetention"] == "15d or 40GiB"
     expected = {"namespace": "clickhouse", "warehouse": "shop", "service": "main", "replica": "r1"}
     assert expected.items() <= seen.items()
     assert [group["name"] for group in rules["data"]["groups"]] == [
