@@ -102,6 +102,10 @@ class Cluster(Protocol):
 
     def set_finalizer(self, subject: Service | Warehouse, *, present: bool) -> None: ...
 
+    def withdraw_stop(self, service: Service) -> bool:
+        """Sets spec.desired back to Running. False if the spec has changed in the meantime."""
+        ...
+
     def login(self, warehouse: Warehouse) -> Login | None: ...
 
     # One warehouse

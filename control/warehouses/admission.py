@@ -77,6 +77,11 @@ def admit(
         )
     if problem := missing_engine(deployment, warehouse):
         return refused(Refusal.NO_ENGINE, problem)
+    return admit_among(service, warehouse, neighbours)
+
+
+def admit_among(service: Service, warehouse: Warehouse, neighbours: Sequence[Service]) -> Verdict:
+    """The rules that do not depend on the deployment."""
     namesake = find_namesake(service, neighbours)
     if namesake is not None:
         return refused(

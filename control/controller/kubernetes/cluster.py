@@ -129,6 +129,16 @@ class KubernetesCluster:
         }
         self.kube.patch(kind, subject.namespace, subject.name, {"metadata": change})
 
+    def withdraw_stop(self, service: Service) -> bool:
+        kind = kind_of(service)
+        found = self.kube.find(kind, service.namespace, service.name)
+        if found is None or found["metadata"].get("generation", 1) != service.generation:
+            return False
+        version = {"resourceVersion": found["metadata"]["resourceVersion"]}
+        change = {"metadata": version, "spec": {"desired": "Running"}}
+        self.kube.patch(kind, service.namespace, service.name, change)
+        return True
+
     def login(self, warehouse: Warehouse) -> Login | None:
         return operator_login(self.kube, warehouse.namespace, warehouse.secret_name)
 

@@ -111,12 +111,22 @@ def reconcile_service(key: Key, world: World) -> timedelta | None:
             reported, now = found[1], world.clock()
             view, decision = considered(*found, world, now)
         report(view, decision, reported, world, now)
+        withdraw_rejected_stop(view.seen, world.cluster)
         world.journal.step(service, decision.step, decision.op)
         take(decision.step, stage_of(view, world, now))
     except ClusterError as error:
         world.journal.failed(service, error)
         raise
     return NOW if decision.step.acts else decision.step.look_again
+
+
+def withdraw_rejected_stop(seen: ServiceSeen, cluster: Cluster) -> None:
+    """Left in the spec, it would suspend backups, and take effect when the last secondary is
+    deleted."""
+    verdict = seen.stop_verdict
+    if verdict.refusal and cluster.withdraw_stop(seen.service):
+        message = f"spec.desired was set back to Running: {verdict.message}"
+        cluster.announce(seen.service, verdict.refusal.value, message, warning=True)
 
 
 def considered(

@@ -255,6 +255,20 @@ def test_a_primary_with_secondaries_does_not_stop(lake: Stage) -> None:
     assert len(lake.serving("main")) == 2
 
 
+def test_a_rejected_stop_does_not_take_effect_later(lake: Stage) -> None:
+    """As written by kubectl, or left by an earlier release."""
+    lake.edit("main", desired="Stopped")
+    lake.restart()
+    lake.one_round()
+    lake.delete("Service", "reader")
+    lake.run(lambda: lake.names("Service") == ["main"])
+    lake.run_until_running("main")
+    assert len(lake.serving("main")) == 2
+    assert lake.condition("main", "Accepted")["status"] == "True"
+    [told] = [each["message"] for each in lake.kube.events if each["reason"] == "PrimaryMustRun"]
+    assert told.startswith("spec.desired was set back to Running") and "(reader)" in told
+
+
 def test_the_secondary_goes_first_and_the_data_last(lake: Stage) -> None:
     lake.delete("Warehouse", "lake")
     lake.delete("Service", "main")
