@@ -33,8 +33,8 @@ from control.operations.cluster import (
     Document,
 )
 from control.operations.errors import InvalidRequestError, NotFoundError, OperationError
+from control.operations.service_changes import object_document
 from control.operations.waiting import Progress, existing, no_progress, wait_until
-from control.operations.warehouses import object_document
 
 LEAST, MOST = timedelta(seconds=SHORTEST_S), timedelta(seconds=LONGEST_S)
 OVER = ("Denied", "Ended", "Expired")

@@ -36,7 +36,7 @@ class Network:
 
 def cidr_of(source: str) -> str:
     try:
-        return str(ipaddress.ip_network(source))
+        return str(ipaddress.ip_network(source, strict=False))
     except ValueError as error:
         raise InvalidRequestError(
             f"{source!r} is not a valid network: {error}.",

@@ -11,9 +11,9 @@ from control.operations.backup_view import BackupView, RestoreView, backup_view,
 from control.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster, Document
 from control.operations.errors import InvalidRequestError, NotFoundError, OperationError
 from control.operations.restore_source import check_names, check_source
-from control.operations.services import existing_object, request
+from control.operations.service_changes import object_document
+from control.operations.services import Services, existing_object, request
 from control.operations.waiting import Progress, existing, no_progress, wait_until
-from control.operations.warehouses import object_document
 from control.warehouses.backups.backup_record import backup_document
 
 REFUSED = ("NoWarehouse", "NoBackupBucket")
@@ -147,8 +147,8 @@ class Backups:
         size = {key: primary[key] for key in ("replicas", "memory")}
         wanted = {"warehouse": warehouse, "role": "primary", **size}
         try:
-            self.cluster.create(
-                SERVICE, object_document("Service", service, self.namespace, wanted)
+            Services(cluster=self.cluster, namespace=self.namespace).add(
+                object_document("Service", service, self.namespace, wanted), made
             )
         except OperationError:
             self.cluster.delete(WAREHOUSE, warehouse, self.namespace)

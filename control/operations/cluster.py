@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -27,6 +28,7 @@ from control.contract.names import GROUP, VERSION
 from control.operations.errors import (
     AlreadyExistsError,
     ChangedMeanwhileError,
+    ForbiddenError,
     InvalidRequestError,
     NotFoundError,
     OperationError,
@@ -43,6 +45,9 @@ EVERYWHERE = "*"
 NO_FIELD = "<nil>"
 UNAUTHORIZED, FORBIDDEN, NOT_FOUND, CONFLICT, INVALID = 401, 403, 404, 409, 422
 ALREADY_EXISTS = "AlreadyExists"
+POLICY_DENIAL = "denied request: "
+UNCHECKED = "some validation rules were not checked"
+FRAMING = re.compile(rf'^(Invalid value: ("(object|array|string|integer)": )?|.* {POLICY_DENIAL})')
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -262,6 +267,8 @@ def translated(doing: str) -> Iterator[None]:
     try:
         yield
     except ApiError as error:
+        if error.status.code == FORBIDDEN and POLICY_DENIAL in (error.status.message or ""):
+            raise ForbiddenError(f"Cannot {doing}: {message_of(error)}") from error
         raise refusal(doing, error.status.code or 0, message_of(error)) from error
     except httpx.HTTPStatusError as error:
         raise refusal(doing, error.response.status_code, status_message(error)) from error
@@ -277,16 +284,18 @@ def translated(doing: str) -> Iterator[None]:
 def message_of(error: ApiError) -> str:
     """One line per invalid field, if the API server lists them."""
     details: Any = error.status.details
-    causes = list(getattr(details, "causes", None) or ())
-    lines = [
-        f"{cause.field if cause.field != NO_FIELD else 'the object'}: {cause.message}"
-        for cause in causes
-    ]
+    causes = getattr(details, "causes", None) or ()
+    lines = [plain_cause(cause.field or NO_FIELD, cause.message or "") for cause in causes]
     return (
-        "\n  ".join(["the API server rejected it.", *lines])
-        if lines
-        else error.status.message or ""
+        "\n  ".join(each for each in lines if UNCHECKED not in each) or error.status.message or ""
     )
+
+
+def plain_cause(field: str, message: str) -> str:
+    """Without the API server's wording around our own rules."""
+    text = FRAMING.sub("", message).replace(f"{field} in body ", "")
+    name = "" if field in (NO_FIELD, "spec") else field.removeprefix("spec.")
+    return f"{name}: {text}" if name else text
 
 
 def status_message(error: httpx.HTTPStatusError) -> str:

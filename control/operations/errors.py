@@ -16,6 +16,10 @@ class InvalidRequestError(OperationError):
     """The request or the configuration is not valid. Nothing was changed."""
 
 
+class ForbiddenError(OperationError):
+    """A policy of the cluster does not allow this caller to do it."""
+
+
 class NotFoundError(OperationError):
     """The object does not exist."""
 

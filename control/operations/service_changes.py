@@ -1,19 +1,20 @@
-"""Builds the documents that create or change a service."""
+"""Requests to create or change a service, and the documents that they stand for."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import datetime
 from typing import Any
 
 from control.contract.names import API_VERSION
+from control.contract.scaling_schema import SMALLEST_GIB
+from control.operations.allowlist import Network, allowlist
 from control.operations.errors import InvalidRequestError
+from control.operations.service_scaling import Scaling, scaling_patch
 
 Document = dict[str, Any]
-SMALLEST_GIB = 8
-PRIMARY_REPLICAS = 2
-SECONDARY_REPLICAS = 1
+DEFAULT_REPLICAS = {"primary": 2, "secondary": 1}
+MODES, POLICIES = ("off", "recommend", "apply"), ("classic", "target_tracking")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -24,9 +25,24 @@ class Memory:
     smallest: int | None = None
     largest: int | None = None
 
-    @property
-    def asked(self) -> bool:
-        return any(value is not None for value in (self.now, self.smallest, self.largest))
+    def scaling(self, replicas: int | None, idle_minutes: int | None = None) -> Scaling:
+        return Scaling(
+            present_replicas=replicas,
+            present_gib=self.now,
+            min_gib=self.smallest,
+            max_gib=self.largest,
+            keeps_mode=True,
+            sleeps=None if idle_minutes is None else True,
+            idle_minutes=idle_minutes,
+        )
+
+
+def resize_request(replicas: int | None, memory: Memory) -> Scaling:
+    if replicas is None and memory == Memory():
+        raise InvalidRequestError(
+            "Nothing to change.", "Set the number of replicas, their memory or its limits."
+        )
+    return memory.scaling(replicas)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -39,67 +55,55 @@ class NewService:
     memory: Memory = field(default_factory=Memory)
     idle_minutes: int | None = None
     allow: Sequence[str] = ()
+    """If empty, every client of the load balancers may connect."""
     tls: Document | None = None
 
 
 def service_document(new: NewService, role: str, namespace: str) -> Document:
-    primary = role == "primary"
-    now = new.memory.now or new.memory.smallest or SMALLEST_GIB
-    memory: Document = {
-        "minGib": new.memory.smallest or now,
-        "maxGib": new.memory.largest or now,
-        "gib": now,
-    }
-    spec: Document = {
-        "warehouse": new.warehouse,
-        "role": role,
-        "access": "readOnly" if new.read_only else "readWrite",
-        "replicas": new.replicas or (PRIMARY_REPLICAS if primary else SECONDARY_REPLICAS),
-        "memory": memory,
-    }
-    if new.idle_minutes is not None:
-        spec["idle"] = {"enabled": True, "timeoutMinutes": new.idle_minutes}
+    known(role, tuple(DEFAULT_REPLICAS), "role")
+    scaling = new.memory.scaling(new.replicas or DEFAULT_REPLICAS[role], new.idle_minutes)
+    spec = new_spec(new.warehouse, role, scaling, read_only=new.read_only)
     if new.allow:
-        spec["allowlist"] = [{"cidr": cidr} for cidr in new.allow]
+        spec["allowlist"] = allowlist(Network(source=each) for each in new.allow)
     if new.tls is not None:
         spec["tls"] = new.tls
-    return {
-        "apiVersion": API_VERSION,
-        "kind": "Service",
-        "metadata": {"name": new.name, "namespace": namespace},
-        "spec": spec,
+    return object_document("Service", new.name, namespace, spec)
+
+
+def new_spec(warehouse: str, role: str, scaling: Scaling, *, read_only: bool) -> Document:
+    """The smallest service, scaled as requested."""
+    spec = {
+        "warehouse": warehouse,
+        "role": role,
+        "access": "readOnly" if read_only else "readWrite",
+        "replicas": DEFAULT_REPLICAS[role],
+        "memory": dict.fromkeys(("minGib", "maxGib", "gib"), SMALLEST_GIB),
     }
+    return apply_patch(spec, scaling_patch({"spec": spec}, scaling)["spec"])
 
 
-def scaling(current: Mapping[str, Any], replicas: int | None, memory: Memory) -> Document:
-    """A merge patch. If both bounds are equal, they follow the new size."""
-    if replicas is None and not memory.asked:
-        raise InvalidRequestError(
-            "Nothing to change.", "Set the number of replicas, their memory or its limits."
-        )
-    spec: Document = {}
-    if replicas is not None:
-        spec["replicas"] = replicas
-    if memory.asked:
-        spec["memory"] = memory_after(current["spec"]["memory"], memory)
-    return {"spec": spec}
+def object_document(kind: str, name: str, namespace: str, spec: Document) -> Document:
+    meta = {"name": name, "namespace": namespace}
+    return {"apiVersion": API_VERSION, "kind": kind, "metadata": meta, "spec": spec}
 
 
-def memory_after(before: Mapping[str, int], asked: Memory) -> dict[str, int]:
-    smallest, largest = before["minGib"], before["maxGib"]
-    if asked.now is not None and smallest == largest:
-        smallest = largest = asked.now
-    smallest, largest = asked.smallest or smallest, asked.largest or largest
-    now = asked.now or clamped(before.get("gib", before["minGib"]), smallest, largest)
-    return {"minGib": smallest, "maxGib": largest, "gib": now}
+def apply_patch(document: Mapping[str, Any], patch: Mapping[str, Any]) -> Document:
+    """The result of a merge patch (RFC 7386), without the sections that it would add empty."""
+    found = dict(document)
+    for name, value in patch.items():
+        if value is None:
+            found.pop(name, None)
+        elif not isinstance(value, Mapping):
+            found[name] = value
+        elif (section := apply_patch(found.get(name) or {}, value)) or name in found:
+            found[name] = section
+    return found
 
 
-def clamped(value: int, smallest: int, largest: int) -> int:
-    return min(max(value, smallest), largest)
-
-
-def wanted(desired: str) -> Document:
-    return {"spec": {"desired": desired}}
+def role_for(siblings: Sequence[Mapping[str, Any]]) -> str:
+    """The first service of a warehouse is its primary."""
+    roles = [sibling["spec"]["role"] for sibling in siblings]
+    return "secondary" if "primary" in roles else "primary"
 
 
 def tls_of(secret: str | None, hosts: Sequence[str]) -> Document | None:
@@ -134,70 +138,41 @@ class Sizing:
     rules: Sequence[Document] | None = None
     without_rules: bool = False
 
-
-MODES, POLICIES = ("off", "recommend", "apply"), ("classic", "target_tracking")
-
-
-def sizing(asked: Sizing) -> Document:
-    """A merge patch."""
-    scaling: Document = {}
-    if asked.mode is not None:
-        scaling["mode"] = known(asked.mode, MODES, "mode")
-    if asked.policy is not None:
-        scaling["policy"] = known(asked.policy, POLICIES, "policy")
-    if asked.replicas is not None:
-        scaling["horizontal"] = counted_replicas(asked.replicas)
-    spec: Document = {"scaling": scaling} if scaling else {}
-    if asked.rules is not None and asked.without_rules:
-        raise InvalidRequestError(
-            "Cannot set and remove the schedule at the same time.", "Use only one of them."
+    def scaling(self) -> Scaling:
+        if self == Sizing():
+            raise InvalidRequestError(
+                "Nothing to change.", "Set a mode, a policy, a range of replicas or a schedule."
+            )
+        if self.rules is not None and self.without_rules:
+            raise InvalidRequestError(
+                "Cannot set and remove the schedule at the same time.", "Use only one of them."
+            )
+        least, most = replica_range(self.replicas)
+        return Scaling(
+            mode=known(self.mode, MODES, "autoscaling mode"),
+            keeps_mode=True,
+            policy=known(self.policy, POLICIES, "autoscaling policy"),
+            horizontal=None if self.replicas is None else self.replicas != "off",
+            min_replicas=least,
+            max_replicas=most,
+            schedule=() if self.without_rules else self.rules,
         )
-    if asked.rules is not None or asked.without_rules:
-        spec["schedule"] = list(asked.rules or ())
-    if not spec:
-        raise InvalidRequestError(
-            "Nothing to change.", "Set a mode, a policy, a range of replicas or a schedule."
-        )
-    return {"spec": spec}
 
 
-def known(value: str, values: Sequence[str], field_name: str) -> str:
-    if value not in values:
+def known(value: str | None, values: Sequence[str], field_name: str) -> str | None:
+    if value is not None and value not in values:
         raise InvalidRequestError(
-            f"{value!r} is not a valid autoscaling {field_name}.",
-            f"Use one of {', '.join(values)}.",
+            f"{value!r} is not a valid {field_name}.", f"Use one of {', '.join(values)}."
         )
     return value
 
 
-def counted_replicas(text: str) -> Document | None:
-    if text == "off":
-        return None
+def replica_range(text: str | None) -> tuple[int, int] | tuple[None, None]:
+    if text is None or text == "off":
+        return None, None
     least, _, most = text.partition(":")
     if not (least.isdecimal() and most.isdecimal() and 0 < int(least) <= int(most)):
         raise InvalidRequestError(
             f"{text!r} is not a valid range of replicas.", "Use two numbers such as 2:8, or off."
         )
-    return {"minReplicas": int(least), "maxReplicas": int(most)}
-
-
-def sleeping(after_minutes: int | None) -> Document:
-    if after_minutes is None:
-        return {"spec": {"idle": {"enabled": False}}}
-    return {"spec": {"idle": {"enabled": True, "timeoutMinutes": after_minutes}}}
-
-
-def renamed(display_name: str) -> Document:
-    """Sets only the display name. Objects and host names keep the service's name."""
-    return {"spec": {"displayName": display_name}}
-
-
-def renewed(now: datetime) -> Document:
-    """Every new token replaces all replicas."""
-    return {"spec": {"restartToken": now.strftime("%Y-%m-%dT%H:%M:%S.%fZ")}}
-
-
-def role_for(siblings: Sequence[Mapping[str, Any]]) -> str:
-    """The first service of a warehouse is its primary."""
-    roles = [sibling["spec"]["role"] for sibling in siblings]
-    return "secondary" if "primary" in roles else "primary"
+    return int(least), int(most)

@@ -10,15 +10,10 @@ from control.contract.names import FACTS, SYSTEM_NAMESPACE
 from control.costs.estimates import HourlyCost, cost_of_service, size_of
 from control.costs.prices import Prices
 from control.operations.clouds import DEFAULT
-from control.operations.cluster import CONFIG_MAP, SERVICE, Cluster
+from control.operations.cluster import CONFIG_MAP, Cluster
 from control.operations.errors import OperationError
-from control.operations.service_changes import (
-    Memory,
-    NewService,
-    role_for,
-    scaling,
-    service_document,
-)
+from control.operations.service_changes import Memory, NewService, apply_patch, resize_request
+from control.operations.service_scaling import scaling_patch
 from control.operations.services import Services
 
 
@@ -36,16 +31,12 @@ def price_of_scaling(
     services: Services, name: str, replicas: int | None, memory: Memory, prices: Prices
 ) -> PriceChange:
     current = services.document(name)
-    change = scaling(current, replicas, memory)["spec"]
-    wanted = {**current["spec"], **change}
-    return price_change(services.cluster, name, current["spec"], wanted, prices)
+    wanted = apply_patch(current, scaling_patch(current, resize_request(replicas, memory)))
+    return price_change(services.cluster, name, current["spec"], wanted["spec"], prices)
 
 
 def price_of_creation(services: Services, new: NewService, prices: Prices) -> PriceChange:
-    found = services.cluster.list(SERVICE, services.namespace)
-    siblings = [each for each in found if each["spec"]["warehouse"] == new.warehouse]
-    document = service_document(new, new.role or role_for(siblings), services.namespace)
-    return price_change(services.cluster, new.name, None, document["spec"], prices)
+    return price_change(services.cluster, new.name, None, services.draft(new)["spec"], prices)
 
 
 def price_change(

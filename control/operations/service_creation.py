@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import base64
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from control.contract.names import GROUP, NAMESPACE
@@ -23,17 +23,14 @@ from control.operations.allowlist import Network, allowlist
 from control.operations.cluster import SECRET, SERVICE, WAREHOUSE, Cluster, Document
 from control.operations.errors import (
     AlreadyExistsError,
-    InvalidRequestError,
-    NotFoundError,
     OperationError,
     UnreachableError,
 )
-from control.operations.service_changes import SMALLEST_GIB
+from control.operations.service_changes import new_spec, object_document
 from control.operations.service_names import object_name
-from control.operations.service_scaling import Scaling, scaled
-from control.operations.services import existing_object
-from control.operations.warehouses import AS_NEW, object_document
-from control.warehouses.admission import MOST_SERVICES
+from control.operations.service_scaling import Scaling, clamped
+from control.operations.services import Services, existing_object
+from control.operations.warehouses import AS_NEW
 from control.warehouses.server.credentials import credentials_manifest
 
 WITH_WAREHOUSE = f"{GROUP}/created-with-warehouse"
@@ -72,18 +69,13 @@ class ServiceCreation:
 
     def create(self, asked: ServiceRequest) -> CreatedService:
         if asked.warehouse is not None:
-            return self.join(asked, asked.warehouse)
-        if asked.read_only:
-            raise InvalidRequestError(
-                "The first service of a warehouse cannot be read-only.",
-                "Name an existing warehouse, or create a service that writes.",
-            )
+            warehouse = existing_object(self.cluster, WAREHOUSE, asked.warehouse, self.namespace)
+            service = self.create_object(asked, warehouse)
+            return CreatedService(service=service, warehouse=warehouse, password=None)
         service = self.create_object(asked, None)
         name = service["metadata"]["name"]
-        spec = AS_NEW | dict(asked.warehouse_spec)
-        document = object_document("Warehouse", name, self.namespace, spec)
         try:
-            warehouse = self.cluster.create(WAREHOUSE, document)
+            warehouse = self.cluster.create(WAREHOUSE, self.new_warehouse(asked, name))
         except UnreachableError:
             raise  # it may exist
         except OperationError:
@@ -93,34 +85,30 @@ class ServiceCreation:
             service=service, warehouse=warehouse, password=self.first_password(warehouse)
         )
 
-    def join(self, asked: ServiceRequest, name: str) -> CreatedService:
-        warehouse = existing_object(self.cluster, WAREHOUSE, name, self.namespace)
-        service = self.create_object(asked, name)
-        return CreatedService(service=service, warehouse=warehouse, password=None)
+    def new_warehouse(self, asked: ServiceRequest, name: str) -> Document:
+        spec = AS_NEW | dict(asked.warehouse_spec)
+        return object_document("Warehouse", name, self.namespace, spec)
 
-    def create_object(self, asked: ServiceRequest, warehouse: str | None) -> Document:
+    def create_object(self, asked: ServiceRequest, warehouse: Document | None) -> Document:
         """Another caller may take the name at the same time."""
+        services = Services(cluster=self.cluster, namespace=self.namespace)
         for _ in range(ATTEMPTS):
-            found = self.cluster.list(SERVICE, self.namespace)
             names = {
                 each["metadata"]["name"] for each in self.cluster.list(WAREHOUSE, self.namespace)
             }
-            found = self.without_remains(asked.display_name, found, names)
-            refuse_taken(asked.display_name, found)
-            if warehouse is not None:
-                refuse_full(warehouse, found)
+            found = self.without_remains(asked.display_name, services.documents(), names)
             taken = names | {each["metadata"]["name"] for each in found}
             taken |= {each["spec"]["warehouse"] for each in found}
             name = object_name(asked.display_name, taken)
-            document = object_document(
-                "Service", name, self.namespace, service_spec(asked, warehouse or name)
-            )
+            spec = service_spec(asked, asked.warehouse or name)
+            document = object_document("Service", name, self.namespace, spec)
             if warehouse is None:
                 document["metadata"]["annotations"] = {WITH_WAREHOUSE: ""}
             try:
-                return self.cluster.create(SERVICE, document)
+                return services.add(document, warehouse or self.new_warehouse(asked, name))
             except AlreadyExistsError:
-                continue
+                if services.find(name) is None:
+                    raise  # the display name is taken
         raise OperationError("Another request is creating a service with this name.", "Try again.")
 
     def without_remains(
@@ -153,38 +141,12 @@ class ServiceCreation:
 
 
 def service_spec(asked: ServiceRequest, warehouse: str) -> Document:
-    joins = asked.warehouse is not None
-    basis: Document = {
-        "warehouse": warehouse,
-        "displayName": asked.display_name,
-        "role": "secondary" if joins else "primary",
-        "access": "readOnly" if asked.read_only else "readWrite",
-        "replicas": DEFAULT_REPLICAS,
-        "memory": {"minGib": SMALLEST_GIB, "maxGib": SMALLEST_GIB},
-        "allowlist": allowlist(asked.admits),
-    }
+    role = "primary" if asked.warehouse is None else "secondary"
+    scaling = asked.scaling
+    if scaling.replicas is None:
+        low, high = scaling.range or (DEFAULT_REPLICAS, DEFAULT_REPLICAS)
+        scaling = replace(scaling, present_replicas=clamped(DEFAULT_REPLICAS, low, high))
+    spec = new_spec(warehouse, role, scaling, read_only=asked.read_only)
     if asked.tags:
-        basis["tags"] = [{"key": key, "value": value} for key, value in asked.tags.items()]
-    return basis | scaled(basis, asked.scaling)
-
-
-def refuse_taken(display_name: str, services: Sequence[Document]) -> None:
-    for each in services:
-        name = each["metadata"]["name"]
-        if display_name in (name, each["spec"].get("displayName")):
-            raise AlreadyExistsError(
-                f"The service {name} of warehouse {each['spec']['warehouse']} is already called"
-                f" {display_name}.",
-                "Choose another name.",
-            )
-
-
-def refuse_full(warehouse: str, services: Sequence[Document]) -> None:
-    members = [each for each in services if each["spec"]["warehouse"] == warehouse]
-    if not members:
-        raise NotFoundError(f"Warehouse {warehouse} has no services any more.")
-    if len(members) >= MOST_SERVICES:
-        raise OperationError(
-            f"Warehouse {warehouse} already has {len(members)} services; the limit is"
-            f" {MOST_SERVICES}."
-        )
+        spec["tags"] = [{"key": key, "value": value} for key, value in asked.tags.items()]
+    return spec | {"displayName": asked.display_name, "allowlist": allowlist(asked.admits)}

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from control.contract.scaling_schema import LARGEST_GIB, MOST_REPLICAS, SMALLEST_GIB, STEP_GIB
 from control.operations.errors import InvalidRequestError
-from control.operations.service_changes import clamped
 
 Document = dict[str, Any]
+Range = tuple[int, int]
 SHORTEST_IDLE_MINUTES = 5
 
 
@@ -28,13 +28,22 @@ class Scaling:
     """Scale the number of replicas instead of their memory."""
     sleeps: bool | None = None
     idle_minutes: int | None = None
+    present_gib: int | None = None
+    """The size from now on, within the bounds. Equal bounds follow it."""
+    present_replicas: int | None = None
+    """The same for the number of replicas."""
+    mode: str | None = None
+    keeps_mode: bool = False
+    """Otherwise a request for a range turns autoscaling on, if it is off."""
+    policy: str | None = None
+    schedule: Sequence[Document] | None = None
 
     def __post_init__(self) -> None:
         if found := list(problems(self)):
             raise InvalidRequestError(" ".join(found))
 
     @property
-    def range(self) -> tuple[int, int] | None:
+    def range(self) -> Range | None:
         if self.min_replicas is None or self.max_replicas is None:
             return None
         return self.min_replicas, self.max_replicas
@@ -48,7 +57,7 @@ class Scaling:
 
 
 def problems(asked: Scaling) -> Iterator[str]:
-    for gib in filter(None, (asked.min_gib, asked.max_gib)):
+    for gib in filter(None, (asked.min_gib, asked.max_gib, asked.present_gib)):
         if not SMALLEST_GIB <= gib <= LARGEST_GIB or gib % STEP_GIB:
             yield (
                 f"A replica cannot have {gib} GiB: use {SMALLEST_GIB} to {LARGEST_GIB} in steps of"
@@ -56,7 +65,7 @@ def problems(asked: Scaling) -> Iterator[str]:
             )
     if asked.min_gib and asked.max_gib and asked.min_gib > asked.max_gib:
         yield "The minimum memory exceeds the maximum."
-    for number in (asked.replicas, asked.min_replicas, asked.max_replicas):
+    for number in (asked.replicas, asked.present_replicas, asked.min_replicas, asked.max_replicas):
         if number is not None and not 1 <= number <= MOST_REPLICAS:
             yield f"A service cannot have {number} replicas: use 1 to {MOST_REPLICAS}."
     if (asked.min_replicas is None) != (asked.max_replicas is None):
@@ -69,70 +78,112 @@ def problems(asked: Scaling) -> Iterator[str]:
         yield f"A service sleeps after {SHORTEST_IDLE_MINUTES} minutes or more."
 
 
-def scaled(spec: Mapping[str, Any], asked: Scaling) -> Document:
-    """The changed fields of a Service's spec, for a merge patch."""
+def scaling_patch(service: Mapping[str, Any], asked: Scaling) -> Document:
+    """A merge patch for a Service. Raises InvalidRequestError."""
+    spec = service["spec"]
     change: Document = {}
-    if asked.sleeps is not None or asked.idle_minutes is not None:
-        idle = {"enabled": asked.sleeps, "timeoutMinutes": asked.idle_minutes}
-        change["idle"] = {name: value for name, value in idle.items() if value is not None}
-    memory = memory_after(spec["memory"], asked)
-    if memory != spec["memory"]:
-        change["memory"] = memory
-    before = (spec.get("scaling") or {}).get("horizontal")
-    horizontal = asked.horizontal if asked.horizontal is not None else before is not None
-    if horizontal:
-        return change | by_count(spec, asked, memory, before)
-    if asked.range and asked.fixed_replicas is None:
-        raise InvalidRequestError(
-            "A range of replicas needs horizontal autoscaling.",
-            "Set autoscalingMode to horizontal, or give a fixed number of replicas.",
-        )
-    return change | by_size(spec, asked, memory, before)
-
-
-def by_count(
-    spec: Mapping[str, Any], asked: Scaling, memory: Document, before: Document | None
-) -> Document:
-    if memory["minGib"] != memory["maxGib"]:
+    if asked.schedule is not None:
+        change["schedule"] = list(asked.schedule)
+        if spec.get("schedule") and not asked.schedule:
+            spec = spec | sizes_before_rule(service)
+    memory, band = memory_after(spec["memory"], asked), range_after(spec, asked)
+    memory_varies = memory["minGib"] != memory["maxGib"]
+    if band and memory_varies:
         raise InvalidRequestError(
             "Horizontal autoscaling needs a fixed size of the replicas.",
             "Set the minimum and the maximum memory to the same value.",
         )
-    if asked.range:
-        low, high = asked.range
-    elif asked.replicas is not None:
-        low = high = asked.replicas
-    elif before:
-        low, high = before["minReplicas"], before["maxReplicas"]
-    else:
-        low = high = spec["replicas"]
-    return {
-        "replicas": clamped(spec["replicas"], low, high),
-        "scaling": {"mode": "apply", "horizontal": {"minReplicas": low, "maxReplicas": high}},
+    mode = asked.mode
+    asks_range = (memory_varies and (asked.min_gib or asked.max_gib)) or (
+        band and (asked.horizontal or asked.range or asked.replicas)
+    )
+    is_off = (spec.get("scaling") or {}).get("mode", "off") == "off"
+    if asks_range and is_off and not (mode or asked.keeps_mode):
+        mode = "apply"
+    horizontal = {"minReplicas": band[0], "maxReplicas": band[1]} if band else None
+    change |= {
+        "replicas": replicas_after(spec, asked, band),
+        "memory": memory,
+        "scaling": given(mode=mode, policy=asked.policy) | {"horizontal": horizontal},
+        "idle": given(enabled=asked.sleeps, timeoutMinutes=asked.idle_minutes),
     }
+    return {"spec": change}
 
 
-def by_size(
-    spec: Mapping[str, Any], asked: Scaling, memory: Document, before: Document | None
-) -> Document:
-    change: Document = {}
-    if asked.fixed_replicas is not None:
-        change["replicas"] = asked.fixed_replicas
-    scaling: Document = {"horizontal": None} if before else {}
-    is_range = memory["minGib"] != memory["maxGib"]
-    if is_range and (spec.get("scaling") or {}).get("mode", "off") == "off" and asks_memory(asked):
-        scaling["mode"] = "apply"
-    return change | ({"scaling": scaling} if scaling else {})
-
-
-def asks_memory(asked: Scaling) -> bool:
-    return asked.min_gib is not None or asked.max_gib is not None
+def sizes_before_rule(service: Mapping[str, Any]) -> Document:
+    """Replicas and memory from before the active rule of the schedule, as far as they are still
+    allowed. Empty if no rule is active."""
+    spec, kept = service["spec"], (service.get("status") or {}).get("scaling") or {}
+    found: Document = {}
+    if kept.get("ruleEnds") and (replicas := kept.get("replicasBefore")):
+        found["replicas"] = max(replicas, fewest_replicas(spec))
+    if kept.get("ruleEnds") and (gib := kept.get("gibBefore")):
+        memory = spec["memory"]
+        found["memory"] = memory | {"gib": clamped(gib, memory["minGib"], memory["maxGib"])}
+    return found
 
 
 def memory_after(before: Mapping[str, int], asked: Scaling) -> Document:
-    if not asks_memory(asked):
+    """A bound that was not given moves if the other one passes it."""
+    if not (asked.min_gib or asked.max_gib or asked.present_gib):
         return dict(before)
-    low = asked.min_gib or min(before["minGib"], asked.max_gib or before["minGib"])
-    high = asked.max_gib or max(before["maxGib"], low)
-    now = clamped(before.get("gib", before["minGib"]), low, high)
-    return {"minGib": low, "maxGib": high, "gib": now}
+    low, high = before["minGib"], before["maxGib"]
+    if asked.present_gib and low == high:
+        low = high = asked.present_gib
+    low = asked.min_gib or min(low, asked.max_gib or low)
+    high = asked.max_gib or max(high, low)
+    gib = asked.present_gib or clamped(before.get("gib", before["minGib"]), low, high)
+    if not low <= gib <= high:
+        raise InvalidRequestError(
+            f"{gib} GiB is outside the memory limits of {low} to {high} GiB.",
+            "Change the minimum or the maximum memory too.",
+        )
+    return {"minGib": low, "maxGib": high, "gib": gib}
+
+
+def range_after(spec: Mapping[str, Any], asked: Scaling) -> Range | None:
+    """The bounds of horizontal autoscaling; None without it."""
+    before = (spec.get("scaling") or {}).get("horizontal")
+    if not (before if asked.horizontal is None else asked.horizontal):
+        if asked.range and asked.fixed_replicas is None:
+            raise InvalidRequestError(
+                "A range of replicas needs horizontal autoscaling.",
+                "Set autoscalingMode to horizontal, or give a fixed number of replicas.",
+            )
+        return None
+    if asked.range:
+        return asked.range
+    if before and not asked.replicas and before["minReplicas"] != before["maxReplicas"]:
+        return before["minReplicas"], before["maxReplicas"]
+    kept = before["minReplicas"] if before else spec["replicas"]
+    number = asked.replicas or asked.present_replicas or kept
+    return number, number
+
+
+def replicas_after(spec: Mapping[str, Any], asked: Scaling, band: Range | None) -> int:
+    number: int = asked.present_replicas or asked.fixed_replicas or spec["replicas"]
+    if band and asked.present_replicas and not band[0] <= number <= band[1]:
+        raise InvalidRequestError(
+            f"Autoscaling keeps the number of replicas between {band[0]} and {band[1]}, so it"
+            f" would undo a change to {number}.",
+            "Change that range first, or remove it.",
+        )
+    number = clamped(number, *band) if band else number
+    if number < fewest_replicas(spec):
+        raise InvalidRequestError(
+            "The number of replicas cannot be 1: a primary needs at least 2, and a service with"
+            " several replicas cannot be reduced to one."
+        )
+    return number
+
+
+def fewest_replicas(spec: Mapping[str, Any]) -> int:
+    return 2 if spec["role"] == "primary" or spec["replicas"] > 1 else 1
+
+
+def clamped(value: int, smallest: int, largest: int) -> int:
+    return min(max(value, smallest), largest)
+
+
+def given(**fields: object) -> Document:
+    return {name: value for name, value in fields.items() if value is not None}

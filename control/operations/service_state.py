@@ -21,6 +21,12 @@ def running(view: ServiceView | None) -> bool:
 
 
 def stopped(view: ServiceView | None) -> bool:
+    """Raises OperationError if the stop was taken back."""
+    if view is not None and view.desired != "Stopped" and view.phase != "Stopped":
+        raise OperationError(
+            f"{view.name} was started again, or got a secondary, before it had stopped.",
+            f"`byoc service events {view.name}` shows the details.",
+        )
     return view is not None and view.current and view.phase == "Stopped"
 
 

@@ -1,6 +1,7 @@
 """Operations on the services of a deployment, for the CLI and other callers.
 
-Each change writes the desired state to the cluster, and the controller applies it.
+Each change is checked and then written to the Service object, and the controller applies it.
+The rules are imported by the methods that write, so that commands that only read start faster.
 """
 
 from __future__ import annotations
@@ -9,13 +10,13 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from functools import cache
 
 from control.contract.names import NAMESPACE, SLEEP, WAKE
 from control.operations import service_state
 from control.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document, Kind
 from control.operations.copy_progress import moving
 from control.operations.errors import (
-    AlreadyExistsError,
     ChangedMeanwhileError,
     NotFoundError,
     OperationError,
@@ -24,20 +25,18 @@ from control.operations.service_changes import (
     Memory,
     NewService,
     Sizing,
-    renamed,
-    renewed,
+    apply_patch,
+    resize_request,
     role_for,
-    scaling,
     service_document,
-    sizing,
-    sleeping,
-    wanted,
 )
+from control.operations.service_scaling import Scaling, scaling_patch
 from control.operations.service_view import ServiceView, service_view
 from control.operations.waiting import WITHOUT_PROGRESS, Progress, no_progress, wait_until
 from control.operations.warehouse_view import warehouse_view
 
-ATTEMPTS = 5
+ATTEMPTS = 10
+"""Every status that the controller writes is a new version of the object."""
 Reached = Callable[[ServiceView | None], bool]
 
 
@@ -45,9 +44,11 @@ Reached = Callable[[ServiceView | None], bool]
 class Services:
     cluster: Cluster
     namespace: str = NAMESPACE
+    check_spec: Callable[[Document, Document], None] | None = None
+    """The caller's own limits, such as quotas. Gets the spec before and after a change."""
 
     def all(self) -> list[ServiceView]:
-        found = [service_view(each) for each in self.cluster.list(SERVICE, self.namespace)]
+        found = [service_view(each) for each in self.documents()]
         return sorted(found, key=lambda each: (each.warehouse, each.role, each.name))
 
     def get(self, name: str) -> ServiceView:
@@ -60,74 +61,63 @@ class Services:
     def document(self, name: str) -> Document:
         return existing_object(self.cluster, SERVICE, name, self.namespace)
 
+    def documents(self) -> list[Document]:
+        return self.cluster.list(SERVICE, self.namespace)
+
     def create(self, new: NewService) -> None:
+        warehouse = existing_object(self.cluster, WAREHOUSE, new.warehouse, self.namespace)
+        self.add(self.draft(new), warehouse)
+
+    def draft(self, new: NewService) -> Document:
         """By default, the first service of a warehouse becomes its primary."""
-        existing_object(self.cluster, WAREHOUSE, new.warehouse, self.namespace)
-        found = self.cluster.list(SERVICE, self.namespace)
-        siblings = [each for each in found if each["spec"]["warehouse"] == new.warehouse]
-        role = new.role or role_for(siblings)
-        self.cluster.create(SERVICE, service_document(new, role, self.namespace))
+        siblings = [each for each in self.documents() if each["spec"]["warehouse"] == new.warehouse]
+        return service_document(new, new.role or role_for(siblings), self.namespace)
+
+    def add(self, service: Document, warehouse: Document) -> Document:
+        """The warehouse may be one that is created afterwards."""
+        from control.operations.service_rules import check_creation
+
+        check_creation(service, warehouse, self.documents())
+        return self.cluster.create(SERVICE, service)
 
     def scale(self, name: str, replicas: int | None, memory: Memory) -> None:
-        """New replicas serve clients before old ones are removed."""
-        self.change(name, scaling(self.document(name), replicas, memory))
-
-    def stop(self, name: str) -> None:
-        """The data is kept."""
-        self.change(name, wanted("Stopped"))
-
-    def refuse_with_secondaries(self, name: str) -> None:
-        """Raises OperationError for a primary that other services copy data from."""
-        own = self.get(name)
-        others = [each.name for each in self.all() if each.warehouse == own.warehouse]
-        if own.role == "primary" and len(others) > 1:
-            names = ", ".join(each for each in others if each != name)
-            raise OperationError(
-                f"{name} is the primary of its warehouse, and other services need it: {names}.",
-                "Delete them first.",
-            )
-
-    def delete_with_warehouse(self, name: str) -> None:
-        """A primary's warehouse is deleted with it, in the order that the controller needs. Can be
-        repeated after an interruption."""
-        self.refuse_with_secondaries(name)
-        own = self.get(name)
-        if own.role == "primary":
-            with suppress(NotFoundError):
-                self.cluster.delete(WAREHOUSE, own.warehouse, self.namespace)
-        self.delete(name)
-
-    def start(self, name: str) -> None:
-        self.change(name, wanted("Running"))
-
-    def restart(self, name: str) -> None:
-        """Replaces every replica without downtime."""
-        self.change(name, renewed(datetime.now(UTC)))
-
-    def rename(self, name: str, display_name: str) -> None:
-        """Changes only the display name."""
-        for other in self.all():
-            if other.name != name and display_name in (other.name, other.display_name):
-                raise AlreadyExistsError(
-                    f"The service {other.name} of warehouse {other.warehouse} is already called"
-                    f" {display_name}.",
-                    "Choose another name.",
-                )
-        self.change(name, renamed(display_name))
+        self.rescale(name, resize_request(replicas, memory))
 
     def autoscale(self, name: str, asked: Sizing) -> None:
-        self.change(name, sizing(asked))
+        self.rescale(name, asked.scaling())
 
     def idle_after(self, name: str, minutes: int | None) -> None:
         """None: the service never sleeps."""
-        self.change(name, sleeping(minutes))
+        self.rescale(name, Scaling(sleeps=minutes is not None, idle_minutes=minutes))
+
+    def rescale(self, name: str, asked: Scaling) -> Document:
+        """New replicas serve clients before old ones are removed."""
+        return self.update(name, lambda service: scaling_patch(service, asked))
+
+    def stop(self, name: str) -> None:
+        """The data is kept."""
+        self.change(name, {"spec": {"desired": "Stopped"}})
+
+    def start(self, name: str) -> None:
+        self.change(name, {"spec": {"desired": "Running"}})
+
+    def restart(self, name: str) -> None:
+        """Replaces every replica without downtime."""
+        self.change(name, {"spec": {"restartToken": new_token()}})
+
+    def rename(self, name: str, display_name: str) -> None:
+        """Objects and host names keep the service's name."""
+        self.change(name, {"spec": {"displayName": display_name}})
 
     def wake(self, name: str) -> None:
-        if self.get(name).desired == "Stopped":
-            raise OperationError(
-                f"{name} is stopped, not asleep.", f"Start it with `byoc service start {name}`."
-            )
-        self.change(name, request(WAKE))
+        def patch_for(service: Document) -> Document:
+            if service["spec"].get("desired") == "Stopped":
+                raise OperationError(
+                    f"{name} is stopped, not asleep.", f"Start it with `byoc service start {name}`."
+                )
+            return request(WAKE)
+
+        self.update(name, patch_for)
 
     def sleep(self, name: str) -> None:
         """Takes effect at once, unless a query or other work keeps the service awake."""
@@ -138,7 +128,60 @@ class Services:
             )
         self.change(name, request(SLEEP))
 
+    def change(self, name: str, patch: Document) -> Document:
+        return self.update(name, lambda _: patch)
+
+    def edit(self, name: str, edited: Callable[[Document], Document]) -> Document:
+        """`edited` gets the present spec and returns the changed fields."""
+        return self.update(name, lambda service: {"spec": edited(service["spec"])})
+
+    def update(self, name: str, patch_for: Callable[[Document], Document]) -> Document:
+        """Checks the merge patch for the present object, and writes it only to that version. After
+        a concurrent change it starts again. Returns the changed object."""
+        from control.operations.service_rules import check_name, check_stop
+
+        services = cache(self.documents)
+        for attempt in range(1, ATTEMPTS + 1):
+            found = self.document(name)
+            patch = patch_for(found)
+            wanted = apply_patch(found, patch)
+            if wanted["spec"].get("displayName") != found["spec"].get("displayName"):
+                check_name(wanted, services())
+            if patch.get("spec", {}).get("desired") == "Stopped":
+                check_stop(wanted, services())
+            if wanted == found:
+                return found
+            if self.check_spec is not None:
+                self.check_spec(found["spec"], wanted["spec"])
+            version = {"resourceVersion": found["metadata"]["resourceVersion"]}
+            guarded = patch | {"metadata": patch.get("metadata", {}) | version}
+            try:
+                return self.cluster.patch(SERVICE, name, self.namespace, guarded)
+            except ChangedMeanwhileError:
+                if attempt == ATTEMPTS:
+                    raise
+        raise AssertionError("unreachable")
+
+    def refuse_with_secondaries(self, name: str) -> None:
+        """Raises OperationError for a primary that other services copy data from."""
+        from control.operations.service_rules import check_deletion
+
+        check_deletion(self.document(name), self.documents())
+
     def delete(self, name: str) -> None:
+        self.refuse_with_secondaries(name)
+        self.cluster.delete(SERVICE, name, self.namespace)
+
+    def delete_with_warehouse(self, name: str) -> None:
+        """A primary's warehouse is deleted with it, in the order that the controller needs. Can be
+        repeated after an interruption."""
+        from control.operations.service_rules import check_deletion, owns_warehouse
+
+        service, services = self.document(name), self.documents()
+        check_deletion(service, services)
+        if owns_warehouse(service, services):
+            with suppress(NotFoundError):
+                self.cluster.delete(WAREHOUSE, service["spec"]["warehouse"], self.namespace)
         self.cluster.delete(SERVICE, name, self.namespace)
 
     def data_after_deletion(self, view: ServiceView) -> str:
@@ -152,27 +195,6 @@ class Services:
         return (
             "the data is kept in the bucket." if kept else "ALL DATA OF THE WAREHOUSE IS DELETED."
         )
-
-    def change(self, name: str, patch: Document) -> None:
-        self.document(name)
-        self.cluster.patch(SERVICE, name, self.namespace, patch)
-
-    def edit(self, name: str, edited: Callable[[Document], Document]) -> Document:
-        """For changes that depend on the present spec, such as adding to a list. `edited` gets the
-        spec and returns the changed fields, or none."""
-        for attempt in range(1, ATTEMPTS + 1):
-            found = self.document(name)
-            change = edited(found["spec"])
-            if not change:
-                return found
-            version = {"resourceVersion": found["metadata"]["resourceVersion"]}
-            try:
-                patch = {"metadata": version, "spec": change}
-                return self.cluster.patch(SERVICE, name, self.namespace, patch)
-            except ChangedMeanwhileError:
-                if attempt == ATTEMPTS:
-                    raise
-        raise AssertionError("unreachable")
 
     def wait(
         self,
@@ -208,8 +230,11 @@ class Services:
 
 def request(annotation: str) -> Document:
     """Every new value triggers a new request."""
-    now = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
-    return {"metadata": {"annotations": {annotation: now}}}
+    return {"metadata": {"annotations": {annotation: new_token()}}}
+
+
+def new_token() -> str:
+    return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
 
 
 def existing_object(cluster: Cluster, kind: Kind, name: str, namespace: str) -> Document:

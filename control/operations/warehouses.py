@@ -7,13 +7,13 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
-from typing import Any
 
 from control.contract.defaults import field_of
-from control.contract.names import API_VERSION, FACTS, GROUP, NAMESPACE, SYSTEM_NAMESPACE
+from control.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMESPACE
 from control.contract.warehouse_schema import SPEC
 from control.operations.cluster import CONFIG_MAP, SECRET, SERVICE, WAREHOUSE, Cluster, Document
 from control.operations.errors import InvalidRequestError, OperationError
+from control.operations.service_changes import object_document
 from control.operations.service_view import service_view
 from control.operations.services import existing_object
 from control.operations.waiting import Progress, existing, no_progress, wait_until
@@ -227,8 +227,3 @@ def next_data_key(name: str, found: Document) -> int:
             "Restore a backup into a new warehouse, which starts with one key.",
         )
     return wanted + 1 if made >= wanted else wanted
-
-
-def object_document(kind: str, name: str, namespace: str, spec: Document) -> dict[str, Any]:
-    meta = {"name": name, "namespace": namespace}
-    return {"apiVersion": API_VERSION, "kind": kind, "metadata": meta, "spec": spec}

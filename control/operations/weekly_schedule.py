@@ -87,16 +87,3 @@ def end_hour(rule: Mapping[str, Any]) -> int:
     until = str(rule.get("until") or rule["at"])
     hour = int(until[:2]) + (until[3:] != "00")
     return hour or MIDNIGHT
-
-
-def restored(status: Mapping[str, Any]) -> Document:
-    """The sizes from before the active rule, for spec; empty if none is active."""
-    memory = status.get("scaling") or {}
-    if not memory.get("ruleEnds"):
-        return {}
-    change: Document = {}
-    if before := memory.get("replicasBefore"):
-        change["replicas"] = before
-    if before := memory.get("gibBefore"):
-        change["memory"] = {"gib": before}
-    return change

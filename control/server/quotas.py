@@ -80,14 +80,21 @@ def refuse_new_service_beyond_quotas(
     refuse_beyond_quota(plane.settings, QuotaCode.REPLICAS, used + replicas)
 
 
-def refuse_growth_beyond_quotas(plane: ControlPlane, service: KnownService, replicas: int) -> None:
-    """Call it before a service gets another number of replicas, or another upper bound. A lowered
-    limit does not affect what exists, so a service may always shrink. Raises ApiError."""
-    growth = replicas - largest_replicas(service.document["spec"])
+def refuse_growth_beyond_quotas(
+    plane: ControlPlane,
+    infrastructure: Infrastructure,
+    before: Mapping[str, Any],
+    after: Mapping[str, Any],
+) -> None:
+    """Call it before the spec of a service is changed. A lowered limit does not affect what exists,
+    so a service may always shrink. Raises ApiError."""
+    replicas = largest_replicas(after)
+    if after.get("schedule") != before.get("schedule"):
+        replicas = max([replicas, *(each.get("replicas", 0) for each in after["schedule"])])
+    growth = replicas - largest_replicas(before)
     if growth > 0:
-        infrastructure, warehouse = service.infrastructure, service.document["spec"]["warehouse"]
         services = plane.clusters.services(infrastructure.organization_id)
-        used = replicas_by_warehouse(services)[infrastructure.id, warehouse]
+        used = replicas_by_warehouse(services)[infrastructure.id, before["warehouse"]]
         refuse_beyond_quota(plane.settings, QuotaCode.REPLICAS, used + growth)
 
 

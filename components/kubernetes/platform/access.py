@@ -146,8 +146,7 @@ ADMISSION = (
             "spec.decision.by must be your own user name, and you must be allowed to approve": (
                 f"!({added('decision')}) || (object.spec.decision.by == {ME} && {MAY_APPROVE})"
             ),
-            "spec.end.by must be your own user name, and you must be the requester or allowed to"
-            " approve": (
+            "only the requester or an approver can end access, under their own user name": (
                 f"!({added('end')}) || (object.spec.end.by == {ME}"
                 f" && (object.spec.requester == {ME} || {MAY_APPROVE}))"
             ),

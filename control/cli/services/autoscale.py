@@ -50,13 +50,13 @@ def autoscale(
     """Configure autoscaling. Set the memory limits with `byoc service scale`."""
     from control.cli.connection import services_of
     from control.cli.services.schedule_file import rules_in
-    from control.operations.service_changes import Sizing, sizing
+    from control.operations.service_changes import Sizing
 
     rules = rules_in(schedule, datetime.now(UTC).date()) if schedule else None
     asked = Sizing(
         mode=mode, policy=policy, replicas=replicas, rules=rules, without_rules=no_schedule
     )
-    sizing(asked)  # reject an invalid request before connecting
+    asked.scaling()  # reject an invalid request before connecting
     services = services_of(stack, namespace)
     services.autoscale(name, asked)
     finish(services, name, None, TIMEOUT_MINUTES, as_json=as_json)

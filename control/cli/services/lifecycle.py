@@ -228,6 +228,7 @@ def delete(
     services = services_of(stack, namespace)
     view = services.get(name)
     if not yes:
+        services.refuse_with_secondaries(name)
         what = f"This deletes the {view.role} service {name} of warehouse {view.warehouse}"
         confirm_by_name(f"{what}: {services.data_after_deletion(view)}", name)
     services.delete(name)

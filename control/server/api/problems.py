@@ -7,6 +7,7 @@ from enum import Enum
 
 from control.operations.errors import (
     AlreadyExistsError,
+    ForbiddenError,
     InvalidRequestError,
     NotFoundError,
     OperationError,
@@ -37,6 +38,7 @@ class ApiError(Exception):
 
 OPERATION_PROBLEMS: tuple[tuple[type[OperationError], Problem], ...] = (
     (InvalidRequestError, Problem.BAD_REQUEST),
+    (ForbiddenError, Problem.FORBIDDEN),
     (NotFoundError, Problem.NOT_FOUND),
     (AlreadyExistsError, Problem.CONFLICT),
     (UnreachableError, Problem.FAILED_DEPENDENCY),

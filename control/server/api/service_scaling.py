@@ -8,26 +8,23 @@ from typing import Annotated, Any
 from fastapi import APIRouter, Response
 
 from control.operations.cluster import Document
-from control.operations.errors import OperationError
-from control.operations.service_scaling import Scaling, scaled
-from control.operations.weekly_schedule import SUNDAY_FIRST, WeeklyEntry, restored, rules
+from control.operations.service_scaling import Scaling
+from control.operations.weekly_schedule import SUNDAY_FIRST, WeeklyEntry, rules
 from control.scaling.upgrading import WINDOW_HOURS
 from control.server.api.access import ServiceAccess, on_service
 from control.server.api.problems import ApiError, Problem
 from control.server.api.responses import success
 from control.server.api.service_bodies import EntryBody, ScalingBody, ScheduleBody, WindowBody
 from control.server.api.service_responses import changed_answer
-from control.server.api.services import SERVICE, services_of, warehouses_of
+from control.server.api.services import (
+    SERVICE,
+    record_changes,
+    require_warehouse,
+    services_of,
+    warehouses_of,
+)
 from control.server.identity.permissions import Permission
-from control.server.quotas import largest_replicas, refuse_growth_beyond_quotas
 from control.server.services.scaling_document import base_sizes, schedule_document
-
-ACTIVITIES = {
-    "service_update_autoscaling_memory": ("memory",),
-    "service_update_autoscaling_replicas": ("replicas", "scaling"),
-    "service_update_autoscaling_idling": ("idle",),
-}
-"""By the fields of the object that changed."""
 
 router = APIRouter()
 Scaler = Annotated[ServiceAccess, on_service(Permission.MANAGE_SCALING)]
@@ -36,28 +33,10 @@ Viewer = Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]
 
 
 @router.patch(SERVICE + "/replicaScaling")
-def change_replica_scaling(known: Scaler, asked: ScalingBody) -> Response:
-    return rescaled(known, asked.scaling())
-
-
 @router.patch(SERVICE + "/scaling")
 def change_scaling(known: Scaler, asked: ScalingBody) -> Response:
-    """Deprecated, with the memory of three replicas."""
-    return rescaled(known, asked.scaling())
-
-
-def rescaled(known: ServiceAccess, asked: Scaling) -> Response:
-    def change(spec: Document) -> Document:
-        fields = scaled(spec, asked)
-        refuse_growth_beyond_quotas(known.plane, known.service, largest_replicas(spec | fields))
-        return fields
-
-    before = known.service.document["spec"]
-    after = services_of(known).edit(known.service.name, change)["spec"]
-    for activity, fields in ACTIVITIES.items():
-        old, new = ({name: spec.get(name) for name in fields} for spec in (before, after))
-        if old != new:
-            known.record(activity, service_id=known.service_id, before=old, after=new)
+    """`scaling` is the deprecated path."""
+    record_changes(known, services_of(known).rescale(known.service.name, asked.scaling()))
     return changed_answer(known)
 
 
@@ -81,8 +60,6 @@ def replace_schedule(known: Scaler, asked: ScheduleBody) -> Response:
         "idle_timeout_minutes": base.idle_minutes,
     }
     entries = [entry_of(each, own) for each in asked.entries]
-    largest = max(each.replicas or 0 for each in entries)
-    refuse_growth_beyond_quotas(known.plane, known.service, largest)
     today = datetime.now(UTC).date()
     changed = services_of(known).edit(
         known.service.name, lambda spec: {"schedule": rules(entries, spec, today)}
@@ -106,12 +83,7 @@ def delete_schedule(known: Scaler) -> Response:
 
 def remove(known: ServiceAccess) -> None:
     """Restores the sizes from before an active entry."""
-    status = known.service.document.get("status") or {}
-
-    def without(spec: Document) -> Document:
-        return {"schedule": [], **restored(status)} if spec.get("schedule") else {}
-
-    services_of(known).edit(known.service.name, without)
+    services_of(known).rescale(known.service.name, Scaling(schedule=()))
     known.record("service_update_autoscaling_schedule", service_id=known.service_id)
 
 
@@ -147,8 +119,7 @@ def delete_upgrade_window(known: Manager) -> Response:
 def change_window(known: ServiceAccess, window: Document | None) -> None:
     if known.service.document["spec"]["role"] != "primary":
         raise ApiError(Problem.BAD_REQUEST, "cannot set upgrade window on a secondary service")
-    if known.service.warehouse is None:
-        raise OperationError("The warehouse of the service does not exist yet.", "Try again.")
+    require_warehouse(known)
     warehouses_of(known).change(known.service.warehouse_name, {"maintenanceWindow": window})
     known.record(
         "service_update_upgrade_window", service_id=known.service_id, after={"window": window}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Annotated, Any
 from uuid import UUID
 
@@ -11,6 +12,7 @@ from sqlalchemy import delete
 from control.operations.allowlist import changed_allowlist
 from control.operations.backups import Backups, Source
 from control.operations.cluster import BACKUP, WAREHOUSE, Document
+from control.operations.errors import OperationError
 from control.operations.service_creation import (
     CreatedService,
     ServiceCreation,
@@ -41,12 +43,27 @@ from control.server.clusters.cluster_state import uid_of
 from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState
 from control.server.database.tables.query_endpoint import QueryEndpoint
 from control.server.identity.permissions import Permission
-from control.server.quotas import largest_replicas, refuse_new_service_beyond_quotas
+from control.server.quotas import (
+    largest_replicas,
+    refuse_growth_beyond_quotas,
+    refuse_new_service_beyond_quotas,
+)
 from control.server.services.service_document import service_document
-from control.server.services.service_state import CAN_BE_DELETED, signs_in, state_of
+from control.server.services.service_state import CAN_BE_DELETED, ServiceState, signs_in, state_of
 
 SERVICES = "/organizations/{organization_id}/services"
 SERVICE = SERVICES + "/{service_id}"
+ACTIVITIES = {
+    "service_update_name": ("displayName",),
+    "service_update_ip_access_list": ("allowlist",),
+    "service_update_tags": ("tags",),
+    "service_update_private_endpoints": ("privateEndpoints",),
+    "service_update_autoscaling_memory": ("memory",),
+    "service_update_autoscaling_replicas": ("replicas", "scaling"),
+    "service_update_autoscaling_idling": ("idle",),
+}
+"""By the fields of the object that changed."""
+SHOWN_AS = {"displayName": "name"}
 
 router = APIRouter()
 
@@ -164,48 +181,51 @@ def change_service(
         )
     if asked.enable_core_dumps:
         raise ApiError(Problem.FORBIDDEN, "Core dumps are not available in this organization.")
-    changes = services_of(known)
-    if asked.name is not None and asked.name != known.service.document["spec"].get("displayName"):
-        changes.rename(known.service.name, asked.name)
-        known.record("service_update_name", service_id=known.service_id, after={"name": asked.name})
+    before = ((known.service.warehouse or {}).get("spec") or {}).get("channel", "default")
     if asked.release_channel is not None:
-        change_channel(known, asked.release_channel)
-    change_lists(known, changes, asked)
+        # The whole warehouse has one channel, so the primary's permission counts as well.
+        known.require(Permission.MANAGE_SERVICE, primary_id(known))
+        require_warehouse(known)
+    changed = services_of(known).edit(known.service.name, lambda spec: changed_fields(spec, asked))
+    record_changes(known, changed)
+    if asked.release_channel not in (None, before):
+        change = {"channel": asked.release_channel}
+        warehouses_of(known).change(known.service.warehouse_name, change)
+        known.record(
+            "service_update_release_channel",
+            service_id=known.service_id,
+            before={"releaseChannel": before},
+            after={"releaseChannel": asked.release_channel},
+        )
     return changed_answer(known)
 
 
-def change_lists(known: ServiceAccess, changes: Services, asked: ServiceChange) -> None:
-    """All in one write."""
+def changed_fields(spec: Document, asked: ServiceChange) -> Document:
+    found: Document = {}
+    if asked.name is not None:
+        found["displayName"] = asked.name
+    if access := asked.ip_access_list:
+        found["allowlist"] = changed_allowlist(
+            spec.get("allowlist"),
+            [each.network() for each in access.add],
+            [each.source for each in access.remove],
+        )
+    if asked.tags:
+        found["tags"] = changed_tags(spec.get("tags") or [], asked.tags)
+    if asked.private_endpoint_ids:
+        before = spec.get("privateEndpoints") or []
+        found["privateEndpoints"] = changed_ids(before, asked.private_endpoint_ids)
+    return found
 
-    def edited(spec: Document) -> Document:
-        found: Document = {}
-        if access := asked.ip_access_list:
-            found["allowlist"] = changed_allowlist(
-                spec.get("allowlist"),
-                [each.network() for each in access.add],
-                [each.source for each in access.remove],
-            )
-        if asked.tags:
-            found["tags"] = changed_tags(spec.get("tags") or [], asked.tags)
-        if asked.private_endpoint_ids:
-            before = spec.get("privateEndpoints") or []
-            found["privateEndpoints"] = changed_ids(before, asked.private_endpoint_ids)
-        return {name: value for name, value in found.items() if value != spec.get(name)}
 
-    before = known.service.document["spec"]
-    after = changes.edit(known.service.name, edited)["spec"]
-    for field, activity in (
-        ("allowlist", "service_update_ip_access_list"),
-        ("tags", "service_update_tags"),
-        ("privateEndpoints", "service_update_private_endpoints"),
-    ):
-        if before.get(field) != after.get(field):
-            known.record(
-                activity,
-                service_id=known.service_id,
-                before={field: before.get(field)},
-                after={field: after.get(field)},
-            )
+def record_changes(known: ServiceAccess, changed: Document) -> None:
+    specs = known.service.document["spec"], changed["spec"]
+    for activity, fields in ACTIVITIES.items():
+        old, new = (
+            {SHOWN_AS.get(name, name): spec.get(name) or None for name in fields} for spec in specs
+        )
+        if old != new:
+            known.record(activity, service_id=known.service_id, before=old, after=new)
 
 
 def changed_tags(tags: list[Document], asked: TagChange) -> list[Document]:
@@ -221,20 +241,9 @@ def changed_ids(endpoints: list[Document], asked: IdChange) -> list[Document]:
     return [*kept.values(), *added]
 
 
-def change_channel(known: ServiceAccess, channel: str) -> None:
-    """The whole warehouse has one channel, so the primary's permission counts as well."""
-    known.require(Permission.MANAGE_SERVICE, primary_id(known))
-    warehouse = known.service.warehouse or {}
-    before = (warehouse.get("spec") or {}).get("channel", "default")
-    if channel == before:
-        return
-    warehouses_of(known).change(known.service.warehouse_name, {"channel": channel})
-    known.record(
-        "service_update_release_channel",
-        service_id=known.service_id,
-        before={"releaseChannel": before},
-        after={"releaseChannel": channel},
-    )
+def require_warehouse(known: ServiceAccess) -> None:
+    if known.service.warehouse is None:
+        raise OperationError("The warehouse of the service does not exist yet.", "Try again.")
 
 
 def primary_id(known: ServiceAccess) -> UUID:
@@ -257,7 +266,6 @@ def change_state(known: Annotated[ServiceAccess, on_service()], asked: StateBody
         case "start":
             changes.start(name)
         case "stop":
-            changes.refuse_with_secondaries(name)
             changes.stop(name)
         case "awake":
             changes.wake(name)
@@ -268,11 +276,14 @@ def change_state(known: Annotated[ServiceAccess, on_service()], asked: StateBody
 
 @router.delete(SERVICE)
 def delete_service(
-    known: Annotated[ServiceAccess, on_service(Permission.DELETE_SERVICE)],
+    known: Annotated[ServiceAccess, on_service(Permission.DELETE_SERVICE)], force: bool = False
 ) -> Response:
-    """Deletion is asynchronous. Until it finishes, the service is in the state terminating."""
+    """Deletion is asynchronous. Until it finishes, the service is in the state terminating.
+    `force` is not in the cloud's API: it stands for a stop and a deletion in one request."""
     state = state_of(signs_in(known.service.document))
-    if state not in CAN_BE_DELETED:
+    if force and state in (ServiceState.RUNNING, ServiceState.PARTIALLY_RUNNING):
+        known.require(Permission.MANAGE_SERVICE, known.service_id)
+    elif state not in CAN_BE_DELETED:
         allowed = ", ".join(sorted(CAN_BE_DELETED))
         raise ApiError(
             Problem.CONFLICT,
@@ -291,7 +302,10 @@ def refuse_mysql(endpoints: tuple[EndpointBody, ...]) -> None:
 
 
 def services_of(known: ServiceAccess) -> Services:
-    return Services(cluster=known.plane.clusters.cluster(known.service.infrastructure))
+    return Services(
+        cluster=known.plane.clusters.cluster(known.service.infrastructure),
+        check_spec=partial(refuse_growth_beyond_quotas, known.plane, known.service.infrastructure),
+    )
 
 
 def warehouses_of(known: ServiceAccess) -> Warehouses:

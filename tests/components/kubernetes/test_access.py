@@ -28,6 +28,7 @@ from control.operations.cluster import ACCESS_REQUEST, EVENT, POD, SECRET
 from control.operations.cluster import Cluster as Operations
 from control.operations.errors import OperationError
 from control.operations.kubeconfig import cluster_from_text
+from control.server.api.problems import Problem, translated
 from tests.components.kubernetes.cluster import Cluster
 from tests.control.controller.memory_access import MemoryAccessSql, access_tools
 from tests.kube_api import KubeApi
@@ -234,7 +235,7 @@ def test_it_cannot_bind_any_other_role(controller: Controller) -> None:
 
 
 REFUSED = {
-    "somebody else's name": (JANE, REQUESTERS, {"end": {"by": OWNER}}, "must be your own"),
+    "somebody else's name": (JANE, REQUESTERS, {"end": {"by": OWNER}}, "their own user name"),
     "one's own request": (
         JANE, APPROVERS,
         {"decision": {"verdict": "Approved", "by": JANE, "at": "2026-01-01T00:00:00Z"}},
@@ -245,7 +246,10 @@ REFUSED = {
         {"decision": {"verdict": "Approved", "by": COLLEAGUE, "at": "2026-01-01T00:00:00Z"}},
         "must be allowed to approve",
     ),
-    "a colleague ends it": (COLLEAGUE, REQUESTERS, {"end": {"by": COLLEAGUE}}, "be the requester"),
+    "a colleague ends it": (
+        COLLEAGUE, REQUESTERS, {"end": {"by": COLLEAGUE}},
+        "^Cannot change AccessRequest refused: only the requester or an approver",
+    ),
     "a longer time": (JANE, REQUESTERS, {"durationSeconds": 172800}, "fixed at creation"),
     "more scopes": (JANE, REQUESTERS, {"scopes": ["kubernetesWrite"]}, "fixed at creation"),
     "another requester": (OWNER, APPROVERS, {"requester": COLLEAGUE}, "fixed at creation"),
@@ -260,6 +264,13 @@ def test_the_api_server_refuses(
         jane.request({Scope.METRICS}, "to be refused", HOUR, name="refused")
     with pytest.raises(OperationError, match=says):
         people(user, groups).change("refused", change)
+
+
+def test_a_denial_by_policy_is_forbidden_in_the_api(jane: AccessRequests, people: Any) -> None:
+    jane.request({Scope.METRICS}, "not theirs", HOUR, name="not-theirs")
+    with pytest.raises(OperationError) as refused:
+        people(COLLEAGUE, REQUESTERS).end("not-theirs")
+    assert translated(refused.value).problem is Problem.FORBIDDEN
 
 
 def test_nobody_asks_in_another_name_or_approves_in_advance_without_permission(

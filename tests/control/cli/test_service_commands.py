@@ -203,6 +203,18 @@ def test_what_the_controller_refuses_ends_the_wait_with_its_reason(play: Play, b
     assert "primary was rejected: the primary stays up while it has secondaries" in answer.err
 
 
+def test_a_stop_that_is_taken_back_ends_the_wait(play: Play, byoc: Byoc) -> None:
+    def take_back() -> None:
+        wait_for(lambda: play.generation("primary") > 1, within_s=20, what="the stop")
+        play.change("primary", {"desired": "Running"})
+
+    hand = threading.Thread(target=take_back)
+    hand.start()
+    answer = byoc("service", "stop", "primary", "--timeout", "1")
+    hand.join()
+    assert (answer.code, "was started again" in answer.err) == (1, True)
+
+
 def test_a_failed_change_ends_the_wait_with_its_reason(play: Play, byoc: Byoc) -> None:
     failed = {
         "phase": "Running",
@@ -216,13 +228,15 @@ def test_a_failed_change_ends_the_wait_with_its_reason(play: Play, byoc: Byoc) -
 
 
 WRONG = {
-    "replicas": (["scale", "primary", "--replicas", "40"], ["spec.replicas", "40"]),
+    "replicas": (["scale", "primary", "--replicas", "40"], ["cannot have 40 replicas", "1 to 20"]),
     "memory": (["scale", "primary", "--memory", "10"], ["multiple of 4"]),
     "shrinking to one": (["scale", "primary", "--replicas", "1"], ["cannot be reduced to one"]),
     "a name that is too long": (
         ["create", "a" * 21, "--warehouse", "main"],
         ["1 to 20 lowercase letters"],
     ),
+    "an unknown role": (["create", "x", "--warehouse", "main", "--role", "x"], ["primary, second"]),
+    "a price of what cannot be": (["scale", "primary", "--replicas", "1", "--dry-run"], ["be 1"]),
     "nothing to change": (["scale", "primary"], ["Nothing to change", "number of replicas"]),
     "delete without a terminal": (["delete", "primary"], ["--yes"]),
 }

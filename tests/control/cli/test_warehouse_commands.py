@@ -228,7 +228,7 @@ def test_upgrade_writes_what_was_asked_and_says_that_nobody_has_heard(
     assert not {"version", "urgentVersion", "maintenanceWindow"} & set(document["spec"])
     refused = byoc("warehouse", "upgrade", "lake", "--to", "latest", "--no-wait")
     assert refused.code == 2
-    assert "spec.version" in refused.err
+    assert 'version: "latest"' in refused.err
 
 
 FACTS = ObjectMeta(name="deployment", namespace="byoc-system")

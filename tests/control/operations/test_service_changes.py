@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import Any
 
 import pytest
 
@@ -11,15 +12,14 @@ from control.operations.service_changes import (
     Memory,
     NewService,
     Sizing,
-    memory_after,
+    apply_patch,
+    resize_request,
     role_for,
-    scaling,
     service_document,
-    sizing,
-    sleeping,
     tls_change,
     tls_of,
 )
+from control.operations.service_scaling import Scaling, memory_after, scaling_patch
 from control.operations.service_state import deleted, describe, failure, running, stopped
 from control.operations.service_view import ConditionView, OperationView, ServiceView
 
@@ -64,6 +64,8 @@ MEMORIES = {
         Memory(smallest=16, largest=16),
         (16, 16, 16),
     ),
+    "the minimum passes the maximum": ({"minGib": 8, "maxGib": 8}, Memory(smallest=16), (16,) * 3),
+    "the maximum passes the minimum": ({"minGib": 16, "maxGib": 32}, Memory(largest=8), (8,) * 3),
     "all at once": (
         {"minGib": 8, "maxGib": 8},
         Memory(now=24, smallest=16, largest=32),
@@ -74,14 +76,49 @@ MEMORIES = {
 
 @pytest.mark.parametrize(("before", "asked", "after"), MEMORIES.values(), ids=MEMORIES.keys())
 def test_memory(before: dict[str, int], asked: Memory, after: tuple[int, int, int]) -> None:
-    assert tuple(memory_after(before, asked).values()) == after
+    assert tuple(memory_after(before, asked.scaling(None)).values()) == after
 
 
-def test_scaling_names_only_what_changes() -> None:
-    current = {"spec": {"memory": {"minGib": 8, "maxGib": 8}}}
-    assert scaling(current, 3, Memory()) == {"spec": {"replicas": 3}}
+SPEC = {"role": "secondary", "replicas": 3, "memory": {"minGib": 8, "maxGib": 8}}
+
+
+def scale(asked: Scaling, status: dict[str, Any] | None = None, **spec: Any) -> dict[str, Any]:
+    service = {"spec": SPEC | spec, "status": {"scaling": status or {}}}
+    return apply_patch(service, scaling_patch(service, asked))["spec"]
+
+
+def test_scaling_changes_only_what_is_asked() -> None:
+    assert scale(resize_request(4, Memory())) == SPEC | {"replicas": 4}
     with pytest.raises(InvalidRequestError):
-        scaling(current, None, Memory())
+        resize_request(None, Memory())
+
+
+def between(least: int, most: int, mode: str = "off") -> dict[str, Any]:
+    return {"mode": mode, "horizontal": {"minReplicas": least, "maxReplicas": most}}
+
+
+def test_equal_bounds_follow_the_number_of_replicas() -> None:
+    found = scale(resize_request(5, Memory()), scaling=between(3, 3))
+    assert (found["replicas"], found["scaling"]) == (5, between(5, 5))
+
+
+def test_a_size_outside_the_bounds_is_refused() -> None:
+    with pytest.raises(InvalidRequestError, match="outside the memory limits of 8 to 32"):
+        scale(resize_request(None, Memory(now=36)), memory={"minGib": 8, "maxGib": 32})
+
+
+@pytest.mark.parametrize(("before", "after"), [("off", "apply"), ("recommend", "recommend")])
+def test_only_a_range_turns_autoscaling_on(before: str, after: str) -> None:
+    wider = Scaling(min_replicas=2, max_replicas=8)
+    assert scale(wider, scaling=between(2, 4, before))["scaling"] == between(2, 8, after)
+    assert scale(Scaling(sleeps=True), scaling=between(2, 4, before))["scaling"]["mode"] == before
+
+
+def test_removing_a_schedule_restores_the_sizes_that_are_still_allowed() -> None:
+    active = {"ruleEnds": "2026-01-01T00:00:00Z", "replicasBefore": 1, "gibBefore": 8}
+    memory = {"minGib": 16, "maxGib": 64, "gib": 64}
+    found = scale(Scaling(schedule=()), active, memory=memory, schedule=RULES)
+    assert (found["replicas"], found["memory"]["gib"], found["schedule"]) == (2, 16, [])
 
 
 def test_the_first_service_of_a_warehouse_is_its_primary() -> None:
@@ -186,7 +223,7 @@ SIZINGS = {
         Sizing(mode="apply", replicas="2:8"),
         {"scaling": {"mode": "apply", "horizontal": {"minReplicas": 2, "maxReplicas": 8}}},
     ),
-    "replicas no more": (Sizing(replicas="off"), {"scaling": {"horizontal": None}}),
+    "replicas no more": (Sizing(replicas="off"), {}),
     "a schedule": (Sizing(rules=RULES), {"schedule": RULES}),
     "no schedule": (Sizing(without_rules=True), {"schedule": []}),
 }
@@ -196,7 +233,7 @@ SIZINGS = {
 def test_what_is_asked_of_sizing_is_changed_and_nothing_else(
     asked: Sizing, spec: dict[str, object]
 ) -> None:
-    assert sizing(asked) == {"spec": spec}
+    assert scale(asked.scaling()) == SPEC | spec
 
 
 WRONG_SIZINGS = {
@@ -213,10 +250,5 @@ WRONG_SIZINGS = {
 @pytest.mark.parametrize(("asked", "remedy"), WRONG_SIZINGS.values(), ids=WRONG_SIZINGS.keys())
 def test_a_wrong_wish_for_sizing_is_refused(asked: Sizing, remedy: str) -> None:
     with pytest.raises(InvalidRequestError) as refused:
-        sizing(asked)
+        asked.scaling()
     assert remedy in refused.value.remedy
-
-
-def test_a_service_may_sleep_or_never() -> None:
-    assert sleeping(20) == {"spec": {"idle": {"enabled": True, "timeoutMinutes": 20}}}
-    assert sleeping(None) == {"spec": {"idle": {"enabled": False}}}

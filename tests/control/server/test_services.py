@@ -197,10 +197,10 @@ def test_lists_are_changed_by_adding_and_removing(client: Client) -> None:
     assert client.activities() == [
         "service_create",
         "service_update_name",
-        "service_update_release_channel",
         "service_update_ip_access_list",
         "service_update_tags",
         "service_update_private_endpoints",
+        "service_update_release_channel",
         "service_update_ip_access_list",
     ]
 

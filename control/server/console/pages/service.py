@@ -96,12 +96,8 @@ async def reset_password(shown: Shown) -> Response:
 
 @router.post("/delete")
 async def delete(shown: Shown) -> Response:
-    """Stops a running service first, as the API requires it."""
-    service = await shown.page.get(shown.path)
     try:
-        if service["state"] in ("running", "partially_running"):
-            await shown.page.api.patch(f"{shown.api_path}/state", {"command": "stop"})
-        await shown.page.api.delete(shown.api_path)
+        await shown.page.api.delete(f"{shown.api_path}?force=true")
     except RefusedError as refused:
         return await show_overview(shown, error=refused.text, status=refused.status)
     return shown.page.go("/services", "deleted")

@@ -119,8 +119,9 @@ def test_a_service_grows_within_the_quotas(
     infrastructure = add_services(api)
     plane = open_plane(api.plane.settings.data_folder, no_cluster, quotas=quotas)
     [first, *_] = plane.clusters.services(infrastructure.organization_id)
+    spec = first.document["spec"]
     with nullcontext() if fits else pytest.raises(ApiError, match="FORBIDDEN: The quota"):
-        refuse_growth_beyond_quotas(plane, first, replicas)
+        refuse_growth_beyond_quotas(plane, infrastructure, spec, spec | {"replicas": replicas})
 
 
 def test_activities_can_be_searched(api: Api) -> None:
