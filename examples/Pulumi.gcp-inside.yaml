@@ -1,4 +1,5 @@
 # No load balancers. Connect from pods in the cluster, through the tailnet or with `byoc sql`.
+# For pods, add podsCidr to the allowedCidrs of their service.
 config:
   byoc:cloud: gcp
   byoc:name: gcp-inside

@@ -9,6 +9,7 @@ from components.kubernetes.cloud import (
     LoadBalancers,
     ObjectStore,
     PodIdentity,
+    PodNetwork,
     StorageClass,
 )
 from components.kubernetes.names import ServiceAccount
@@ -21,6 +22,11 @@ CLOUD_VARIABLE = "CLOUD"
 METADATA_SERVER = "169.254.169.254/32"
 """GKE's own server answers at this address, and gives a pod only its own identity."""
 IDENTITY_ANNOTATION = "iam.gke.io/gcp-service-account"
+METADATA_SERVER_PORTS = (8080,)
+"""Google asks for it, besides port 80, in network policies of Dataplane V2."""
+DATAPLANE_V2 = PodNetwork(dns_apps=("kube-dns", "node-local-dns"), matches_by_address=False)
+"""New clusters have NodeLocal DNSCache, older ones do not. Changing that recreates all nodes, so
+the deployment leaves the choice to GKE and allows both."""
 
 
 def gcp_cloud(
@@ -34,11 +40,14 @@ def gcp_cloud(
     return Cloud(
         name=NAME,
         pod_identity=PodIdentity(
-            agent=METADATA_SERVER, annotations=identity_annotations(scope, features, identity)
+            agent=METADATA_SERVER,
+            annotations=identity_annotations(scope, features, identity),
+            more_ports=METADATA_SERVER_PORTS,
         ),
         storage_class=storage_class(disk_type, volumes_key),
         load_balancers=load_balancers(scope),
         environment={CLOUD_VARIABLE: NAME},
+        pod_network=DATAPLANE_V2,
     )
 
 

@@ -38,6 +38,7 @@ class NodePool:
     labels: Mapping[str, str] = field(default_factory=dict)
     taints: tuple[Taint, ...] = ()
     """The owner's, in addition to ours."""
+    is_arm: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -91,7 +92,7 @@ class NodeGroup(pulumi.ComponentResource):
 
 def node_config(args: NodeGroupArgs) -> container.NodePoolNodeConfigArgsDict:
     pool = args.pool
-    return {
+    config: container.NodePoolNodeConfigArgsDict = {
         "machine_type": pool.machine_type,
         "image_type": "COS_CONTAINERD",
         "disk_type": pool.disk_type,
@@ -109,6 +110,9 @@ def node_config(args: NodeGroupArgs) -> container.NodePoolNodeConfigArgsDict:
         "taints": [asdict(taint) for taint in taints(pool)],
         "resource_labels": args.labels.common(),
     }
+    if pool.is_arm:  # GKE would taint the nodes, although all our images run there
+        config["taint_config"] = {"architecture_taint_behavior": "NONE"}
+    return config
 
 
 def taints(pool: NodePool) -> tuple[Taint, ...]:

@@ -21,6 +21,18 @@ class PodIdentity:
     """Address range of the node agent that gives credentials to pods."""
     annotations: Mapping[ServiceAccount, Mapping[str, str]] = field(default_factory=dict)
     """For clouds in which the service account names the identity of its pods."""
+    more_ports: tuple[int, ...] = ()
+    """TCP ports of the agent besides 80."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class PodNetwork:
+    """What network policies must know about the cluster's network plugin."""
+
+    dns_apps: tuple[str, ...] = ("kube-dns",)
+    """Values of the label k8s-app of the pods in kube-system that may receive DNS queries."""
+    matches_by_address: bool = True
+    """Whether an address range in a policy also matches the cluster's own pods and nodes."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -53,6 +65,7 @@ class Cloud:
     load_balancers: LoadBalancers
     environment: Mapping[str, str] = field(default_factory=dict)
     """Variables of the deployment's own programs, which call the cloud."""
+    pod_network: PodNetwork = field(default_factory=PodNetwork)
 
 
 @dataclass(frozen=True, kw_only=True)

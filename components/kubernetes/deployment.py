@@ -19,11 +19,15 @@ class Addresses:
     service_cidr: str
     """Address range of Services; the API server has the first address."""
     api_server_port: int = 443
+    pod_cidr: str | None = None
+    """Address range of pods, if they have their own."""
 
     def __post_init__(self) -> None:
         for cidr in self.vpc_cidrs:
             require_cidr("vpc_cidrs", cidr)
         require_cidr("service_cidr", self.service_cidr)
+        if self.pod_cidr is not None:
+            require_cidr("pod_cidr", self.pod_cidr)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -42,6 +46,11 @@ class Deployment:
     version."""
     largest_replica_gib: int | None = None
     """Memory of the largest replica that fits on a node; None if it is not known."""
+
+    @property
+    def unmatched_pod_cidr(self) -> str | None:
+        """The range of pods, if network policies do not match pods by their address."""
+        return None if self.cloud.pod_network.matches_by_address else self.addresses.pod_cidr
 
     def identity_annotations(self, account: ServiceAccount) -> Mapping[str, str]:
         return self.cloud.pod_identity.annotations.get(account, {})

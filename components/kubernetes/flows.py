@@ -42,6 +42,7 @@ class Network(StrEnum):
     DNS = "the cluster's name service"
     API_SERVER = "the Kubernetes API server"
     VPC = "nodes and load balancers of the VPC"
+    NODES = "the cluster's nodes"
     SERVICES = "addresses of Services"
     POD_IDENTITY = "the node's agent that hands out cloud credentials"
     PUBLIC_CLIENTS = "networks listed for the public load balancer"
@@ -197,7 +198,7 @@ FLOWS = (
     flow(INGRESS, Network.API_SERVER, HTTPS, "Learns of new services.", Feature.INGRESS),
     # Metrics
     flow(PROMETHEUS, Network.API_SERVER, HTTPS, "Discovers pods and nodes.", M),
-    flow(PROMETHEUS, Network.VPC, KUBELET, "CPU and memory of containers.", M),
+    flow(PROMETHEUS, Network.NODES, KUBELET, "CPU and memory of containers.", M),
     flow(PROMETHEUS, SERVERS, tcp(9363), "Metrics.", M),
     flow(PROMETHEUS, KEEPERS, tcp(9363), "Metrics.", M),
     flow(PROMETHEUS, CONTROLLER, tcp(9100), "Metrics.", M),

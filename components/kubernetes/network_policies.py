@@ -7,19 +7,16 @@ from typing import Any
 import pulumi_kubernetes as k8s
 
 from components.kubernetes.deployment import Deployment
-from components.kubernetes.flows import Flow, Network, Pods, Port
+from components.kubernetes.flows import Flow, Network, Pods, Port, tcp
 from components.kubernetes.labels import NAMESPACE_NAME_LABEL, metadata, selector
 from components.kubernetes.names import PERMANENT, Namespace
 from components.kubernetes.workload import Children
 from control.contract.names import WAREHOUSE_LABEL
+from control.contract.pod_range import includes_all_pods
 
 COMPONENT = "network"
 EVERYWHERE = "0.0.0.0/0"
 METADATA_SERVICE = "169.254.169.254/32"
-NAME_SERVICE = {
-    "namespace_selector": {"match_labels": {NAMESPACE_NAME_LABEL: "kube-system"}},
-    "pod_selector": {"match_labels": {"k8s-app": "kube-dns"}},
-}
 
 Rule = dict[str, Any]
 
@@ -41,7 +38,7 @@ class Surroundings:
 
     def peers(self, network: Network) -> list[Rule]:
         if network is Network.DNS:
-            return [NAME_SERVICE]
+            return [_name_servers(app) for app in self.deployment.cloud.pod_network.dns_apps]
         if network is Network.ANYWHERE:
             return [{"ip_block": {"cidr": EVERYWHERE, "except": [METADATA_SERVICE]}}]
         addresses = self.deployment.addresses
@@ -53,18 +50,29 @@ class Surroundings:
                 self.deployment.addresses.service_cidr,
             ),
             Network.VPC: addresses.vpc_cidrs,
+            Network.NODES: addresses.vpc_cidrs,
             Network.SERVICES: (addresses.service_cidr,),
             Network.POD_IDENTITY: (self.deployment.cloud.pod_identity.agent,),
             Network.PUBLIC_CLIENTS: self.clients.public,
             Network.PRIVATE_CLIENTS: self.clients.private,
         }
-        return [{"ip_block": {"cidr": cidr}} for cidr in cidrs[network]]
+        peers: list[Rule] = [{"ip_block": {"cidr": cidr}} for cidr in cidrs[network]]
+        pod_cidr = self.deployment.unmatched_pod_cidr
+        if network is Network.PRIVATE_CLIENTS and includes_all_pods(cidrs[network], pod_cidr):
+            peers.append({"namespace_selector": {}})
+        return peers
+
+    def can_name(self, end: Pods | Network) -> bool:
+        """Only a rule without peers matches nodes, if address ranges do not."""
+        return end is not Network.NODES or self.deployment.cloud.pod_network.matches_by_address
 
     def ports(self, end: Pods | Network, ports: tuple[Port, ...]) -> list[Rule]:
         numbers = list(ports)
         api_server = Port(number=self.deployment.addresses.api_server_port)
         if end is Network.API_SERVER and api_server not in numbers:
             numbers.append(api_server)
+        if end is Network.POD_IDENTITY:
+            numbers += tcp(*self.deployment.cloud.pod_identity.more_ports)
         return [
             {"port": port.number, "protocol": port.protocol}
             | ({"end_port": port.last} if port.last else {})
@@ -118,7 +126,8 @@ def policy_spec(pods: Pods, flows: tuple[Flow, ...], surroundings: Surroundings)
         if flow.target == pods and (peers := _peers(flow.source, surroundings))
     ]
     outbound = [
-        {"to": peers, "ports": surroundings.ports(flow.target, flow.ports)}
+        ({"to": peers} if surroundings.can_name(flow.target) else {})
+        | {"ports": surroundings.ports(flow.target, flow.ports)}
         for flow in flows
         if flow.source == pods and (peers := _peers(flow.target, surroundings))
     ]
@@ -139,6 +148,13 @@ def _peers(end: Pods | Network, surroundings: Surroundings) -> list[Rule]:
             "pod_selector": _pod_selector(end),
         }
     ]
+
+
+def _name_servers(app: str) -> Rule:
+    return {
+        "namespace_selector": {"match_labels": {NAMESPACE_NAME_LABEL: "kube-system"}},
+        "pod_selector": {"match_labels": {"k8s-app": app}},
+    }
 
 
 def _pod_selector(pods: Pods) -> Rule:

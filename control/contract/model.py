@@ -141,6 +141,8 @@ class Deployment:
     there is no ingress."""
     hosts: Mapping[str, str] = field(default_factory=dict, hash=False)
     """Other host names of single services, by namespace/name of the client Service."""
+    unmatched_pod_cidr: str = ""
+    """The range of pods, if network policies do not match pods by their address."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -252,6 +254,8 @@ class Service:
     schedule: str = ""
     """Schedule rules as JSON."""
     allowlist: tuple[str, ...] = ()
+    admits_all_pods: bool = False
+    """The allow-list includes all pods, and network policies need a selector to match them."""
     settings: tuple[tuple[str, str | int], ...] = ()
     """ClickHouse settings for queries of users."""
     tls: Tls | None = None

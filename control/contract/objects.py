@@ -175,6 +175,7 @@ def deployment_from(facts: Mapping[str, str], server_cloud: ServerCloud) -> Depl
         keeper_service_account=facts.get("keeper_service_account", "default"),
         server_cloud=server_cloud,
         releases=releases_from(facts.get("releases", "{}")),
+        unmatched_pod_cidr=facts.get("unmatched_pod_cidr", ""),
         host_pattern=facts.get("host_pattern", ""),
         hosts=json.loads(facts.get("service_hosts", "{}")),
     )

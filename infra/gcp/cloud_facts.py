@@ -35,7 +35,9 @@ def cloud_facts(
         ),
         account=config.project,
         addresses=Addresses(
-            vpc_cidrs=(str(network.cidr),), service_cidr=str(network.services_cidr)
+            vpc_cidrs=(str(network.cidr),),
+            service_cidr=str(network.services_cidr),
+            pod_cidr=str(network.pods_cidr),
         ),
         buckets=Buckets(
             data=buckets[BucketPurpose.DATA],

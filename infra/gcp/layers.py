@@ -24,7 +24,7 @@ from infra.config.gcp.cluster import ExclusionScope, MaintenanceWindowConfig
 from infra.config.gcp.network import FlowLogs, zones_of
 from infra.config.gcp.node_pools import NodePoolConfig, disk_type
 from infra.config.gcp.stack import GcpStackConfig
-from infra.config.node_pools import TaintEffect
+from infra.config.node_pools import Architecture, TaintEffect
 from infra.gcp import scope
 from permissions.gcp.deployment import CONTROLLER, OPENER, SERVER, created_accounts
 
@@ -284,6 +284,7 @@ def node_pool(pool: NodePoolConfig, zones: tuple[str, ...], disks: str) -> NodeP
         max_surge=pool.max_surge,
         max_unavailable=pool.max_unavailable,
         labels=pool.labels,
+        is_arm=pool.shape.family.architecture is Architecture.ARM,
         taints=tuple(
             Taint(key=taint.key, value=taint.value, effect=TAINT_EFFECTS[taint.effect])
             for taint in pool.taints

@@ -8,12 +8,14 @@ from policies.frameworks import OUTBOUND
 from policies.rule import Parameters, Props, Rule, Severity
 from policies.shapes import at, listed
 
+KUBELET_PORTS = [{"port": 10250, "protocol": "TCP"}]
+
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     app = at(props, "spec.podSelector.matchLabels")
     name = app.get("app.kubernetes.io/name") if app else None
     for rule in listed(at(props, "spec.egress")):
-        if not reaches_everything(rule):
+        if not reaches_everything(rule) or (name == "prometheus" and is_for_kubelets(rule)):
             continue
         who = name or "Every pod in the namespace"
         if name not in parameters["apps"]:
@@ -29,6 +31,11 @@ def reaches_everything(rule: Mapping[str, Any]) -> bool:
     peers = listed(rule.get("to"))
     cidrs = [at(peer, "ipBlock.cidr") for peer in peers]
     return not peers or bool(wide(cidr for cidr in cidrs if cidr))
+
+
+def is_for_kubelets(rule: Mapping[str, Any]) -> bool:
+    """GKE's Dataplane V2 matches nodes only with a rule that has no peers."""
+    return not listed(rule.get("to")) and listed(rule.get("ports")) == KUBELET_PORTS
 
 
 RULE = Rule(

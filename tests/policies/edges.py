@@ -392,8 +392,27 @@ EDGES = {
                 "spec.podSelector.matchLabels": {"app.kubernetes.io/name": "grafana"},
                 "spec.egress": [{"to": [{"podSelector": {}}], "ports": [{"port": 9090}]}],
             },
+            {
+                "spec.podSelector.matchLabels": {"app.kubernetes.io/name": "prometheus"},
+                "spec.egress": [{"ports": [{"port": 10250, "protocol": "TCP"}]}],
+            },
         ),
         says=(
+            ({"spec.egress": [{"ports": [{"port": 10250, "protocol": "TCP"}]}]}, "port 10250"),
+            (
+                {
+                    "spec.podSelector.matchLabels": {"app.kubernetes.io/name": "prometheus"},
+                    "spec.egress.0.ports": [{"port": 10250, "protocol": "TCP"}],
+                },
+                "port 10250",
+            ),
+            (
+                {
+                    "spec.podSelector.matchLabels": {"app.kubernetes.io/name": "prometheus"},
+                    "spec.egress": [{"ports": [{"port": 25, "protocol": "TCP"}]}],
+                },
+                "port 25",
+            ),
             ({"spec.egress": [{"ports": [{"port": 25}]}]}, "port 25"),
             ({"spec.egress": [{}]}, "any port"),
             ({"spec.podSelector": {}}, "Every pod in the namespace"),

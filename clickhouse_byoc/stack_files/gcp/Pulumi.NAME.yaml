@@ -27,7 +27,7 @@ config:
         maxNodes: 9
 
   # Clients connect to https://SERVICE.DOMAIN:8443 by a load balancer. Without this section they
-  # connect from inside the cluster, and you by `byoc sql`.
+  # connect from pods, if podsCidr is in the service's allowedCidrs, and you by `byoc sql`.
   # byoc:endpoints:
   #   domain: clickhouse.example.com
   #   dnsZone: clickhouse-example-com # the zone of the domain in Cloud DNS

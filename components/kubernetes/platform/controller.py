@@ -149,6 +149,8 @@ def deployment_facts(
         optional = {"tde_key_arn": data_keys.key, "tde_role_arn": data_keys.opener}
     if deployment.largest_replica_gib is not None:
         optional["largest_replica_gib"] = str(deployment.largest_replica_gib)
+    if pod_cidr := deployment.unmatched_pod_cidr:
+        optional["unmatched_pod_cidr"] = pod_cidr
     return optional | {
         "deployment": deployment.name,
         "cloud": deployment.cloud.name,

@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 
 from control.contract.ingress import host_name
 from control.contract.model import Deployment, Service, Warehouse, server_image
+from control.contract.pod_range import includes_all_pods
 from control.controller.access_interfaces import AccessTools
 from control.controller.backup_interfaces import BackupTools
 from control.controller.clickhouse.activity import Watcher
@@ -177,7 +178,7 @@ def observe_service(
     )
     replicas = reports.replicas(observed, survivors)
     memory = noticed(reported.idle, service.requests, now)
-    service = fronted(with_outer_host(service, deployment), neighbours, memory, reported, replicas)
+    service = fronted(in_deployment(service, deployment), neighbours, memory, reported, replicas)
     secondaries = tuple(sorted(s.name for s in siblings if s.name != service.name))
     watcher = Watcher(
         databases=world.databases,
@@ -237,10 +238,12 @@ def objects_differ(
     return warehouse is not None and cluster.settings_differ(deployment, warehouse, service)
 
 
-def with_outer_host(service: Service, deployment: Deployment) -> Service:
+def in_deployment(service: Service, deployment: Deployment) -> Service:
+    """Adds what follows from the deployment's host names and addresses."""
     general = host_name(deployment.host_pattern, service.name)
     own = deployment.hosts.get(f"{service.namespace}/{service.full_name}")
-    return replace(service, outer_host=own or general)
+    all_pods = includes_all_pods(service.allowlist, deployment.unmatched_pod_cidr)
+    return replace(service, outer_host=own or general, admits_all_pods=all_pods)
 
 
 def fronted(

@@ -44,12 +44,10 @@ def network_policy(
 ) -> Manifest:
     spec: Manifest = {"podSelector": {"matchLabels": dict(pods)}, "policyTypes": ["Ingress"]}
     if service.allowlist and ports:
-        spec["ingress"] = [
-            {
-                "from": [{"ipBlock": {"cidr": cidr}} for cidr in service.allowlist],
-                "ports": ports,
-            }
-        ]
+        peers: list[Manifest] = [{"ipBlock": {"cidr": cidr}} for cidr in service.allowlist]
+        if service.admits_all_pods:
+            peers.append({"namespaceSelector": {}})
+        spec["ingress"] = [{"from": peers, "ports": ports}]
     digest = hashlib.sha256(repr(spec).encode()).hexdigest()[:16]
     return {
         "apiVersion": "networking.k8s.io/v1",

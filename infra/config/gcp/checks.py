@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 
 from infra.config.alert_email import check_alert_email
 from infra.config.gcp.access import check_access
-from infra.config.gcp.cluster import check_maintenance
+from infra.config.gcp.cluster import check_arm_version, check_maintenance
 from infra.config.gcp.encryption import check_data_keys, check_encryption
 from infra.config.gcp.endpoints import check_endpoints
 from infra.config.gcp.network import check_ranges, check_room, check_zones
@@ -84,6 +84,7 @@ CHECKS: tuple[Check, ...] = (
     check_scrape_tokens,
     check_warehouse_buckets,
     check_pools,
+    check_arm_version,
     check_maintenance,
     check_images,
     check_endpoints,

@@ -1,5 +1,6 @@
 """The GKE cluster: its version, when it is maintained, and its nodes."""
 
+import re
 from collections.abc import Iterator
 from datetime import date
 from enum import StrEnum
@@ -8,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 from pydantic import AfterValidator, Field
 
 from infra.config.gcp.node_pools import DEFAULT_POOLS, NodePoolConfig
+from infra.config.node_pools import Architecture
 from infra.config.section import Finding, Section, matching
 from infra.config.warehouses import Day
 
@@ -15,6 +17,8 @@ if TYPE_CHECKING:
     from infra.config.gcp.stack import GcpStackConfig
 
 MOST_EXCLUSIONS = 20
+FIRST_FOR_ARM = (1, 35, 0, 2141000)
+"""Earlier versions taint every Arm node, so that the deployment's pods cannot run there."""
 
 
 class ReleaseChannel(StrEnum):
@@ -111,6 +115,26 @@ class ClusterConfig(Section):
     def autoscaler_for(self) -> str | None:
         """GKE has its own autoscaler."""
         return None
+
+
+def check_arm_version(config: "GcpStackConfig") -> Iterator[Finding]:
+    cluster = config.cluster
+    if all(pool.shape.family.architecture is Architecture.X86 for pool in cluster.node_pools):
+        return
+    if cluster.version is None:
+        too_old = cluster.release_channel is ReleaseChannel.STABLE
+        why = "must be set for Arm nodes, because the stable channel's default may be too old"
+    else:
+        numbers = tuple(map(int, re.findall(r"\d+", cluster.version)))
+        too_old = numbers < FIRST_FOR_ARM[: len(numbers)]
+        why = "is too old for Arm nodes: GKE would keep the deployment's pods off them"
+    if too_old:
+        yield Finding(
+            ("cluster", "version"),
+            why,
+            'Use "1.35" or later, or x86 machine types such as n4',
+            also=(("cluster", "nodePools"), ("cluster", "releaseChannel")),
+        )
 
 
 def check_maintenance(config: "GcpStackConfig") -> Iterator[Finding]:

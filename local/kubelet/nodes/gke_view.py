@@ -24,6 +24,7 @@ EFFECTS = {
     "NO_EXECUTE": "NoExecute",
     "PREFER_NO_SCHEDULE": "PreferNoSchedule",
 }
+ARM_TAINT = Taint(key="kubernetes.io/arch", value="arm64", effect="NoSchedule")
 
 
 async def follow_pools(
@@ -76,6 +77,9 @@ def nodes_of(pool: Json, group: Json) -> Iterator[NodeSpec]:
         Taint(key=one["key"], value=one.get("value") or "", effect=EFFECTS[one["effect"]])
         for one in config.get("taints") or ()
     )
+    behaviour = (config.get("taintConfig") or {}).get("architectureTaintBehavior")
+    if kind.architecture == "arm64" and behaviour != "NONE":
+        taints += (ARM_TAINT,)
     for index in range(group["targetSize"]):
         name = f"{group['baseInstanceName']}-{zone[-1]}{index:03}"
         yield NodeSpec(

@@ -5,6 +5,8 @@ import json
 import pytest
 
 from control.clouds.cloud import VARIABLE
+from control.contract.names import POOL_LABEL
+from local.kubelet.nodes.gke_view import nodes_of
 from tests.components.gcp.deployments import deployed, example, small
 from tests.engine import Run
 from tests.infra.config.gcp_documents import GOOD_GCP
@@ -111,6 +113,14 @@ def test_nodes_have_little_access_and_the_right_disks(name: str) -> None:
         assert node["bootDiskKmsKey"]
     storage_class = seen.one("kubernetes:storage.k8s.io/v1:StorageClass").inputs
     assert storage_class["parameters"]["type"] == "hyperdisk-balanced"
+
+
+@pytest.mark.parametrize("name", ["gcp-standard", "gcp-arm"])
+def test_nodes_have_no_taint_that_the_pods_do_not_tolerate(name: str) -> None:
+    group = {"baseInstanceName": "a", "selfLink": "/projects/a", "targetSize": 1, "zone": "a-b-c"}
+    for pool in example(name).all(POOL):
+        [node] = nodes_of({"name": "a", "config": pool.inputs["nodeConfig"]}, group)
+        assert {taint.key for taint in node.taints} <= {POOL_LABEL}
 
 
 def test_machines_of_an_older_family_get_persistent_disks() -> None:

@@ -1,4 +1,7 @@
-"""What a cluster that enforces network policies would let through."""
+"""What a cluster that enforces network policies would let through.
+
+As in GKE's Dataplane V2, an address block never matches a pod or a `NodeEnd`.
+"""
 
 import ipaddress
 from collections.abc import Iterable
@@ -21,7 +24,12 @@ class AddressEnd:
     address: str
 
 
-End = PodEnd | AddressEnd
+@dataclass(frozen=True)
+class NodeEnd:
+    """A node of the cluster, which no peer of a rule can name."""
+
+
+End = PodEnd | AddressEnd | NodeEnd
 
 
 def allowed(
@@ -37,7 +45,7 @@ def allowed(
 def _side(
     policies: list[Policy], direction: str, own: End, other: End, port: int, protocol: str
 ) -> bool:
-    if isinstance(own, AddressEnd):
+    if not isinstance(own, PodEnd):
         return True
     applying = [
         policy["spec"]
@@ -50,7 +58,8 @@ def _side(
         return True
     peers_key = "to" if direction == "egress" else "from"
     return any(
-        _has_port(rule, port, protocol) and any(_is_peer(p, other) for p in rule[peers_key])
+        _has_port(rule, port, protocol)
+        and (not rule.get(peers_key) or any(_is_peer(p, other) for p in rule[peers_key]))
         for spec in applying
         for rule in spec.get(direction, [])
     )
@@ -66,15 +75,15 @@ def _has_port(rule: Policy, port: int, protocol: str) -> bool:
 
 def _is_peer(peer: Policy, end: End) -> bool:
     if block := peer.get("ipBlock"):
-        if isinstance(end, PodEnd):
+        if not isinstance(end, AddressEnd):
             return False
         address = ipaddress.ip_address(end.address)
         outside = any(address in ipaddress.ip_network(cidr) for cidr in block.get("except", []))
         return address in ipaddress.ip_network(block["cidr"]) and not outside
-    if isinstance(end, AddressEnd):
+    if not isinstance(end, PodEnd):
         return False
     return _selects(peer["namespaceSelector"], {NAMESPACE_NAME: end.namespace}) and _selects(
-        peer["podSelector"], dict(end.labels)
+        peer.get("podSelector", {}), dict(end.labels)
     )
 
 

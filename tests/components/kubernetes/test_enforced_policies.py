@@ -31,6 +31,7 @@ OUTSIDE = {
     # The API server's interfaces are in the VPC; its Service has the first address.
     Network.API_SERVER: ("172.20.0.1", "10.20.1.5"),
     Network.VPC: ("10.20.1.6",),
+    Network.NODES: ("10.20.1.7",),
     Network.SERVICES: ("172.20.0.99",),
     Network.POD_IDENTITY: ("169.254.170.23",),
     Network.PUBLIC_CLIENTS: ("203.0.113.9",),

@@ -33,6 +33,7 @@ METADATA_SERVICE = AddressEnd(address="169.254.169.254")
 ADDRESSES = {
     Network.API_SERVER: AddressEnd(address="10.20.1.5"),
     Network.VPC: AddressEnd(address="10.20.1.6"),
+    Network.NODES: AddressEnd(address="10.20.1.7"),
     Network.SERVICES: AddressEnd(address="172.20.0.99"),
     Network.POD_IDENTITY: AddressEnd(address="169.254.170.23"),
     Network.PUBLIC_CLIENTS: AddressEnd(address="203.0.113.9"),

@@ -23,6 +23,7 @@ def pools(*listed: Document) -> Document:
 
 SYSTEM = pool("system", "system", "n4-standard-4")
 WORKLOAD = pool("workload", "workload", "n4-standard-8")
+ARM = pools(SYSTEM, pool("workload", "workload", "c4a-standard-8"))
 KEY = "projects/acme-keys/locations/us-east1/keyRings/byoc/cryptoKeys/volumes"
 PEER: Document = {"name": "apps", "network": "apps", "cidrs": ["192.168.0.0/24"]}
 OFFER: Document = {"acceptedProjects": ["acme-apps"], "cidr": "10.0.8.0/28"}
@@ -141,6 +142,15 @@ CASES: dict[str, tuple[Document, str, str]] = {
         gcp("endpoints", {"domain": "db.example.com", "certificateEmail": "a@example.com"}),
         "byoc:endpoints.dnsZone", "zone in Cloud DNS",
     ),
+    "Arm nodes with a version that taints them": (
+        gcp("cluster.version", "1.34", ARM), "byoc:cluster.version", '"1.35" or later',
+    ),
+    "Arm nodes with an early build": (
+        gcp("cluster.version", "1.35.0-gke.2140999", ARM), "byoc:cluster.version", "too old",
+    ),
+    "Arm nodes with the default of the stable channel": (
+        gcp("cluster.releaseChannel", "stable", ARM), "byoc:cluster.version", "must be set",
+    ),
     "an exclusion that ends before it begins": (
         gcp("cluster.maintenanceExclusions",
             [{"name": "a", "firstDay": "2026-12-20", "lastDay": "2026-12-01"}]),
@@ -169,3 +179,10 @@ def test_the_good_configuration_is_accepted() -> None:
 
 def test_a_cloud_is_named_in_any_case() -> None:
     assert parse(GOOD_GCP | {"cloud": "GCP"}) == parse(GOOD_GCP)
+
+
+@pytest.mark.parametrize("version", ["1.35", "1.35.0-gke.2141000", "1.36.1"])
+def test_arm_nodes_are_accepted_from_the_first_version_that_leaves_them_untainted(
+    version: str,
+) -> None:
+    assert parse(gcp("cluster.version", version, ARM)).cluster.version == version

@@ -41,6 +41,16 @@ def test_a_node_for_each_instance_of_a_group() -> None:
     assert first.provider_id == "gce://acme/us-central1-b/gke-main-workload-1234-b000"
 
 
+@pytest.mark.parametrize(("behaviour", "tainted"), [(None, True), ("ARM", True), ("NONE", False)])
+def test_arm_nodes_are_tainted_unless_the_pool_opts_out(
+    behaviour: str | None, tainted: bool
+) -> None:
+    chosen = {"taintConfig": {"architectureTaintBehavior": behaviour}} if behaviour else {}
+    node, _ = nodes_of(POOL | {"config": {"machineType": "c4a-standard-8", **chosen}}, GROUP)
+    arm = Taint(key="kubernetes.io/arch", value="arm64", effect="NoSchedule")
+    assert node.taints == ((arm,) if tainted else ())
+
+
 def test_an_empty_group_has_none() -> None:
     assert list(nodes_of(POOL, GROUP | {"targetSize": 0})) == []
 
