@@ -66,8 +66,9 @@ def options(request: Request) -> Response:
 @router.get("/session")
 def session(known: Annotated[Access, Depends(access)]) -> Response:
     """The form token goes into the header X-Form-Token of each request that changes something."""
-    token = token_of(known.request)
-    return success(known.request, {"userId": known.caller.id, "formToken": form_token(token)})
+    caller, token = known.caller, form_token(token_of(known.request))
+    result = {"userId": caller.id, "address": caller.address, "formToken": token}
+    return success(known.request, result)
 
 
 @router.post("/sign-in")

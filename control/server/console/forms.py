@@ -7,6 +7,7 @@ from typing import Annotated, Any
 
 from fastapi import Depends, Request
 
+from control.operations.plain_text import CONTROL_CHARACTER
 from control.server.console.public_api import RefusedError
 
 Form = dict[str, str]
@@ -42,15 +43,20 @@ def access_list(text: str) -> list[dict[str, str]]:
     """One address or range per line, with an optional description after it."""
     entries = []
     for line in filter(None, map(str.strip, text.splitlines())):
-        source, _, description = line.partition(" ")
+        source, _, description = one_line(line).partition(" ")
         try:
             ipaddress.ip_network(source, strict=False)
         except ValueError:
             raise RefusedError(
                 400, f"{source!r} is not an address or range, such as 192.0.2.0/24."
             ) from None
-        entries.append({"source": source, "description": description.strip()})
+        entries.append({"source": source, "description": description})
     return entries
+
+
+def one_line(text: str) -> str:
+    """With single spaces in place of line breaks and other control characters."""
+    return " ".join(CONTROL_CHARACTER.sub(" ", text).split())
 
 
 def tags(text: str) -> list[dict[str, str]]:

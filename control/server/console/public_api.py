@@ -108,6 +108,11 @@ class PublicApi:
     async def auth(self, path: str, **query: str) -> Any:
         return result(await self._request("GET", f"/auth/{path}", params=query))
 
+    async def own_address(self) -> str | None:
+        """The person's IP address, also behind a trusted proxy."""
+        address: str | None = (await self.auth("session")).get("address")
+        return address
+
     async def _send(self, method: str, path: str, **arguments: Any) -> Any:
         headers = {} if method == "GET" else {FORM_HEADER: await self._form_token()}
         return result(await self._request(method, f"/v1{path}", headers=headers, **arguments))

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Annotated, Any
 from uuid import UUID
 
-from fastapi import APIRouter
+from fastapi import APIRouter, Query
 from starlette.responses import Response
 
-from control.server.console.forms import Form, Sent, access_list, number
+from control.server.console.allowlist import allowlist_fields, chosen_allowlist
+from control.server.console.forms import Form, Sent, number
 from control.server.console.page import Opened, Page
 from control.server.console.public_api import RefusedError
 
@@ -18,9 +19,18 @@ DEFAULTS = {"replicas": "2", "idle": "15", "sleeps": "yes", "access": "readWrite
 
 @router.get("/new")
 async def choose(
-    page: Opened, warehouse: str = "", backup: str = "", infrastructure: str = ""
+    page: Opened,
+    warehouse: str = "",
+    backup: str = "",
+    infrastructure: str = "",
+    source_id: Annotated[UUID | None, Query(alias="from")] = None,
 ) -> Response:
+    """Restored data is never open to more addresses than its source unless someone chooses so."""
     given = {"warehouse": warehouse, "backup": backup, "infrastructure": infrastructure}
+    if not backup:
+        given["allow"] = "anywhere"
+    elif source_id and (source := await page.find(f"/services/{source_id}")):
+        given |= allowlist_fields(source["ipAccessList"]) | {"infrastructure": source["byocId"]}
     return await show_form(page, DEFAULTS | given)
 
 
@@ -38,6 +48,7 @@ async def show_form(page: Page, values: Form, **more: Any) -> Response:
         profiles=profiles or [],
         primaries=[each for each in services if each["isPrimary"]],
         values=values | {"infrastructure": chosen},
+        own_address=await page.api.own_address(),
         **more,
     )
 
@@ -46,7 +57,7 @@ async def show_form(page: Page, values: Form, **more: Any) -> Response:
 async def create(page: Opened, form: Sent) -> Response:
     """The answer holds the password, which is shown only once."""
     try:
-        body = await request_body(page, form)
+        body = await request_body(page, form) | {"ipAccessList": chosen_allowlist(form)}
         answer = await page.api.post(f"{page.home}/services", body)
     except RefusedError as refused:
         return await show_form(page, form, error=refused.text, status=refused.status)
@@ -69,7 +80,12 @@ async def estimate(page: Opened, form: Sent) -> Response:
 
 
 async def request_body(page: Page, form: Form) -> dict[str, Any]:
-    infrastructure = await page.get(f"/byocInfrastructure/{UUID(form['infrastructure'])}")
+    known = (await page.get(""))["byocConfig"]
+    infrastructure = next(
+        (each for each in known if each["id"] == form.get("infrastructure")), None
+    )
+    if infrastructure is None:
+        raise RefusedError(400, "Choose an infrastructure.")
     profiles = await page.get("/serviceProfiles", byoc_id=infrastructure["id"])
     memory = next(
         (each["memoryGi"] for each in profiles if each["profile"] == form.get("profile")), None
@@ -85,7 +101,6 @@ async def request_body(page: Page, form: Form) -> dict[str, Any]:
         "maxReplicaMemoryGb": memory,
         "numReplicas": number(form, "replicas"),
         "idleScaling": form.get("sleeps") == "yes",
-        "ipAccessList": access_list(form.get("addresses", "")),
     }
     if body["idleScaling"]:
         body["idleTimeoutMinutes"] = number(form, "idle")

@@ -9,9 +9,10 @@ from uuid import UUID
 from fastapi import APIRouter, Depends
 from starlette.responses import HTMLResponse, Response
 
+from control.server.console.allowlist import allowlist_change, allowlist_fields
 from control.server.console.charts import RANGES, by_topic, charts
 from control.server.console.connecting import examples
-from control.server.console.forms import Sent, access_list, difference, number, tags
+from control.server.console.forms import Sent, difference, number, tags
 from control.server.console.page import Opened, Page
 from control.server.console.public_api import RefusedError
 from control.server.console.rendering import rendered
@@ -151,25 +152,20 @@ async def network(shown: Shown) -> Response:
 
 async def show_network(shown: ServicePage, **values: Any) -> Response:
     private = await shown.page.find(f"{shown.path}/privateEndpointConfig")
-    client = shown.page.request.client
-    own = client.host if client else ""
-    return await shown.render("network.html", private=private, own_address=own, **values)
+    service = await shown.page.get(shown.path)
+    found = {"values": allowlist_fields(service["ipAccessList"])} | values
+    own = await shown.page.api.own_address()
+    return await shown.render("network.html", private=private, own_address=own, **found)
 
 
 @router.post("/network")
 async def change_network(shown: Shown, form: Sent) -> Response:
     service = await shown.page.get(shown.path)
     try:
-        entries = access_list(form.get("addresses", ""))
-        before = [
-            {"source": each["source"], "description": each.get("description", "")}
-            for each in service.get("ipAccessList") or ()
-        ]
-        change = {"ipAccessList": difference(before, entries)}
-        await shown.page.api.patch(shown.api_path, change)
+        if change := allowlist_change(service["ipAccessList"], form):
+            await shown.page.api.patch(shown.api_path, {"ipAccessList": change})
     except RefusedError as refused:
-        typed = form.get("addresses")
-        return await show_network(shown, error=refused.text, status=refused.status, typed=typed)
+        return await show_network(shown, error=refused.text, status=refused.status, values=form)
     return shown.page.go(f"{shown.path}/network", "saved")
 
 
