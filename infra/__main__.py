@@ -32,6 +32,7 @@ async def create() -> None:
     from infra.clouds import support_of
     from infra.config import ConfigError, load
     from infra.deploying import deploy
+    from infra.images.outdated import require_current_image
 
     try:
         config = load()
@@ -41,6 +42,8 @@ async def create() -> None:
         elif os.environ.get(OPERATION) == "destroy":
             await deploy(support.taking_down(config))
         else:
+            if OPERATION not in os.environ:  # a deployment that is deleted needs no new image
+                require_current_image(config)
             await deploy(config)
     except (ConfigError, ComponentError) as error:
         raise pulumi.RunError(str(error)) from None

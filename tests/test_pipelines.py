@@ -99,9 +99,22 @@ def test_a_release_publishes_nothing_before_all_suites_have_passed() -> None:
     release = dict(jobs(ROOT / ".github" / "workflows" / "release.yml"))
     assert release["suites"]["uses"] == "./.github/workflows/suites.yml"
     for name in (name for name, job in release.items() if "environment" in job):
-        while name != "suites":
-            assert "needs" in release[name], f"{name} does not wait for the suites"
-            name = release[name]["needs"]
+        assert "suites" in awaited(release, name), f"{name} does not wait for the suites"
+
+
+def test_the_package_is_published_after_its_images_were_pulled_without_a_login() -> None:
+    release = dict(jobs(ROOT / ".github" / "workflows" / "release.yml"))
+    pushing = {name for name, job in release.items() if "byoc image push" in str(job)}
+    [pulling] = [name for name, job in release.items() if "docker run" in str(job)]
+    assert "docker login" not in str(release[pulling])
+    assert pushing == {"image", "server"} <= awaited(release, pulling)
+    assert pulling in awaited(release, "publish")
+
+
+def awaited(workflow: dict[str, Any], name: str) -> set[str]:
+    needs = workflow[name].get("needs", [])
+    direct = [needs] if isinstance(needs, str) else needs
+    return set(direct).union(*(awaited(workflow, each) for each in direct))
 
 
 def test_the_apply_role_is_taken_only_behind_an_environment() -> None:

@@ -79,7 +79,13 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/setup
       - uses: sigstore/cosign-installer@faadad0cce49287aee09b3a48701e75088a2c6ad # v4.0.0
-      - name: Build for both clouds and processors, start as a node does, and sign
+      - name: Compare the tag with the version of the package
+        run: |
+          version=$(.venv/bin/byoc --version)
+          [ "${TAG#v}" = "$version" ] || { echo "::error::The tag is $TAG, but the package has version $version."; exit 1; }
+        env:
+          TAG: ${{ github.event.release.tag_name }}
+      - name: Build for both clouds and processors, and sign
         id: push
         run: |
           registry=${REGISTRY:-ghcr.io/${GITHUB_REPOSITORY,,}}
@@ -87,7 +93,6 @@ jobs:
           for image in control control-gcp; do
             .venv/bin/byoc image build --image "$image"
             reference=$(.venv/bin/byoc image push "$registry" --image "$image" --tag "${TAG#v}" | sed -n 's/^ *control: //p')
-            docker run --rm --read-only --cap-drop ALL "$reference" python -c 'import control.controller.__main__'
             cosign sign --yes "$reference"
             cosign attest --yes --type cyclonedx --predicate .byoc/image/sbom.cdx.json "$reference"
             references+=("$reference")
@@ -100,7 +105,7 @@ jobs:
 
   server:
     name: server image
-    needs: suites
+    needs: image # which has compared the tag with the version
     strategy:
       matrix:
         include:
@@ -123,6 +128,7 @@ jobs:
         run: |
           version() { .venv/bin/python -c "from importlib.metadata import version; print(version('$1'))"; }
           pulumi plugin install resource aws "$(version pulumi-aws)"
+          pulumi plugin install resource gcp "$(version pulumi-gcp)"
           pulumi plugin install resource kubernetes "$(version pulumi-kubernetes)"
       - name: Build
         run: .venv/bin/byoc image build --image server
@@ -137,6 +143,37 @@ jobs:
           REGISTRY: ${{ vars.BYOC_IMAGE_REGISTRY }}
           TAG: ${{ github.event.release.tag_name }}
           TOKEN: ${{ secrets.BYOC_IMAGE_REGISTRY_TOKEN || github.token }}
+
+  pull:
+    name: pull as a node does
+    needs: [image, server]
+    strategy:
+      matrix:
+        include:
+          - {processor: amd64, runner: ubuntu-24.04}
+          - {processor: arm64, runner: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    permissions:
+      contents: read # nothing is written, and the job has no login at the registry
+    steps:
+      - name: Pull each image without a login, and start it
+        run: |
+          registry=${REGISTRY:-ghcr.io/${GITHUB_REPOSITORY,,}}
+          server=$registry/server:${TAG#v}-$PROCESSOR
+          read -ra images <<< "$IMAGES"
+          for image in "${images[@]}" "$server"; do
+            docker pull "$image" || { echo "::error::Make ${image%%:*} public, and run this job again."; exit 1; }
+          done
+          for image in "${images[@]}"; do
+            docker run --rm --read-only --cap-drop ALL "$image" python -c 'import control.controller.__main__'
+          done
+          docker run --rm --read-only --cap-drop ALL --tmpfs /data:mode=1777 --tmpfs /tmp "$server" sh -c 'byoc --version && pulumi version'
+        env:
+          IMAGES: ${{ needs.image.outputs.references }}
+          PROCESSOR: ${{ matrix.processor }}
+          REGISTRY: ${{ vars.BYOC_IMAGE_REGISTRY }}
+          TAG: ${{ github.event.release.tag_name }}
 
   package:
     name: package
@@ -165,7 +202,7 @@ jobs:
 
   publish:
     name: publish
-    needs: package
+    needs: [package, pull]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     environment: release

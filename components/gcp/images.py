@@ -2,7 +2,7 @@
 
 from components.kubernetes.images import LOCAL_CONTROL, pinned
 from components.kubernetes.names import ImageName
-from components.kubernetes.release import CONTROL_GCP_IMAGE
+from components.kubernetes.release import CONTROL_GCP_IMAGE, VERSION
 
-GCP_IMAGES = {ImageName.CONTROL: pinned(CONTROL_GCP_IMAGE or f"{LOCAL_CONTROL}-gcp:0.1.0")}
+GCP_IMAGES = {ImageName.CONTROL: pinned(CONTROL_GCP_IMAGE or f"{LOCAL_CONTROL}-gcp:{VERSION}")}
 """The control image contains Google's client libraries."""

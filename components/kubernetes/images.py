@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from components.errors import ConfigError
 from components.kubernetes.deployment import Deployment
 from components.kubernetes.names import ImageName
-from components.kubernetes.release import CONTROL_IMAGE
+from components.kubernetes.release import CONTROL_IMAGE, VERSION
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -38,7 +38,7 @@ provides it."""
 IMAGES = {
     ImageName.CLICKHOUSE_SERVER: Pinned(repository="clickhouse/clickhouse-server", tag="26.9"),
     ImageName.CLICKHOUSE_KEEPER: Pinned(repository="clickhouse/clickhouse-keeper", tag="26.9"),
-    ImageName.CONTROL: pinned(CONTROL_IMAGE or f"{LOCAL_CONTROL}:0.1.0"),
+    ImageName.CONTROL: pinned(CONTROL_IMAGE or f"{LOCAL_CONTROL}:{VERSION}"),
     ImageName.PROMETHEUS: Pinned(repository="quay.io/prometheus/prometheus", tag="v3.14.0"),
     ImageName.ALERTMANAGER: Pinned(repository="quay.io/prometheus/alertmanager", tag="v0.34.2"),
     ImageName.THANOS: Pinned(repository="quay.io/thanos/thanos", tag="v0.42.0"),

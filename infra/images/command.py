@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from enum import StrEnum
-from importlib.metadata import version
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
+from components.kubernetes.release import VERSION
 from infra.command import StackFileOption, read_stack
 
 app = typer.Typer(
@@ -35,6 +35,10 @@ RegistryArgument = Annotated[
         metavar="REGISTRY",
         help="For example, 111111111111.dkr.ecr.eu-central-1.amazonaws.com/clickhouse-byoc.",
     ),
+]
+WriteOption = Annotated[
+    bool,
+    typer.Option("--write", help="Write the settings into the stack file. The stack must exist."),
 ]
 
 
@@ -94,7 +98,7 @@ def build(
             Layout(layout).create(),
             base or default_base(),
             recipe=recipes[image],
-            version=version("clickhouse-byoc"),
+            version=VERSION,
             architectures=wanted,
             say=say,
         )
@@ -115,6 +119,8 @@ def push(
             help="Image tag. Default: version and digest, so that each build has a new one.",
         ),
     ] = None,
+    stack: StackFileOption = None,
+    write: WriteOption = False,
 ) -> None:
     """Push the built image and print its reference (for `control`, as stack file settings).
 
@@ -122,18 +128,31 @@ def push(
     """
     from infra.images.pushing import push as pushed
 
+    file = file_for(image, stack) if write else None
     with answering():
         reference = pushed(layout, registry, say, image=image.value, tag=tag)
     if image is Image.SERVER:
         typer.echo(reference)
     else:
-        show({Image.CONTROL.value: reference})
+        deliver({Image.CONTROL.value: reference}, file)
+
+
+def file_for(image: Image, stack: str | None) -> Path:
+    """The stack file, if this is the image that its cluster runs."""
+    file, config = read_stack(stack)
+    if config.is_onboarding:
+        raise typer.BadParameter("a stack of kind onboarding has no images")
+    needed = Image.CONTROL_GCP if config.cloud == "gcp" else Image.CONTROL
+    if image is not needed:
+        raise typer.BadParameter(f"{file.name} needs `--image {needed}`, not {image}")
+    return file
 
 
 @app.command()
 def mirror(
     registry: RegistryArgument,
     stack: StackFileOption = None,
+    write: WriteOption = False,
 ) -> None:
     """Copy all images of a deployment to your registry and print the stack file settings.
 
@@ -144,7 +163,7 @@ def mirror(
     from infra.images.deployed import architectures_of, other_versions, sources_of
     from infra.images.pushing import mirror as mirrored
 
-    _, config = read_stack(stack)
+    file, config = read_stack(stack)
     if config.is_onboarding:
         raise typer.BadParameter("a stack of kind onboarding has no images")
     registry = registry.removeprefix("https://").strip("/")
@@ -154,26 +173,36 @@ def mirror(
         references = mirrored(images, registry, architectures_of(config), say)
         for name, reference in other_versions(config, images):
             mirrored({name: reference}, registry, architectures_of(config), say)
-    show({name.value: reference for name, reference in references.items()})
+    deliver({name.value: each for name, each in references.items()}, file if write else None)
 
 
 def require_control(reference: str) -> None:
-    from components.kubernetes.images import build_option, is_unpublished
+    from components.kubernetes.images import is_unpublished
     from infra.images.manifest import ImageError
+    from infra.images.outdated import how_to_build
 
     if is_unpublished(reference):
-        option = build_option(reference)
         raise ImageError(
-            "the image control is published with the first release. Build and push it first "
-            f"(`byoc image build{option}`, `byoc image push REGISTRY{option}`), and add what "
-            "`push` prints to the stack file"
+            "the image control is published with the first release. Until then,"
+            f" {how_to_build(reference)}"
         )
 
 
-def show(images: Mapping[str, str]) -> None:
-    say("Add this to the stack file:")
+def deliver(images: Mapping[str, str], file: Path | None) -> None:
+    """Prints the settings, and writes them into the stack file if there is one."""
+    from infra.images.stack_images import write_images
+
     lines = [f"      {name}: {reference}" for name, reference in images.items()]
     typer.echo("\n".join(["config:", "  byoc:platform:", "    images:", *lines]))
+    if file is None:
+        say(
+            "To put this into the stack file, add `--stack STACK --write`. By hand, merge it into"
+            " the file's existing `config:` and `byoc:platform:`; a key must not appear twice."
+        )
+        return
+    with answering():
+        write_images(file, images)
+    say(f"Written to {file.name}.")
 
 
 def say(line: str) -> None:

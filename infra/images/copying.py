@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import tempfile
-from collections.abc import Iterator, Sequence
+import time
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
@@ -12,7 +13,7 @@ from infra.images.architectures import for_processors
 from infra.images.manifest import BrokenOffError, Manifest, NotThereError, Store
 
 AT_ONCE = 4
-ATTEMPTS = 4
+PAUSES_S = (0, 2, 4, 8)
 
 
 def copy(
@@ -47,18 +48,20 @@ def copy_blobs(source: Store, image: Manifest, target: Store) -> None:
             return
         with tempfile.TemporaryDirectory() as folder:
             file = Path(folder) / "blob"
-            download(source, digest, file)
-            target.upload(digest, file)
+            transfer(source.download, digest, file)
+            transfer(target.upload, digest, file)
 
     with ThreadPoolExecutor(AT_ONCE) as pool:
         list(pool.map(one, dict.fromkeys(blobs(image))))
 
 
-def download(source: Store, digest: str, file: Path) -> None:
-    for _ in range(ATTEMPTS - 1):
+def transfer(attempt: Callable[[str, Path], None], digest: str, file: Path) -> None:
+    """Starts a broken transfer again from its beginning."""
+    for pause_s in PAUSES_S:
         with suppress(BrokenOffError):
-            return source.download(digest, file)
-    return source.download(digest, file)
+            return attempt(digest, file)
+        time.sleep(pause_s)
+    return attempt(digest, file)
 
 
 def blobs(image: Manifest) -> Iterator[str]:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import hashlib
 import os
 from collections.abc import Mapping
-from contextlib import suppress
 from http import HTTPStatus
 from pathlib import Path
 from typing import Any
@@ -22,30 +21,39 @@ from infra.images.manifest import KINDS, BrokenOffError, ImageError, Manifest, N
 from infra.images.reference import DOCKER_HUB, Reference
 
 HUB_HOST = "registry-1.docker.io"
-TIMEOUT_S = 60
+TIMEOUT_S, SHORT_TIMEOUT_S = 60, 10
 CHUNK_BYTES = 1 << 20
+TRANSIENT = (429, 500, 502, 503, 504)
 RETRIES = Retry(
     total=4,
     backoff_factor=1,
-    status_forcelist=(429, 500, 502, 503, 504),
-    allowed_methods=None,  # all requests of the protocol can be retried
+    status_forcelist=TRANSIENT,
+    allowed_methods=None,  # all but the upload of a blob, which does not use this
     raise_on_status=False,
 )
 
 
 class Repository(DXF):
-    """Logs in when the registry requires it, with the logins that `environment` leads to."""
+    """Logs in when the registry requires it, with the logins that `environment` leads to.
+    Unless it is `patient`, it gives up at the first failure."""
 
-    def __init__(self, reference: Reference, environment: Mapping[str, str] = os.environ) -> None:
+    def __init__(
+        self,
+        reference: Reference,
+        environment: Mapping[str, str] = os.environ,
+        *,
+        patient: bool = True,
+    ) -> None:
         host = HUB_HOST if reference.registry == DOCKER_HUB else reference.registry
         self.reference = reference
         self._environment = environment
+        timeout_s = TIMEOUT_S if patient else SHORT_TIMEOUT_S
         super().__init__(
-            host, reference.repository, self._sign_in, is_loopback(host), timeout=TIMEOUT_S
+            host, reference.repository, self._sign_in, is_loopback(host), timeout=timeout_s
         )
         session = requests.Session()
         for scheme in ("http://", "https://"):
-            session.mount(scheme, HTTPAdapter(max_retries=RETRIES))
+            session.mount(scheme, HTTPAdapter(max_retries=RETRIES if patient else 0))
         self._sessions = [session]
 
     def _sign_in(self, client: DXFBase, response: requests.Response) -> None:
@@ -85,13 +93,26 @@ class Repository(DXF):
             )
 
     def upload(self, digest: str, file: Path) -> None:
+        """Raises BrokenOffError if another attempt may succeed."""
         place = self._ask("post", "blobs/uploads/")
         target = urlsplit(
             urljoin(place.url, place.headers["Location"])
         )  # some registries omit the host
         query = "&".join(filter(None, (target.query, urlencode({"digest": digest}))))
-        with file.open("rb") as opened:
-            self._ask("put", urlunsplit(target._replace(query=query)), data=opened)
+        self._send_once(urlunsplit(target._replace(query=query)), file)
+
+    def _send_once(self, url: str, file: Path) -> None:
+        """An upload address remembers the bytes that it got, so another attempt needs a new one."""
+        headers = {**self._headers, "Content-Type": "application/octet-stream"}
+        try:
+            with file.open("rb") as opened:
+                answer = requests.put(url, data=opened, headers=headers, timeout=TIMEOUT_S)
+            answer.raise_for_status()
+        except requests.RequestException as error:
+            status = None if error.response is None else error.response.status_code
+            may_pass = status in (None, HTTPStatus.UNAUTHORIZED, *TRANSIENT)  # a token can expire
+            problem = f"{self.reference.registry}/{self.reference.repository}: {reason(error)}"
+            raise (BrokenOffError if may_pass else ImageError)(problem) from error
 
     def _ask(self, method: str, path: str, **options: Any) -> requests.Response:
         name = f"{self.reference.registry}/{self.reference.repository}"
@@ -108,9 +129,6 @@ class Repository(DXF):
             raise ImageError(f"{name}: {reason(error)}") from error
 
     def _answer(self, method: str, path: str, options: dict[str, Any]) -> requests.Response:
-        if file := options.get("data"):
-            with suppress(AttributeError):
-                file.seek(0)
         answer: requests.Response = self._request(method, path, **options)  # type: ignore[no-untyped-call]
         return answer
 

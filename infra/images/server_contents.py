@@ -19,7 +19,8 @@ LOCK = Path(__file__).with_name("server.lock")
 APP, PROGRAMS = Path("app"), Path("opt", "byoc", "bin")
 FOLDERS = ("components", "control", "infra", "permissions", "policies")
 CLI = "pulumi"
-HOSTS = ("pulumi-language-python", "pulumi-analyzer-policy-python")
+HOSTS = ("pulumi-language-python",)
+"""It also runs policy packs."""
 HELPERS = ("pulumi-language-python-exec",)
 """Beside the hosts in official releases."""
 PLUGINS = {"aws": "pulumi-aws", "kubernetes": "pulumi-kubernetes"}

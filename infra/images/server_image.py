@@ -22,6 +22,7 @@ def settings(version: str) -> Settings:
             "PYTHONPATH": PLACE,
             "PYTHONDONTWRITEBYTECODE": "1",
             "PYTHONUNBUFFERED": "1",
+            "USER": "byoc",  # Pulumi's locks name the user, and /etc/passwd has no entry for ours
             "HOME": "/data",
             "PULUMI_HOME": "/data/pulumi",
             "BYOC_SERVER_SETTINGS": "/etc/byoc/server.yaml",

@@ -5,12 +5,21 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from components.kubernetes.images import build_option, is_unpublished
+from components.kubernetes.images import is_unpublished
 from components.kubernetes.names import ImageName
 from control.operations.deployments.account_check import CheckResult
 from control.operations.deployments.program import Environment
 from infra.clouds import support_of
 from infra.config.clouds import AnyConfig
+from infra.images.deployed import architectures_of, images_of
+from infra.images.outdated import (
+    LABEL,
+    how_to_build,
+    how_to_update,
+    is_older,
+    outdated,
+    release_in_tag,
+)
 from infra.preflight.finding import ok, problem, unknown
 
 if TYPE_CHECKING:
@@ -23,17 +32,53 @@ UNPUBLISHED = "it is published with the first release, and platform.images names
 
 def check_images(config: AnyConfig, environment: Environment) -> Iterator[CheckResult]:
     """Uses the registry logins of the environment; nodes use those of their account."""
-    from infra.images.deployed import architectures_of, images_of
-
+    wanted = images_of(config)
+    if too_old := check_release(config, environment):
+        yield too_old
+        del wanted[ImageName.CONTROL]
     if support_of(config.cloud).is_emulated(environment):
         yield ok(AREA, "images", "provided by the local cloud")
         return
     architectures = architectures_of(config)
-    wanted = images_of(config).items()
     with ThreadPoolExecutor(AT_ONCE) as pool:
         yield from pool.map(
-            lambda item: check(item[0], item[1], architectures, environment), wanted
+            lambda item: check(item[0], item[1], architectures, environment), wanted.items()
         )
+
+
+def check_release(config: AnyConfig, environment: Environment) -> CheckResult | None:
+    """The problem, if the stack file names the control image of an older release."""
+    reference = config.platform.images.get(ImageName.CONTROL)
+    if reference is None:
+        return None
+    release = release_in_tag(reference)
+    if not release and not support_of(config.cloud).is_emulated(environment):
+        release = find_release(reference, environment)
+    if not is_older(release):
+        return None
+    return problem(AREA, ImageName.CONTROL, outdated(release), how_to_update(config))
+
+
+def find_release(reference: str, environment: Environment) -> str:
+    """From the image's label. Empty if the registry does not answer this machine."""
+    from infra.images.architectures import configuration, runs_on
+    from infra.images.manifest import ImageError
+    from infra.images.reference import parse
+    from infra.images.registry import Repository
+
+    where = parse(reference)
+    repository = Repository(where, environment, patient=False)
+    try:
+        image = repository.manifest(where.version)
+        if image.is_index:
+            first = next(filter(runs_on, image.document["manifests"]), None)
+            if first is None:
+                return ""
+            image = repository.manifest(first["digest"])
+        labels = configuration(repository, image).get("config", {}).get("Labels") or {}
+    except ImageError:
+        return ""
+    return str(labels.get(LABEL, ""))
 
 
 def check(
@@ -68,23 +113,18 @@ def problem_before_up(file: Path, environment: Environment) -> str | None:
     """Checked by `byoc up` before planning. Without its image the controller would never start,
     and the deployment would wait for it."""
     from infra.config import ConfigError, load_file
-    from infra.images.deployed import images_of
 
     try:
         config = load_file(file)
     except ConfigError:
         return None  # reported by the configuration check
-    if config.is_onboarding or support_of(config.cloud).is_emulated(environment):
+    if config.is_onboarding:
+        return None
+    if too_old := check_release(config, environment):
+        return f"{too_old.found}\n  {too_old.remedy}"
+    if support_of(config.cloud).is_emulated(environment):
         return None
     reference = images_of(config)[ImageName.CONTROL]
     if not is_unpublished(reference):
         return None
     return f"image control: {UNPUBLISHED}\n  {how_to_build(reference)}"
-
-
-def how_to_build(reference: str) -> str:
-    option = build_option(reference)
-    return (
-        f"run `byoc image build{option}` and `byoc image push REGISTRY{option}`, and add the output"
-        " of `push` to the stack file"
-    )

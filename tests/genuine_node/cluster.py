@@ -14,13 +14,15 @@ from typing import Any
 from lightkube import Client
 from lightkube.resources.core_v1 import Pod
 
+from components.kubernetes.images import IMAGES
+from components.kubernetes.names import ImageName
 from tests.stack.checkout import Answer
 from tests.waiting import wait_for
 
 Document = dict[str, Any]
 CLICKHOUSE = "clickhouse"
 FIRST = {"Namespace", "CustomResourceDefinition", "PriorityClass"}
-PYTHON_IMAGE = "clickhouse-byoc/control:0.1.0"
+PYTHON_IMAGE = IMAGES[ImageName.CONTROL].reference
 """Any image with a Python would do."""
 
 

@@ -23,6 +23,7 @@ STACK_FILE = "Pulumi.local.yaml"
 @dataclass(frozen=True, kw_only=True)
 class Release:
     commit: str
+    version: str
     edits: Mapping[str, str]
     """Of its stack file."""
 
@@ -32,11 +33,13 @@ RELEASES = (
     # below the server's own thresholds. So a deployment that exists has larger ones.
     Release(
         commit="f55375277565aa88d1c74fb49a9973c0ac2097bb",
+        version="0.1.0",
         edits={"memoryGib: 8": "memoryGib: 32", "m7g.2xlarge": "m7g.8xlarge"},
     ),
     # Without Tailscale, whose local server that release would have to build.
     Release(
         commit="f2fb81a8de1866f3163d6cdc0d7de1fd10436ea7",
+        version="0.1.0",
         edits={"tailscale:\n    enabled: true": "tailscale:\n    enabled: false"},
     ),
 )
@@ -52,6 +55,7 @@ def released(release: Release, folder: Path) -> Checkout:
         archive = git("archive", commit)
     assert archive.returncode == 0, f"commit {commit} is needed: {archive.stderr!r}"
     subprocess.run(["tar", "-x", "-C", str(folder)], input=archive.stdout, check=True)
+    assert f'\nversion = "{release.version}"' in (folder / "pyproject.toml").read_text()
     env = shell_env()
     env.pop("PYTHON", None)  # its kubelet does not run on conda's Python
     checkout = Checkout(folder=folder, env=env)

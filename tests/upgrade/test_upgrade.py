@@ -4,21 +4,18 @@ from __future__ import annotations
 
 import shutil
 from collections.abc import Iterator
-from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
-from lightkube import ApiError
-from lightkube.resources.core_v1 import Pod
 
 from control.contract.scaling_schema import DAYS
 from local.environment import turn_off_debug_log
 from tests.stack.checkout import Checkout, clone
 from tests.stack.deployed import processes_below
 from tests.stack.load import SERVICES, every_row_is_there_once, steady_load
-from tests.stack.operating import SYSTEM, controllers, edit_service, edit_warehouse, rids, settle
+from tests.stack.operating import controllers, edit_service, edit_warehouse, rids, settle
 from tests.stack.sql import connect, service_address
 from tests.stack.traffic import Traffic
 from tests.upgrade.holdings import ANSWERS, answers, cloud, create, objects
@@ -95,7 +92,6 @@ def upgraded(old: Deployed, present: Checkout) -> Upgraded:
     with steady_load(present, "upgrade") as load:
         wait_for(lambda: load.queries > 20, within_s=60, what="clients at work")
         present.byoc("up", "--stack", "local", "--yes").ok()
-        restart_controller(present, old.controllers)
         wait_for(
             lambda: successor(present, old.controllers), within_s=120, what="today's controller"
         )
@@ -116,14 +112,6 @@ def all_begun(stack: Checkout, waiting: set[str]) -> bool:
     """Opens the window at each look, because the test may run just as one ends."""
     set_window(stack, datetime.now(UTC))
     return all(rids(stack, name) - waiting for name in SERVICES)
-
-
-def restart_controller(stack: Checkout, before: list[str]) -> None:
-    """A published release has another image. Locally the image keeps its name, so `byoc up` may
-    leave the pod as it is."""
-    for name in before:
-        with suppress(ApiError):  # already replaced
-            stack.kube().delete(Pod, name, namespace=SYSTEM)
 
 
 def successor(stack: Checkout, before: list[str]) -> bool:

@@ -64,6 +64,7 @@ def unguard(
     nothing else."""
     deployment = lifecycle.open_checked(project, stack, environment)
     if buckets := kept(deployment.state().get("resources") or ()):
+        deployment.set_variable(OPERATION, "unguard")
         lifecycle.up(deployment, Options(target=sorted(buckets)), listener)
 
 

@@ -41,7 +41,8 @@ def new_stack_file(configuration: Document, defaults: Document, form: StackForm)
 
 
 def changed_stack_file(text: str, changes: Changes, defaults: Document, form: StackForm) -> str:
-    """The same text if nothing differs."""
+    """The same text if nothing differs. Images follow the defaults, because each release of the
+    control plane needs its own."""
     document = yaml.safe_load(text)
     config = document["config"]
     before = copy.deepcopy(config)
@@ -50,8 +51,16 @@ def changed_stack_file(text: str, changes: Changes, defaults: Document, form: St
     if changes.deletes_data:
         storage = config.get(f"{NAMESPACE}storage") or {}
         config[f"{NAMESPACE}storage"] = {**storage, "removal": "disposable"}
+    values = {
+        "region": config[f"{NAMESPACE}region"],
+        "account": config[f"{NAMESPACE}{form.account}"],
+    }
+    images = (defaults.get("platform") or {}).get("images")
+    if images and changes != Changes():  # else no run would follow
+        platform = config.get(f"{NAMESPACE}platform") or {}
+        config[f"{NAMESPACE}platform"] = merged(platform, {"images": filled(images, values)})
     endpoints = config.get(f"{NAMESPACE}endpoints") or {}
-    own = filled(form.own_clients, {"account": config[f"{NAMESPACE}{form.account}"]})
+    own = filled(form.own_clients, values)
     usual = defaults.get("endpoints") or {}
     endpoints |= switched(changes, endpoints, usual)
     if changes.private_link is False:

@@ -9,6 +9,7 @@ from components.aws.cloud import storage_class
 from components.errors import ConfigError
 from components.kubernetes.names import PERMANENT, Namespace, Priority
 from components.kubernetes.platform import Platform
+from components.kubernetes.release import VERSION
 from control.clouds.aws.servers import s3_servers
 from control.contract.crds import crd_documents
 from control.contract.model import Deployment as ControllerDeployment
@@ -112,7 +113,7 @@ def test_the_controller_learns_of_its_deployment():
         monitoring_bucket="acme-monitoring",
         image_server="clickhouse/clickhouse-server:26.9",
         image_keeper="clickhouse/clickhouse-keeper:26.9",
-        image_control="clickhouse-byoc/control:0.1.0",
+        image_control=f"clickhouse-byoc/control:{VERSION}",
         tde_key_arn="arn:aws:kms:eu-west-1:111111111111:key/tde",
         tde_role_arn="arn:aws:iam::111111111111:role/acme-eu-west-1-tde-delegate",
         server_service_account="clickhouse-server",

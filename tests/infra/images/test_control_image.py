@@ -7,7 +7,6 @@ import re
 import shlex
 import tarfile
 from collections.abc import Iterator
-from importlib.metadata import version
 from pathlib import Path
 from typing import Any
 
@@ -124,10 +123,6 @@ def test_the_dockerfile_makes_the_same_image() -> None:
 def test_each_cloud_has_an_image_with_its_own_sdk(cloud: str, sdk: str) -> None:
     names = {line.partition("==")[0] for line in LOCKS[cloud].read_text().splitlines()}
     assert names & {"boto3", "google-cloud-storage"} == {sdk}
-
-
-def test_the_dockerfile_has_the_version_of_the_package() -> None:
-    assert f"ARG VERSION={version('clickhouse-byoc')}\n" in DOCKERFILE.read_text()
 
 
 def test_the_base_is_pinned_by_digest() -> None:

@@ -10,8 +10,10 @@ import pytest
 import yaml
 
 from components.kubernetes.names import ImageName
+from components.kubernetes.release import VERSION
 from control.operations.deployments.account_check import CheckResult, Outcome
 from infra.config import parse as configured
+from infra.images.control_image import settings
 from infra.images.copying import copy
 from infra.images.image import Settings, write_image
 from infra.images.layout import Layout
@@ -96,7 +98,7 @@ def test_google_cloud_has_an_image_of_its_own(tmp_path: Path) -> None:
 
 
 def test_up_is_not_refused_with_an_image_of_the_accounts_own(tmp_path: Path) -> None:
-    document = {**GOOD, "platform": {"images": {"control": "registry.example/control:0.1.0"}}}
+    document = {**GOOD, "platform": {"images": {"control": f"registry.example/control:{VERSION}"}}}
     assert problem_before_up(stack_file(tmp_path, document), os.environ) is None
 
 
@@ -106,3 +108,16 @@ def test_up_is_not_refused_where_nodes_pull_nothing(
     assert problem_before_up(stack_file(tmp_path, ONBOARDING), os.environ) is None
     monkeypatch.setenv("AWS_ENDPOINT_URL", "http://127.4.0.1:4566")
     assert problem_before_up(stack_file(tmp_path, GOOD), os.environ) is None
+
+
+@pytest.mark.parametrize(("release", "is_refused"), [("0.1.0", True), (VERSION, False)])
+def test_the_label_tells_the_release_of_an_image_with_another_tag(
+    folder: Path, tmp_path: Path, address: str, release: str, is_refused: bool
+) -> None:
+    write_image(folder, tmp_path / "layout", name="some:1", settings=settings(release))
+    where = parse(f"{address}/of-{release}/control:mine")
+    copy(Layout(tmp_path / "layout"), "some:1", Repository(where), "mine", ["amd64"])
+    document = {**with_images(str(where)), "cluster": X86}
+    said = problem_before_up(stack_file(tmp_path, document), os.environ)
+    assert ("is the image of release 0.1.0" in (said or "")) == is_refused
+    assert (looked_at(document)["control"].outcome is Outcome.PROBLEM) == is_refused

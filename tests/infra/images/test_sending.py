@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import subprocess
 from pathlib import Path
 from typing import Any
 
@@ -12,6 +13,7 @@ from typer.testing import CliRunner
 
 from components.kubernetes.images import IMAGES
 from components.kubernetes.names import ImageName
+from infra.config import load_file
 from infra.config import parse as configured
 from infra.images.command import app
 from infra.images.control_image import NAME
@@ -23,6 +25,8 @@ from infra.images.manifest import INDEX, manifest_of
 from infra.images.reference import parse
 from infra.images.registry import Repository
 from tests.infra.config.documents import GOOD
+from tests.infra.config.gcp_documents import GOOD_GCP
+from tests.programs import program
 
 ENDPOINTS = {"domain": "db.example.com", "tlsSecret": "ingress"}
 
@@ -119,3 +123,42 @@ def test_mirror_wants_an_image_of_the_programs_first(address: str, tmp_path: Pat
     done = CliRunner().invoke(app, ["mirror", address, "--stack", stack_file(tmp_path, {})])
     assert done.exit_code == 1
     assert "byoc image push REGISTRY" in done.stderr
+
+
+def test_push_writes_the_reference_and_keeps_the_rest_of_the_stack_file(
+    built: Path, address: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("PATH", str(Path(program("pulumi")).parent), prepend=":")
+    monkeypatch.setenv("PULUMI_HOME", str(tmp_path / "home"))
+    monkeypatch.setenv("PULUMI_BACKEND_URL", f"file://{tmp_path}")
+    monkeypatch.setenv("PULUMI_CONFIG_PASSPHRASE", "only for tests")
+    monkeypatch.setenv("PULUMI_SKIP_UPDATE_CHECK", "true")
+    (tmp_path / "Pulumi.yaml").write_text("name: clickhouse-byoc\nruntime: python\n")
+    file = tmp_path / "Pulumi.acme.yaml"
+    own = {key: value for key, value in GOOD.items() if key != "platform"}
+    file.write_text(
+        yaml.safe_dump({"config": {f"byoc:{key}": value for key, value in own.items()}})
+        + "  # our mirror\n  byoc:platform:\n    images: {haproxy: mine.example/haproxy:3}\n"
+        + '    releases: {"26.10": 2026-10-28}\n'
+    )
+    expected = load_file(file).model_dump()
+    push = ["push", f"{address}/written", "--layout", str(built), "--stack", "acme", "--write"]
+
+    without_stack = CliRunner().invoke(app, push)
+    assert without_stack.exit_code == 1
+    assert "cannot write Pulumi.acme.yaml" in without_stack.stderr
+
+    subprocess.run(["pulumi", "stack", "init", "acme"], check=True)
+    expected["platform"]["images"] |= printed(*push)
+    assert load_file(file).model_dump() == expected
+    assert "# our mirror" in file.read_text()
+
+
+def test_the_image_of_another_cloud_is_not_written(built: Path, tmp_path: Path) -> None:
+    file = tmp_path / "Pulumi.acme.yaml"
+    file.write_text(yaml.safe_dump({"config": {f"byoc:{k}": v for k, v in GOOD_GCP.items()}}))
+    push = ["push", "127.0.0.1:1", "--layout", str(built), "--stack", str(file), "--write"]
+    done = CliRunner().invoke(app, push)
+    assert done.exit_code == 2
+    assert "control-gcp" in done.stderr

@@ -14,11 +14,14 @@ from infra.images import server_contents
 from infra.images.control_image import build
 from infra.images.layout import Layout
 from infra.images.manifest import ImageError
-from infra.images.server_contents import CLI, HOSTS, PLUGINS, plugin_file
-from infra.images.server_image import NAME, SERVER, own_architecture
+from infra.images.server_contents import PLUGINS, plugin_file
+from infra.images.server_image import NAME, SERVER, own_architecture, settings
 from tests.infra.images.test_control_image import base
+from tests.programs import program
 
 ROOT = Path(__file__).parents[3]
+OFFICIAL = ("pulumi", "pulumi-language-python", "pulumi-language-python-exec")
+"""What Pulumi's official release has for Python, since 3.221."""
 FEW = (
     *("annotated-doc", "typer", "click", "shellingham", "typing-extensions", "rich"),
     *("markdown-it-py", "mdurl", "pygments"),
@@ -30,7 +33,7 @@ def pulumi(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Its programs, installed."""
     monkeypatch.setenv("PULUMI_HOME", str(tmp_path / "home"))
     monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=":")
-    files = [tmp_path / "bin" / name for name in (CLI, *HOSTS)]
+    files = [tmp_path / "bin" / name for name in OFFICIAL]
     files += [plugin_file(name, version(sdk)) for name, sdk in PLUGINS.items()]
     for file in files:
         file.parent.mkdir(parents=True, exist_ok=True)
@@ -70,7 +73,7 @@ def test_it_runs_the_product_and_has_pulumi(pulumi: Path, short_lock: None) -> N
     with tarfile.open(layout.blob(layer)) as tar:
         tar.extractall(pulumi / "root", filter="data")
     programs = {file.name for file in (pulumi / "root" / "opt" / "byoc" / "bin").iterdir()}
-    assert programs == {"byoc", CLI, *HOSTS, *(f"pulumi-resource-{name}" for name in PLUGINS)}
+    assert programs == {"byoc", *OFFICIAL, *(f"pulumi-resource-{name}" for name in PLUGINS)}
     assert not (pulumi / "root" / "app" / "local").exists()
     done = subprocess.run(
         [sys.executable, "-I", "-c", START, str(pulumi / "root" / "app"), "--version"],
@@ -100,3 +103,26 @@ def test_another_processor_is_refused(tmp_path: Path) -> None:
     other = "arm64" if own_architecture() == "amd64" else "amd64"
     with pytest.raises(ImageError, match="must be built on such a machine"):
         server_contents.fill(tmp_path, other, "3.11")
+
+
+def test_pulumi_locks_a_stack_as_the_user_of_the_image(tmp_path: Path) -> None:
+    """The base image has no name for that user."""
+    image = settings("1.2.3")
+    user, group = image.user.split(":")
+    (tmp_path / "Pulumi.yaml").write_text("name: some\nruntime: python\n")
+    env = {name: value.replace("/data", str(tmp_path)) for name, value in image.env.items()}
+    env |= {
+        "PULUMI_BACKEND_URL": f"file://{tmp_path}",
+        "PULUMI_CONFIG_PASSPHRASE": "only for tests",
+        "PULUMI_SKIP_UPDATE_CHECK": "true",
+    }
+    container = [program("bwrap"), "--dev-bind", "/", "/", "--unshare-user"]
+    done = subprocess.run(
+        [*container, "--uid", user, "--gid", group, program("pulumi"), "stack", "init", "acme"],
+        cwd=tmp_path,
+        env=env,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stderr

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import signal
 import sys
+from importlib.metadata import version
 from pathlib import Path
 
 import pytest
@@ -124,5 +125,5 @@ def test_interrupt_ends_the_program(project: Project) -> None:
 def test_about_lists_the_projects_dependencies(project: Project) -> None:
     project.write("")
     text = project.run("about").check()
-    assert "clickhouse-byoc  0.1.0" in text
+    assert f"clickhouse-byoc  {version('clickhouse-byoc')}" in text
     assert "3.11" in text

@@ -3,6 +3,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from components.kubernetes.release import VERSION
 from control.operations.deployments import program
 from control.server.provisioning.infrastructures import facts_of
 from control.server.provisioning.stack_file import (
@@ -12,6 +13,9 @@ from control.server.provisioning.stack_file import (
     new_stack_file,
     with_engine_keys,
 )
+from infra.aws.preflight.cluster import reach_in_doubt
+from infra.config import load_file
+from infra.preflight.images import problem_before_up
 
 REQUEST = {
     "name": "clickhouse",
@@ -90,3 +94,27 @@ def test_the_key_of_a_stack_survives_changes() -> None:
     changed = changed_stack_file(kept, Changes(tags={}), OPERATOR, FORM)
     assert yaml.safe_load(changed)["encryptionsalt"] == "v1:abc"
     assert with_engine_keys(kept, kept) == kept
+
+
+def test_a_change_brings_the_images_of_todays_settings() -> None:
+    def naming(image: str) -> dict[str, dict[str, dict[str, str]]]:
+        return {"platform": {"images": {"control": image}}}
+
+    old = new_stack_file(REQUEST, merged(DEFAULTS, naming("own/control:0.1.0")), FORM)
+    today = naming("{region}.example/control:0.2.0")
+    new = changed_stack_file(old, Changes(tags=REQUEST["tags"]), today, FORM)
+    assert new == old.replace("own/control:0.1.0", "eu-central-1.example/control:0.2.0")
+    assert changed_stack_file(old, Changes(), today, FORM) == old
+
+
+def test_the_documented_settings_leave_nothing_that_up_refuses(tmp_path: Path) -> None:
+    page = (Path(__file__).parents[4] / "docs" / "provisioning.md").read_text()
+    aws, gcp = (yaml.safe_load(part.partition("```")[0]) for part in page.split("```yaml")[1:])
+    file = tmp_path / "Pulumi.new.yaml"
+    defaults = merged(DEFAULTS, aws["provisioning"]["defaults"])
+    request = {**REQUEST, "access": {"externalId": "agreed-with-acme"}}
+    file.write_text(new_stack_file(request, defaults, FORM))
+    assert not reach_in_doubt(load_file(file), {})
+    assert problem_before_up(file, {}) is None
+    google = gcp["provisioning"]["cloudDefaults"]["gcp"]["platform"]["images"]["control"]
+    assert f"/control-gcp:{VERSION}" in google
