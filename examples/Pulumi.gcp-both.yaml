@@ -13,7 +13,7 @@ config:
   byoc:cluster:
     releaseChannel: stable
     maintenanceWindow:
-      weekdays: [Sun]
+      weekdays: [Sat, Sun]
       startHourUtc: 14
     nodePools:
       - name: system

@@ -12,6 +12,7 @@ config:
     podsCidr: 10.64.16.0/20
     servicesCidr: 10.64.32.0/20
   byoc:cluster:
+    apiAcceptsKubernetesTokens: true # for kubectl during an access request
     nodePools:
       - name: system
         purpose: system

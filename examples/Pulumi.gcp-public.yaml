@@ -21,7 +21,7 @@ config:
   byoc:cluster:
     releaseChannel: stable
     maintenanceWindow:
-      weekdays: [Sun]
+      weekdays: [Sat, Sun]
       startHourUtc: 4
       hours: 8
     maintenanceExclusions:

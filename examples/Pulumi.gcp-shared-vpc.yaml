@@ -1,5 +1,5 @@
-# A shared VPC of another project, with your own keys and certificate. Its owner must give Google's
-# agent for GKE the role roles/container.hostServiceAgentUser in the host project.
+# A shared VPC of another project, with your own keys and certificate. `byoc preflight` prints the
+# roles that its owner must grant in the host project, also those for the load balancers' firewall rules.
 config:
   byoc:cloud: gcp
   byoc:name: gcp-shared

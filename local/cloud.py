@@ -56,7 +56,7 @@ from local.servers import (
     Server,
     ensure_started,
     wait_until_healthy,
-    write_token_review_kubeconfig,
+    write_webhook_kubeconfigs,
 )
 from local.stack import ensure_stack
 
@@ -190,7 +190,7 @@ def prepare_files(instance: Instance, programs: Programs, env: Mapping[str, str]
             service_address=f"127.{instance.block}.32.1",
             kubelet_names=instance.kubelet_names,
         )
-    write_token_review_kubeconfig(instance)
+    write_webhook_kubeconfigs(instance)
     ensure_secret(instance.administrator_password_file)
     write_welcome(instance)
     for file in KEY_FILES.values():

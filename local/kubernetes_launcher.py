@@ -71,6 +71,7 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
     add("--secure-port", type=int, default=6443, help="port of the API server")
     add("--service-cidr", default="10.96.0.0/16", help="addresses of Services")
     add("--authentication-webhook-config", type=path, help="kubeconfig of a TokenReview webhook")
+    add("--authorization-webhook-config", type=path, help="kubeconfig of an authorization webhook")
     add("--genuine-nodes", action="store_true", help="pods have addresses outside of loopback")
     return parser.parse_args(words)
 
@@ -115,10 +116,18 @@ def api_server_argv(options: argparse.Namespace) -> list[str]:
         "--shutdown-delay-duration=0s",
         "--shutdown-send-retry-after=true",
     ]
-    if options.genuine_nodes:
-        argv += ["--authorization-mode=Node,RBAC"]
-    else:  # everything has loopback addresses, which endpoints may not have
-        argv += ["--authorization-mode=RBAC", "--endpoint-reconciler-type=none"]
+    modes = "Node,RBAC" if options.genuine_nodes else "RBAC"
+    if not options.genuine_nodes:  # everything has loopback addresses, which endpoints may not have
+        argv += ["--endpoint-reconciler-type=none"]
+    if webhook := options.authorization_webhook_config:
+        modes += ",Webhook"
+        argv += [
+            f"--authorization-webhook-config-file={webhook}",
+            "--authorization-webhook-cache-authorized-ttl=10s",
+            "--authorization-webhook-cache-unauthorized-ttl=10s",
+            "--authorization-webhook-version=v1",
+        ]
+    argv += [f"--authorization-mode={modes}"]
     if webhook := options.authentication_webhook_config:
         argv += [
             f"--authentication-token-webhook-config-file={webhook}",

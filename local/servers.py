@@ -57,7 +57,10 @@ def kubernetes_argv(instance: Instance) -> list[str]:
         f"--bind-address={instance.kubernetes_address}",
         f"--pki-dir={instance.pki_dir}",
         f"--service-cidr={instance.service_cidr}",
-        f"--authentication-webhook-config={instance.pki_dir / 'token-review.kubeconfig'}",
+        *(
+            f"--{kind}-webhook-config={instance.pki_dir / f'{review}.kubeconfig'}"
+            for kind, review in WEBHOOKS[instance.cloud].items()
+        ),
     ]
 
 
@@ -156,6 +159,10 @@ GCP = Server(
 )
 CLOUDS = {Cloud.AWS: AWS, Cloud.GCP: GCP}
 TOKEN_REVIEWS = {Cloud.AWS: "eks", Cloud.GCP: "gke"}
+WEBHOOKS = {
+    Cloud.AWS: {"authentication": "token-review"},
+    Cloud.GCP: {"authentication": "token-review", "authorization": "access-review"},
+}
 KUBERNETES = Server(
     name="kubernetes",
     argv=kubernetes_argv,
@@ -249,13 +256,18 @@ def server_env(env: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def write_token_review_kubeconfig(instance: Instance) -> None:
-    """Tell the API server where the tokens of the cloud's identities are checked."""
+def write_webhook_kubeconfigs(instance: Instance) -> None:
+    """Tell the API server where the cloud checks tokens and permissions of its identities."""
+    for review in WEBHOOKS[instance.cloud].values():
+        write_webhook_kubeconfig(instance, review)
+
+
+def write_webhook_kubeconfig(instance: Instance, review: str) -> None:
     service = TOKEN_REVIEWS[instance.cloud]
     address, port = CLOUDS[instance.cloud].address(instance)
-    url = f"http://{address}:{port}/local/{service}/token-review"
+    url = f"http://{address}:{port}/local/{service}/{review}"
     write_atomically(
-        instance.pki_dir / "token-review.kubeconfig",
+        instance.pki_dir / f"{review}.kubeconfig",
         "apiVersion: v1\nkind: Config\n"
         f"clusters: [{{name: {service}, cluster: {{server: '{url}'}}}}]\n"
         "users: [{name: apiserver, user: {}}]\n"

@@ -12,6 +12,8 @@ from permissions.gcp.names import Scope
 from permissions.names import BucketPurpose
 
 DAY_S = 24 * 60 * 60
+DELETE_NONCURRENT = {"action": {"type": "Delete"}, "condition": {"days_since_noncurrent_time": 1}}
+"""Cloud Storage waits with this until the lock of a version has ended."""
 
 
 class Removal(StrEnum):
@@ -58,9 +60,12 @@ class Bucket(pulumi.ComponentResource):
         self, name: str, args: BucketArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("byoc:gcp:Bucket", name, None, opts)
-        lock = None
+        lock, versioning, rules = None, None, lifecycle_rules(args.lifecycle)
         if args.lock_days is not None:
             lock = {"retention_period": str(args.lock_days * DAY_S), "is_locked": True}
+            # Every backup deletes its lock file. Only with versioning does a retention policy
+            # allow that: the object becomes a noncurrent version, which stays locked.
+            versioning, rules = {"enabled": True}, [*rules, DELETE_NONCURRENT]
         bucket = storage.Bucket(
             name,
             name=args.scope.bucket_name(args.purpose, args.warehouse),
@@ -73,7 +78,8 @@ class Bucket(pulumi.ComponentResource):
             encryption={"default_kms_key_name": args.key_name},
             soft_delete_policy={"retention_duration_seconds": args.soft_delete_days * DAY_S},
             retention_policy=lock,
-            lifecycle_rules=lifecycle_rules(args.lifecycle),
+            versioning=versioning,
+            lifecycle_rules=rules,
             labels=args.labels.common(),
             opts=pulumi.ResourceOptions(parent=self, protect=args.guarded),
         )

@@ -33,6 +33,8 @@ class ClusterArgs:
     secrets_key: pulumi.Input[str]
     volumes_key: pulumi.Input[str]
     deletion_protection: bool = True
+    accepts_kubernetes_tokens: bool = False
+    """Whether tokens of Kubernetes service accounts work from outside, without IAM."""
     service_account: str | None = None
     """The account that accesses the cluster, if it is not the caller's own."""
     after: tuple[pulumi.Resource, ...] = ()
@@ -72,6 +74,7 @@ class Cluster(pulumi.ComponentResource):
 
     def _create_cluster(self) -> container.Cluster:
         args, scope = self._args, self._args.scope
+        tokens = {"enable_k8s_tokens_via_dns": True} if args.accepts_kubernetes_tokens else {}
         return container.Cluster(
             self._name,
             name=scope.cluster_name,
@@ -102,7 +105,7 @@ class Cluster(pulumi.ComponentResource):
             enable_l4_ilb_subsetting=True,
             private_cluster_config={"enable_private_nodes": True},
             control_plane_endpoints_config={
-                "dns_endpoint_config": {"allow_external_traffic": True},
+                "dns_endpoint_config": {"allow_external_traffic": True, **tokens},
                 "ip_endpoints_config": {"enabled": False},
             },
             workload_identity_config={"workload_pool": scope.workload_pool},

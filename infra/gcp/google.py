@@ -4,6 +4,7 @@ Google's libraries read them from the environment of the process, which may serv
 """
 
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -27,6 +28,8 @@ ENDPOINTS = {
 }
 """By service: its name in GOOGLE_..._CUSTOM_ENDPOINT, which the Pulumi provider reads too."""
 USER_FILE = "application_default_credentials.json"
+MACHINE_NAME = Path("/sys/class/dmi/id/product_name")
+BUSY = (429, 500, 502, 503, 504)
 LOG_IN = (
     "log in with `gcloud auth application-default login`, or set GOOGLE_APPLICATION_CREDENTIALS"
 )
@@ -84,25 +87,48 @@ class Google:
 def google_in(environment: Environment, service_account: str | None = None) -> Google:
     """With the environment's credentials, or those of a service account that it impersonates."""
     try:
-        from google.auth.transport.requests import AuthorizedSession
         from google.oauth2.credentials import Credentials
     except ImportError as error:
         raise GoogleError(f"{error}; install clickhouse-byoc with the extra gcp") from error
-    own = Google(AuthorizedSession(credentials_in(environment)), environment)
+    own = Google(session_of(credentials_in(environment)), environment)
     if service_account is None:
         return own
     path = f"projects/-/serviceAccounts/{service_account}:generateAccessToken"
     token = own.post("iamcredentials", path, {"scope": SCOPES})["accessToken"]
-    return Google(AuthorizedSession(Credentials(token)), environment)
+    return Google(session_of(Credentials(token)), environment)
+
+
+def session_of(credentials: Any) -> Any:
+    """Repeats calls while a service is busy. All calls here may be repeated."""
+    from google.auth.transport.requests import AuthorizedSession
+    from requests.adapters import HTTPAdapter, Retry
+
+    retry = Retry(
+        total=3,
+        connect=0,
+        read=0,
+        status_forcelist=BUSY,
+        allowed_methods=None,
+        backoff_factor=0.3,
+        raise_on_status=False,
+    )
+    session = AuthorizedSession(credentials)
+    for scheme in ("https://", "http://"):
+        session.mount(scheme, HTTPAdapter(max_retries=retry))
+    return session
 
 
 def credentials_in(environment: Environment) -> Any:
-    if token := environment.get("GOOGLE_OAUTH_ACCESS_TOKEN"):
-        from google.oauth2.credentials import Credentials
+    """From the same sources, in the same order, as the Pulumi provider."""
+    from google.oauth2.credentials import Credentials
 
+    if token := environment.get("GOOGLE_OAUTH_ACCESS_TOKEN"):
         return Credentials(token)
     file = credentials_file(environment)
     if not file.is_file():
+        is_named = bool(environment.get("GOOGLE_APPLICATION_CREDENTIALS"))
+        if not is_named and (host := metadata_host(environment)):
+            return Credentials(machine_token(host))
         raise GoogleError(f"there are no credentials; {LOG_IN}")
     from google.auth import load_credentials_from_file
     from google.auth.exceptions import GoogleAuthError
@@ -111,6 +137,33 @@ def credentials_in(environment: Environment) -> Any:
         return load_credentials_from_file(str(file), scopes=SCOPES)[0]
     except GoogleAuthError as error:
         raise GoogleError(str(error)) from error
+
+
+def metadata_host(environment: Environment) -> str | None:
+    """None outside Google Cloud, where a request would only wait for its timeout."""
+    if environment.get("NO_GCE_CHECK", "").lower() == "true":
+        return None
+    if host := environment.get("GCE_METADATA_HOST"):
+        return host
+    with suppress(OSError):
+        if MACHINE_NAME.read_text().startswith("Google"):
+            return "metadata.google.internal"
+    return None
+
+
+def machine_token(host: str) -> str:
+    """Of the VM's service account, or of the pod's in GKE."""
+    import requests
+
+    url = f"http://{host}/computeMetadata/v1/instance/service-accounts/default/token"
+    try:
+        with requests.Session() as session:
+            session.trust_env = False  # never through a proxy
+            answer = session.get(url, headers={"Metadata-Flavor": "Google"}, timeout=TIMEOUT_S)
+        answer.raise_for_status()
+        return str(answer.json()["access_token"])
+    except (requests.RequestException, KeyError) as error:
+        raise GoogleError(f"the metadata server gave no token ({error}); {LOG_IN}") from error
 
 
 def credentials_file(environment: Environment) -> Path:

@@ -254,6 +254,7 @@ def create_cluster(
             secrets_key=encryption.key_names[KeyPurpose.SECRETS],
             volumes_key=encryption.key_names[KeyPurpose.VOLUMES],
             deletion_protection=cluster.deletion_protection,
+            accepts_kubernetes_tokens=cluster.api_accepts_kubernetes_tokens,
             service_account=config.access.service_account,
             after=network.egress,
         ),

@@ -3,6 +3,7 @@
 from components.gcp.labels import Labels
 from infra.config.gcp.access import AccountsMadeBy
 from infra.config.gcp.stack import GcpStackConfig
+from infra.gcp.registries import registry_projects
 from permissions.gcp.ci import CiAccount
 from permissions.gcp.deployment import Needs
 from permissions.gcp.names import Scope
@@ -27,6 +28,7 @@ def features(config: GcpStackConfig) -> frozenset[Needs]:
         Needs.DNS: makes_certificate(config),
         Needs.LONG_TERM_METRICS: config.monitoring.enabled and config.monitoring.long_term,
         Needs.DATA_KEYS: config.encryption.tde,
+        Needs.REGISTRY: config.project in registry_projects(config),
     }
     return frozenset(feature for feature, present in chosen.items() if present)
 

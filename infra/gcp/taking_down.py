@@ -7,14 +7,14 @@ from permissions.phases import Phase
 
 
 def taking_down(config: GcpStackConfig) -> GcpStackConfig:
-    """The same deployment, with the account for deleting it, if onboarding created one. Google
-    Cloud would refuse to delete a protected cluster only after everything in it is gone."""
+    """The same deployment, with the account for deleting it, if onboarding created one. The
+    provider would refuse to delete a protected cluster only after everything in it is gone."""
     if not config.cluster.deletion_protection:
         return with_account(config)
     problem = Problem(
         field="byoc:cluster.deletionProtection",
         held="true",
-        wrong="makes Google Cloud refuse to delete the cluster",
+        wrong="makes Pulumi refuse to delete the cluster",
         right="Set it to false and run `byoc up` first",
     )
     raise ConfigError(config.name, (problem,))

@@ -11,6 +11,7 @@ from aiohttp import web
 
 from local.gcp.call import Answer, Request
 from local.gcp.cloud import Cloud
+from local.gcp.container.access_review import access_review
 from local.gcp.container.token_review import token_review
 
 log = logging.getLogger(__name__)
@@ -28,6 +29,7 @@ def make_application(cloud: Cloud) -> web.Application:
     application.router.add_get("/local/enforcement", pages.enforcement)
     application.router.add_put("/local/enforcement", pages.enforcement)
     application.router.add_post("/local/gke/token-review", pages.token_review)
+    application.router.add_post("/local/gke/access-review", pages.access_review)
     application.router.add_route("*", "/{path:.*}", pages.call)
     return application
 
@@ -56,6 +58,9 @@ class Pages:
 
     async def token_review(self, request: web.Request) -> web.Response:
         return web.json_response(token_review(self.cloud.store, await request.json()))
+
+    async def access_review(self, request: web.Request) -> web.Response:
+        return web.json_response(access_review(self.cloud.store, await request.json()))
 
     async def call(self, web_request: web.Request) -> web.Response:
         request = Request(

@@ -26,6 +26,8 @@ class GkeSettings:
 class Settings:
     project: str = DEFAULT_PROJECT
     operations_take: timedelta = timedelta()
+    member_domains: tuple[str, ...] | None = None
+    """The organization policy iam.allowedPolicyMemberDomains, if it is enforced."""
     gke: GkeSettings = field(default_factory=GkeSettings)
 
 

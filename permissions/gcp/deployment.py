@@ -1,17 +1,18 @@
 """Service accounts of a deployment: who uses each one, and the roles that it gets."""
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
 from permissions.names import BucketPurpose
 
 
 class Needs(StrEnum):
-    """The feature that requires an account."""
+    """The feature that requires an account or a role."""
 
     DNS = "dns"
     LONG_TERM_METRICS = "long-term-metrics"
     DATA_KEYS = "data-keys"
+    REGISTRY = "registry"
 
 
 class IdentityKind(StrEnum):
@@ -48,6 +49,8 @@ class DeploymentAccount:
 
 
 NODE_ROLE = "roles/container.defaultNodeServiceAccount"
+REGISTRY_ROLE = "roles/artifactregistry.reader"
+"""Lets nodes pull images from the project's repositories."""
 USE_ROLE = "roles/iam.serviceAccountUser"
 """Lets an account create nodes that run as a service account."""
 DNS_ROLE = "roles/dns.admin"
@@ -64,7 +67,9 @@ OPENER = "tde"
 CONTROLLER, NODE, SERVER = "controller", "node", "server"
 
 DEPLOYMENT_ACCOUNTS = (
-    DeploymentAccount(suffix=NODE, purpose="logs and metrics of nodes", project_roles=(NODE_ROLE,)),
+    DeploymentAccount(
+        suffix=NODE, purpose="logs and metrics of nodes", project_roles=(NODE_ROLE, REGISTRY_ROLE)
+    ),
     DeploymentAccount(
         suffix=SERVER,
         purpose="data and backups of ClickHouse",
@@ -98,8 +103,11 @@ DEPLOYMENT_ACCOUNTS = (
 
 
 def needed_accounts(features: frozenset[Needs]) -> tuple[DeploymentAccount, ...]:
+    unused = () if Needs.REGISTRY in features else (REGISTRY_ROLE,)
     return tuple(
-        each for each in DEPLOYMENT_ACCOUNTS if each.needs is None or each.needs in features
+        replace(each, project_roles=tuple(r for r in each.project_roles if r not in unused))
+        for each in DEPLOYMENT_ACCOUNTS
+        if each.needs is None or each.needs in features
     )
 
 

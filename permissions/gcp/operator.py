@@ -6,7 +6,6 @@ from permissions.phases import (
     CHANGE,
     CHANGE_AND_TAKE_DOWN,
     SET_UP,
-    SET_UP_AND_TAKE_DOWN,
     TAKE_DOWN,
 )
 
@@ -127,7 +126,7 @@ ACCOUNTS = (
         "resourcemanager.projects: setIamPolicy",
         component="accounts",
         feature=Feature.IAM_WRITE,
-        phases=SET_UP_AND_TAKE_DOWN,
+        phases=CHANGE_AND_TAKE_DOWN,  # nodes get access to a registry when its images are used
         limit=Limit.PROJECT_ROLES,
     ),
 )

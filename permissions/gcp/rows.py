@@ -11,6 +11,7 @@ from permissions.gcp.deployment import (
     IDENTITY_ROLE,
     KEY_ROLE,
     NODE_ROLE,
+    REGISTRY_ROLE,
 )
 from permissions.phases import ALWAYS, Phase
 
@@ -39,7 +40,7 @@ class Limit(StrEnum):
 
 
 GRANTABLE: dict[Limit, tuple[str, ...]] = {
-    Limit.PROJECT_ROLES: (NODE_ROLE,),
+    Limit.PROJECT_ROLES: (NODE_ROLE, REGISTRY_ROLE),
     Limit.ACCOUNT_ROLES: (IDENTITY_ROLE,),
     Limit.BUCKET_ROLES: BUCKET_ROLES,
     Limit.KEY_ROLES: (KEY_ROLE, DATA_KEY_OPENER_ROLE, *DATA_KEY_MAKER_ROLES),
@@ -68,7 +69,7 @@ class Grant:
     @property
     def reads(self) -> bool:
         verb = self.permission.rpartition(".")[2]
-        return verb.startswith(("get", "list"))
+        return verb.startswith(("get", "list")) or verb == "connect"
 
 
 def grants(

@@ -42,6 +42,7 @@ CHANGES = {
     "labels.team": "platform",
     "network.flowLogs": "all",
     "network.natAddresses": 2,
+    "platform.images": {"control": "europe-west4-docker.pkg.dev/acme-clickhouse/byoc/control:1.0"},
     "retention.backupDays": 90,
 }
 API_SERVER = "GKE's API server asks for it, not one of Google's APIs."

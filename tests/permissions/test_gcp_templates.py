@@ -8,6 +8,7 @@ import pytest
 
 from infra.config import parse
 from infra.gcp import program, support
+from local.gcp.access.members import NOT_PERMITTED
 from permissions.gcp.onboarding.gcloud_functions import RETRY
 from permissions.gcp.onboarding.terraform_ci import POOL
 from tests.engine import run
@@ -128,6 +129,24 @@ def test_gcloud_is_retried_for_three_minutes(failures: int, succeeds: bool) -> N
     script = f'{late}\nsleep() {{ echo "$1"; }}\n{RETRY}\napply services enable'
     done = subprocess.run(["sh", "-ec", script], capture_output=True, text=True, check=False)
     assert (done.returncode == 0, sum(map(int, done.stdout.split()))) == (succeeds, 180)
+
+
+@pytest.mark.parametrize(
+    ("error", "waited_s", "explained"),
+    [(NOT_PERMITTED, 0, True), ("It does not exist.", 180, False)],
+)
+def test_gcloud_stops_at_once_if_the_organization_refuses_the_operator(
+    error: str, waited_s: int, explained: bool
+) -> None:
+    refusal = f'*" add-iam-policy-binding "*TokenCreator*) echo "{error}" >&2; return 1 ;;'
+    fake = FAKE_GCLOUD.replace("*) printf", f"{refusal}\n*) printf")
+    lines = support.onboarding_template(CONFIG, "gcloud")["commands"]
+    script = "\n".join((fake, 'sleep() { echo "slept $1"; }', *lines))
+    done = subprocess.run(["sh", "-ec", script], capture_output=True, text=True, check=False)
+    assert done.returncode != 0
+    assert error in done.stderr
+    assert sum(map(int, re.findall(r"slept (\d+)", done.stdout))) == waited_s
+    assert ("iam.allowedPolicyMemberDomains" in done.stderr) == explained
 
 
 def test_only_accounts_that_create_nodes_may_act_as_nodes(stack: list[dict]) -> None:

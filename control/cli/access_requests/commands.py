@@ -166,7 +166,11 @@ def credentials(
     stack: StackOption = None,
 ) -> None:
     """Write your access credentials to files that only you can read."""
-    from control.cli.access_requests.credential_files import client_config, write_private
+    from control.cli.access_requests.credential_files import (
+        client_config,
+        kubeconfig_note,
+        write_private,
+    )
     from control.cli.access_requests.tables import time_text
     from control.cli.connection import access_requests_of
 
@@ -175,6 +179,8 @@ def credentials(
         file = kubeconfig or Path(f"{name}.kubeconfig")
         write_private(file, found.kubeconfig)
         print_line(f"kubectl --kubeconfig {file} get pods")
+        if note := kubeconfig_note(found.kubeconfig):
+            say(note)
     if found.sql is not None:
         file = sql or Path(f"{name}.clickhouse.yaml")
         write_private(file, client_config(found.sql))

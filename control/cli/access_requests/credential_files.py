@@ -24,6 +24,13 @@ def write_private(file: Path, text: str) -> None:
         raise CliError(f"Cannot write {file}: {error.strerror}.", "Choose another file.") from error
 
 
+def kubeconfig_note(kubeconfig: str) -> str | None:
+    """A requester cannot read the cluster's settings, and GKE's refusal does not name this one."""
+    if not json.loads(kubeconfig)["clusters"][0]["cluster"]["server"].endswith(".gke.goog"):
+        return None
+    return "GKE accepts this kubeconfig only with byoc:cluster.apiAcceptsKubernetesTokens: true."
+
+
 def client_config(sql: SqlCredentials) -> str:
     """For `clickhouse client --config-file`. JSON is valid YAML."""
     host = sql.tailnet_host or sql.host  # both work inside the cluster

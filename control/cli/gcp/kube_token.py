@@ -63,7 +63,7 @@ def own_credentials() -> Credentials:
         return Given(given)
     from control.clouds.gcp import identity
 
-    return identity.own_credentials()
+    return identity.own_credentials(identity.CLUSTER_SCOPES)
 
 
 def own_token(own: Credentials) -> str:
@@ -75,11 +75,11 @@ def own_token(own: Credentials) -> str:
 
 
 def token_of(service_account: str, own: Credentials) -> str:
-    from control.clouds.gcp.identity import ACTING_FOR, SCOPE
+    from control.clouds.gcp.identity import ACTING_FOR, CLUSTER_SCOPES
     from control.clouds.gcp.rest import Api
 
     path = f"projects/-/serviceAccounts/{service_account}:generateAccessToken"
     answer = Api("iamcredentials", lambda: own).post(
-        path, {"scope": [SCOPE], "lifetime": ACTING_FOR}
+        path, {"scope": list(CLUSTER_SCOPES), "lifetime": ACTING_FOR}
     )
     return str(answer["accessToken"])

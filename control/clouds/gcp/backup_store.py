@@ -70,7 +70,8 @@ def delete_some(bucket: Bucket, prefix: str) -> int:
         try:
             with client.batch():
                 for each in found:
-                    each.delete(timeout=TIMEOUT_S)
+                    # By name: a locked bucket refuses to delete a generation.
+                    bucket.delete_blob(each.name, timeout=TIMEOUT_S)
         except NotFound:  # deleted by somebody else meanwhile; the next list shows what is left
             pass
     return len(found)

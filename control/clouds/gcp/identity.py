@@ -11,16 +11,19 @@ from google.auth.exceptions import RefreshError
 from control.clouds.gcp.rest import Api, GoogleCallError
 
 SCOPE = "https://www.googleapis.com/auth/cloud-platform"
+CLUSTER_SCOPES = (SCOPE, "https://www.googleapis.com/auth/userinfo.email")
+"""Without the second one, GKE knows a service account only by its number, which no role binding
+names."""
 ACTING_FOR = "3600s"
 
 
 @functools.cache
-def own_credentials() -> Credentials:
+def own_credentials(scopes: tuple[str, ...] = (SCOPE,)) -> Credentials:
     """A failure is not cached, because the metadata server may only be late.
 
     Raises GoogleAuthError.
     """
-    found, _ = google.auth.default(scopes=[SCOPE])
+    found, _ = google.auth.default(scopes=list(scopes))
     return found
 
 

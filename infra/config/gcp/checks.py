@@ -8,8 +8,9 @@ from infra.config.gcp.access import check_access
 from infra.config.gcp.cluster import check_arm_version, check_maintenance
 from infra.config.gcp.encryption import check_data_keys, check_encryption
 from infra.config.gcp.endpoints import check_endpoints
+from infra.config.gcp.maintenance_limits import check_maintenance_limits
 from infra.config.gcp.network import check_ranges, check_room, check_zones
-from infra.config.gcp.node_pools import check_pools, check_replicas_fit
+from infra.config.gcp.node_pools import check_pools, check_replicas_fit, check_volume_sizes
 from infra.config.gcp.peering import check_peering
 from infra.config.gcp.private_service_connect import check_private_service_connect
 from infra.config.gcp.regions import REGION_ZONES, nearest_regions
@@ -86,6 +87,7 @@ CHECKS: tuple[Check, ...] = (
     check_pools,
     check_arm_version,
     check_maintenance,
+    check_maintenance_limits,
     check_images,
     check_endpoints,
     check_alert_email,
@@ -96,4 +98,5 @@ CHECKS: tuple[Check, ...] = (
     check_warehouses,
     check_data_keys,
     check_replicas_fit,
+    check_volume_sizes,
 )

@@ -86,10 +86,15 @@ class ClusterConfig(Section):
         ReleaseChannel.REGULAR, description="How early the cluster gets new versions"
     )
     maintenance_window: MaintenanceWindowConfig | None = Field(
-        None, description="When GKE may upgrade the cluster; at any time if not set"
+        None,
+        description="When GKE may upgrade the cluster; at any time if not set. GKE may refuse less"
+        " than 12 hours a week",
     )
     maintenance_exclusions: tuple[MaintenanceExclusionConfig, ...] = Field(
-        (), max_length=MOST_EXCLUSIONS, description="Days without upgrades"
+        (),
+        max_length=MOST_EXCLUSIONS,
+        description="Days without upgrades. With another scope than noUpgrades, they must end"
+        " before the support of the cluster's version does",
     )
     max_pods_per_node: int = Field(
         32,
@@ -97,10 +102,15 @@ class ClusterConfig(Section):
         le=110,
         description="Maximum pods per node; see network.podsCidr. Cannot change after creation",
     )
+    api_accepts_kubernetes_tokens: bool = Field(
+        False,
+        description="Let the API server's public name accept tokens of Kubernetes service accounts,"
+        " without a check by IAM. The kubeconfig of an access request needs this",
+    )
     deletion_protection: bool = Field(
         True,
-        description="Make Google Cloud refuse to delete the cluster. To delete the deployment, set"
-        " it to false and run `byoc up` before `byoc destroy`",
+        description="Make Pulumi refuse to delete the cluster; the console and gcloud still can. To"
+        " delete the deployment, set it to false and run `byoc up` before `byoc destroy`",
     )
     node_pools: tuple[NodePoolConfig, ...] = Field(
         DEFAULT_POOLS, description="Node pools; at least one system and one workload pool"

@@ -44,8 +44,8 @@ class EncryptionConfig(Section):
     )
     key_ring: KeyRingName | None = Field(
         None,
-        description="Name of the key ring to create; <name>-<region> by default. Google Cloud never"
-        " deletes key rings and keys, so a new deployment with an earlier one's name needs another"
+        description="Name of the key ring to create; <name>-<region> by default. `byoc destroy`"
+        " leaves key rings and keys, so a new deployment with an earlier one's name needs another"
         " key ring",
     )
     rotation_days: int = Field(

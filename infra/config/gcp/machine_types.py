@@ -23,6 +23,7 @@ class DiskType(StrEnum):
 HYPERDISK = (DiskType.HYPERDISK,)
 PERSISTENT_DISK = (DiskType.PERSISTENT_DISK,)
 EITHER = (DiskType.HYPERDISK, DiskType.PERSISTENT_DISK)
+MIN_HYPERDISK_GIB = 4
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 from pydantic import AfterValidator, Field
 
 from control.contract.scaling_schema import SMALLEST_GIB
-from infra.config.gcp.machine_types import FAMILIES, DiskType, Shape, shape
+from infra.config.gcp.machine_types import FAMILIES, MIN_HYPERDISK_GIB, DiskType, Shape, shape
 from infra.config.logs import check_log_store_fits
 from infra.config.node_pools import (
     Architecture,
@@ -189,3 +189,17 @@ def check_replicas_fit(config: "GcpStackConfig") -> Iterator[Finding]:
                         f"Use {largest} or less, or larger machine types",
                         also=(("cluster", "nodePools"),),
                     )
+
+
+def check_volume_sizes(config: "GcpStackConfig") -> Iterator[Finding]:
+    if disk_type(config.cluster.node_pools) is not DiskType.HYPERDISK:
+        return
+    for index, warehouse in enumerate(config.warehouses):
+        for place, gib in (((), warehouse.volume_gib), (("keeper",), warehouse.keeper.volume_gib)):
+            if gib < MIN_HYPERDISK_GIB:
+                yield Finding(
+                    ("warehouses", index, *place, "volumeGib"),
+                    "is smaller than any Hyperdisk, so the volume would never be created",
+                    f"Use {MIN_HYPERDISK_GIB} or more",
+                    also=(("cluster", "nodePools"),),
+                )

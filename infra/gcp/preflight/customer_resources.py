@@ -1,25 +1,30 @@
-"""Checks that a shared VPC and the customer's keys grant the roles that the deployment needs."""
+"""Checks the roles that the deployment needs on a shared VPC, on registries and on own keys."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from control.operations.deployments.account_check import CheckResult
 from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.google import Google
-from infra.gcp.scope import owner_admits_to_keys
-from infra.preflight.finding import ok, problem
+from infra.gcp.google import Google, GoogleError
+from infra.gcp.registries import registry_projects
+from infra.gcp.scope import owner_admits_to_keys, scope
+from infra.preflight.finding import ok, problem, unknown
 from permissions.gcp.agents import GKE, KEY_AGENTS, agent_email, instances_email
-from permissions.gcp.deployment import KEY_ROLE
+from permissions.gcp.deployment import KEY_ROLE, NODE, REGISTRY_ROLE
 
 HOST_ROLE = "roles/container.hostServiceAgentUser"
 NETWORK_ROLE = "roles/compute.networkUser"
+FIREWALL_ROLE = "roles/compute.securityAdmin"
+FIREWALL_ROLES = {FIREWALL_ROLE, "roles/compute.admin", "roles/editor", "roles/owner"}
+FIREWALL_PERMISSIONS = {f"compute.firewalls.{verb}" for verb in ("create", "delete", "update")}
+USE = "compute.subnetworks.use"
 Policy = Mapping[str, Any]
 
 
 def check_shared_vpc(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
     """Without these roles GKE creates no cluster, or no firewall rules for its load balancers."""
     own = config.network.vpc
-    if own is None or own.host_project in (None, config.project):
+    if own is None or own.host_project is None or own.host_project == config.project:
         return
     number = project_number(config, google)
     gke, instances = agent_email(GKE, number), instances_email(number)
@@ -35,11 +40,61 @@ def check_shared_vpc(config: GcpStackConfig, google: Google) -> Iterator[CheckRe
         if any(has(policy, role, email) for policy in policies):
             yield ok("network", role, f"{email} has it")
         else:
-            remedy = (
-                f"ask its owner to run `gcloud projects add-iam-policy-binding {own.host_project}"
-                f" --member=serviceAccount:{email} --role={role} --condition=None`"
-            )
+            remedy = ask_owner(own.host_project, email, role)
             yield problem("network", role, f"{email} lacks it in {own.host_project}", remedy)
+    if config.endpoints.domain is not None:
+        yield check_firewalls(google, own.host_project, project, gke)
+
+
+def check_firewalls(google: Google, host: str, policy: Policy, gke: str) -> CheckResult:
+    """GKE reports a load balancer as ready although it could not create its firewall rules."""
+    subject, remedy = "firewall rules", ask_owner(host, gke, FIREWALL_ROLE)
+    roles = {each["role"] for each in policy.get("bindings", ()) if has(policy, each["role"], gke)}
+    held = set(FIREWALL_PERMISSIONS) if roles & FIREWALL_ROLES else set()
+    for role in () if held else sorted(roles):
+        try:
+            if not role.startswith("roles/"):
+                held.update(google.get("iam", role).get("includedPermissions", ()))
+        except GoogleError as error:
+            return unknown("network", subject, f"cannot read {role}: {error}", remedy)
+    if held >= FIREWALL_PERMISSIONS:
+        return ok("network", subject, f"{gke} may write them")
+    found = f"{gke} may not write them in {host}, so clients of load balancers would time out"
+    return problem("network", subject, found, remedy)
+
+
+def check_shared_subnetwork(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
+    """The deployment reserves the address of the private load balancer in it."""
+    own, endpoints = config.network.vpc, config.endpoints
+    if own is None or own.host_project in (None, config.project):
+        return
+    if endpoints.domain is None or not endpoints.private:
+        return
+    place = f"projects/{own.host_project}/regions/{config.region}/subnetworks/{own.subnetwork}"
+    found = google.post("compute", f"{place}/testIamPermissions", {"permissions": [USE]})
+    if USE in found.get("permissions", ()):
+        yield ok("network", USE, f"allowed on {own.subnetwork}")
+    else:
+        who = config.access.service_account or "your account"
+        remedy = f"ask the owner of {own.host_project} to give {who} the role {NETWORK_ROLE} on it"
+        yield problem("network", USE, f"missing on {own.subnetwork}", remedy)
+
+
+def check_other_registries(config: GcpStackConfig, _: Google) -> Iterator[CheckResult]:
+    """The nodes' account may not exist yet, and its token cannot be had from here."""
+    nodes = scope(config).account_email(NODE)
+    for project in sorted(registry_projects(config) - {config.project}):
+        remedy = (
+            f"unless it is public: once {nodes} exists, {ask_owner(project, nodes, REGISTRY_ROLE)}"
+        )
+        yield unknown("images", project, "whether nodes may pull from this project", remedy)
+
+
+def ask_owner(project: str, email: str, role: str) -> str:
+    return (
+        f"ask its owner to run `gcloud projects add-iam-policy-binding {project}"
+        f" --member=serviceAccount:{email} --role={role} --condition=None`"
+    )
 
 
 def check_own_keys(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:

@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from control.operations.deployments.account_check import CheckResult
 from infra.config.gcp.stack import GcpStackConfig
 from infra.gcp.access.onboarding_settings import wanted
-from infra.gcp.google import Google
+from infra.gcp.google import Google, GoogleError
 from infra.gcp.scope import scope
-from infra.preflight.finding import ok, problem
+from infra.preflight.finding import ok, problem, unknown
 from permissions.gcp.onboarding.plan import APIS
 from permissions.gcp.operator import OPERATOR_ROWS
 from permissions.gcp.rows import Limit
@@ -33,7 +33,15 @@ def check_project(config: GcpStackConfig, google: Google) -> Iterator[CheckResul
 
 
 def check_billing(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
-    found = google.get("cloudbilling", f"projects/{config.project}/billingInfo")
+    """A deployment does not need the billing API, and new projects have it disabled."""
+    try:
+        found = google.get("cloudbilling", f"projects/{config.project}/billingInfo")
+    except GoogleError as error:
+        if error.status != 403:
+            raise
+        command = f"gcloud services enable cloudbilling.googleapis.com --project={config.project}"
+        yield unknown("project", "billing", str(error), f"to check it, run `{command}`")
+        return
     if found.get("billingEnabled"):
         yield ok("project", "billing", "enabled")
     else:

@@ -36,7 +36,7 @@ def configuration(site: Site, environment: Environment) -> Document:
         "region": site.region,
         "project": site.account,
         "access": access,
-        # Google never deletes key rings, so that of an earlier deployment may still exist.
+        # Key rings outlive a deployment, so that of an earlier deployment may still exist.
         "encryption": {"keyRing": f"{site.name}-{site.region}-{token_hex(3)}"},
         "network": network,
         # Whoever deletes the deployment by its program cannot switch this off first.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from local.gcp.call import Call
-from local.gcp.errors import ApiError, invalid
+from local.gcp.errors import ApiError, failed_precondition, invalid
 
 PLAIN = re.compile(r"(user|group):[^@\s]+@[\w.-]+|domain:[\w.-]+|allUsers|allAuthenticatedUsers")
 ACCOUNT = re.compile(r"serviceAccount:(?P<name>[^@\s]+)@(?P<domain>[\w.-]+)")
@@ -21,9 +21,15 @@ AGENTS = {
     "gs-project-accounts": "storage",
 }
 OWN_DOMAIN = ".iam.gserviceaccount.com"
+NOT_PERMITTED = (
+    "One or more users named in the policy do not belong to a permitted customer, perhaps due to an"
+    " organization policy."
+)
 
 
 def require_member(call: Call, member: str) -> None:
+    if is_foreign(call, member):
+        raise failed_precondition(NOT_PERMITTED)
     if member.startswith("deleted:") or PLAIN.fullmatch(member) or BASIC.fullmatch(member):
         return None
     if found := WORKLOAD.fullmatch(member):
@@ -33,6 +39,22 @@ def require_member(call: Call, member: str) -> None:
     if found := ACCOUNT.fullmatch(member):
         return require_account(call, found["name"], found["domain"])
     raise invalid(f"Invalid member {member}: it has no form that IAM knows.", "badRequest")
+
+
+def is_foreign(call: Call, member: str) -> bool:
+    """The organization has the domains of the settings, and the first project."""
+    settings = call.cloud.settings
+    if settings.member_domains is None:
+        return False
+    if account := ACCOUNT.fullmatch(member):
+        owner = account["domain"].removesuffix(OWN_DOMAIN)
+        return owner != settings.project and call.store.find(project_entry(owner)) is not None
+    domain = re.split("[:@]", member)[-1]
+    return bool(PLAIN.fullmatch(member)) and domain not in settings.member_domains
+
+
+def project_entry(project: str) -> str:
+    return f"cloudresourcemanager/projects/{project}"
 
 
 def require_pool(call: Call, project: str, pool: str) -> None:

@@ -1,7 +1,7 @@
 """The API server's webhook for Google's access tokens: IAM decides who may connect to a cluster.
 
-What an account may do there is decided by the roles in the cluster. GKE also asks IAM about each
-object; here, IAM only makes administrators.
+What an account may do there is decided by the roles in the cluster, and then by `access_review`.
+Only those who have all of an owner's permissions for GKE skip both.
 """
 
 from __future__ import annotations
@@ -9,16 +9,18 @@ from __future__ import annotations
 import logging
 
 from local.gcp.access.evaluation import Need, allowed
-from local.gcp.access.identity import PREFIX, member_of
+from local.gcp.access.identity import PREFIX, member_of, shows_email
+from local.gcp.access.permissions import of_role
 from local.gcp.container.clusters import CLUSTERS
 from local.gcp.discovery import Document
-from local.gcp.iam.service_accounts import is_disabled
+from local.gcp.iam.service_accounts import account_of_member, is_disabled
 from local.gcp.store import Store
 
 log = logging.getLogger(__name__)
 
 CONNECT = "container.clusters.connect"
-ADMINISTER = "container.clusterRoles.bind"
+MEMBER = "iam.gke.io/user-assertion"
+"""The extra attribute of a user by which the access review knows whom to ask IAM about."""
 
 
 def token_review(store: Store, review: Document) -> Document:
@@ -43,9 +45,19 @@ def reviewed(store: Store, token: str) -> Document:
     if not connected:
         log.warning("a token of %s is refused: it may not connect to any cluster", email)
         return {"authenticated": False, "error": f"{email} lacks the permission {CONNECT}"}
-    is_admin = any(may(store, member, ADMINISTER, name) for name in connected)
-    groups = ["system:masters"] if is_admin else []
-    return {"authenticated": True, "user": {"username": email, "uid": email, "groups": groups}}
+    unique_id = account_of_member(store, member).get("uniqueId", email)
+    user = {
+        "username": email if shows_email(token) else unique_id,
+        "uid": email,
+        "groups": ["system:masters"] if may_do_everything(store, member, connected[0]) else [],
+        "extra": {MEMBER: [member]},
+    }
+    return {"authenticated": True, "user": user}
+
+
+def may_do_everything(store: Store, member: str, cluster: str) -> bool:
+    wanted = (each for each in of_role("roles/owner") if each.startswith("container."))
+    return all(may(store, member, permission, cluster) for permission in wanted)
 
 
 def may(store: Store, member: str, permission: str, cluster: str) -> bool:

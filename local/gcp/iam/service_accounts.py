@@ -108,15 +108,21 @@ def generate_access_token(call: Call) -> Document:
         raise invalid(f"The lifetime must be at most {MOST_LIFETIME_S} seconds.", "badRequest")
     expires_at = call.store.clock() + lifetime_s
     member = f"serviceAccount:{document['email']}"
-    return {"accessToken": new_token(member, expires_at), "expireTime": timestamp(expires_at)}
+    token = new_token(member, expires_at, call.body.get("scope") or ())
+    return {"accessToken": token, "expireTime": timestamp(expires_at)}
 
 
 def is_disabled(store: Store, member: str) -> bool:
     """Google also refuses the tokens that such an account already has."""
+    return bool(account_of_member(store, member).get("disabled"))
+
+
+def account_of_member(store: Store, member: str) -> Document:
+    """Empty if the member is not a service account of a project here."""
     email = member.removeprefix("serviceAccount:")
     project = email.partition("@")[2].partition(".")[0]
     found = store.find(f"iam/projects/{project}/serviceAccounts/{email}")
-    return found is not None and bool(found.document.get("disabled"))
+    return found.document if found else {}
 
 
 def account_of_token(call: Call) -> Document:

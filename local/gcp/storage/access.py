@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Protocol
 
 from local.gcp.access.evaluation import Need, allowed
+from local.gcp.discovery import Document
 from local.gcp.storage.refusal import DENIED, NO_BUCKET, RefusedError
 from local.gcp.store import Store
 
@@ -15,6 +16,9 @@ class Buckets(Protocol):
 
     def allows(self, member: str, permission: str, bucket: str, key: str) -> bool:
         """`member` is written as in IAM policies; `key` is empty for the bucket itself."""
+
+    def settings(self, bucket: str) -> Document:
+        """Of a bucket that exists, as the JSON API has them."""
 
 
 @dataclass(frozen=True)
@@ -29,6 +33,9 @@ class StoredBuckets:
     def allows(self, member: str, permission: str, bucket: str, key: str) -> bool:
         resource = f"storage/b/{bucket}" + (f"/o/{key}" if key else "")
         return allowed(self.store, member, Need(permission=permission, resource=resource))
+
+    def settings(self, bucket: str) -> Document:
+        return self.store.entries[f"storage/b/{bucket}"].document
 
 
 def require(

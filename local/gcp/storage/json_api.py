@@ -18,6 +18,7 @@ from local.gcp.storage.access import Buckets, require
 from local.gcp.storage.conditions import generation_matches
 from local.gcp.storage.objects import Objects
 from local.gcp.storage.refusal import INVALID, NOT_HERE, RefusedError
+from local.gcp.storage.retention import require_removable
 
 OBJECTS = re.compile(r"/(?:(?P<part>download|upload)/)?storage/v1/b/(?P<b>[^/]+)/o(?:/(?P<o>.+))?")
 CONDITION = "ifGenerationMatch"
@@ -89,6 +90,7 @@ class JsonApi:
         )
 
     def deleted(self, request: Request, bucket: str, key: str) -> Response:
+        require_removable(self.buckets, self.objects, bucket, key, request.args.get("generation"))
         wanted = request.args.get(CONDITION)
         with generation_matches(self.objects, bucket, key, wanted, CONDITION):
             self.objects.ask("HEAD", bucket, key)
@@ -104,6 +106,7 @@ class JsonApi:
         require(self.buckets, member, "storage.objects.create", bucket, key)
         if self.objects.version(bucket, key):
             require(self.buckets, member, "storage.objects.delete", bucket, key)
+            require_removable(self.buckets, self.objects, bucket, key)
         found = checksum(content)
         if about.get("crc32c", found) != found:
             raise RefusedError(INVALID, f"Provided CRC32C {about['crc32c']} is not {found}.")

@@ -26,6 +26,12 @@ UNKNOWN_TOKEN = Kind(
     message="Invalid Credentials",
 )
 DENIED = Kind(status=403, code="AccessDenied", reason="forbidden", message="Access denied.")
+RETAINED = Kind(
+    status=403,
+    code="RetentionPolicyNotMet",
+    reason="retentionPolicyNotMet",
+    message="The object is subject to the bucket's retention policy.",
+)
 NO_BUCKET = Kind(
     status=404,
     code="NoSuchBucket",

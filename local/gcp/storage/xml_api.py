@@ -13,6 +13,7 @@ from local.gcp.storage.access import Buckets, require
 from local.gcp.storage.conditions import generation_matches
 from local.gcp.storage.objects import Objects
 from local.gcp.storage.refusal import INVALID, NO_OBJECT, NOT_HERE, RefusedError
+from local.gcp.storage.retention import require_removable
 
 AMAZON, GOOGLE = "HTTP_X_AMZ_", "HTTP_X_GOOG_"
 COPY_SOURCE = "x-goog-copy-source"
@@ -47,6 +48,9 @@ class XmlApi:
             environ["wsgi.input"] = io.BytesIO(request.get_data())
         for permission, name in self.needs(request, bucket, key):
             require(self.buckets, member, permission, bucket, name)
+            if permission == "storage.objects.delete":
+                generation = request.args.get("generation")
+                require_removable(self.buckets, self.objects, bucket, name, generation)
         if source := request.headers.get(COPY_SOURCE):
             there, _, name = unquote(source).lstrip("/").partition("/")
             require(self.buckets, member, "storage.objects.get", there, name)

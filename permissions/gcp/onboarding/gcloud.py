@@ -47,6 +47,7 @@ def gcloud(
         "set -e",
         f"project={shlex.quote(scope.project)}",
         *(functions.RETRY, functions.ACCOUNTS, functions.ROLES, functions.GRANTS),
+        functions.OPERATORS,
         *map(shell_line, commands),
         *(pipeline_lines(pipelines, scope) if pipelines else ()),
         f"{shell_line(('echo', LEFT))} >&2",
@@ -72,7 +73,8 @@ def access_account(account: AccessAccount, scope: Scope) -> Iterator[Command]:
         granted = grant(role.account, role_name(role.id, scope), scope, role.condition)
         yield ("apply", "projects", BIND, scope.project, *granted)
     for each in account.members:
-        yield admit(each, IMPERSONATION, account.id, scope)
+        _, *arguments = admit(each, IMPERSONATION, account.id, scope)
+        yield ("retry", "admit_operator", *arguments)
 
 
 def deployment_account(

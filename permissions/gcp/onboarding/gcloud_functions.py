@@ -31,6 +31,20 @@ remove_account() {
   if printf '%s\\n' "$found" | grep -qxF "$1 $2"; then quietly iam service-accounts delete "$1"; fi
 }"""
 
+OPERATORS = """\
+# Like quietly, for a grant to the operator. Waiting does not help if the organization forbids it.
+admit_operator() {
+  { said=$(quietly "$@" 2>&1 >&3) && code=0 || code=$?; } 3>&1
+  [ -z "$said" ] || printf '%s\\n' "$said" >&2
+  case $said in *"permitted customer"* | *allowedPolicyMember*)
+    echo "Your organization restricts sharing by domain. Ask an administrator of its policies" \\
+      "to add the operator's customer ID to iam.allowedPolicyMemberDomains (or the operator to" \\
+      "iam.managed.allowedPolicyMembers) for $project. Then run this script again." >&2
+    return 2 ;;
+  esac
+  return "$code"
+}"""
+
 ROLES = """\
 # ID FLAGS
 ensure_role() {

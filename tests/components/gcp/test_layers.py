@@ -33,9 +33,14 @@ def test_the_api_server_has_only_a_name_that_iam_guards() -> None:
     cluster = small().one(CLUSTER).inputs
     endpoints = cluster["controlPlaneEndpointsConfig"]
     assert endpoints["ipEndpointsConfig"] == {"enabled": False}
-    assert endpoints["dnsEndpointConfig"]["allowExternalTraffic"] is True
+    assert endpoints["dnsEndpointConfig"] == {"allowExternalTraffic": True}
     assert cluster["privateClusterConfig"]["enablePrivateNodes"] is True
     assert cluster["datapathProvider"] == "ADVANCED_DATAPATH"
+
+
+def test_tokens_of_access_requests_are_accepted_on_request() -> None:
+    endpoints = example("gcp-operated").one(CLUSTER).inputs["controlPlaneEndpointsConfig"]
+    assert endpoints["dnsEndpointConfig"]["enableK8sTokensViaDns"] is True
 
 
 def test_every_key_is_usable_before_something_is_encrypted_with_it() -> None:
@@ -73,11 +78,13 @@ def test_a_trial_can_be_deleted_whole() -> None:
 def test_locked_backups_stay_and_age() -> None:
     backup = example("gcp-public").one(BUCKET, "storage-backup").inputs
     assert backup["retentionPolicy"] == {"isLocked": True, "retentionPeriod": str(14 * 86400)}
-    rules = [(r["action"].get("storageClass"), r["condition"]["age"])
-             for r in backup["lifecycleRules"]]  # fmt: skip
+    assert backup["versioning"] == {"enabled": True}, "else no backup can delete its lock file"
+    *by_age, noncurrent = backup["lifecycleRules"]
+    rules = [(r["action"].get("storageClass"), r["condition"]["age"]) for r in by_age]
     assert rules == [(None, 7), ("NEARLINE", 14), (None, 90)]
+    assert noncurrent == {"action": {"type": "Delete"}, "condition": {"daysSinceNoncurrentTime": 1}}
     data = example("gcp-public").one(BUCKET, "storage-data").inputs
-    assert "retentionPolicy" not in data
+    assert not {"retentionPolicy", "versioning"} & set(data)
     assert {r["action"]["type"] for r in data["lifecycleRules"]} == {
         "AbortIncompleteMultipartUpload"
     }
@@ -176,7 +183,7 @@ def test_maintenance_follows_the_calendar() -> None:
     assert policy["recurringWindow"] == {
         "startTime": "2026-01-01T04:00:00Z",
         "endTime": "2026-01-01T12:00:00Z",
-        "recurrence": "FREQ=WEEKLY;BYDAY=SU",
+        "recurrence": "FREQ=WEEKLY;BYDAY=SA,SU",
     }
     assert policy["maintenanceExclusions"] == [
         {

@@ -13,9 +13,14 @@ from lightkube.core.exceptions import ApiError
 from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Namespace
 
-from control.cli.access_requests.credential_files import client_config, write_private
+from control.cli.access_requests.credential_files import (
+    client_config,
+    kubeconfig_note,
+    write_private,
+)
 from control.cli.access_requests.tables import policy_text
 from control.cli.amounts import length
+from control.operations.access_requests import kubeconfig
 from control.operations.access_view import SqlCredentials, access_policy_view
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play, play_on
@@ -68,6 +73,12 @@ POLICIES = {
 def test_the_policy_in_a_sentence(spec: dict[str, object] | None, says: str) -> None:
     document = {"spec": spec | {"setBy": "owner"}} if spec else None
     assert says in policy_text(access_policy_view(document, NOW), NOW)
+
+
+def test_a_kubeconfig_for_gke_comes_with_the_setting_that_it_needs() -> None:
+    on_gke = kubeconfig({"server": "https://gke-1a2b.europe-west4.gke.goog"}, "token")
+    assert "apiAcceptsKubernetesTokens" in str(kubeconfig_note(on_gke))
+    assert kubeconfig_note(kubeconfig({"server": "https://a.eks.amazonaws.com"}, "token")) is None
 
 
 @pytest.fixture

@@ -83,6 +83,7 @@ def gcp(monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
     controller = there.bound_pod("127.0.0.1", "controller")
     opener = "tde-delegate@acme.iam.gserviceaccount.com"
     there.grant(BUCKET, "roles/storage.objectUser", controller, "user:owner@example.com")
+    there.lock(BUCKET, versioning=True)  # the strictest bucket that a deployment creates
     owner = Credentials(there.new_token("user:owner@example.com", 0))
     port = free_port()
     apis = GoogleApis(

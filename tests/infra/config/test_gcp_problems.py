@@ -21,6 +21,16 @@ def pools(*listed: Document) -> Document:
     return gcp("cluster.nodePools", list(listed))
 
 
+def excluded(*spans: tuple[str, str]) -> Document:
+    listed = [
+        {"name": f"a{first}", "firstDay": f"2027-{first}", "lastDay": f"2027-{last}"}
+        for first, last in spans
+    ]
+    return gcp("cluster.maintenanceExclusions", listed)
+
+
+SUNDAYS = {"weekdays": ["Sun"], "startHourUtc": 2, "hours": 4}
+WAREHOUSE = {"name": "main", "services": [{"name": "primary", "role": "primary"}]}
 SYSTEM = pool("system", "system", "n4-standard-4")
 WORKLOAD = pool("workload", "workload", "n4-standard-8")
 ARM = pools(SYSTEM, pool("workload", "workload", "c4a-standard-8"))
@@ -151,6 +161,28 @@ CASES: dict[str, tuple[Document, str, str]] = {
     "Arm nodes with the default of the stable channel": (
         gcp("cluster.releaseChannel", "stable", ARM), "byoc:cluster.version", "must be set",
     ),
+    "an exclusion of 91 days": (
+        excluded(("01-01", "04-01")), "byoc:cluster.maintenanceExclusions[0].lastDay", "91 days",
+    ),
+    "four exclusions": (
+        excluded(*((f"0{n}-01", f"0{n}-02") for n in range(1, 5))),
+        "byoc:cluster.maintenanceExclusions[3].name", "GKE allows 3",
+    ),
+    "two exclusions that leave one day": (
+        excluded(("01-01", "02-28"), ("03-02", "04-30")),
+        "byoc:cluster.maintenanceExclusions[1].lastDay", "leaves 24 hours",
+    ),
+    "an exclusion over two of thirteen short windows": (
+        gcp("cluster.maintenanceWindow", SUNDAYS, excluded(("01-03", "01-10"))),
+        "byoc:cluster.maintenanceExclusions[0].lastDay", "leaves 44 hours",
+    ),
+    "a volume that Hyperdisk does not have": (
+        gcp("warehouses", [WAREHOUSE | {"volumeGib": 3}]), "byoc:warehouses[0].volumeGib", "4 or",
+    ),
+    "such a volume for Keeper": (
+        gcp("warehouses", [WAREHOUSE | {"keeper": {"volumeGib": 3}}]),
+        "byoc:warehouses[0].keeper.volumeGib", "4 or more",
+    ),
     "an exclusion that ends before it begins": (
         gcp("cluster.maintenanceExclusions",
             [{"name": "a", "firstDay": "2026-12-20", "lastDay": "2026-12-01"}]),
@@ -186,3 +218,9 @@ def test_arm_nodes_are_accepted_from_the_first_version_that_leaves_them_untainte
     version: str,
 ) -> None:
     assert parse(gcp("cluster.version", version, ARM)).cluster.version == version
+
+
+def test_values_at_the_limits_of_gke_are_accepted() -> None:
+    assert parse(excluded(("01-01", "03-31")))
+    assert parse(gcp("cluster.maintenanceWindow", SUNDAYS, excluded(("01-03", "01-09"))))
+    assert parse(gcp("warehouses", [WAREHOUSE | {"volumeGib": 4, "keeper": {"volumeGib": 4}}]))

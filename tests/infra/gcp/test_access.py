@@ -58,7 +58,7 @@ def test_every_right_to_grant_roles_names_the_roles() -> None:
 
 def test_reading_changes_nothing_and_sees_no_data() -> None:
     verbs = {row.permission.rpartition(".")[2] for row in READING_ROWS}
-    assert all(verb.startswith(("get", "list")) for verb in verbs)
+    assert all(verb.startswith(("get", "list", "connect")) for verb in verbs)
     assert not any("objects" in row.permission for row in READING_ROWS)
 
 

@@ -47,12 +47,14 @@ class FakeGoogle(Google):
         object.__setattr__(self, "denied", denied)
 
     def call(self, method: str, service: str, path: str, **given: Any) -> Mapping[str, Any]:
-        if path.endswith(":testIamPermissions"):
+        if path.endswith("testIamPermissions"):
             asked = given["json"]["permissions"]
             return {"permissions": [p for p in asked if p not in self.denied]}  # type: ignore[attr-defined]
         if path not in self.answers:  # type: ignore[attr-defined]
             raise GoogleError("404 not found", 404)
         answer: Mapping[str, Any] = self.answers[path]  # type: ignore[attr-defined]
+        if isinstance(answer, GoogleError):
+            raise answer
         return answer
 
 
@@ -124,6 +126,57 @@ def test_a_shared_vpc_admits_gke() -> None:
     assert found["roles/container.hostServiceAgentUser"][0] is Outcome.OK
 
 
+WITH_INGRESS = changed("network.vpc", SHARED, GOOD_GCP) | {
+    "endpoints": {"domain": "db.example.com", "tlsSecret": "tls"}
+}
+OWN_ROLE = f"{HOST}/roles/firewalls"
+WRITES = [f"compute.firewalls.{verb}" for verb in ("create", "delete", "update")]
+
+
+@pytest.mark.parametrize(
+    ("role", "permissions", "outcome"),
+    [
+        ("roles/container.hostServiceAgentUser", None, Outcome.PROBLEM),
+        ("roles/compute.securityAdmin", None, Outcome.OK),
+        (OWN_ROLE, WRITES, Outcome.OK),
+        (OWN_ROLE, WRITES[:1], Outcome.PROBLEM),
+        (OWN_ROLE, None, Outcome.UNKNOWN),
+    ],
+)
+def test_gke_must_write_firewall_rules_in_a_shared_vpc(
+    role: str, permissions: list[str] | None, outcome: Outcome
+) -> None:
+    others = {"role": "roles/owner", "members": ["user:a@example.com"]}
+    answers = RIGHT | {
+        f"{HOST}:getIamPolicy": {"bindings": [{"role": role, "members": [GKE]}, others]},
+        f"{HOST}/regions/europe-west4/subnetworks/clickhouse/getIamPolicy": NETWORK_USERS,
+        OWN_ROLE: permissions and {"includedPermissions": permissions},
+    }
+    found, text = looked_at(answers, WITH_INGRESS)["firewall rules"]
+    assert found is outcome
+    assert ("--role=roles/compute.securityAdmin" in text) == (outcome is not Outcome.OK)
+
+
+def test_the_private_address_needs_the_use_of_a_shared_subnetwork() -> None:
+    use = "compute.subnetworks.use"
+    assert looked_at(RIGHT, WITH_INGRESS)[use][0] is Outcome.OK
+    outcome, text = looked_at(RIGHT, WITH_INGRESS, frozenset({use}))[use]
+    assert (outcome, "roles/compute.networkUser" in text) == (Outcome.PROBLEM, True)
+
+
+def test_a_registry_in_another_project_comes_with_its_grant() -> None:
+    images = {"control": "europe-docker.pkg.dev/acme-images/byoc/control-gcp:1.0"}
+    outcome, text = looked_at(RIGHT, changed("platform.images", images, GOOD_GCP))["acme-images"]
+    assert outcome is Outcome.UNKNOWN
+    assert "--member=serviceAccount:acme-node@acme-clickhouse" in text
+
+
+def test_a_disabled_billing_api_is_named() -> None:
+    disabled = {f"{PROJECT}/billingInfo": GoogleError("403 SERVICE_DISABLED", 403)}
+    outcome, text = looked_at(RIGHT | disabled)["billing"]
+    assert (outcome, "enable cloudbilling.googleapis.com" in text) == (Outcome.UNKNOWN, True)
+
+
 def test_the_owner_of_a_key_admits_googles_agent() -> None:
     key = "projects/acme-keys/locations/europe-west4/keyRings/r/cryptoKeys/k"
     ours = changed("encryption.secretsKey", key, GOOD_GCP)
@@ -168,4 +221,4 @@ def test_what_cannot_be_read_does_not_count_as_passed() -> None:
 
 def test_without_credentials_the_remedy_is_to_log_in(tmp_path: Any) -> None:
     with pytest.raises(GoogleError, match="gcloud auth application-default login"):
-        google_in({"HOME": str(tmp_path)})
+        google_in({"HOME": str(tmp_path), "NO_GCE_CHECK": "true"})

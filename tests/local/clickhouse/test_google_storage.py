@@ -111,6 +111,10 @@ def test_tables_and_backups_in_cloud_storage(google: Google, server: Server) -> 
 
     place = backup_place(google.deployment, WAREHOUSE)
     assert place
+    google.there.lock("acme-backup", versioning=False)
+    with pytest.raises(QueryError, match=r"RetentionPolicyNotMet|retention policy"):
+        operator(server, f"BACKUP TABLE default.notes TO Disk('{place.disk}', 'refused')")
+    google.there.lock("acme-backup", versioning=True)  # as with backupLockDays
     disk = f"Disk('{place.disk}', 'first')"
     operator(server, f"BACKUP TABLE default.notes TO {disk}")
     operator(server, f"RESTORE TABLE default.notes AS default.again FROM {disk}")

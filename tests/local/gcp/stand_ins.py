@@ -63,6 +63,12 @@ class StandIns:
         self.store.add(f"storage/b/{bucket}", "storage.buckets", {"projectNumber": PROJECT.number})
         self.set_policy(f"storage/b/{bucket}", *bindings)
 
+    def lock(self, bucket: str, *, versioning: bool) -> None:
+        self.store.entries[f"storage/b/{bucket}"].document.update(
+            retentionPolicy={"retentionPeriod": "86400", "isLocked": True},
+            versioning={"enabled": versioning},
+        )
+
     def set_policy(self, resource: str, *bindings: Binding) -> None:
         self.store.add(f"{resource}:policy", "policies", {"bindings": list(bindings)})
 

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
+from local.gcp.access.members import NOT_PERMITTED
 from local.gcp.cloud import Cloud
 from local.gcp.metadata.identity import PodAccount, Project, member_of
 from local.gcp.projects import number_of
@@ -198,3 +201,20 @@ def test_cloud_dns_refuses_an_administrator_who_may_grant_only_named_roles(cloud
     assert refusal(request)[0] == 403
     hold(binding)
     assert request.execute()["bindings"] == grant["policy"]["bindings"]
+
+
+@pytest.mark.parametrize(
+    ("member", "admitted"),
+    [("user:a@example.com", True), ("group:a@operator.example", False), ("allUsers", False)],
+)
+def test_an_organization_can_restrict_members_by_domain(
+    cloud: Cloud, member: str, admitted: bool
+) -> None:
+    cloud.settings = replace(cloud.settings, member_domains=("example.com",))
+    projects = client(cloud, "cloudresourcemanager").projects()
+    body = {"policy": {"bindings": [{"role": "roles/viewer", "members": [member]}]}}
+    request = projects.setIamPolicy(resource=PROJECT, body=body)
+    if admitted:
+        assert request.execute()["bindings"] == body["policy"]["bindings"]
+    else:
+        assert refusal(request) == (400, NOT_PERMITTED)

@@ -150,3 +150,20 @@ def test_many_objects_are_deleted_at_once(client: Client) -> None:
     assert client.post("/full?delete", data=document, headers=as_("writer")).status_code == 200
     left = client.get("/storage/v1/b/full/o?prefix=m", headers=as_("reader")).get_json()
     assert [each["name"] for each in left["items"]] == ["more"]
+
+
+@pytest.mark.parametrize("versioning", [False, True])
+def test_a_retention_policy_only_lets_objects_become_noncurrent(
+    there: StandIns, client: Client, versioning: bool
+) -> None:
+    bucket, writer = f"locked-{int(versioning)}", as_("writer")
+    there.grant(bucket, WRITES, WRITER)
+    there.lock(bucket, versioning=versioning)
+    generation = client.put(f"/{bucket}/a", data=b"1", headers=writer).headers["x-goog-generation"]
+    for path in (f"/{bucket}/a", f"/storage/v1/b/{bucket}/o/a"):
+        refused = client.delete(f"{path}?generation={generation}", headers=writer)
+        assert refused.status_code == 403
+        assert "etentionPolicyNotMet" in refused.text
+    replaced = client.put(f"/{bucket}/a", data=b"2", headers=writer)
+    deleted = client.delete(f"/{bucket}/a", headers=writer)
+    assert (replaced.status_code, deleted.status_code) == ((200, 204) if versioning else (403, 403))
