@@ -66,7 +66,7 @@ class KubeApi:
 
 
 @contextlib.contextmanager
-def started_kube_api(folder: Path, worker: str) -> Iterator[KubeApi]:
+def started_kube_api(folder: Path, worker: str, *options: str) -> Iterator[KubeApi]:
     block = free_block(worker)
     server = f"https://127.{block}.0.1:6443"
     ensure_pki(
@@ -76,7 +76,7 @@ def started_kube_api(folder: Path, worker: str) -> Iterator[KubeApi]:
         kubelet_names=[f"127.{block}.0.{number}" for number in range(11, 30)],
     )
     argv = [*launcher(), f"--data-dir={folder / 'data'}", f"--bind-address=127.{block}.0.1"]
-    argv += [f"--pki-dir={folder / 'pki'}", f"--service-cidr=127.{block}.32.0/19"]
+    argv += [f"--pki-dir={folder / 'pki'}", f"--service-cidr=127.{block}.32.0/19", *options]
     api = KubeApi(
         server=server,
         kubeconfig=folder / "pki" / "admin.kubeconfig",
