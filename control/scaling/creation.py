@@ -61,7 +61,17 @@ def admit(seen: ObservedReplicas, now: datetime) -> Step | None:
         return None
     if stale(seen) and (len(able) < len(fresh) or len(keepers(seen)) < seen.wanted.replicas):
         return None
-    return Step(action=Action.SERVE, reason=Reason.SYNCED, state=State.ADMIT, rids=able)
+    serve = Step(action=Action.SERVE, reason=Reason.SYNCED, state=State.ADMIT, rids=able)
+    return wait_for_attach(seen) or serve
+
+
+def wait_for_attach(seen: ObservedReplicas) -> Step | None:
+    """On a replica that lacks the detached data, ATTACH PARTITION succeeds and brings nothing."""
+    for replica in seen.replicas:
+        if replica.detached:
+            holder = replace(replica, detail=replica.detached)
+            return wait_for(holder, State.QUEUED, Reason.DETACHED_DATA, seen.limits.look_again)
+    return None
 
 
 def send_back(seen: ObservedReplicas, now: datetime) -> Step | None:
@@ -83,6 +93,8 @@ def make(seen: ObservedReplicas, now: datetime) -> Step | None:
         return None
     if seen.backing_off(now):
         return waiting_for_retry(seen, now)
+    if waiting := wait_for_attach(seen):
+        return waiting
     cap = seen.limits.cap_factor * seen.wanted.replicas
     room = cap - len(seen.replicas)
     if room > 0:

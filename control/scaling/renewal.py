@@ -4,7 +4,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from control.scaling.replicas import ObservedReplicas, ReplicaSeen
-from control.scaling.steps import State
+from control.scaling.steps import Reason, State
 from control.scaling.upgrading import Window
 
 
@@ -16,12 +16,14 @@ def is_outdated(seen: ObservedReplicas, replica: ReplicaSeen) -> bool:
 
 
 def is_due(seen: ObservedReplicas, window: Window, now: datetime) -> bool:
-    """An attempt that has begun continues after the window closes. If it fails, the next one waits
-    for the window again, unless there is no next one."""
+    """An attempt that has begun continues after the window closes. If it fails or waits for a
+    user, the next one waits for the window again, unless there is no next one."""
     if window.is_open(now):
         return True
     op = seen.op
     if op is None or not op.renews or op.target_hash != seen.wanted.spec_hash:
+        return False
+    if op.reason is Reason.DETACHED_DATA:
         return False
     return op.state not in (State.ABORT, State.FAILED) or seen.given_up
 

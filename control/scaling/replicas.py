@@ -137,6 +137,8 @@ class ReplicaSeen:
     not_shared: NotShared | None = None
     survivors_hold_all: bool | None = None
     """Whether its next step towards removal loses nothing; `detail` says what it would."""
+    detached: str = ""
+    """Detached data that its successors would lack, and how to attach it."""
     databases_left: tuple[str, ...] = ()
     """Databases, views and empty tables that exist on no other replica."""
     logs_left: int = 0

@@ -4,6 +4,8 @@ from collections.abc import Callable, Iterable
 
 from control.scaling.replicas import ObservedReplicas, ReplicaSeen
 
+MIN_REDUNDANT = 2
+
 
 def matching(seen: ObservedReplicas) -> list[ReplicaSeen]:
     """Replicas that are not being removed and match the wanted spec, best first."""
@@ -36,6 +38,14 @@ def stale(seen: ObservedReplicas) -> list[ReplicaSeen]:
     """Replicas that are not being removed but have an outdated spec, best first."""
     other = [r for r in seen.replicas if r.staying and r.spec_hash != seen.wanted.spec_hash]
     return sorted(other, key=worth)
+
+
+def able_to_wait(seen: ObservedReplicas) -> list[ReplicaSeen]:
+    """Outdated replicas that still have all clients. None if they are too few or one is down: then
+    the service needs new replicas."""
+    old = [r for r in stale(seen) if r.admitted_at]
+    healthy = len(old) >= min(seen.wanted.replicas, MIN_REDUNDANT) and all(r.up for r in old)
+    return old if healthy and all(r.fresh for r in matching(seen)) else []
 
 
 def capacity(seen: ObservedReplicas) -> int:

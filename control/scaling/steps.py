@@ -68,6 +68,7 @@ class Reason(StrEnum):
     STEADY = "Steady"
     REPLICAS_MISSING = "ReplicasMissing"
     TOO_MANY_REPLICAS = "TooManyReplicas"
+    DETACHED_DATA = "DetachedData"
     BACKING_OFF = "BackingOff"
     WAITING_FOR_NODE = "WaitingForNode"
     STARTING = "Starting"

@@ -5,9 +5,7 @@ A Replicated database refuses to do both in one statement. One server does one a
 
 from __future__ import annotations
 
-from itertools import pairwise
-
-from control.sql.mutations import ends_clause
+from control.sql.mutations import commands_of
 from control.sql.statement import Statement
 
 MATERIALIZED = (b"INDEX", b"COLUMN", b"PROJECTION", b"TTL")
@@ -16,15 +14,7 @@ MATERIALIZED = (b"INDEX", b"COLUMN", b"PROJECTION", b"TTL")
 def change_and_materialization(typed: Statement) -> tuple[bytes, bytes] | None:
     """None for any other statement, and if the order of the commands may matter."""
     statement = typed.without_cluster()
-    if not statement.has_words(0, b"ALTER", b"TABLE"):
-        return None
-    first = statement.after(2)
-    if statement.text_at(first) == b".":
-        first = statement.after(first + 1)
-    ends = [each for each in statement.outermost() if each > first and ends_clause(statement, each)]
-    last = next((each for each in ends if statement.text_at(each) != b","), len(statement.tokens))
-    edges = [first - 1, *(each for each in ends if each < last), last]
-    commands = [range(before + 1, after) for before, after in pairwise(edges)]
+    commands = commands_of(statement)
     later = [
         command
         for command in commands
@@ -39,6 +29,8 @@ def change_and_materialization(typed: Statement) -> tuple[bytes, bytes] | None:
 
     def only(kept: list[range]) -> bytes:
         texts = (statement.source(command.start, command.stop) for command in kept)
-        return statement.replace(first, last, b" " + b", ".join(texts)).text
+        return statement.replace(
+            commands[0].start, commands[-1].stop, b" " + b", ".join(texts)
+        ).text
 
     return only(changes), only(later)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 from control.sql.lexer import TokenKind
 from control.sql.statement import Statement, unquoted
 
@@ -15,9 +17,31 @@ def is_mutation(statement: Statement) -> bool:
     """`DELETE FROM`, or `ALTER TABLE` with `UPDATE` or `DELETE`."""
     if statement.has_words(0, b"DELETE"):
         return True
-    words = {statement.tokens[index].word for index in statement.outermost()}
-    changes_rows = b"WHERE" in words and not words.isdisjoint((b"UPDATE", b"DELETE"))
-    return statement.has_words(0, b"ALTER", b"TABLE") and changes_rows
+    verbs = {statement.tokens[command.start].word for command in commands_of(statement)}
+    return not verbs.isdisjoint((b"UPDATE", b"DELETE"))
+
+
+def commands_of(statement: Statement) -> list[range]:
+    """The tokens between the commas of an ALTER TABLE; none for other statements. A list of
+    assignments or TTL rules is cut at its commas too."""
+    if not statement.has_words(0, b"ALTER", b"TABLE"):
+        return []
+    first = statement.after(2)
+    if statement.text_at(first) == b".":
+        first = statement.after(first + 1)
+    if statement.has_words(first, b"ON", b"CLUSTER"):
+        first = statement.after(first + 2)
+    ends = [each for each in statement.outermost() if each > first and ends_clause(statement, each)]
+    last = next((each for each in ends if statement.text_at(each) != b","), len(statement.tokens))
+    edges = [first - 1, *(each for each in ends if each < last), last]
+    return [range(before + 1, after) for before, after in pairwise(edges) if before + 1 < after]
+
+
+def attaches(statement: Statement) -> bool:
+    """Whether it attaches detached partitions."""
+    starts = (command.start for command in commands_of(statement))
+    named = any(statement.has_words(start, b"ATTACH", b"PARTITION") for start in starts)
+    return named and not uses_local_parts(statement)
 
 
 def reads_tables(statement: Statement) -> bool:
@@ -31,7 +55,7 @@ def reads_tables(statement: Statement) -> bool:
 
 def uses_local_parts(statement: Statement) -> bool:
     """Whether the server looks only at the parts that one replica has: it copies or moves them to
-    another table, or drops a table if there are none."""
+    another table, detaches them unless an update is pending, or drops a table if there are none."""
     outermost = list(statement.outermost())
 
     def has(*words: bytes) -> bool:
@@ -39,7 +63,7 @@ def uses_local_parts(statement: Statement) -> bool:
 
     if statement.has_words(0, b"ALTER", b"TABLE"):
         copies = has(b"ATTACH", b"PARTITION") or has(b"REPLACE", b"PARTITION")
-        return (copies and has(b"FROM")) or has(b"TO", b"TABLE")
+        return (copies and has(b"FROM")) or has(b"TO", b"TABLE") or has(b"DETACH", b"PARTITION")
     return has(b"IF", b"EMPTY")
 
 

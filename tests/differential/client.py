@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from tests.differential.comparison import Ask, differences, read_schema
 from tests.differential.connection import Answer
 from tests.differential.plain_server import for_one_server
-from tests.differential.refusals import find_refusal, rewrite
+from tests.differential.refusals import HOLDER, find_refusal, rewrite
 from tests.differential.script import Address, Statement
 from tests.differential.table_statements import NO_WAIT
 
@@ -49,6 +49,8 @@ class Client:
 
     def ask_warehouse(self, place: int, statement: Statement) -> Answer:
         answer = self.warehouse(statement.sql)
+        if answer.failed and (holder := HOLDER.search(answer.text)):
+            return self.attach_on(holder[1], statement)
         refusal = find_refusal(statement.sql, answer)
         if refusal is None:
             return answer
@@ -57,6 +59,13 @@ class Client:
         else:
             self.report(place, "refused at this address", [str(answer)])
         return self.warehouse(rewrite(statement.sql, refusal))
+
+    def attach_on(self, rid: str, statement: Statement) -> Answer:
+        self.counts["refused: the detached data is on another replica"] += 1
+        [ask] = [ask for name, ask in self.serving().items() if rid in name.split()]
+        answer = ask(statement.sql)
+        self.warehouse(f"SYSTEM SYNC REPLICA {statement.sql.split()[2]}")
+        return answer
 
     def compare_schemas(self, place: int) -> None:
         expected = read_schema(self.plain, self.name)

@@ -40,6 +40,8 @@ class Table:
     """The others, which may be renamed or dropped."""
     indexes: list[str] = field(default_factory=list)
     patchable: bool = False
+    has_repeats: bool = False
+    """It skips repeated inserts, but has been made to take one."""
     detached: bool = False
     detached_partitions: list[int] = field(default_factory=list)
     pending: bool = False

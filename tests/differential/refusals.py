@@ -61,8 +61,7 @@ DETACHED = """
 SELECT database || '.' || table FROM system.detached_tables
 UNION DISTINCT SELECT database || '.' || table FROM system.detached_parts
 """
-
-
+HOLDER = re.compile(r"Nothing was attached.*--replica (\w+)")
 WAY_OUT = re.compile(
     r"detached (?:data of|table) (\S+) \((ATTACH TABLE \1|ALTER TABLE \1 ATTACH [^,]+)[,)]"
 )

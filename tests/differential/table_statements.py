@@ -62,6 +62,7 @@ def insert_values(model: Model) -> Iterator[str]:
         plain = table.engine and "Replicated" not in table.engine
         translated = plain and model.address is not Address.INSIDE
         setting = "" if translated else " SETTINGS deduplicate_insert = 'disable'"
+        table.has_repeats |= bool(setting)
         yield f"INSERT INTO {table} (id, n){setting} VALUES {rows}"
 
 
@@ -192,7 +193,11 @@ def detach(model: Model) -> Iterator[str]:
         table.detached = True
         yield f"DETACH TABLE {table}{model.pick((' PERMANENTLY', ' PERMANENTLY', ''))}"
     elif (partition := model.pick(range(3))) not in table.detached_partitions:
+        if table.has_repeats:  # docs/clients.md: ATTACH skips the repeated part too
+            return
         table.detached_partitions.append(partition)
+        if table.patchable:  # otherwise it is refused until a merge happens to apply them
+            yield f"ALTER TABLE {table} APPLY PATCHES SETTINGS mutations_sync = 1"
         yield f"ALTER TABLE {table} DETACH PARTITION {partition}"
 
 

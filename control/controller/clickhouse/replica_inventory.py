@@ -24,6 +24,8 @@ class ReplicaInventory:
 
     def findings(self, check: Check, survivors: Sequence[Peer]) -> list[Finding]:
         match check:
+            case Check.DETACHED:
+                return self.detached(survivors)
             case Check.MEMORY:
                 return list(self.in_memory())
             case Check.AWAITED:

@@ -16,6 +16,7 @@ TROUBLES = frozenset(
         Reason.KEEPER_DATA_LOST,
         Reason.MEMBER_LOST,
         Reason.PARTS_NOT_PROVEN,
+        Reason.DETACHED_DATA,
         Reason.IMAGE_PULL,
         Reason.CRASHING,
         Reason.TOO_SMALL,

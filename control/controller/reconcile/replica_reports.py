@@ -9,7 +9,8 @@ from control.controller.cluster import ClusterError, Databases, Login, Peer, Rep
 from control.controller.parallel_queries import Ask
 from control.controller.reconcile.replica_steps import check_for, taker_of
 from control.scaling.database_catalog import IN_TRANSIT, Catalog, Comparison, Names
-from control.scaling.replicas import DatabasePlan, PodPhase, ReplicaSeen
+from control.scaling.replicas import DatabasePlan, ObservedReplicas, PodPhase, ReplicaSeen
+from control.scaling.selection import able_to_wait, keepers
 from control.warehouses.lifecycle.database_conditions import broken_tables
 from control.warehouses.server.inventory import Check
 from control.warehouses.server.statements import DEFAULT_DATABASE, database_uuid
@@ -34,6 +35,24 @@ class ReplicaReports:
         draining = [self.peer(one) for one in observed if one.seen.draining and responds(one)]
         reference = self.reference([*survivors, *draining])
         return [self.replica(one, survivors, reference) for one in observed]
+
+    def with_detached(
+        self, seen: ObservedReplicas, observed: Sequence[ReplicaObservation]
+    ) -> ObservedReplicas:
+        """Asks only while a replacement can still wait. Users attach nothing on read-only
+        replicas."""
+        if self.login is None or self.service.read_only or self.service.deleting:
+            return seen
+        peers = {one.seen.rid: self.peer(one) for one in observed}
+        successors = [peers[r.rid] for r in keepers(seen) if r.probe is not None]
+        for old in (each for each in able_to_wait(seen) if not each.abandoned):
+            found = self.databases.unaccounted(
+                self.login, peers[old.rid], successors, Check.DETACHED
+            )
+            if found:
+                marked = (replace(r, detached=found) if r is old else r for r in seen.replicas)
+                return replace(seen, replicas=tuple(marked))
+        return seen
 
     def peer(self, one: ReplicaObservation) -> Peer:
         service = self.service

@@ -202,13 +202,14 @@ def observe_service(
         op=reported.op,
         limits=world.limits,
     )
+    existing = within_window(existing, warehouse, reported.phase, now)
     return ServicePass(
         seen=ServiceSeen(
             service=service,
             warehouse=warehouse,
             verdict=admit(service, warehouse, deployment, neighbours),
             stop_verdict=admit_stop(service, siblings),
-            replicas=within_window(existing, warehouse, reported.phase, now),
+            replicas=reports.with_detached(existing, observed),
             secondaries=secondaries,
             primary_deleting=primary_deleting,
             # Read after the replicas were queried: no new clients reach them once this is settled.

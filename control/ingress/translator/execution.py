@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from control.ingress.directory import Directory
+from control.ingress.translator.attaching import check_attached, detached_on
 from control.ingress.translator.client import Answer, Client, StatementError, refusal
 from control.ingress.translator.syncing import (
     await_database,
     find_sources,
-    sync_columns,
     sync_own,
     sync_result,
     sync_schema,
@@ -19,6 +19,7 @@ from control.sql.alters import change_and_materialization
 from control.sql.databases import EVERYWHERE, DatabaseStatement, database_statement, everywhere
 from control.sql.mutations import (
     SYNC_SETTINGS,
+    attaches,
     is_mutation,
     reads_tables,
     uses_local_parts,
@@ -52,12 +53,20 @@ async def change_table(client: Client, directory: Directory, typed: Statement) -
     lowered = [name.encode() for name, value in chosen.items() if int(value) > 1]
     kept = [pair for pair in client.parameters if pair[0] not in lowered]
     client.parameters = [*kept, *((name, b"1") for name in lowered)]
-    change = mutate if is_mutation(statement) else change_schema
+    change = mutate if is_mutation(statement) else attach if attaches(statement) else change_schema
     answer = await change(client, directory, statement)
-    if answer.ok and (lowered or statement != typed):
-        await sync_result(client, directory, typed)
-    elif answer.ok and not is_mutation(statement):
-        await sync_columns(client, directory, typed)
+    awaited = bool(lowered) or statement != typed
+    if answer.ok and (awaited or change is not mutate):
+        await sync_result(client, directory, typed, briefly=not awaited)
+    return answer
+
+
+async def attach(client: Client, directory: Directory, statement: Statement) -> Answer:
+    tables = await find_sources(client, statement)
+    before = await detached_on(client, client.address, tables)
+    answer = await run_until_accepted(client, Form(statement.text))
+    if answer.ok:
+        await check_attached(client, directory, tables, before)
     return answer
 
 

@@ -40,6 +40,7 @@ GUARD = (
     " 'This replica does not yet have the rows that the mutation reads')"
     " FROM system.replicas WHERE (database, table) IN ({tables}))"
 )
+SYNC = "SYSTEM SYNC REPLICA {}"
 MUTATIONS = "SELECT count() FROM system.mutations WHERE (database, table, is_done) = ({}, {}, 0)"
 
 
@@ -128,15 +129,18 @@ async def sync(
 async def sync_table(client: Client, address: str, table: Table, deadline_s: float) -> Answer:
     """Merges of a large table can take hours, so it waits for them only briefly. Inserts and
     earlier mutations are always awaited."""
-    statement = f"SYSTEM SYNC REPLICA {table}"
-    answer = await client.ask(address, statement, {"receive_timeout": MERGES_TIMEOUT_S})
+    answer = await sync_briefly(client, address, table)
     if answer.code != TIMEOUT_EXCEEDED:
         return answer
     pending = MUTATIONS.format(literal(table.database), literal(table.name))
     mutations = await client.ask(address, pending, {})
     mode = " LIGHTWEIGHT" if mutations.ok and mutations.text == "0" else ""
     left_s = max(int(deadline_s - time.monotonic()), 1)
-    return await client.ask(address, statement + mode, {"receive_timeout": left_s})
+    return await client.ask(address, SYNC.format(table) + mode, {"receive_timeout": left_s})
+
+
+async def sync_briefly(client: Client, address: str, table: Table) -> Answer:
+    return await client.ask(address, SYNC.format(table), {"receive_timeout": MERGES_TIMEOUT_S})
 
 
 async def sync_schema(client: Client, directory: Directory, statement: Statement) -> None:
@@ -156,25 +160,22 @@ async def sync_schema(client: Client, directory: Directory, statement: Statement
         await asyncio.gather(*(client.ask(each.address, query, patience) for each in others))
 
 
-async def sync_columns(client: Client, directory: Directory, statement: Statement) -> None:
+async def sync_result(
+    client: Client, directory: Directory, statement: Statement, *, briefly: bool
+) -> None:
     """Other replicas apply an ALTER from the queue of the table, not from that of the database. It
-    takes a moment, but the queue may also hold long merges, so this waits only briefly."""
+    has succeeded, so errors are not reported. That queue may also hold long merges and fetches."""
+    others, deadline_s = others_serving(client, directory), time.monotonic() + SYNC_TIMEOUT_S
     with suppress(StatementError):
-        others, briefly = others_serving(client, directory), {"receive_timeout": MERGES_TIMEOUT_S}
         for table in await find_sources(client, statement) if others else ():
-            query = f"SYSTEM SYNC REPLICA {table}"
-            await asyncio.gather(*(client.ask(each.address, query, briefly) for each in others))
-
-
-async def sync_result(client: Client, directory: Directory, statement: Statement) -> None:
-    """After a statement has succeeded, so errors are not reported."""
-    with suppress(StatementError):
-        tables, deadline_s = (
-            await find_sources(client, statement),
-            time.monotonic() + SYNC_TIMEOUT_S,
-        )
-        others = others_serving(client, directory)
-        await asyncio.gather(*(sync(client, each, tables, deadline_s) for each in others))
+            await asyncio.gather(
+                *(
+                    sync_briefly(client, each.address, table)
+                    if briefly
+                    else sync_table(client, each.address, table, deadline_s)
+                    for each in others
+                )
+            )
 
 
 async def await_database(

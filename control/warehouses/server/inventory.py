@@ -56,6 +56,8 @@ FREEZE = re.compile(
 class Check(StrEnum):
     """What is about to be lost, and so has to exist elsewhere."""
 
+    DETACHED = "Detached"
+    """New replicas take over its clients. They copy no detached data."""
     MEMORY = "Memory"
     """The server restarts."""
     EVERYTHING = "Everything"

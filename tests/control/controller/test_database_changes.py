@@ -116,6 +116,44 @@ def test_rows_in_memory_keep_a_replica_from_restarting(lake: Stage, on_one: str)
     lake.run_until_running("main")
 
 
+def waits_for_attach(lake: Stage) -> bool:
+    op = lake.status("main").get("op") or {}
+    return op.get("reason") == "DetachedData" and "readings" in op["message"]
+
+
+def test_a_replacement_does_not_start_while_data_is_detached(lake: Stage, on_one: str) -> None:
+    old = lake.serving("main")
+    lake.databases.only_here[on_one, Check.DETACHED] = "detached data of readings"
+    lake.edit("main", restartToken="a")
+    lake.run(lambda: waits_for_attach(lake))
+    assert (len(lake.sets("main")), lake.serving("main")) == (2, old)
+    lake.databases.only_here.clear()
+    lake.run(lambda: len(lake.sets("main")) == 2 and lake.serving("main").isdisjoint(old))
+
+
+def test_new_replicas_get_no_clients_while_they_lack_detached_data(
+    lake: Stage, on_one: str
+) -> None:
+    old = lake.serving("main")
+    lake.edit("main", restartToken="a")
+    lake.run(lambda: len(lake.sets("main")) == 4)
+    lake.databases.only_here[on_one, Check.DETACHED] = "detached data of readings"
+    lake.run(lambda: waits_for_attach(lake))
+    assert lake.serving("main") == old
+    abandon = {"metadata": {"annotations": {ABANDONED: "true"}}}
+    lake.kube.patch("StatefulSet", "clickhouse", f"lake-main-{on_one}", abandon)
+    lake.run(lambda: len(lake.sets("main")) == 2 and lake.serving("main").isdisjoint(old))
+
+
+def test_detached_data_does_not_keep_a_failing_service_from_new_replicas(
+    lake: Stage, on_one: str
+) -> None:
+    lake.databases.only_here[on_one, Check.DETACHED] = "detached data of readings"
+    lake.databases.silent = lake.serving("main") - {on_one}
+    lake.edit("main", restartToken="a")
+    lake.run(lambda: len(lake.sets("main")) == 4)
+
+
 def test_data_that_arrives_after_the_proof_keeps_the_replica(lake: Stage, on_one: str) -> None:
     lake.edit("main", restartToken="a")
     lake.run(lambda: REMOVING_SINCE in notes(lake, on_one))

@@ -14,6 +14,7 @@ from control.contract.names import GROUP, REPLICA_LABEL, REQUEST, SPEC_HASH_LABE
 from control.operations.service_view import service_view
 from control.warehouses.manifests import replica
 from control.warehouses.manifests.request import digest_of, requested
+from control.warehouses.server.inventory import Check
 from tests.control.controller.stage import PRIMARY, Stage
 from tests.control.controller.test_upgrades import TUESDAY, UNTIL_TUESDAY, rounds
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
@@ -147,6 +148,18 @@ def test_a_copy_goes_on_after_the_window_closes(lake: Stage, release: Release) -
     lake.databases.queue.clear()
     assert_replaced(lake)
     assert existing(lake) == {"r00002", "r00003"}
+
+
+def test_a_renewal_that_waited_for_detached_data_waits_for_the_next_window(
+    lake: Stage, release: Release
+) -> None:
+    lake.databases.only_here["r00000", Check.DETACHED] = "detached data of readings"
+    release(lake).kube.now += UNTIL_TUESDAY
+    lake.run(lambda: lake.status("main")["op"]["reason"] == "DetachedData")
+    lake.kube.now += 7 * HOUR
+    lake.databases.only_here.clear()
+    rounds(lake, 3)
+    assert (existing(lake), waits(lake)) == (OLD, True)
 
 
 def test_an_added_replica_keeps_its_clients_during_the_copy(lake: Stage, release: Release) -> None:

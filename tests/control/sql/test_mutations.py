@@ -19,6 +19,10 @@ CASES = {
     "ALTER TABLE t DELETE IN PARTITION 1 WHERE id IN (1, 2) OR x IN [3]": (True, False),
     "ALTER TABLE t DELETE WHERE note = 'IN (SELECT'": (True, False),
     "ALTER TABLE t ADD PROJECTION p (SELECT x WHERE delete)": (False, True),
+    "ALTER TABLE t MODIFY TTL day + 1 DELETE WHERE x = 1": (False, False),
+    "ALTER TABLE d.t ON CLUSTER '{cluster}' UPDATE a = 1, b = 2 WHERE 1": (True, False),
+    "ALTER TABLE t MATERIALIZE INDEX i, DELETE WHERE 1": (True, False),
+    "ALTER TABLE t": (False, False),
     "DROP TABLE t": (False, False),
 }
 
@@ -36,6 +40,7 @@ def test_a_mutation_and_its_subqueries_are_recognized(text, expected):
         ("alter table t replace partition id '1' from d.s", True),
         ("ALTER TABLE t MOVE PARTITION 1 TO TABLE s", True),
         ("DROP TABLE IF EXISTS IF EMPTY t", True),
+        ("ALTER TABLE t DETACH PARTITION 1", True),
         ("ALTER TABLE t ATTACH PARTITION 1", False),
         ("ALTER TABLE t MOVE PARTITION 1 TO DISK 'cold'", False),
         ("CREATE VIEW v AS SELECT if(empty(x), 1, 2) FROM s", False),

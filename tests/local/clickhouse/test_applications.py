@@ -91,6 +91,41 @@ def test_a_table_that_replaces_another_gets_the_rows_of_all_replicas(ingress, se
     soon_on_all(servers, "SELECT sum(id) FROM spans", "3")
 
 
+def test_attaching_fails_on_a_replica_that_lacks_the_detached_data(ingress, servers):
+    """A replica that joined later is in the state of b."""
+    ingress.show(a={"serving": False})
+    sql = ingress.connect()
+    sql("CREATE TABLE years (y UInt16) ENGINE = MergeTree PARTITION BY y ORDER BY y")
+    sql("INSERT INTO years VALUES (2024), (2025)")
+    soon_on_all(servers, "SELECT count() FROM years", "2")
+    sql("ALTER TABLE years DETACH PARTITION 2024")
+    servers["b"].query("ALTER TABLE years DROP DETACHED PARTITION 2024", allow_drop_detached=1)
+    attach = "ALTER TABLE years ATTACH PARTITION 2024"
+    with pytest.raises(QueryError, match=r"IDs 2024\).*byoc sql writer --replica c"):
+        sql(attach)
+    servers["c"].query(attach)
+    soon_on_all(servers, "SELECT count() FROM years", "2")
+    sql(attach)
+
+
+def test_a_partition_is_not_detached_without_an_update_of_another_replica(ingress, servers):
+    ingress.show(a={"serving": False})
+    sql = ingress.connect()
+    sql(
+        "CREATE TABLE prices (id UInt8, n UInt8) ENGINE = MergeTree ORDER BY id SETTINGS"
+        " enable_block_number_column = 1, enable_block_offset_column = 1,"
+        " apply_patches_on_merge = 0"
+    )
+    sql("INSERT INTO prices VALUES (1, 1)")
+    soon_on_all(servers, "SELECT sum(n) FROM prices", "1")
+    servers["b"].query("SYSTEM STOP FETCHES prices")
+    servers["a"].query("UPDATE prices SET n = 5 WHERE id = 1")
+    detach = "ALTER TABLE prices DETACH PARTITION tuple()"
+    with pytest.raises(QueryError, match="unapplied patch"):
+        finish_after(ingress, lambda: sql(detach), "SYSTEM START FETCHES prices")
+    soon_on_all(servers, "SELECT sum(n) FROM prices", "5")
+
+
 def test_a_table_is_not_empty_if_another_replica_has_rows(ingress, servers):
     ingress.show(a={"serving": False})
     sql = ingress.connect()
