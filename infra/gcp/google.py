@@ -101,7 +101,8 @@ def google_in(environment: Environment, service_account: str | None = None) -> G
 def session_of(credentials: Any) -> Any:
     """Repeats calls while a service is busy. All calls here may be repeated."""
     from google.auth.transport.requests import AuthorizedSession
-    from requests.adapters import HTTPAdapter, Retry
+    from requests.adapters import HTTPAdapter
+    from urllib3.util.retry import Retry
 
     retry = Retry(
         total=3,

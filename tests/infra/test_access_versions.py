@@ -86,7 +86,8 @@ def test_a_file_saved_for_google_cloud_is_compared_with_that_cloud(tmp_path: Pat
     saved = tmp_path / "rights.json"
     saved.write_text(json.dumps(document))
     [line] = CliRunner().invoke(app, ["diff", str(saved)]).stdout.splitlines()
-    assert line.startswith(f"+ operator (deprovision, provision): {granting} on the project when a")
+    phases = "deprovision, operate, provision"
+    assert line.startswith(f"+ operator ({phases}): {granting} on the project when a")
     with pytest.raises(InvalidRequestError, match="different clouds: aws and gcp"):
         compare(str(saved), CURRENT, "AWS")
 

@@ -15,7 +15,7 @@ from permissions.gcp.ci import (
     Pipelines,
     federation,
 )
-from permissions.gcp.deployment import DEPLOYMENT_ACCOUNTS, IdentityKind, created_accounts
+from permissions.gcp.deployment import DEPLOYMENT_ACCOUNTS, IdentityKind, Needs, created_accounts
 from permissions.gcp.names import Scope
 from permissions.gcp.onboarding.gcloud import gcloud
 from permissions.gcp.onboarding.plan import Wanted, access_accounts
@@ -95,8 +95,7 @@ def test_terraform_without_pipelines_has_nothing_for_them() -> None:
 
 
 def test_pods_act_as_service_accounts_unless_their_identity_is_direct() -> None:
-    needed = frozenset(each.needs for each in DEPLOYMENT_ACCOUNTS if each.needs)
-    assert created_accounts(needed, IdentityKind.SERVICE_ACCOUNT) == DEPLOYMENT_ACCOUNTS
+    assert created_accounts(frozenset(Needs), IdentityKind.SERVICE_ACCOUNT) == DEPLOYMENT_ACCOUNTS
 
 
 def test_a_shared_bucket_is_named_after_the_deployment() -> None:

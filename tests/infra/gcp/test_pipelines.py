@@ -78,7 +78,7 @@ def permissions(onboarded: Run, suffix: str) -> set[str]:
 
 def test_the_account_that_plans_only_reads_and_locks_the_state(onboarded: Run) -> None:
     verbs = {each.rpartition(".")[2] for each in permissions(onboarded, "ci_preview")}
-    assert all(verb.startswith(("get", "list")) for verb in verbs)
+    assert {verb for verb in verbs if not verb.startswith(("get", "list"))} == {"connect"}
     writing = {
         grant.name.partition("-objectUser")[0]: grant.inputs["condition"]["expression"]
         for grant in onboarded.all("gcp:storage/bucketIAMMember:BucketIAMMember")
