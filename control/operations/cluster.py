@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import timedelta
+from itertools import filterfalse
 from pathlib import Path
 from threading import Lock
 from typing import Any, cast
@@ -46,7 +47,8 @@ NO_FIELD = "<nil>"
 UNAUTHORIZED, FORBIDDEN, NOT_FOUND, CONFLICT, INVALID = 401, 403, 404, 409, 422
 ALREADY_EXISTS = "AlreadyExists"
 POLICY_DENIAL = "denied request: "
-UNCHECKED = "some validation rules were not checked"
+NOISE = re.compile("some validation rules were not checked|RFC 1123")
+"""Causes that come with a clearer one."""
 FRAMING = re.compile(rf'^(Invalid value: ("(object|array|string|integer)": )?|.* {POLICY_DENIAL})')
 
 
@@ -286,9 +288,7 @@ def message_of(error: ApiError) -> str:
     details: Any = error.status.details
     causes = getattr(details, "causes", None) or ()
     lines = [plain_cause(cause.field or NO_FIELD, cause.message or "") for cause in causes]
-    return (
-        "\n  ".join(each for each in lines if UNCHECKED not in each) or error.status.message or ""
-    )
+    return "\n  ".join(filterfalse(NOISE.search, lines)) or error.status.message or ""
 
 
 def plain_cause(field: str, message: str) -> str:

@@ -215,7 +215,7 @@ def changed_fields(spec: Document, asked: ServiceChange) -> Document:
     if asked.private_endpoint_ids:
         before = spec.get("privateEndpoints") or []
         found["privateEndpoints"] = changed_ids(before, asked.private_endpoint_ids)
-    return found
+    return {name: value for name, value in found.items() if value != spec.get(name, [])}
 
 
 def record_changes(known: ServiceAccess, changed: Document) -> None:

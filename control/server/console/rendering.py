@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Mapping
 from datetime import datetime
 from pathlib import Path
@@ -38,6 +39,11 @@ def state(value: str) -> Markup:
     kind = kind or ("" if value in RESTING else "busy")
     word = WORDS.get(value, value.removeprefix("infra-").replace("_", " "))
     return Markup('<span class="state {}">{}</span>').format(kind, word)
+
+
+def words(reason: str) -> str:
+    """Turns WaitingForNode into "Waiting for node"."""
+    return re.sub("(?<=.)(?=[A-Z])", " ", reason).capitalize()
 
 
 def moment(value: str | datetime | None) -> Markup:
@@ -91,7 +97,7 @@ def environment() -> Environment:
     )
     made.filters |= {
         "state": state, "moment": moment, "size": size, "duration": duration, "money": money,
-        "seconds": seconds,
+        "seconds": seconds, "words": words,
         "chart": chart, "to_json": lambda value: json.dumps(value, indent=2, ensure_ascii=False),
     }  # fmt: skip
     return made

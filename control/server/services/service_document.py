@@ -7,6 +7,7 @@ from typing import Any
 
 from control.operations.allowlist import networks
 from control.server.database.tables.infrastructure import Infrastructure
+from control.server.services.progress_document import progress_document, restore_document
 from control.server.services.scaling_document import scaling_fields
 from control.server.services.service_state import signs_in, state_of
 
@@ -29,6 +30,7 @@ def service_document(
     meta, spec = service["metadata"], service["spec"]
     status: Document = service.get("status") or {}
     shared: Document = (warehouse or {}).get("spec") or {}
+    state = state_of(signs_in(service))
     found: Document = {
         "id": meta["uid"],
         "name": spec.get("displayName") or meta["name"],
@@ -36,7 +38,9 @@ def service_document(
         "provider": infrastructure.cloud_provider,
         "region": infrastructure.region_id,
         "byocId": str(infrastructure.id),
-        "state": state_of(signs_in(service)).value,
+        "state": state.value,
+        "progress": progress_document(service, state),
+        "restore": restore_document(warehouse),
         "clickhouseVersion": status.get("version"),
         "endpoints": list(endpoints(status)),
         "createdAt": meta["creationTimestamp"],

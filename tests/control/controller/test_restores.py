@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from control.contract.names import ACTIVATE, GROUP
-from control.server.services.service_state import signs_in, state_of
+from tests.control.controller.api_view import api_service
 from tests.control.controller.stage import PRIMARY, SMALL, Stage
 from tests.control.controller.test_backups import ask, fill_pond, finish, restored, status
 
@@ -50,17 +50,19 @@ def test_no_service_is_running_before_the_data_is_complete(lake: Stage) -> None:
     lake.run(lambda: restored(lake).get("sent") and len(lake.serving("side")) == 1)
     lake.one_round()
     for name in ("pool", "side"):
-        document = lake.kube.find(f"{GROUP}/Service", "clickhouse", name)
-        assert (lake.status(name)["phase"], state_of(signs_in(document))) == (
-            "Creating",
-            "provisioning",
-        )
+        shown = api_service(lake, name)
+        assert (lake.status(name)["phase"], shown["state"]) == ("Creating", "provisioning")
+        assert shown["progress"]["reason"] == "Restoring"
+        assert shown["restore"]["state"] == "in_progress"
         ready = condition(lake, name, "Service", "Ready")
         assert (ready["status"], ready["reason"]) == ("False", "Restoring")
     lake.backup_sql.operations = dict.fromkeys(lake.backup_sql.operations, 0)
     lake.backup_sql.takes = 1
     lake.run_until_running("pool")
     assert restored(lake)["phase"] == "Done"
+    shown = api_service(lake, "pool")
+    assert (shown["state"], shown["restore"]["state"]) == ("running", "done")
+    assert shown["restore"]["message"] == restored(lake)["message"] != ""
 
 
 def test_a_statement_that_is_always_rejected_ends_the_restore(lake: Stage) -> None:
@@ -70,7 +72,9 @@ def test_a_statement_that_is_always_rejected_ends_the_restore(lake: Stage) -> No
     assert restored(lake)["message"] == "Code: 48. Not supported"
     assert lake.status("pool")["phase"] == "Degraded"
     assert condition(lake, "pool", "Service", "Ready")["reason"] == "RestoreFailed"
-    assert state_of(signs_in(lake.kube.find(f"{GROUP}/Service", "clickhouse", "pool"))) == "failed"
+    shown = api_service(lake, "pool")
+    assert (shown["state"], shown["progress"]["failed"]) == ("failed", True)
+    assert shown["progress"]["message"].endswith("Code: 48. Not supported")
 
 
 def test_nothing_is_created_from_a_backup_whose_definitions_cannot_be_read(lake: Stage) -> None:

@@ -21,14 +21,25 @@ SIZES = ("cpu", "memory", "replicas")
 
 @router.get("/scaling")
 async def scaling(shown: Shown) -> Response:
-    return await show_scaling(shown)
+    return await show_scaling(shown, {})
 
 
-async def show_scaling(shown: ServicePage, **values: Any) -> Response:
+async def show_scaling(shown: ServicePage, typed: Form, **more: Any) -> Response:
     service = await shown.page.get(shown.path)
     profiles = await shown.page.find("/serviceProfiles", byoc_id=service.get("byocId"))
     panels = await shown.panels(timedelta(days=1), *SIZES)
-    return await shown.render("scaling.html", profiles=profiles or [], panels=panels, **values)
+    saved = {
+        "least": service["minReplicaMemoryGb"],
+        "most": service["maxReplicaMemoryGb"],
+        "min_replicas": service.get("minReplicas") or service["numReplicas"],
+        "max_replicas": service.get("maxReplicas") or service["numReplicas"],
+        "sleeps": "yes" if service["idleScaling"] else "no",
+        "idle": service["idleTimeoutMinutes"],
+    }
+    values = saved | changed_fields(typed)
+    return await shown.render(
+        "scaling.html", profiles=profiles or [], panels=panels, saved=saved, values=values, **more
+    )
 
 
 @router.post("/scaling")
@@ -36,20 +47,32 @@ async def change_scaling(shown: Shown, form: Sent) -> Response:
     try:
         await shown.page.api.patch(f"{shown.api_path}/replicaScaling", scaling_body(form))
     except RefusedError as refused:
-        return await show_scaling(shown, error=refused.text, status=refused.status)
+        return await show_scaling(shown, form, error=refused.text, status=refused.status)
     return shown.page.go(f"{shown.path}/scaling", "saved")
 
 
-def scaling_body(form: Form) -> dict[str, Any]:
-    body: dict[str, Any] = {
-        "minReplicaMemoryGb": number(form, "least"),
-        "maxReplicaMemoryGb": number(form, "most"),
-        "numReplicas": number(form, "replicas"),
-        "idleScaling": form.get("sleeps") == "yes",
+def changed_fields(form: Form) -> Form:
+    """Those that differ from what the page showed. Others may have been changed since."""
+    return {
+        name: value for name, value in form.items() if form.get(f"saved_{name}", value) != value
     }
-    if body["idleScaling"]:
+
+
+def scaling_body(form: Form) -> dict[str, Any]:
+    changed, body = changed_fields(form), dict[str, Any]()
+    if changed.keys() & {"least", "most"}:
+        body["minReplicaMemoryGb"] = number(form, "least")
+        body["maxReplicaMemoryGb"] = number(form, "most")
+    fewest, most = number(form, "min_replicas"), number(form, "max_replicas")
+    if changed.keys() & {"min_replicas", "max_replicas"}:
+        body |= {"minReplicas": fewest, "maxReplicas": most}
+    if "minReplicas" in body or body.get("minReplicaMemoryGb") != body.get("maxReplicaMemoryGb"):
+        body["autoscalingMode"] = "vertical" if fewest == most else "horizontal"
+    if "sleeps" in changed:
+        body["idleScaling"] = form["sleeps"] == "yes"
+    if "idle" in changed:
         body["idleTimeoutMinutes"] = number(form, "idle")
-    return {name: value for name, value in body.items() if value is not None}
+    return body
 
 
 @router.get("/schedule")

@@ -81,6 +81,12 @@ async def show_overview(shown: ServicePage, **values: Any) -> Response:
     return await shown.render("service.html", examples=examples(service["endpoints"]), **found)
 
 
+@router.get("/header")
+async def header(shown: Shown, tab: str = "") -> Response:
+    """The part of every tab that refreshes itself."""
+    return await shown.render("service_header.html", current_tab=tab)
+
+
 @router.get("/speed")
 async def speed(shown: Shown) -> Response:
     """A part of the overview that is loaded later, so that the page does not wait for it."""

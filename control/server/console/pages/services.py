@@ -11,6 +11,7 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from control.server.console.forms import Sent
+from control.server.console.navigation import SERVICE_TABS
 from control.server.console.page import Opened
 
 router = APIRouter(prefix="/organizations/{organization_id}/services")
@@ -47,7 +48,8 @@ async def services(page: Opened, search: str = "", after: int = 0) -> Response:
 async def change_state(page: Opened, service_id: UUID, form: Sent) -> Response:
     command = form.get("command", "")
     await page.api.patch(f"{page.home}/services/{service_id}/state", {"command": command})
-    back = f"/services/{service_id}" if form.get("from") == "service" else "/services"
+    tab = next((each.path for each in SERVICE_TABS if each.path == form.get("from")), "")
+    back = "/services" if form.get("from") == "services" else f"/services/{service_id}{tab}"
     return page.go(back, COMMANDS.get(command, ""))
 
 

@@ -14,7 +14,7 @@ from control.server.console.public_api import RefusedError
 router = APIRouter(prefix="/organizations/{organization_id}/services/{service_id}/sql")
 MOST_ROWS = 1000
 READ_ONLY, READ_WRITE = "sql_console_read_only", "sql_console_admin"
-ASLEEP = ("idle", "stopped")
+ASLEEP = ("idle", "stopping", "stopped", "starting")
 TABLES = """SELECT database, name, total_rows FROM system.tables
 WHERE database NOT IN ('system', 'INFORMATION_SCHEMA', 'information_schema') AND NOT is_temporary
 ORDER BY database, name LIMIT 500"""

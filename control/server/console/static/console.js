@@ -58,18 +58,9 @@ const number = (value) => new Intl.NumberFormat(undefined, { notation: "compact"
 function prepare(root) {
   showLocalTimes(root);
   drawCharts(root);
-  for (const output of root.querySelectorAll("output[data-of]")) showValue(output.dataset.of, output);
-}
-
-function showValue(name, output) {
-  const input = document.getElementById(name);
-  if (input) output.value = `${input.value}${output.dataset.unit ?? ""}`;
 }
 
 document.addEventListener("input", (event) => {
-  for (const output of document.querySelectorAll(`output[data-of="${CSS.escape(event.target.id)}"]`)) {
-    showValue(event.target.id, output);
-  }
   const expected = event.target.dataset.confirms;
   if (expected !== undefined) {
     event.target.form.querySelector("button[type=submit]").disabled = event.target.value !== expected;
@@ -95,6 +86,15 @@ document.addEventListener("keydown", (event) => {
   if (event.key === "Enter" && (event.ctrlKey || event.metaKey) && event.target.dataset.submits !== undefined) {
     event.target.form.requestSubmit();
   }
+});
+
+// A failed refresh must not replace the part that refreshes itself, or there would be no next one.
+document.addEventListener("htmx:before:response", (event) => {
+  if (!event.target.matches('[hx-trigger^="every"]')) return;
+  const { ok, redirected, status } = event.detail.ctx.response.raw;
+  if (!ok || redirected) event.preventDefault();
+  // The session has ended, or the subject of the page was deleted.
+  if (redirected || status === 404) location.assign(location.pathname + location.search);
 });
 
 function changeTheme() {

@@ -44,10 +44,11 @@ ERROR = {
 
 OWN_FIELDS = (
     *("link", "limit", "nextCursor", "before", "after", "objectName", "lastSeenAt"),
-    "keepsData",
+    *("keepsData", "progress", "restore"),
 )
 """Answers have these in more places than the document: links of invitations, pages of lists,
-changed values of activities, and whether the data of an infrastructure survives it."""
+changed values of activities, whether the data of an infrastructure survives it, and what a service
+is doing."""
 
 
 def strict(value: Any) -> Any:

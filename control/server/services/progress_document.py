@@ -1,0 +1,61 @@
+"""What a service is doing, and how its restore went. The cloud's API has no such fields."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from control.contract.model import UNIT_GIB
+from control.operations.backup_view import restore_view
+from control.operations.copy_progress import describe_slowest
+from control.operations.service_view import ServiceView, service_view
+from control.server.services.service_state import ServiceState
+
+Document = dict[str, Any]
+AT_REST = (ServiceState.IDLE, ServiceState.STOPPING, ServiceState.STOPPED)
+
+
+def progress_document(service: Document, state: ServiceState) -> Document:
+    """The state stays `running` during a resize, as clients of the cloud's API expect."""
+    view, memory = service_view(service), service["spec"]["memory"]
+    wants_replicas = state not in (*AT_REST, ServiceState.TERMINATING)
+    units = [each.size.partition("u")[0] for each in view.replicas if each.phase == "Serving"]
+    gib = min(max(memory.get("gib", 0), memory["minGib"]), memory["maxGib"])
+    found: Document = {
+        "readyReplicas": view.ready_replicas or 0,
+        "readyMemoryGb": sorted(int(each) * UNIT_GIB for each in units if each.isdecimal()),
+        "wantedReplicas": view.wanted_replicas if wants_replicas else 0,
+        "wantedMemoryGb": gib,
+    }
+    return found if state in AT_REST else found | activity(view, state)
+
+
+def activity(view: ServiceView, state: ServiceState) -> Document:
+    """Empty if the service is as requested."""
+    if not view.current:
+        return {"reason": "Pending", "message": "the controller has not seen the change yet"}
+    accepted, ready, op = view.condition("Accepted"), view.condition("Ready"), view.operation
+    if accepted and accepted.status == "False":
+        return {"reason": accepted.reason, "message": accepted.message, "failed": True}
+    if op and op.state != "Done" and state is not ServiceState.TERMINATING:
+        message = op.message + describe_slowest(view.copies)
+        found: Document = {"reason": op.reason, "message": message.removeprefix(", ")}
+        if op.state in ("Abort", "Failed"):
+            found["failed"] = True
+        return found | ({"retryAt": op.retry_at.isoformat()} if op.retry_at else {})
+    if ready and ready.status == "False":
+        found = {"reason": ready.reason, "message": ready.message}
+        return found | ({"failed": True} if state is ServiceState.FAILED else {})
+    return {}
+
+
+def restore_document(warehouse: Document | None) -> Document | None:
+    if warehouse is None or "restoreFrom" not in warehouse.get("spec", {}):
+        return None
+    view = restore_view(warehouse)
+    return {
+        "state": {"Done": "done", "Failed": "failed"}.get(view.phase, "in_progress"),
+        "backup": view.backup,
+        "message": view.message,
+        "differingTables": list(view.differing),
+        "notRestored": list(view.not_restored),
+    }

@@ -1,0 +1,15 @@
+"""A service of the in-memory controller as the control plane's API shows it."""
+
+from typing import Any
+
+from control.contract.names import GROUP, NAMESPACE
+from control.server.database.tables.infrastructure import Infrastructure
+from control.server.services.service_document import service_document
+from tests.control.controller.stage import Stage
+
+
+def api_service(stage: Stage, name: str) -> dict[str, Any]:
+    service = stage.kube.find(f"{GROUP}/Service", NAMESPACE, name)
+    assert service is not None
+    warehouse = stage.kube.find(f"{GROUP}/Warehouse", NAMESPACE, service["spec"]["warehouse"])
+    return service_document(Infrastructure(), service, warehouse)

@@ -1,0 +1,35 @@
+"""What the API and the console's header show of a resize, pass by pass in memory."""
+
+import re
+
+from control.server.console.rendering import rendered
+from tests.control.controller.api_view import api_service
+from tests.control.controller.stage import PRIMARY, Stage
+from tests.control.controller.test_faults import BIGGER, nodes_lack
+
+
+def header(stage: Stage) -> str:
+    html = rendered("service_header.html", service=api_service(stage, "main"), current_tab="")
+    return " ".join(re.sub("<[^>]*>", "", html).replace("\N{MULTIPLICATION SIGN}", "x").split())
+
+
+def test_a_resize_that_finds_no_node() -> None:
+    stage = Stage().warehouse_with(main=PRIMARY).run_until_running("main")
+    steady = {"readyReplicas": 2, "readyMemoryGb": [8, 8], "wantedReplicas": 2, "wantedMemoryGb": 8}
+    assert api_service(stage, "main")["progress"] == steady
+
+    nodes_lack(stage, stage.serving("main"), {"FailedScheduling"})
+    stage.edit("main", **BIGGER)
+    assert api_service(stage, "main")["progress"]["reason"] == "Pending"
+    stage.run(lambda: "nodes are available" in stage.status("main")["op"]["message"])
+    assert api_service(stage, "main")["state"] == "running"
+    for text in ("Ready: 2 x 8 GiB", "Wanted: 3 x 16 GiB. Waiting for node", "Insufficient memory"):
+        assert text in header(stage)
+
+    stage.run(lambda: stage.status("main")["op"]["state"] == "Failed")
+    for text in ("The change failed", "No capacity", "Next attempt"):
+        assert text in header(stage)
+
+    stage.kube.unready = lambda pod: None
+    stage.run_until_running("main")
+    assert header(stage).endswith("running Ready: 3 x 16 GiB Stop")

@@ -1,0 +1,50 @@
+"""Parts of a page that refresh themselves, in Chromium, when the server's answer is a failure."""
+
+from collections.abc import Iterator
+
+import pytest
+from playwright.sync_api import Page, expect, sync_playwright
+from werkzeug.middleware.shared_data import SharedDataMiddleware
+from werkzeug.utils import redirect
+from werkzeug.wrappers import Request, Response
+
+from control.server.console.console import STATIC
+from control.server.console.rendering import rendered
+from local.gcp.storage.serving import serving
+from tests.browser import OPTIONS, browser
+
+PATIENCE_MS = 60_000
+PART = '<p id="a" hx-get="/a" hx-trigger="every 50ms" hx-select="#a" hx-swap="outerMorph">{}</p>'
+
+
+@pytest.fixture(scope="module")
+def page(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Page]:
+    program = browser(tmp_path_factory.mktemp("browser"))
+    with sync_playwright() as playwright:
+        chromium = playwright.chromium.launch(executable_path=program, args=list(OPTIONS))
+        yield chromium.new_page()
+        chromium.close()
+
+
+@pytest.mark.parametrize(
+    ("status", "shown"), [(503, "refreshed"), (404, "loaded again"), (303, "loaded again")]
+)
+def test_a_page_recovers_from_a_failed_refresh(page: Page, status: int, shown: str) -> None:
+    bodies, failures = iter([PART.format("first")]), [status]
+
+    @Request.application
+    def fake_console(request: Request) -> Response:
+        if request.path == "/":
+            html = rendered("base.html").replace("<body>", "<body>" + next(bodies, "loaded again"))
+            return Response(html, mimetype="text/html")
+        if request.path != "/a":
+            return Response("Sign in")
+        if not failures and status == 503:
+            return Response(PART.format("refreshed"), mimetype="text/html")
+        failures.clear()
+        return redirect("/sign-in", 303) if status == 303 else Response("Failed", status)
+
+    with serving(SharedDataMiddleware(fake_console, {"/static": str(STATIC)}), "127.0.0.1") as url:
+        page.goto(url, wait_until="commit")
+        expect(page.locator("body")).to_have_text(shown, timeout=PATIENCE_MS)
+        page.goto("about:blank")
