@@ -13,6 +13,7 @@ a service that waits for its warehouse, or a complete one:
 from __future__ import annotations
 
 import base64
+import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
@@ -37,6 +38,7 @@ WITH_WAREHOUSE = f"{GROUP}/created-with-warehouse"
 """Annotation on a service whose warehouse is created right after it."""
 DEFAULT_REPLICAS = 3
 ATTEMPTS = 5
+COLLECTION_TIMEOUT_S, RETRY_S = 10, 0.1
 PASSWORD = "default_password"  # noqa: S105 - a key
 
 
@@ -130,14 +132,28 @@ class ServiceCreation:
         return kept
 
     def first_password(self, warehouse: Document) -> str | None:
-        """The controller creates the same Secret if it is faster."""
+        """The controller creates the same Secret if it is faster. That of a deleted warehouse of
+        the same name stays until Kubernetes collects it; None if that takes too long."""
         manifest = credentials_manifest(warehouse_from(warehouse))
-        try:
-            secret = self.cluster.create(SECRET, manifest)
-        except AlreadyExistsError:
-            secret = self.cluster.get(SECRET, manifest["metadata"]["name"], self.namespace)
-        held = (secret.get("data") or {}).get(PASSWORD)
-        return base64.b64decode(held).decode() if held else None
+        deadline = time.monotonic() + COLLECTION_TIMEOUT_S
+        while time.monotonic() < deadline:
+            try:
+                secret: Document | None = self.cluster.create(SECRET, manifest)
+            except AlreadyExistsError:
+                secret = self.cluster.find(SECRET, manifest["metadata"]["name"], self.namespace)
+            if secret is not None and not is_left_over(secret, warehouse):
+                held = (secret.get("data") or {}).get(PASSWORD)
+                return base64.b64decode(held).decode() if held else None
+            time.sleep(RETRY_S)
+        return None
+
+
+def is_left_over(secret: Document, warehouse: Document) -> bool:
+    owners = secret["metadata"].get("ownerReferences") or ()
+    return any(
+        each["kind"] == WAREHOUSE.name and each["uid"] != warehouse["metadata"]["uid"]
+        for each in owners
+    )
 
 
 def service_spec(asked: ServiceRequest, warehouse: str) -> Document:

@@ -2,6 +2,7 @@
 
 import shutil
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from uuid import UUID, uuid4
@@ -11,7 +12,8 @@ from argon2 import PasswordHasher, profiles
 from lightkube import Client
 from starlette.testclient import TestClient
 
-from control.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster
+from control.operations.cluster import BACKUP, SECRET, SERVICE, WAREHOUSE, Cluster
+from control.operations.errors import NotFoundError
 from control.server.clusters.clusters import Clusters
 from control.server.control_plane import ControlPlane
 from control.server.database.database import Database
@@ -127,6 +129,10 @@ def cluster_api(tmp_path: Path, empty_database: Path, kube_client: Client) -> It
     yield from opened(tmp_path, empty_database, lambda _: Cluster(kube_client))
     for kind in (BACKUP, SERVICE, WAREHOUSE):  # other tests use this API server too
         kube_client.deletecollection(kind.resource(), namespace="clickhouse")
+    for secret in kube_client.list(SECRET.resource(), namespace="clickhouse"):
+        if secret.metadata.ownerReferences:  # Kubernetes would collect it, but maybe much later
+            with suppress(NotFoundError):
+                Cluster(kube_client).delete(SECRET, secret.metadata.name, "clickhouse")
 
 
 @pytest.fixture(scope="session")

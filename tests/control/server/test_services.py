@@ -138,6 +138,29 @@ def test_a_repeated_create_does_not_make_a_second_service(client: Client) -> Non
     assert len(client.call("GET")) == 1
 
 
+def test_a_name_that_is_used_again_does_not_get_the_old_password(
+    client: Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Kubernetes collects the old Secret only after the new request has read it."""
+    name, get = "web-shop-credentials", Cluster.get
+    old = client.call("POST", body=NEW)["password"]
+    client.cluster.patch(SECRET, name, NAMESPACE, {"metadata": {"finalizers": ["test.dev/slow"]}})
+    client.cluster.delete(SERVICE, "web-shop", NAMESPACE)
+    client.cluster.delete(WAREHOUSE, "web-shop", NAMESPACE)
+    client.cluster.delete(SECRET, name, NAMESPACE)
+
+    def get_then_collect(self: Cluster, kind: Any, *rest: Any) -> Any:
+        found = get(self, kind, *rest)
+        if kind is SECRET:
+            self.patch(SECRET, name, NAMESPACE, {"metadata": {"finalizers": None}})
+        return found
+
+    monkeypatch.setattr(Cluster, "get", get_then_collect)
+    new = client.call("POST", body=NEW)["password"]
+    held = client.cluster.get(SECRET, name, NAMESPACE)["data"]["default_password"]
+    assert base64.b64decode(held).decode() == new != old
+
+
 @pytest.mark.parametrize("failing", ["Service", "Warehouse", "Secret"])
 def test_an_interrupted_create_can_be_repeated(
     client: Client, failing: str, monkeypatch: pytest.MonkeyPatch
