@@ -45,7 +45,7 @@ KEEPER = record(
         ),
         "memoryGib": whole("Memory of one member in GiB.", minimum=1, maximum=64, default=2),
         "volumeGib": whole(
-            "Volume size of one member in GiB.",
+            "Volume size of one member in GiB. A Hyperdisk needs at least 4.",
             minimum=1,
             maximum=1000,
             default=10,
@@ -59,7 +59,9 @@ KEEPER = record(
 REPLICA_VOLUME = record(
     "Volume of one replica. It holds metadata and the cache, and also the data if disk is volume.",
     {
-        "sizeGib": whole("Size in GiB.", minimum=1, maximum=65536, default=100),
+        "sizeGib": whole(
+            "Size in GiB. A Hyperdisk needs at least 4.", minimum=1, maximum=65536, default=100
+        ),
         "storageClass": text(
             "Storage class; defaults to the cluster's default.", maxLength=253, default=""
         ),

@@ -24,4 +24,11 @@ TRAITS = CloudTraits(
     bucket_grant_types=frozenset({"gcp:storage/bucketIAMMember:BucketIAMMember"}),
     access_key="serviceAccount",
     audit_log=audit_log,
+    advice=(
+        (
+            r"permitted customer|allowedPolicyMember",
+            "Your organization restricts sharing by domain. An Organization Policy Administrator"
+            " must admit the operator: see Domain-restricted sharing in docs/security.md.",
+        ),
+    ),
 )

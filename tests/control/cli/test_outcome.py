@@ -68,6 +68,7 @@ def test_a_failure_says_what_failed_what_was_done_and_what_is_next() -> None:
 ADVICE = {
     "Unable to locate credentials": "AWS_PROFILE",
     "AccessDenied: not authorized to perform: ec2:CreateVpc": "access document",
+    "Error 400: users named in the policy do not belong to a permitted customer": "by domain",
     "incorrect passphrase": "PULUMI_CONFIG_PASSPHRASE_FILE",
     "no resource plugin 'aws' found": "pulumi install",
     "dial tcp 127.0.0.1:5000: connect: connection refused": "byoc local status",

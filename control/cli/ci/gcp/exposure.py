@@ -48,7 +48,11 @@ def service_attachment(props: Props) -> Iterator[Opening]:
 
 
 def cluster(props: Props) -> Iterator[Opening]:
-    """IP endpoints are on by default. Access to the DNS endpoint is controlled by IAM alone."""
+    """IP endpoints are on by default. IAM guards the DNS endpoint, unless that accepts tokens of
+    Kubernetes."""
+    dns = at(props, "controlPlaneEndpointsConfig.dnsEndpointConfig")
+    if at(dns, "allowExternalTraffic") and at(dns, "enableK8sTokensViaDns"):
+        yield Opening(target="the Kubernetes API server, without IAM,", source="0.0.0.0/0")
     if at(props, "controlPlaneEndpointsConfig.ipEndpointsConfig.enabled") is False:
         return
     target = "the Kubernetes API server"

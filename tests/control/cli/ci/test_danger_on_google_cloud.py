@@ -48,6 +48,13 @@ FIREWALL = "gcp:compute/firewall:Firewall"
 ATTACHMENT = "gcp:compute/serviceAttachment:ServiceAttachment"
 HTTPS = {"allows": [{"protocol": "tcp", "ports": ["443"]}]}
 CLOSED = {"controlPlaneEndpointsConfig": {"ipEndpointsConfig": {"enabled": False}}}
+
+
+def dns_endpoint(**settings: bool) -> dict[str, Any]:
+    dns = {"dnsEndpointConfig": {"allowExternalTraffic": True, **settings}}
+    return {"controlPlaneEndpointsConfig": CLOSED["controlPlaneEndpointsConfig"] | dns}
+
+
 INTERNAL = {
     "metadata": {"annotations": {"networking.gke.io/load-balancer-type": "Internal"}},
     "spec": {"type": "LoadBalancer", "loadBalancerSourceRanges": ["10.0.0.0/8"]},
@@ -74,6 +81,12 @@ OPENED: dict[str, tuple[str, dict[str, Any], dict[str, Any], list[str]]] = {
     "a cluster that gets IP endpoints": (
         CLUSTER, CLOSED, NAMED,
         ["the Kubernetes API server is open from **the whole internet** (`0.0.0.0/0`)"],
+    ),
+    "a public name that IAM guards": (CLUSTER, CLOSED, dns_endpoint(), []),
+    "a public name that accepts tokens of Kubernetes": (
+        CLUSTER, dns_endpoint(), dns_endpoint(enableK8sTokensViaDns=True),
+        ["the Kubernetes API server, without IAM, is open from **the whole internet**"
+         " (`0.0.0.0/0`)"],
     ),
     "a bucket that may become public": (
         BUCKET, {"publicAccessPrevention": "enforced"}, NAMED,
