@@ -33,6 +33,7 @@ from control.operations.cluster import (
     Document,
 )
 from control.operations.errors import InvalidRequestError, NotFoundError, OperationError
+from control.operations.plain_text import refuse_control_characters
 from control.operations.service_changes import object_document
 from control.operations.waiting import Progress, existing, no_progress, wait_until
 
@@ -78,6 +79,7 @@ class AccessRequests:
     ) -> AccessRequestView:
         """Without a service, the access is to the infrastructure."""
         check_request(scopes, duration, service)
+        refuse_control_characters(reason=reason)
         name = name or f"{service or 'infrastructure'}-{datetime.now(UTC):%Y%m%d-%H%M%S}"
         spec: Document = {
             "requester": self.cluster.user(),
@@ -212,6 +214,7 @@ def check_request(scopes: Collection[Scope], duration: timedelta, service: str |
 
 
 def with_reason(reason: str) -> dict[str, str]:
+    refuse_control_characters(reason=reason)
     return {"reason": reason} if reason else {}
 
 

@@ -20,6 +20,7 @@ from control.operations.errors import (
     NotFoundError,
     OperationError,
 )
+from control.operations.plain_text import refuse_control_characters
 from control.server.database.database import Database
 from control.server.database.tables.infrastructure import Infrastructure
 from control.server.database.tables.organization import Organization, Person
@@ -62,6 +63,7 @@ def create_organization(
     database: Database, *, name: str, email: str, person: str, password: str
 ) -> Founded:
     """An existing user keeps their password."""
+    refuse_control_characters(name=name, email=email, person=person)
     if "@" not in email:
         raise InvalidRequestError(f"{email!r} is not an email address.")
     with database.write() as session:
@@ -78,6 +80,7 @@ def create_organization(
 
 def create_key(database: Database, *, organization: str, name: str) -> NewKey:
     """A key with all permissions."""
+    refuse_control_characters(name=name)
     with database.write() as session:
         return add_key(session, find_organization(session, organization).id, name)
 

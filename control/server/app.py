@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from http import HTTPMethod
 
 import structlog
 from fastapi import FastAPI, Request, Response
@@ -66,6 +67,9 @@ ROUTERS = (
     service_access.router,
     unavailable.router,
 )
+API_PREFIXES = ("/v1", "/auth", "/service", health.PATH)
+"""All other paths belong to the console, which answers in HTML."""
+EVERY_METHOD = [each.value for each in HTTPMethod]
 HTTP_PROBLEMS = {404: Problem.NOT_FOUND, 405: Problem.NOT_FOUND}
 log = structlog.get_logger("server")
 
@@ -86,6 +90,9 @@ def create_app(plane: ControlPlane) -> FastAPI:
     app.include_router(queries.router)
     app.include_router(sign_in.router)
     app.add_middleware(BodyLimit)
+    for prefix in API_PREFIXES:
+        app.add_route(prefix, no_such_operation, EVERY_METHOD)
+        app.add_route(prefix + "/{rest:path}", no_such_operation, EVERY_METHOD)
     app.mount("", create_console(app))
     app.add_middleware(RequestLog)
     app.add_middleware(StandardHeaders)
@@ -95,6 +102,10 @@ def create_app(plane: ControlPlane) -> FastAPI:
     app.add_exception_handler(HTTPException, answer_error)
     app.add_exception_handler(Exception, answer_unexpected)
     return app
+
+
+async def no_such_operation(_: Request) -> Response:
+    raise HTTPException(404)
 
 
 async def answer_error(request: Request, error: Exception) -> Response:

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import re
+
 from starlette.exceptions import HTTPException
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 LARGEST_BODY_BYTES = 16 * 1024 * 1024
+QUERY_PATH = re.compile("/service/[^/]+/run")
+"""Its body is read after authentication. Rows are passed on, and a statement has its own limit."""
 
 
 class BodyLimit:
@@ -13,6 +17,9 @@ class BodyLimit:
         self.app = app
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        if QUERY_PATH.fullmatch(scope.get("path", "")):
+            await self.app(scope, receive, send)
+            return
         received_bytes = 0
 
         async def counted() -> Message:

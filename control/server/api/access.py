@@ -58,6 +58,11 @@ class ServiceAccess(OrganizationAccess):
     service: KnownService
     service_id: UUID
 
+    def activity(self, type_: str, **fields: Any) -> Activity:
+        """With the name of the service, which cannot be looked up after its deletion."""
+        name = self.service.document["spec"].get("displayName") or self.service.name
+        return super().activity(type_, serviceName=name, **fields)
+
 
 def plane_of(request: Request) -> ControlPlane:
     plane: ControlPlane = request.app.state.plane

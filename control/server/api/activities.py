@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import UTC, date, datetime, time, timedelta
+from datetime import UTC, date, datetime, time
 from typing import Annotated, Any
 from uuid import UUID
 
@@ -32,10 +32,10 @@ def list_activities(
     cursor: str | None = None,
 ) -> Response:
     asked = select(Activity).where(Activity.organization_id == known.organization_id)
-    if from_date:
+    if from_date is not None:
         asked = asked.where(Activity.created_at >= beginning(from_date, "from_date"))
-    if to_date:
-        asked = asked.where(Activity.created_at < end(to_date, "to_date"))
+    if to_date is not None:
+        asked = asked.where(Activity.created_at <= end(to_date, "to_date"))
     if service_id:
         asked = asked.where(Activity.service_id == service_id)
     page = Page(limit=min(limit, MOST), after=parsed(cursor) if cursor else None)
@@ -68,22 +68,22 @@ def beginning(text: str, field: str) -> datetime:
         if len(text) == len("2026-01-31"):
             return datetime.combine(date.fromisoformat(text), time(), UTC)
         moment = datetime.fromisoformat(text)
-    except ValueError:
+        return moment.astimezone(UTC) if moment.tzinfo else moment.replace(tzinfo=UTC)
+    except (ValueError, OverflowError):
         raise ApiError(
             Problem.BAD_REQUEST, f"{field}: {text[:80]!r} is not valid: use YYYY-MM-DD"
         ) from None
-    return moment if moment.tzinfo else moment.replace(tzinfo=UTC)
 
 
 def end(text: str, field: str) -> datetime:
     """A day is included as a whole."""
     moment = beginning(text, field)
     is_day = len(text) == len("2026-01-31")
-    return moment + timedelta(days=1) if is_day else moment + timedelta(microseconds=1)
+    return datetime.combine(moment, time.max, UTC) if is_day else moment
 
 
 def document(found: Activity) -> dict[str, Any]:
-    """`before` and `after` are an addition to the API."""
+    """`before`, `after`, `infrastructureId` and `serviceName` are additions to the API."""
     return {
         **found.details,
         "id": found.id,
@@ -95,6 +95,7 @@ def document(found: Activity) -> dict[str, Any]:
         "actorIpAddress": found.address,
         "organizationId": found.organization_id,
         "serviceId": found.service_id,
+        "infrastructureId": found.infrastructure_id,
         "userAgent": found.user_agent,
         "before": found.before,
         "after": found.after,

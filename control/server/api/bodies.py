@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Any
+from collections.abc import Iterable, Iterator
+from typing import Any, ClassVar
 
-from pydantic import BaseModel, ConfigDict
+from pydantic import BaseModel, ConfigDict, ValidationInfo, field_validator
 from pydantic.alias_generators import to_camel
+
+from control.operations.plain_text import control_character_problem
 
 LONGEST_VALUE = 80
 SECRET_WORDS = ("password", "secret", "hash", "token")
@@ -17,9 +19,32 @@ class Body(BaseModel):
         frozen=True, extra="ignore", alias_generator=to_camel, populate_by_name=True
     )
 
+    verbatim: ClassVar[tuple[str, ...]] = ()
+    """Fields that may contain control characters. All other texts are one line."""
+
+    @field_validator("*")
+    @classmethod
+    def has_no_control_characters(cls, value: Any, field: ValidationInfo) -> Any:
+        if field.field_name not in cls.verbatim:
+            for text in texts_in(value):
+                if problem := control_character_problem(text):
+                    raise ValueError(problem)
+        return value
+
     def given(self) -> dict[str, Any]:
         """Fields that the caller sent. In a PATCH, the others stay unchanged."""
         return {name: getattr(self, name) for name in self.model_fields_set}
+
+
+def texts_in(value: Any) -> Iterator[str]:
+    """Without those of inner bodies, which check their own, and without secrets."""
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, dict):
+        yield from texts_in(list(value.items()))
+    elif isinstance(value, list | tuple):
+        for each in value:
+            yield from texts_in(each)
 
 
 def described(errors: Iterable[Any]) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import binascii
+from datetime import UTC, datetime
 from typing import Annotated, Any, Final, Literal
 from uuid import UUID
 
@@ -31,7 +32,11 @@ SHA256_BYTES = 32
 State = Literal["enabled", "disabled"]
 LegacyRole = Literal["admin", "developer", "query_endpoints"]
 Name = Annotated[str, Field(min_length=1, max_length=256)]
-Expiry = Annotated[AwareDatetime | None, BeforeValidator(lambda value: value or None)]
+LATEST_EXPIRY = datetime(9999, 12, 31, 23, 59, 59, 999_999, tzinfo=UTC)
+Expiry = Annotated[
+    Annotated[AwareDatetime, Field(le=LATEST_EXPIRY)] | None,
+    BeforeValidator(lambda value: value or None),
+]
 """An empty string also means never."""
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Annotated, Any, Literal
 
 from fastapi import APIRouter, Depends, Response
 from pydantic import Field
@@ -30,7 +30,20 @@ UPDATE_TYPES = {
 """Activities by field."""
 
 
+class PrivateEndpoint(Body):
+    id: str = ""
+    description: str = ""
+    cloud_provider: Literal["aws", "gcp", "azure"] | None = None
+    region: Annotated[str, Field(pattern="^[a-z][a-z0-9-]+$")] | None = None
+
+
+class PrivateEndpointChange(Body):
+    add: tuple[PrivateEndpoint, ...] = ()
+    remove: tuple[PrivateEndpoint, ...] = ()
+
+
 class OrganizationChange(Body):
+    private_endpoints: PrivateEndpointChange | None = None
     name: Annotated[str, Field(min_length=1, max_length=256)] | None = None
     enable_core_dumps: bool | None = None
 

@@ -7,10 +7,8 @@ than the caller has, and `most_rows` for the beginning of a result.
 
 from __future__ import annotations
 
-import json
 import re
 from dataclasses import dataclass, replace
-from typing import Any
 from uuid import UUID, uuid4
 
 from fastapi import APIRouter, Request, Response
@@ -51,6 +49,8 @@ class RunBody(Body):
     sql: str
     database: str | None = None
     run_id: str | None = None
+
+    verbatim = ("sql",)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -157,6 +157,9 @@ def cut_to(most_rows: str) -> dict[str, str]:
         "max_result_rows": most_rows,
         "max_block_size": most_rows,
         "result_overflow_mode": "break",
+        # A failure is then an error with only its message, never the end of some rows.
+        "wait_end_of_query": "1",
+        "http_write_exception_in_output_format": "0",
     }
 
 
@@ -168,11 +171,10 @@ async def read_body(request: Request) -> RunBody:
             if len(text) > LONGEST_STATEMENT:
                 problem = "The statement is too long. Send rows in the body, and `sql` in the URL."
                 raise ApiError(Problem.BAD_REQUEST, problem)
-        document: Any = json.loads(text)
-        return RunBody.model_validate(document)
+        return RunBody.model_validate_json(text)
     except ValidationError as error:
-        raise ApiError(Problem.BAD_REQUEST, described(error.errors())) from None
+        is_json = error.errors()[0]["type"] != "json_invalid"
+        problem = described(error.errors()) if is_json else "The body is not valid JSON."
+        raise ApiError(Problem.BAD_REQUEST, problem) from None
     except ClientDisconnect:
         raise ApiError(Problem.BAD_REQUEST, "The client left.") from None
-    except ValueError:
-        raise ApiError(Problem.BAD_REQUEST, "The body is not valid JSON.") from None

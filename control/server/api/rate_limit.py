@@ -36,4 +36,4 @@ class RateLimiter:
                 recent.append(now_s)
                 return
             wait_s = int(recent[0] + self.limit.seconds - now_s) + 1
-        raise ApiError(Problem.TOO_MANY_REQUESTS, "Too many requests.", {RESET: str(wait_s)})
+        raise ApiError(Problem.TOO_MANY_REQUESTS, "", {RESET: str(wait_s)})

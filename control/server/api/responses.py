@@ -12,7 +12,7 @@ from pydantic import BaseModel
 from starlette.requests import Request
 from starlette.responses import Response
 
-from control.server.api.problems import ApiError, Problem
+from control.server.api.problems import ApiError
 
 
 def success(request: Request, result: Any = None, **page: Any) -> Response:
@@ -24,9 +24,10 @@ def success(request: Request, result: Any = None, **page: Any) -> Response:
 
 
 def failure(request: Request, error: ApiError) -> Response:
-    if error.problem is Problem.TOO_MANY_REQUESTS:
-        return json_response({"error": error.problem.name}, 429, error.headers)
+    """An error without a text is only its code word, as ClickHouse Cloud's rate limit is."""
     status = error.problem.value
+    if not error.text:
+        return json_response({"error": error.problem.name}, status, error.headers)
     body = {"status": status, "error": str(error), "requestId": request.state.request_id}
     return json_response(body, status, error.headers)
 

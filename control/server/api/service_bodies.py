@@ -110,9 +110,15 @@ class EndpointBody(Body):
     enabled: bool
 
 
+class RemovedAddress(AddressBody):
+    """Clients send the entry as it is stored, whatever its description contains."""
+
+    verbatim = ("description",)
+
+
 class AddressChange(Body):
     add: tuple[AddressBody, ...] = ()
-    remove: tuple[AddressBody, ...] = ()
+    remove: tuple[RemovedAddress, ...] = ()
 
 
 class TagChange(Body):

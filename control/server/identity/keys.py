@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 
 from control.server.api.access import OrganizationAccess, changed
 from control.server.api.problems import ApiError, Problem
+from control.server.database.tables.base import now
 from control.server.database.tables.organization import ActorKind, Key
 from control.server.identity.access_change import AccessChange, access_change
 from control.server.identity.actors import Actor
@@ -74,6 +75,7 @@ UPDATE_TYPES = {
 
 def create_key(known: OrganizationAccess, wanted: NewKey) -> CreatedKey:
     organization_id = known.organization_id
+    refuse_past_expiry(wanted.expire_at)
     key_id, secret = new_key_id(), new_key_secret()
     hashes = wanted.hashes or KeyHashes(
         key_id_hash=digest(key_id),
@@ -120,6 +122,7 @@ def update_key(
         key = find_key(session, organization_id, key_id)
         change.refuse_actor_beyond(actor_of(key))
         before, after = changed(session, key, dict(fields))
+        refuse_past_expiry(after.get("expire_at"))  # only a changed one
         for name, value in after.items():
             change.record(
                 "openapi_key_update",
@@ -131,6 +134,15 @@ def update_key(
         if role_ids is not None:
             change_roles(change, key, role_ids)
         return RoledKey(key=key, roles=roles_of_key(session, key))
+
+
+def refuse_past_expiry(expire_at: datetime | None) -> None:
+    if expire_at is not None and expire_at <= now():
+        raise ApiError(
+            Problem.BAD_REQUEST,
+            f"expireAt: {expire_at.isoformat()} is in the past. Use a later time, or disable the"
+            " key.",
+        )
 
 
 def change_roles(change: AccessChange, key: Key, role_ids: Sequence[UUID]) -> None:

@@ -10,6 +10,7 @@ from uuid import UUID, uuid4
 import pytest
 from argon2 import PasswordHasher, profiles
 from lightkube import Client
+from sqlalchemy import select
 from starlette.testclient import TestClient
 
 from control.operations.cluster import BACKUP, SECRET, SERVICE, WAREHOUSE, Cluster
@@ -18,10 +19,12 @@ from control.server.clusters.clusters import Clusters
 from control.server.control_plane import ControlPlane
 from control.server.database.database import Database
 from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState
+from control.server.database.tables.organization import Activity
 from control.server.database.upgrade import upgrade
 from control.server.identity.founding import Founded, found_organization
 from control.server.provisioning.workers import Workers
 from control.server.settings import RateLimit, Settings
+from tests.control.server.conformity.activity_types import activity_types
 from tests.control.server.postgres import postgres_server
 from tests.control.server.shared_routes import app_of
 
@@ -110,6 +113,9 @@ def serving(plane: ControlPlane) -> Iterator[Api]:
     with TestClient(app_of(plane), raise_server_exceptions=False) as client:
         client.auth = (founded.key_id, founded.key_secret)
         yield Api(plane=plane, client=client, founded=founded)
+        with plane.database.read() as session:
+            recorded = set(session.scalars(select(Activity.type)))
+    assert recorded <= activity_types(), "List new types of activities in docs/services-api.md."
 
 
 def no_cluster(infrastructure: Infrastructure) -> Cluster:

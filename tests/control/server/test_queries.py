@@ -18,6 +18,7 @@ from control.operations.sql.console import Console, ConsoleRole
 from control.operations.sql.target import Target
 from control.server.api import queries
 from control.server.app import create_app
+from control.server.body_limit import LARGEST_BODY_BYTES
 from control.server.clusters.cluster_state import ClusterState
 from control.server.clusters.clusters import KnownService
 from control.server.database.tables.infrastructure import Infrastructure
@@ -218,6 +219,28 @@ def test_an_error_has_the_servers_text(api: Api, service: httpx.Client) -> None:
     answer = service.post("/run", json={"sql": "wrong"})
     assert answer.status_code == 400
     assert "Code: 62. DB::Exception: Syntax error" in answer.json()["error"]
+
+
+def test_a_body_that_is_not_a_statement_is_refused(api: Api, service: httpx.Client) -> None:
+    admit(api, "sql_console_admin")
+    for body, text in (
+        (b"[" * 100_000, "not valid JSON"),
+        (b'{"sql": "\\ud800"}', "not valid JSON"),
+        (b"{}", "sql: is required"),
+    ):
+        answer = service.post("/run", content=body)
+        assert answer.status_code == 400
+        assert text in answer.json()["error"]
+
+
+def test_rows_may_be_larger_than_other_bodies(
+    api: Api, service: httpx.Client, upstream: Upstream
+) -> None:
+    admit(api, "sql_console_admin")
+    rows = b"1\n" * (LARGEST_BODY_BYTES // 2 + 1)
+    answer = service.post("/run", params={"sql": "INSERT INTO t FORMAT CSV"}, content=rows)
+    assert answer.status_code == 200
+    assert sum(map(len, upstream.seen[2:])) == len(rows)
 
 
 def test_rows_arrive_before_the_query_ends(

@@ -14,6 +14,7 @@ from fastapi.routing import APIRoute
 from control.server.api import unavailable
 from control.server.api.access import OnOrganization, OnService
 from control.server.app import ROUTERS
+from tests.control.server.conformity.activity_types import activity_types
 from tests.control.server.conformity.reduce_document import REDUCED
 
 DOCUMENT: Mapping[str, Any] = json.loads(REDUCED.read_text())
@@ -44,11 +45,11 @@ ERROR = {
 
 OWN_FIELDS = (
     *("link", "limit", "nextCursor", "before", "after", "objectName", "lastSeenAt"),
-    *("keepsData", "progress", "restore"),
+    *("keepsData", "progress", "restore", "infrastructureId", "serviceName"),
 )
 """Answers have these in more places than the document: links of invitations, pages of lists,
-changed values of activities, whether the data of an infrastructure survives it, and what a service
-is doing."""
+changed values and subjects of activities, whether the data of an infrastructure survives it, and
+what a service is doing."""
 
 
 def strict(value: Any) -> Any:
@@ -78,7 +79,7 @@ def strict_document() -> dict[str, Any]:
     }
     found_document = strict({**DOCUMENT, "paths": paths})
     activity = found_document["components"]["schemas"]["Activity"]["properties"]
-    del activity["type"]["enum"]  # clients accept new ones
+    activity["type"]["enum"] = sorted(activity_types())
     return found_document
 
 

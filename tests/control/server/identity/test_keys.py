@@ -1,7 +1,9 @@
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
+from uuid import UUID
 
 import pytest
 
+from control.server.database.tables.organization import Key
 from control.server.identity.secrets import digest
 from tests.control.server.conftest import Api, found
 from tests.control.server.identity.holders import (
@@ -48,6 +50,8 @@ BAD = {
     "unknown state": {"name": "a", "state": "paused"},
     "no address": {"name": "a", "ipAccessList": [{"source": "office"}]},
     "date without time zone": {"name": "a", "expireAt": "2030-01-01T00:00:00"},
+    "expired": {"name": "a", "expireAt": "2020-01-01T00:00:00Z"},
+    "after the last year": {"name": "a", "expireAt": "9999-12-31T23:59:59-23:00"},
     "unknown role": {"name": "a", "assignedRoleIds": ["00000000-0000-4000-8000-000000000000"]},
     "bad hash": {"name": "a", "hashData": HASHES | {"keySecretHash": "c2hvcnQ="}},
 }
@@ -116,9 +120,15 @@ def test_keys_come_in_pages_oldest_first(api: Api) -> None:
 
 
 def test_an_expired_key_is_refused(api: Api) -> None:
-    expire_at = (datetime.now(UTC) - timedelta(seconds=1)).isoformat()
-    key = new_key(api, "Admin", expireAt=expire_at)
+    key = new_key(api, "Admin", expireAt="2090-01-01T00:00:00Z")
+    place, past = f"{api.organization}/keys/{key.id}", datetime(2020, 1, 1, tzinfo=UTC)
+    repeated = {"name": "old", "expireAt": past.isoformat()}
+    assert "is in the past" in api.client.patch(place, json=repeated).json()["error"]
+    assert result(api.client.get(place))["name"] == "test"
+    with api.plane.database.write() as session:
+        session.get_one(Key, UUID(key.id)).expire_at = past
     assert error(api.client.get("/v1/whoami", auth=key.auth)) == (401, "UNAUTHORIZED")
+    assert result(api.client.patch(place, json=repeated))["name"] == "old"
 
 
 def test_nobody_gives_a_key_more_than_they_have(api: Api) -> None:
