@@ -36,6 +36,7 @@ POLICY_PATH = (
     "/customerAuthorizedAccess"
 )
 Viewer = Annotated[OrganizationAccess, on_organization(Permission.VIEW)]
+Requester = Annotated[OrganizationAccess, on_organization(Permission.REQUEST_ACCESS)]
 Manager = Annotated[OrganizationAccess, on_organization(Permission.MANAGE)]
 
 router = APIRouter()
@@ -80,7 +81,7 @@ def readable(
 
 
 @router.post(PATH)
-def request(known: Viewer, body: NewRequest) -> Response:
+def request(known: Requester, body: NewRequest) -> Response:
     infrastructure = infrastructure_of(known, body.infrastructure_id)
     made = operations(known, infrastructure).request(
         scopes=body.scopes,
@@ -110,7 +111,7 @@ def decide(
 
 
 @router.get(PATH + "/{infrastructure_id}/{name}/credentials")
-def credentials(known: Viewer, infrastructure_id: UUID, name: str) -> Response:
+def credentials(known: Requester, infrastructure_id: UUID, name: str) -> Response:
     """Only for the person who asked, while the access is active."""
     infrastructure = infrastructure_of(known, infrastructure_id)
     found = operations(known, infrastructure).credentials(name)
@@ -181,7 +182,12 @@ def service_name(
 def record(
     known: OrganizationAccess, type_: str, infrastructure: Infrastructure, view: AccessRequestView
 ) -> None:
-    after = {"request": view.name, "requester": view.requester, "scopes": list(view.scopes)}
+    after = {
+        "request": view.name,
+        "requester": view.requester,
+        "scopes": list(view.scopes),
+        "duration_minutes": view.duration_seconds // 60,
+    }
     known.record(type_, infrastructure_id=infrastructure.id, after=after)
 
 

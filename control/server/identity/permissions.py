@@ -18,6 +18,8 @@ class Permission(StrEnum):
     CREATE_KEYS = "control-plane:organization:create-api-keys"
     DELETE_KEYS = "control-plane:organization:delete-api-keys"
     VIEW_KEYS = "control-plane:organization:view-api-keys"
+    REQUEST_ACCESS = "control-plane:organization:request-access"
+    """Time-limited access to a cluster. ClickHouse Cloud does not have this permission."""
     VIEW_SERVICE = "control-plane:service:view"
     MANAGE_SERVICE = "control-plane:service:manage"
     DELETE_SERVICE = "control-plane:service:delete"
@@ -48,6 +50,7 @@ INCLUDED: dict[str, tuple[Permission, ...]] = {
         Permission.VIEW,
         Permission.VIEW_ACTIVITIES,
         Permission.VIEW_KEYS,
+        Permission.REQUEST_ACCESS,
     ),
     Permission.MANAGE_SERVICE: (
         Permission.VIEW_SERVICE,
@@ -62,6 +65,7 @@ INCLUDED: dict[str, tuple[Permission, ...]] = {
     Permission.MANAGE_QUERY_ENDPOINTS: (Permission.VIEW_QUERY_ENDPOINTS,),
     Permission.CREATE_KEYS: (Permission.VIEW_KEYS, Permission.DELETE_KEYS),
     Permission.DELETE_KEYS: (Permission.VIEW_KEYS,),
+    Permission.REQUEST_ACCESS: (Permission.VIEW,),
     Permission.MANAGE_BILLING: (Permission.VIEW_BILLING,),
     Permission.SQL_ADMIN: (Permission.SQL_READ,),
 }

@@ -34,7 +34,8 @@ ADMIN = SystemRole(name="Admin", legacy_name="admin", permissions=frozenset(Perm
 DEVELOPER = SystemRole(
     name="Developer",
     legacy_name="developer",
-    permissions=OF_SERVICES | {Permission.VIEW, Permission.CREATE_SERVICE},
+    permissions=OF_SERVICES
+    | {Permission.VIEW, Permission.CREATE_SERVICE, Permission.REQUEST_ACCESS},
 )
 MEMBER = SystemRole(
     name="Member",
