@@ -18,12 +18,13 @@ if TYPE_CHECKING:
 
 ORGANIZATION = "local"
 EMAIL = "admin@local.example"
+OPERATOR_ACCOUNT = "222222222222"
+OPERATOR_PRINCIPAL = "serviceAccount:deployer@operator-project.iam.gserviceaccount.com"
 LOOK_EVERY_S = 1.0
 
 
 def main() -> None:
     from control.server.serving import serve
-    from control.server.settings import Settings
 
     parser = argparse.ArgumentParser(prog="python -m local.control_plane", description=__doc__)
     parser.add_argument("--address", required=True)
@@ -37,12 +38,26 @@ def main() -> None:
     parser.add_argument("--state-file", type=Path, required=True, help="of the stack")
     asked = parser.parse_args()
     url = f"http://{asked.address}:{asked.port}"
-    settings = Settings(
-        database=f"sqlite:///{asked.folder / 'server.db'}", data_folder=asked.folder, public_url=url
-    )
+    settings = local_settings(asked.folder, url, asked.environment_file)
     found(settings, asked.password_file, asked.key_file)
     threading.Thread(target=follow_stack, args=(settings, asked), daemon=True).start()
     serve(settings, address=asked.address, port=asked.port)
+
+
+def local_settings(folder: Path, url: str, environment_file: Path) -> Settings:
+    """The wizard has its templates, and checks accounts on the local cloud."""
+    from control.server.settings import Provisioning, Settings
+
+    return Settings(
+        database=f"sqlite:///{folder / 'server.db'}",
+        data_folder=folder,
+        public_url=url,
+        provisioning=Provisioning(
+            environment_file=environment_file,
+            cloud_defaults={"aws": {"access": {"operatorAccount": OPERATOR_ACCOUNT}}},
+            operators=(OPERATOR_PRINCIPAL,),
+        ),
+    )
 
 
 def found(settings: Settings, password_file: Path, key_file: Path) -> None:

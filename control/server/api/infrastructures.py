@@ -24,6 +24,7 @@ from control.server.provisioning.clouds import CLOUD_FIELDS, cloud_of
 from control.server.provisioning.infrastructures import Recorded
 from control.server.provisioning.new_infrastructure import (
     NewInfrastructure,
+    onboarding_problem,
     onboarding_template,
     passes,
 )
@@ -110,6 +111,13 @@ class Onboarding(Body):
     account_id: str
     external_id: Annotated[str, Field(min_length=2)] | None = None
     tool: Literal["cloudformation", "terraform", "gcloud"]
+
+
+@router.get("/onboardingTemplate")
+def template_availability(known: Viewer, provider: Literal["aws", "gcp"]) -> Response:
+    """Not in the cloud's API: whether the server's settings suffice for a template."""
+    problem = onboarding_problem(provider, known.plane.settings.provisioning)
+    return success(known.request, {"available": problem is None, "reason": problem})
 
 
 @router.post("/onboardingTemplate")

@@ -12,7 +12,7 @@ from control.operations.deployments import program
 from control.operations.deployments.preflight import Check, Preflight, check_stack, configuration
 from control.operations.deployments.site import NewVpc, OwnVpc, Site
 from control.operations.errors import InvalidRequestError
-from control.server.provisioning.clouds import cloud_of
+from control.server.provisioning.clouds import AWS, GCP, cloud_of
 from control.server.provisioning.projects import Projects
 from control.server.provisioning.stack_file import (
     NAMESPACE,
@@ -116,6 +116,8 @@ def onboarding_template(request: NewInfrastructure, tool: str, settings: Provisi
     form = program.stack_form(request.cloud)
     if tool not in form.tools:
         raise InvalidRequestError(f"tool: {tool!r} is not one of {', '.join(form.tools)}.")
+    if problem := onboarding_problem(request.cloud, settings):
+        raise InvalidRequestError(problem)
     values = {"region": request.region, "account": request.account}
     defaults = filled(usual(request.cloud, settings), values)
     keys = program.onboarding_keys(request.site(settings), defaults)
@@ -124,6 +126,19 @@ def onboarding_template(request: NewInfrastructure, tool: str, settings: Provisi
         file = Path(folder, "Pulumi.new.yaml")
         file.write_text(text)
         return program.onboarding_template(file, tool)
+
+
+def onboarding_problem(cloud: str, settings: Provisioning) -> str | None:
+    """The setting that a template needs to name this control plane, if it is missing."""
+    section = f"cloudDefaults.{cloud}" if cloud in settings.cloud_defaults else "defaults"
+    access = settings.defaults_of(cloud).get("access") or {}
+    if cloud == AWS and not access.get("operatorAccount"):
+        missing = f"provisioning.{section}.access.operatorAccount, its own AWS account"
+    elif cloud == GCP and not settings.operators:
+        missing = "provisioning.operators, its own principals on Google Cloud"
+    else:
+        return None
+    return f"This control plane cannot create access templates. Its settings need {missing}."
 
 
 def check_account(text: str, projects: Projects) -> Preflight:

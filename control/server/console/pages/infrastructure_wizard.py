@@ -18,17 +18,18 @@ router = APIRouter(prefix="/organizations/{organization_id}/infrastructure/new")
 
 @router.get("")
 async def start(page: Opened, cloud: str = "") -> Response:
-    return show_form(page, {"cloud": known(cloud)})
+    return await show_form(page, {"cloud": known(cloud)})
 
 
 def known(cloud: str) -> str:
     return cloud if cloud in WIZARDS else next(iter(WIZARDS))
 
 
-def show_form(page: Page, sent: Form, **more: Any) -> Response:
+async def show_form(page: Page, sent: Form, **more: Any) -> Response:
     cloud = known(sent.get("cloud", ""))
     wizard = WIZARDS[cloud]
-    shown = {"checks": None, "error": None} | more
+    templates = await page.get("/byocInfrastructure/onboardingTemplate", provider=cloud)
+    shown = {"checks": None, "error": None, "templates": templates} | more
     values = {**wizard.usual, **sent}
     return page.render(
         "set_up.html", cloud=cloud, wizard=wizard, wizards=WIZARDS, values=values, **shown
@@ -43,10 +44,10 @@ async def set_up(page: Opened, form: Sent) -> Response:
         if form.get("step") != "build":
             checked = {name: value for name, value in body.items() if name != "displayName"}
             checks = await page.api.post(f"{page.home}/byocInfrastructure/validate", checked)
-            return show_form(page, form, checks=checks)
+            return await show_form(page, form, checks=checks)
         made = await page.api.post(f"{page.home}/byocInfrastructure", body)
     except RefusedError as refused:
-        return show_form(page, form, error=refused.text, status=refused.status)
+        return await show_form(page, form, error=refused.text, status=refused.status)
     return page.go(f"/infrastructure/{made['id']}")
 
 
@@ -86,7 +87,7 @@ async def template(page: Opened, form: Sent) -> Response:
         path = f"{page.home}/byocInfrastructure/onboardingTemplate"
         found = await page.api.post(path, body | {"tool": wanted.tool})
     except RefusedError as refused:
-        return show_form(page, form, error=refused.text, status=refused.status)
+        return await show_form(page, form, error=refused.text, status=refused.status)
     commands = found.get("commands")
     text = "\n".join(["set -e", *commands, ""]) if commands else json.dumps(found, indent=2)
     headers = {"Content-Disposition": f'attachment; filename="{wanted.file}"'}

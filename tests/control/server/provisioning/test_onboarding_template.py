@@ -1,12 +1,14 @@
 """The templates for the owner of an account."""
 
 import json
+from pathlib import Path
 
 import pytest
 
 from control.operations.errors import InvalidRequestError
 from control.server.provisioning.new_infrastructure import NewInfrastructure, onboarding_template
 from control.server.settings import Provisioning
+from local.control_plane import local_settings
 
 OPERATOR = "222222222222"
 SETTINGS = Provisioning(deployment="lake", defaults={"access": {"operatorAccount": OPERATOR}})
@@ -34,7 +36,9 @@ def test_terraform_gets_the_same_roles() -> None:
 
 
 def test_an_operator_without_an_account_is_told_which_setting_is_missing() -> None:
-    with pytest.raises(InvalidRequestError, match=r"byoc:access\.operatorAccount"):
+    with pytest.raises(
+        InvalidRequestError, match=r"provisioning\.defaults\.access\.operatorAccount"
+    ):
         onboarding_template(ASKED, "terraform", Provisioning())
 
 
@@ -44,5 +48,11 @@ def test_a_project_admits_the_operator_s_principals() -> None:
     assert any("clickhouse-provision" in each and DEPLOYER in each for each in commands)
     with pytest.raises(InvalidRequestError, match="gcloud, terraform"):
         onboarding_template(PROJECT, "cloudformation", settings)
-    with pytest.raises(InvalidRequestError, match="no principals configured"):
+    with pytest.raises(InvalidRequestError, match=r"provisioning\.operators"):
         onboarding_template(PROJECT, "gcloud", Provisioning())
+
+
+def test_the_control_plane_of_the_local_cloud_has_templates(tmp_path: Path) -> None:
+    settings = local_settings(tmp_path, "http://127.0.0.1", tmp_path / "env.json").provisioning
+    assert onboarding_template(ASKED, "cloudformation", settings)["Resources"]
+    assert onboarding_template(PROJECT, "gcloud", settings)["commands"]
