@@ -12,6 +12,7 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp
 
+from control.server.api.bodies import described
 from control.server.console.pages import ROUTERS
 from control.server.console.public_api import RefusedError
 from control.server.console.rendering import rendered
@@ -28,13 +29,26 @@ def create_console(api: ASGIApp) -> FastAPI:
     console.add_exception_handler(RefusedError, show_failure)
     console.add_exception_handler(HTTPException, show_failure)
     console.add_exception_handler(RequestValidationError, show_failure)
+    console.add_exception_handler(Exception, show_failure)  # the API's application logs it
     return console
 
 
 async def show_failure(request: Request, error: Exception) -> Response:
-    status, text = 404, "There is no such page."
-    if isinstance(error, RefusedError):
-        status, text = error.status, error.text
+    status, text = explain(error, request.state.request_id)
     if status == 401:
         return RedirectResponse(f"/sign-in?next={quote(request.url.path)}", 303)
     return HTMLResponse(rendered("failure.html", status=status, text=text), status)
+
+
+def explain(error: Exception, request_id: str) -> tuple[int, str]:
+    """The message of an unexpected error is never shown, because it may contain anything."""
+    match error:
+        case RefusedError():
+            return error.status, error.text
+        case HTTPException() if error.status_code not in (404, 405):
+            return error.status_code, error.detail
+        case RequestValidationError() if all(each["loc"][0] != "path" for each in error.errors()):
+            return 400, described(error.errors())
+        case HTTPException() | RequestValidationError():
+            return 404, "There is no such page."
+    return 500, f"An unexpected error occurred. The server's log has the details: {request_id}"

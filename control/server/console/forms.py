@@ -11,6 +11,7 @@ from control.operations.plain_text import CONTROL_CHARACTER
 from control.server.console.public_api import RefusedError
 
 Form = dict[str, str]
+MAX_DIGITS = 6
 
 
 async def sent(request: Request) -> Form:
@@ -36,7 +37,16 @@ def number(form: Form, name: str) -> int | None:
         return None
     if not text.isdecimal():
         raise RefusedError(400, f"{name}: {text!r} is not a whole number.")
+    if len(text) > MAX_DIGITS:
+        raise RefusedError(400, f"{name}: has more than {MAX_DIGITS} digits.")
     return int(text)
+
+
+def at_least_one(sent: dict[str, list[str]], name: str, noun: str) -> list[str]:
+    """The check boxes that are ticked."""
+    if not sent.get(name):
+        raise RefusedError(400, f"Choose at least one {noun}.")
+    return sent[name]
 
 
 def access_list(text: str) -> list[dict[str, str]]:

@@ -14,6 +14,7 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 from control.server.console.navigation import MAIN, SERVICE_TABS
 from control.server.console.public_api import PublicApi, RefusedError
 from control.server.console.rendering import rendered
+from control.server.console.resending import form_fingerprint, remember_form, sent_fingerprints
 
 NOTICES = {
     "saved": "Saved.",
@@ -28,6 +29,7 @@ NOTICES = {
     "approved": "Access was approved.",
     "denied": "Access was denied.",
     "ended": "Access ended.",
+    "resent": "This form was already sent, so nothing was done again. Secrets are shown only once.",
     "restoring": "The restore has started.",
 }
 """Shown after a form was sent. The address holds only the key."""
@@ -40,6 +42,12 @@ class Page:
     me: Mapping[str, Any]
     """The answer of whoami."""
     organization_id: UUID
+    fingerprint: str | None
+    """Of the form that was sent, if reloading must not repeat it."""
+
+    @property
+    def is_resent(self) -> bool:
+        return self.fingerprint in sent_fingerprints(self.request)
 
     @property
     def home(self) -> str:
@@ -53,6 +61,7 @@ class Page:
         return await self.api.find(self.home + path, **query)
 
     def render(self, template: str, *, status: int = 200, **values: Any) -> Response:
+        """A page that answers a form at another path passes its own as `path`."""
         organizations = self.me["organizations"]
         current = next(
             each for each in organizations if each["organizationId"] == str(self.organization_id)
@@ -68,7 +77,10 @@ class Page:
             "tabs": SERVICE_TABS,
             "notice": NOTICES.get(self.request.query_params.get("notice", "")),
         }
-        return HTMLResponse(rendered(template, **shared, **values), status)
+        response = HTMLResponse(rendered(template, **shared | values), status)
+        if self.fingerprint and status == 200:
+            remember_form(self.request, response, self.fingerprint)
+        return response
 
     def go(self, path: str, notice: str = "") -> Response:
         """After a form was sent, so that reloading the page does not send it again."""
@@ -81,7 +93,13 @@ async def opened(request: Request, organization_id: UUID) -> Page:
     me = await api.get("/whoami")
     if all(each["organizationId"] != str(organization_id) for each in me["organizations"]):
         raise RefusedError(404, "There is no such organization, or you are not a member.")
-    return Page(request=request, api=api, me=me, organization_id=organization_id)
+    return Page(
+        request=request,
+        api=api,
+        me=me,
+        organization_id=organization_id,
+        fingerprint=await form_fingerprint(request),
+    )
 
 
 def api_of(request: Request) -> PublicApi:

@@ -35,7 +35,7 @@ class PublicApi:
         elif "sec-fetch-site" not in headers and "origin" in request.headers:
             headers["origin"] = request.headers["origin"]
         self._client = AsyncClient(
-            transport=ASGITransport(app, client=(host, 0)),
+            transport=ASGITransport(app, client=(host, 0), raise_app_exceptions=False),
             base_url=INSIDE,
             headers=headers,
             timeout=PATIENCE_S,
@@ -72,19 +72,18 @@ class PublicApi:
     async def delete(self, path: str) -> Any:
         return await self._send("DELETE", path)
 
-    async def run_sql(self, service_id: str, sql: str, **options: str) -> dict[str, Any]:
-        """Returns a result in ClickHouse's format JSON, or {} for statements without one."""
+    async def run_sql(self, service_id: str, sql: str, **options: str) -> tuple[str, bytes]:
+        """Returns the format that ClickHouse used, and its output."""
         response = await self._request(
             "POST",
             f"/service/{service_id}/run",
-            params={"format": "JSON"} | options,
+            params=options,
             json={"sql": sql},
             headers={WAKE: "true", FORM_HEADER: await self._form_token()},
         )
         if response.status_code == ASLEEP:
             raise RefusedError(ASLEEP, "The service is stopped. Start it to run queries.")
-        answer: dict[str, Any] = response.json() if response.content else {}
-        return answer
+        return response.headers.get("x-clickhouse-format", ""), response.content
 
     async def sign_in(self, email: str, password: str) -> list[str]:
         """Returns the cookies to set."""

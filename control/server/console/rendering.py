@@ -5,8 +5,9 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Mapping
-from datetime import datetime
+from datetime import UTC, datetime
 from pathlib import Path
+from secrets import token_urlsafe
 from typing import Any
 
 from jinja2 import ChainableUndefined, Environment, FileSystemLoader, Undefined
@@ -57,6 +58,10 @@ def moment(value: str | datetime | None) -> Markup:
     )
 
 
+def is_past(value: str | Undefined | None) -> bool:
+    return isinstance(value, str) and datetime.fromisoformat(value) <= datetime.now(UTC)
+
+
 def size(count: int | Undefined | None) -> str:
     return DASH if count is None or isinstance(count, Undefined) else sized(count)
 
@@ -100,6 +105,8 @@ def environment() -> Environment:
         "seconds": seconds, "words": words,
         "chart": chart, "to_json": lambda value: json.dumps(value, indent=2, ensure_ascii=False),
     }  # fmt: skip
+    made.tests["past"] = is_past
+    made.globals["new_form_id"] = token_urlsafe
     return made
 
 

@@ -4,16 +4,18 @@ from __future__ import annotations
 
 import csv
 import io
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from typing import Any
 
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.page import Opened
+from control.server.console.activity_rows import ActivityRow, activity_rows
+from control.server.console.page import Opened, Page
 
 router = APIRouter(prefix="/organizations/{organization_id}/activity")
-COLUMNS = ("createdAt", "type", "actorType", "actorDetails", "actorIpAddress", "serviceId")
+FIELDS = ("createdAt", "type", "actorType", "actorDetails", "actorIpAddress", "serviceId")
+COLUMNS = (*FIELDS, "subject", "change")
 MOST = 200
 FORMULA = ("=", "+", "-", "@", "\t", "\r")
 """Spreadsheets run cells that start like this."""
@@ -21,8 +23,7 @@ FORMULA = ("=", "+", "-", "@", "\t", "\r")
 
 @router.get("")
 async def activity(page: Opened, search: str = "", since: str = "", until: str = "") -> Response:
-    found = await page.get("/activities", from_date=since or None, to_date=until or None)
-    rows = [each for each in found if matches(each, search)]
+    rows = await find_rows(page, search, since, until)
     return page.render(
         "activity.html",
         rows=rows[:MOST],
@@ -35,22 +36,29 @@ async def activity(page: Opened, search: str = "", since: str = "", until: str =
 
 @router.get(".csv")
 async def as_csv(page: Opened, search: str = "", since: str = "", until: str = "") -> Response:
-    found = await page.get("/activities", from_date=since or None, to_date=until or None)
-    text = table(each for each in found if matches(each, search))
+    text = table(await find_rows(page, search, since, until))
     headers = {"Content-Disposition": 'attachment; filename="activity.csv"'}
     return Response(text, media_type="text/csv", headers=headers)
 
 
-def matches(row: Mapping[str, Any], search: str) -> bool:
-    text = " ".join(str(value) for value in row.values()).lower().replace("_", " ")
-    return all(word in text for word in search.lower().replace("_", " ").split())
+async def find_rows(page: Page, search: str, since: str, until: str) -> list[ActivityRow]:
+    found = await page.get("/activities", from_date=since or None, to_date=until or None)
+    named = [*(await page.find("/services") or ()), *(await page.find("/keys") or ())]
+    infrastructures = (await page.find("") or {}).get("byocConfig", ())
+    existing = {each["id"]: each["name"] for each in named}
+    existing |= {each["id"]: each["displayName"] for each in infrastructures}
+    words = search.lower().replace("_", " ").split()
+    rows = activity_rows(found, existing)
+    return [each for each in rows if all(word in each.search_text for word in words)]
 
 
-def table(rows: Iterable[Mapping[str, Any]]) -> str:
+def table(rows: Iterable[ActivityRow]) -> str:
     text = io.StringIO()
     writer = csv.writer(text)
     writer.writerow(COLUMNS)
-    writer.writerows([cell(row.get(name)) for name in COLUMNS] for row in rows)
+    for row in rows:
+        change = " | ".join(map(str, row.changes))
+        writer.writerow(map(cell, (*map(row.activity.get, FIELDS), row.subject, change)))
     return text.getvalue()
 
 

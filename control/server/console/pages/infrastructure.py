@@ -67,6 +67,7 @@ async def show(page: Page, infrastructure_id: UUID, **values: Any) -> Response:
     path = f"/byocInfrastructure/{infrastructure_id}"
     return page.render(
         "infrastructure.html",
+        path=f"{page.home}/infrastructure/{infrastructure_id}",
         infrastructure=await page.get(path),
         progress=await page.find(f"{path}/progress"),
         labels=(await page.find(f"{path}/tags") or {}).get("tags", {}),

@@ -9,7 +9,7 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.forms import Sent, SentLists, access_list, number
+from control.server.console.forms import Sent, SentLists, access_list, at_least_one, number
 from control.server.console.page import Opened, Page
 from control.server.console.public_api import RefusedError
 
@@ -30,11 +30,13 @@ async def show(page: Page, **values: Any) -> Response:
 @router.post("")
 async def create(page: Opened, sent: SentLists) -> Response:
     """The secret is shown once, so the answer is the page itself."""
+    if page.is_resent:
+        return page.go("/keys", "resent")
     form = {name: values[-1] for name, values in sent.items()}
     try:
         body: dict[str, Any] = {
             "name": form.get("name", ""),
-            "assignedRoleIds": sent.get("roles", []),
+            "assignedRoleIds": at_least_one(sent, "roles", "role"),
         }
         if days := number(form, "days"):
             body["expireAt"] = (datetime.now(UTC) + timedelta(days=days)).isoformat()
@@ -42,7 +44,8 @@ async def create(page: Opened, sent: SentLists) -> Response:
             body["ipAccessList"] = access_list(form["addresses"])
         made = await page.api.post(f"{page.home}/keys", body)
     except RefusedError as refused:
-        return await show(page, error=refused.text, status=refused.status)
+        typed = form | {"roles": sent.get("roles", [])}
+        return await show(page, typed=typed, error=refused.text, status=refused.status)
     return await show(page, made=made)
 
 

@@ -8,7 +8,7 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.forms import SentLists
+from control.server.console.forms import SentLists, at_least_one
 from control.server.console.page import Opened, Page
 from control.server.console.public_api import RefusedError
 
@@ -32,9 +32,12 @@ async def show(page: Page, **values: Any) -> Response:
 
 @router.post("/invitations")
 async def invite(page: Opened, sent: SentLists) -> Response:
+    """The link is shown once, so the answer is the page itself."""
+    if page.is_resent:
+        return page.go("/members", "resent")
     email = (sent.get("email") or [""])[-1]
-    body = {"email": email, "assignedRoleIds": sent.get("roles", [])}
     try:
+        body = {"email": email, "assignedRoleIds": at_least_one(sent, "roles", "role")}
         invited = await page.api.post(f"{page.home}/invitations", body)
     except RefusedError as refused:
         return await show(page, error=refused.text, status=refused.status)
@@ -50,13 +53,13 @@ async def withdraw(page: Opened, invitation_id: UUID) -> Response:
 @router.post("/roles")
 async def create_role(page: Opened, sent: SentLists) -> Response:
     form = {name: values[-1] for name, values in sent.items()}
-    policy = {
-        "allowDeny": "ALLOW",
-        "permissions": sent.get("permissions", []),
-        "resources": [f"organization/{page.organization_id}"],
-    }
-    body = {"name": form.get("name", ""), "actors": [], "policies": [policy]}
     try:
+        policy = {
+            "allowDeny": "ALLOW",
+            "permissions": at_least_one(sent, "permissions", "permission"),
+            "resources": [f"organization/{page.organization_id}"],
+        }
+        body = {"name": form.get("name", ""), "actors": [], "policies": [policy]}
         await page.api.post(f"{page.home}/roles", body)
     except RefusedError as refused:
         return await show(page, error=refused.text, status=refused.status)
@@ -79,7 +82,7 @@ async def change(page: Opened, person_id: UUID, sent: SentLists) -> Response:
         if "remove" in sent:
             await page.api.delete(path)
         else:
-            await page.api.patch(path, {"assignedRoleIds": sent.get("roles", [])})
+            await page.api.patch(path, {"assignedRoleIds": at_least_one(sent, "roles", "role")})
     except RefusedError as refused:
         return await show(page, error=refused.text, status=refused.status)
     return page.go("/members", "removed" if "remove" in sent else "saved")

@@ -77,7 +77,7 @@ async def show_overview(shown: ServicePage, **values: Any) -> Response:
         for each in await shown.page.get("/services")
         if each["dataWarehouseId"] == service["dataWarehouseId"] and each["id"] != service["id"]
     ]
-    found = {"password": None, "siblings": siblings} | values
+    found = {"password": None, "siblings": siblings, "path": shown.api_path} | values
     return await shown.render("service.html", examples=examples(service["endpoints"]), **found)
 
 
@@ -97,6 +97,8 @@ async def speed(shown: Shown) -> Response:
 @router.post("/password")
 async def reset_password(shown: Shown) -> Response:
     """The new password is shown once, so the answer is the page itself."""
+    if shown.page.is_resent:
+        return shown.page.go(shown.path, "resent")
     answer = await shown.page.api.patch(f"{shown.api_path}/password", {})
     return await show_overview(shown, password=answer["password"])
 
@@ -128,6 +130,7 @@ async def show_backups(shown: ServicePage, **values: Any) -> Response:
     plan = await shown.page.find(f"{shown.path}/backupConfiguration")
     return await shown.render(
         "backups.html",
+        path=f"{shown.api_path}/backups",
         backups=found or [],
         plan=plan,
         periods=PERIODS,

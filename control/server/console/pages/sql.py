@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from fastapi import APIRouter
@@ -10,11 +11,19 @@ from starlette.responses import Response
 from control.server.console.forms import Sent
 from control.server.console.pages.service import ServicePage, Shown
 from control.server.console.public_api import RefusedError
+from control.server.console.sql_result import (
+    MAX_ROWS,
+    TABLE_FORMAT,
+    Row,
+    TableResult,
+    TextResult,
+    read_result,
+)
 
 router = APIRouter(prefix="/organizations/{organization_id}/services/{service_id}/sql")
-MOST_ROWS = 1000
 READ_ONLY, READ_WRITE = "sql_console_read_only", "sql_console_admin"
 ASLEEP = ("idle", "stopping", "stopped", "starting")
+RESENT = "This statement was already sent, so it did not run again. Press Run to repeat it."
 TABLES = """SELECT database, name, total_rows FROM system.tables
 WHERE database NOT IN ('system', 'INFORMATION_SCHEMA', 'information_schema') AND NOT is_temporary
 ORDER BY database, name LIMIT 500"""
@@ -28,28 +37,34 @@ async def console(shown: Shown) -> Response:
 @router.post("")
 async def run(shown: Shown, form: Sent) -> Response:
     sql = form.get("sql", "")
+    writes = "writes" in form
+    if writes and shown.page.is_resent:
+        return await show(shown, sql, problem=RESENT, writes=writes)
     try:
-        result = await query(shown, sql, READ_WRITE if "writes" in form else READ_ONLY)
+        result = await query(shown, sql, READ_WRITE if writes else READ_ONLY)
     except RefusedError as refused:
-        return await show(shown, sql, problem=refused.text, writes="writes" in form)
-    return await show(shown, sql, result=result, writes="writes" in form)
+        return await show(shown, sql, problem=refused.text, writes=writes)
+    return await show(shown, sql, result=result, has_run=True, writes=writes)
 
 
 async def show(shown: ServicePage, sql: str, **values: Any) -> Response:
     """Lists tables only while the service runs, so that opening the page never wakes it."""
     service = await shown.page.get(shown.path)
-    tables: list[dict[str, Any]] = []
+    tables: Sequence[Row] = ()
     if service["state"] not in ASLEEP:
         try:
-            tables = (await query(shown, TABLES))["data"]
+            found = await query(shown, TABLES)
+            tables = found.rows if isinstance(found, TableResult) else ()
         except RefusedError as refused:
             values.setdefault("problem", refused.text)
     given = {"result": None, "problem": None, "writes": False} | values
     asleep = service["state"] in ASLEEP
-    return await shown.render(
-        "sql.html", most_rows=MOST_ROWS, sql=sql, tables=tables, asleep=asleep, **given
-    )
+    return await shown.render("sql.html", sql=sql, tables=tables, asleep=asleep, **given)
 
 
-async def query(shown: ServicePage, sql: str, role: str = READ_ONLY) -> dict[str, Any]:
-    return await shown.page.api.run_sql(shown.service_id, sql, role=role, most_rows=str(MOST_ROWS))
+async def query(
+    shown: ServicePage, sql: str, role: str = READ_ONLY
+) -> TableResult | TextResult | None:
+    """Asks for one row more than is shown, to know whether there are more."""
+    options = {"role": role, "format": TABLE_FORMAT, "most_rows": str(MAX_ROWS + 1)}
+    return read_result(*await shown.page.api.run_sql(shown.service_id, sql, **options))

@@ -1,5 +1,7 @@
 "use strict";
 
+const DOUBLE_CLICK_MS = 1000;
+
 // Instants are rendered in UTC. People see their own time, and UTC when they point at it.
 function showLocalTimes(root) {
   const long = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
@@ -81,6 +83,35 @@ document.addEventListener("click", async (event) => {
     setTimeout(() => { button.textContent = before; }, 1500);
   }
 });
+
+// A button with data-confirm sends its form only after the person has answered that question.
+document.addEventListener("submit", (event) => {
+  const { target: form, submitter: button } = event;
+  if (button?.dataset.confirm) {
+    event.preventDefault();
+    askBeforeSending(form, button);
+  } else if (form.elements.once) {
+    // The second click of a double click would repeat the form before the server knows the first.
+    if (event.timeStamp - (form.sentAt ?? -Infinity) < DOUBLE_CLICK_MS) event.preventDefault();
+    else form.sentAt = event.timeStamp;
+  }
+});
+
+function askBeforeSending(form, button) {
+  // Lists refresh themselves, so the button may be gone or mean something else by the answer.
+  const copy = Object.assign(document.createElement("form"), { method: "post", action: form.action, hidden: true });
+  for (const [name, value] of new FormData(form, button)) {
+    copy.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
+  }
+  const dialog = document.getElementById("confirm");
+  dialog.querySelector("p").textContent = button.dataset.confirm;
+  dialog.querySelector(".danger").textContent = button.textContent;
+  dialog.returnValue = "";
+  dialog.onclose = () => {
+    if (dialog.returnValue === "yes") document.body.appendChild(copy).submit();
+  };
+  dialog.showModal();
+}
 
 document.addEventListener("keydown", (event) => {
   if (event.key === "Enter" && (event.ctrlKey || event.metaKey) && event.target.dataset.submits !== undefined) {

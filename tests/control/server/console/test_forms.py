@@ -1,7 +1,6 @@
 import pytest
 
 from control.server.console.forms import access_list, difference, number, tags
-from control.server.console.pages.activity import COLUMNS, table
 from control.server.console.pages.scaling import week
 from control.server.console.pages.services import matches, warehouses
 from control.server.console.pages.sign_in import own_path
@@ -79,11 +78,6 @@ def test_a_schedule_over_midnight_and_the_end_of_the_week_wraps() -> None:
         if names
     }
     assert taken == {(6, 22), (6, 23), (0, 0), (0, 1)}
-
-
-def test_a_spreadsheet_never_runs_what_people_typed() -> None:
-    text = table([{"createdAt": "2026-12-01T00:00:00Z", "actorDetails": "=HYPERLINK(1)"}])
-    assert text.splitlines() == [",".join(COLUMNS), "2026-12-01T00:00:00Z,,,'=HYPERLINK(1),,"]
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,108 @@
+"""What only a browser shows: the script and the style sheet. Services have no controller here."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pytest
+import uvicorn
+from playwright.sync_api import Browser, Page, expect, sync_playwright
+
+from control.server.serving import listener
+from tests.browser import OPTIONS, browser
+from tests.control.server.conftest import PASSWORD, Api
+from tests.control.server.identity.holders import new_key, result
+
+pytestmark = pytest.mark.cluster
+
+PATIENCE_MS = 60_000
+PHONE = {"width": 390, "height": 844}
+
+
+@pytest.fixture(scope="module")
+def chromium(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
+    program = browser(tmp_path_factory.mktemp("browser"))
+    with sync_playwright() as playwright:
+        launched = playwright.chromium.launch(executable_path=program, args=list(OPTIONS))
+        yield launched
+        launched.close()
+
+
+@pytest.fixture
+def page(chromium: Browser, cluster_api: Api) -> Iterator[Page]:
+    cluster_api.add_infrastructure()
+    with signed_in(chromium, cluster_api) as opened:
+        yield opened
+
+
+@contextmanager
+def signed_in(chromium: Browser, api: Api) -> Iterator[Page]:
+    """Relative addresses are those of the organization. No script may fail."""
+    listening = listener("127.0.0.1", 0)
+    home = f"http://127.0.0.1:{listening.getsockname()[1]}{api.organization.removeprefix('/v1')}/"
+    server = uvicorn.Server(uvicorn.Config(api.client.app, lifespan="off", log_config=None))
+    thread = threading.Thread(target=server.run, kwargs={"sockets": [listening]})
+    thread.start()
+    errors: list[Exception] = []
+    try:
+        with chromium.new_context(base_url=home) as context:
+            page = context.new_page()
+            page.set_default_timeout(PATIENCE_MS)
+            page.on("pageerror", lambda error: errors.append(error))
+            page.goto("services")
+            page.get_by_label("Email").fill("ada@acme.example")
+            page.get_by_label("Password").fill(PASSWORD)
+            page.get_by_role("button", name="Sign in").click()
+            page.wait_for_url(home + "services")
+            yield page
+    finally:
+        server.should_exit = True
+        thread.join()
+    assert errors == []
+
+
+def test_a_destructive_button_works_only_after_confirmation(page: Page, cluster_api: Api) -> None:
+    api = cluster_api
+    key = f"{api.organization}/keys/{new_key(api, 'Member', name='pipeline').id}"
+    page.goto("keys")
+    disable = page.get_by_role("row", name="pipeline").get_by_role("button", name="Disable")
+    dialog = page.get_by_role("dialog")
+    sent: list[str] = []
+    page.on("request", lambda request: sent.append(request.method))
+    disable.click()
+    expect(dialog).to_contain_text("Disable the key pipeline?")
+    dialog.get_by_role("button", name="Cancel").click()
+    disable.click()
+    page.keyboard.press("Escape")
+    disable.click()
+    assert "POST" not in sent
+    with page.expect_navigation():
+        dialog.get_by_role("button", name="Disable").click()
+    assert result(api.client.get(key))["state"] == "disabled"
+
+
+def test_a_double_click_and_a_reload_create_one_key(page: Page, cluster_api: Api) -> None:
+    page.goto("keys")
+    page.get_by_label("Name").fill("pipeline")
+    page.get_by_label("Member").check()
+    with page.expect_navigation():
+        page.get_by_role("button", name="Create key").dblclick(delay=10)
+    expect(page.get_by_text("is shown only once")).to_be_visible()
+    page.reload()
+    expect(page.get_by_role("status")).to_contain_text("already sent")
+    keys = result(cluster_api.client.get(f"{cluster_api.organization}/keys"))
+    assert [each["name"] for each in keys].count("pipeline") == 1
+
+
+def test_a_phone_shows_the_values_of_tables(page: Page, cluster_api: Api) -> None:
+    """A table that scrolls inside of the page would hide them without making the page wider."""
+    new_key(cluster_api, "Member", name="a-long-name-without-spaces" * 5)
+    page.set_viewport_size(PHONE)
+    for path in ("activity", "keys", "members"):
+        page.goto(path)
+        widths = page.locator("table.cards td").evaluate_all(
+            "cells => cells.map(cell => cell.getBoundingClientRect().left + cell.scrollWidth)"
+        )
+        assert max(widths) <= PHONE["width"], path
