@@ -44,6 +44,11 @@ def attaches(statement: Statement) -> bool:
     return named and not uses_local_parts(statement)
 
 
+def detaches(statement: Statement) -> bool:
+    starts = (command.start for command in commands_of(statement))
+    return any(statement.has_words(start, b"DETACH", b"PARTITION") for start in starts)
+
+
 def reads_tables(statement: Statement) -> bool:
     """With a subquery, or with `IN table`."""
     for index, token in enumerate(statement.tokens):
@@ -63,7 +68,7 @@ def uses_local_parts(statement: Statement) -> bool:
 
     if statement.has_words(0, b"ALTER", b"TABLE"):
         copies = has(b"ATTACH", b"PARTITION") or has(b"REPLACE", b"PARTITION")
-        return (copies and has(b"FROM")) or has(b"TO", b"TABLE") or has(b"DETACH", b"PARTITION")
+        return (copies and has(b"FROM")) or has(b"TO", b"TABLE") or detaches(statement)
     return has(b"IF", b"EMPTY")
 
 

@@ -198,6 +198,8 @@ def detach(model: Model) -> Iterator[str]:
         table.detached_partitions.append(partition)
         if table.patchable:  # otherwise it is refused until a merge happens to apply them
             yield f"ALTER TABLE {table} APPLY PATCHES SETTINGS mutations_sync = 1"
+        if model.address is Address.INSIDE:  # docs/clients.md
+            yield f"SYSTEM SYNC REPLICA ON CLUSTER default {table}"
         yield f"ALTER TABLE {table} DETACH PARTITION {partition}"
 
 

@@ -1,43 +1,60 @@
-"""Reports an ATTACH PARTITION that brought nothing because other replicas have the data.
+"""Fails an ATTACH PARTITION on a replica whose detached data is missing or outdated.
 
-A new replica copies no detached parts, and the server takes that for success. The statement is not
-sent elsewhere: what another replica has may be the leftover of a partition that is attached.
+A new replica copies no detached parts, and one that slept detaches what it had before. The server
+takes both for success. The statement is not sent elsewhere: what another replica has may be the
+leftover of a partition that is attached.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from control.ingress.directory import Directory, Replica
 from control.ingress.translator.client import Client, refusal
-from control.ingress.translator.syncing import Table, others_serving
+from control.ingress.translator.syncing import Table, writers
 from control.warehouses.server.statements import literal
 
 NO_SUCH_DATA_PART = "232"
-DETACHED = (
-    "SELECT DISTINCT partition_id FROM system.detached_parts"
-    " WHERE (database, table, reason) = ({}, {}, '') ORDER BY 1"
-)
+DETACHED = """
+SELECT partition_id, max(greatest(max_block_number, toInt64OrZero(splitByChar('_', name)[5])))
+FROM system.detached_parts
+WHERE (database, table, reason) = ({}, {}, '') AND max_block_number IS NOT NULL
+GROUP BY partition_id
+"""
+Versions = Mapping[tuple[Table, str], int]
+"""For each detached partition, the block number of its last insert or mutation."""
+
+
+async def check_current(
+    client: Client, directory: Directory, tables: Sequence[Table], own: Versions
+) -> None:
+    """Before the statement. Raises StatementError."""
+    for other in writers(client, directory) if own else ():
+        theirs = await detached_on(client, other.address, tables)
+        if newer := {key[1] for key, version in own.items() if theirs.get(key, -1) > version}:
+            raise refusal(NO_SUCH_DATA_PART, explain(other, newer))
 
 
 async def check_attached(
-    client: Client, directory: Directory, tables: Sequence[Table], before: set[str]
+    client: Client, directory: Directory, tables: Sequence[Table], before: Versions
 ) -> None:
     """After the statement. `before` is what its replica had detached. Raises StatementError."""
     if before != await detached_on(client, client.address, tables):
         return
-    for other in (each for each in others_serving(client, directory) if not each.read_only):
-        if elsewhere := await detached_on(client, other.address, tables) - before:
+    for other in writers(client, directory):
+        theirs = await detached_on(client, other.address, tables)
+        if elsewhere := {key[1] for key in theirs if key not in before}:
             raise refusal(NO_SUCH_DATA_PART, explain(other, elsewhere))
 
 
-async def detached_on(client: Client, address: str, tables: Sequence[Table]) -> set[str]:
-    """IDs of partitions; none if the user may not see them."""
-    found: set[str] = set()
+async def detached_on(client: Client, address: str, tables: Sequence[Table]) -> Versions:
+    """None if the user may not see them."""
+    found = {}
     for table in tables:
         query = DETACHED.format(literal(table.database), literal(table.name))
         if (answer := await client.ask(address, query, {})).ok:
-            found.update(answer.text.split())
+            for partition, version in map(str.split, answer.text.splitlines()):
+                found[table, partition] = int(version)
     return found
 
 

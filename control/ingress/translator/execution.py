@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from control.ingress.directory import Directory
-from control.ingress.translator.attaching import check_attached, detached_on
+from control.ingress.translator.attaching import check_attached, check_current, detached_on
 from control.ingress.translator.client import Answer, Client, StatementError, refusal
 from control.ingress.translator.syncing import (
     await_database,
@@ -14,12 +14,14 @@ from control.ingress.translator.syncing import (
     sync_result,
     sync_schema,
     sync_sources,
+    sync_writers,
 )
 from control.sql.alters import change_and_materialization
 from control.sql.databases import EVERYWHERE, DatabaseStatement, database_statement, everywhere
 from control.sql.mutations import (
     SYNC_SETTINGS,
     attaches,
+    detaches,
     is_mutation,
     reads_tables,
     uses_local_parts,
@@ -64,6 +66,7 @@ async def change_table(client: Client, directory: Directory, typed: Statement) -
 async def attach(client: Client, directory: Directory, statement: Statement) -> Answer:
     tables = await find_sources(client, statement)
     before = await detached_on(client, client.address, tables)
+    await check_current(client, directory, tables, before)
     answer = await run_until_accepted(client, Form(statement.text))
     if answer.ok:
         await check_attached(client, directory, tables, before)
@@ -72,7 +75,10 @@ async def attach(client: Client, directory: Directory, statement: Statement) -> 
 
 async def change_schema(client: Client, directory: Directory, statement: Statement) -> Answer:
     if uses_local_parts(statement):
-        await sync_own(client, directory, await find_sources(client, statement))
+        tables = await find_sources(client, statement)
+        await sync_own(client, directory, tables)
+        if detaches(statement):
+            await sync_writers(client, directory, tables)
     answer = await run_until_accepted(client, Form(statement.text))
     if answer.code == QUERY_IS_PROHIBITED and (steps := change_and_materialization(statement)):
         answer = await client.run(Form(steps[0], {"alter_sync": "1"}))

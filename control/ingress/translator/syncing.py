@@ -59,7 +59,7 @@ async def sync_sources(client: Client, directory: Directory, statement: Statemen
     tables = await find_sources(client, statement)
     started_s = time.time()
     own = await sync_own(client, directory, tables)
-    others = [each for each in others_serving(client, directory) if not each.read_only]
+    others = writers(client, directory)
     deadline_s = time.monotonic() + OTHERS_TIMEOUT_S
     problems = await asyncio.gather(*(sync(client, each, tables, deadline_s) for each in others))
     synced = [own, *(each for each, error in zip(others, problems, strict=True) if error is None)]
@@ -69,11 +69,22 @@ async def sync_sources(client: Client, directory: Directory, statement: Statemen
 async def sync_own(client: Client, directory: Directory, tables: Sequence[Table]) -> Replica:
     """Gives the client's replica the rows that others have taken. Raises StatementError."""
     own = await find_replica(client, directory)
-    if problem := await sync(client, own, tables, time.monotonic() + SYNC_TIMEOUT_S):
+    await sync_or_refuse(client, own, tables)
+    return own
+
+
+async def sync_writers(client: Client, directory: Directory, tables: Sequence[Table]) -> None:
+    """Each replica detaches the parts that it has, and forgets the inserts and mutations that were
+    still queued for them. Raises StatementError."""
+    for other in writers(client, directory):
+        await sync_or_refuse(client, other, tables)
+
+
+async def sync_or_refuse(client: Client, replica: Replica, tables: Sequence[Table]) -> None:
+    if problem := await sync(client, replica, tables, time.monotonic() + SYNC_TIMEOUT_S):
         reason = problem.text.partition("DB::Exception: ")[2] or problem.text
         message = f"The statement was not started, because its tables could not be synced: {reason}"
         raise refusal(problem.code, message, problem.status)
-    return own
 
 
 def guard(synced: Sequence[Replica], tables: Sequence[Table], started_s: float) -> bytes:
@@ -194,6 +205,11 @@ async def await_database(
 def others_serving(client: Client, directory: Directory) -> Sequence[Replica]:
     own = directory.find(client.replica)
     return [r for r in directory.warehouse_of(own) if r.serving and r != own] if own else ()
+
+
+def writers(client: Client, directory: Directory) -> Sequence[Replica]:
+    """The other serving replicas that may change data."""
+    return [each for each in others_serving(client, directory) if not each.read_only]
 
 
 def parameter_names(client: Client) -> set[bytes]:

@@ -108,6 +108,41 @@ def test_attaching_fails_on_a_replica_that_lacks_the_detached_data(ingress, serv
     sql(attach)
 
 
+def test_every_replica_detaches_the_result_of_a_mutation(ingress, servers):
+    ingress.show(b={"serving": False})
+    sql = ingress.connect()
+    sql("CREATE TABLE stock (id UInt8, n UInt8) ENGINE = MergeTree ORDER BY id")
+    sql("INSERT INTO stock VALUES (1, 1)")
+    soon_on_all(servers, "SELECT sum(n) FROM stock", "1")
+    servers["b"].query("SYSTEM STOP REPLICATION QUEUES stock")
+    sql("ALTER TABLE stock UPDATE n = 5 WHERE 1 SETTINGS mutations_sync = 1")
+    ingress.show()
+    detach = "ALTER TABLE stock DETACH PARTITION tuple()"
+    finish_after(ingress, lambda: sql(detach), "SYSTEM START REPLICATION QUEUES stock")
+    servers["b"].query("ALTER TABLE stock ATTACH PARTITION tuple()")
+    soon_on_all(servers, "SELECT sum(n) FROM stock", "5")
+
+
+def test_attaching_fails_on_a_replica_that_detached_older_data(ingress, servers):
+    """A replica that slept is in the state of b."""
+    ingress.show(b={"serving": False})
+    sql = ingress.connect()
+    sql("CREATE TABLE loans (id UInt8, n UInt8) ENGINE = MergeTree ORDER BY id")
+    sql("INSERT INTO loans VALUES (1, 1)")
+    soon_on_all(servers, "SELECT sum(n) FROM loans", "1")
+    servers["b"].query("SYSTEM STOP REPLICATION QUEUES loans")
+    sql("ALTER TABLE loans UPDATE n = 5 WHERE 1 SETTINGS mutations_sync = 1")
+    sql("ALTER TABLE loans DETACH PARTITION tuple()")
+    servers["b"].query("SYSTEM STOP MERGES loans")
+    servers["b"].query("SYSTEM STOP FETCHES loans")
+    servers["b"].query("SYSTEM START REPLICATION QUEUES loans")
+    soon_on_all(servers, "SELECT count() FROM system.detached_parts WHERE table = 'loans'", "1")
+    ingress.show(a={"serving": False})
+    with pytest.raises(QueryError, match=r"IDs all\).*byoc sql writer --replica c"):
+        ingress.connect()("ALTER TABLE loans ATTACH PARTITION tuple()")
+    assert servers["b"].query("SELECT count() FROM loans") == "0"
+
+
 def test_a_partition_is_not_detached_without_an_update_of_another_replica(ingress, servers):
     ingress.show(a={"serving": False})
     sql = ingress.connect()
