@@ -15,12 +15,28 @@ class LoadBalancerController(StrEnum):
     AWS_LOAD_BALANCER_CONTROLLER = "aws-load-balancer-controller"
 
 
+DRAINING_S = 600
+"""Longer than a stopping ingress pod may take to finish its queries."""
+TARGET_GROUP = {
+    "preserve_client_ip.enabled": "true",
+    "deregistration_delay.timeout_seconds": str(DRAINING_S),
+    # A stopping pod fails its health check, and by default its connections are then reset.
+    "target_health_state.unhealthy.connection_termination.enabled": "false",
+    "target_health_state.unhealthy.draining_interval_seconds": str(DRAINING_S),
+}
+"""Only for the AWS Load Balancer Controller. EKS's own refuses a Service that asks for draining."""
+
+
+def listed(pairs: dict[str, str]) -> str:
+    return ",".join(f"{key}={value}" for key, value in pairs.items())
+
+
 COMMON = {f"{ANNOTATION}-cross-zone-load-balancing-enabled": "true"}
 CLOUD_PROVIDER = COMMON | {f"{ANNOTATION}-type": "nlb"}
 AWS_CONTROLLER = COMMON | {
     f"{ANNOTATION}-type": "external",
     f"{ANNOTATION}-nlb-target-type": "ip",
-    f"{ANNOTATION}-target-group-attributes": "preserve_client_ip.enabled=true",
+    f"{ANNOTATION}-target-group-attributes": listed(TARGET_GROUP),
     f"{ANNOTATION}-healthcheck-protocol": "http",
     f"{ANNOTATION}-healthcheck-port": "8080",
     f"{ANNOTATION}-healthcheck-path": "/ping",
@@ -48,8 +64,7 @@ def load_balancers(deployment: str, controller: LoadBalancerController) -> LoadB
 
 
 def tagged(tags: dict[str, str]) -> dict[str, str]:
-    listed = ",".join(f"{key}={value}" for key, value in tags.items())
-    return {f"{ANNOTATION}-additional-resource-tags": listed}
+    return {f"{ANNOTATION}-additional-resource-tags": listed(tags)}
 
 
 def public_load_balancer_tags(deployment: str) -> dict[str, str]:

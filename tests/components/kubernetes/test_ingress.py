@@ -205,6 +205,21 @@ def test_running_queries_have_time_to_finish_before_the_pod_is_killed():
     assert NOTICED_AFTER + LONGEST_DRAIN < timedelta(seconds=grace_s) < timedelta(minutes=15)
 
 
+def test_the_load_balancer_keeps_connections_that_long_where_its_controller_can_be_asked():
+    key = f"{LB}-target-group-attributes"
+    for service in balancers(made_by(LoadBalancerController.CLOUD_PROVIDER)).values():
+        assert key not in service["metadata"]["annotations"]
+    for service in balancers(made_by(LoadBalancerController.AWS_LOAD_BALANCER_CONTROLLER)).values():
+        asked = dict(pair.split("=") for pair in service["metadata"]["annotations"][key].split(","))
+        assert asked["preserve_client_ip.enabled"] == "true"
+        assert asked["target_health_state.unhealthy.connection_termination.enabled"] == "false"
+        for name in (
+            "deregistration_delay.timeout_seconds",
+            "target_health_state.unhealthy.draining_interval_seconds",
+        ):
+            assert timedelta(seconds=int(asked[name])) >= NOTICED_AFTER + LONGEST_DRAIN
+
+
 def test_no_two_sections_of_the_proxy_share_a_name():
     """HAProxy 3.2 warns of that, and later versions do not start."""
     route = FixedRoute(host="metrics.example.com", address="127.0.0.1", port=9100)
