@@ -29,7 +29,7 @@ config:
     flowLogDays: 90
     backupDays: 90
   byoc:cluster:
-    version: "1.35"
+    version: "1.36"
     apiAllowedCidrs: [198.51.100.0/24]
     adminRoleArns:
       - arn:aws:iam::111111111111:role/platform-engineers

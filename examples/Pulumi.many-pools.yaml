@@ -10,7 +10,7 @@ config:
     egress: natPerZone
   byoc:cluster:
     apiAllowedCidrs: [198.51.100.0/24] # replace it with the network where you run `byoc up`
-    version: "1.35"
+    version: "1.36"
     nodePools:
       - name: system
         purpose: system

@@ -33,6 +33,8 @@ class CloudFacts:
     data_keys: KeyService | None = None
     node_groups: NodeGroups | None = None
     """None if no autoscaler is installed."""
+    kubernetes_version: pulumi.Input[str] | None = None
+    """For the autoscaler. An existing cluster may run another version than a new one gets."""
     largest_replica_gib: int | None = None
     """What the node groups can hold; None if it is not known."""
     dns_solver: DnsSolver | None = None

@@ -96,7 +96,7 @@ def create_platform(config: AnyConfig, facts: CloudFacts, opts: pulumi.ResourceO
             readers=facts.readers,
             ingress=ingress(config, facts),
             certificates=certificates(config, facts),
-            cluster_autoscaler=cluster_autoscaler(config, facts),
+            cluster_autoscaler=cluster_autoscaler(facts),
             autoscaling=config.platform.autoscaling,
             releases=config.platform.releases,
             await_workloads=config.platform.await_workloads,
@@ -105,8 +105,8 @@ def create_platform(config: AnyConfig, facts: CloudFacts, opts: pulumi.ResourceO
     )
 
 
-def cluster_autoscaler(config: AnyConfig, facts: CloudFacts) -> ClusterAutoscalerArgs | None:
-    version = config.cluster.autoscaler_for
+def cluster_autoscaler(facts: CloudFacts) -> ClusterAutoscalerArgs | None:
+    version = facts.kubernetes_version
     if facts.node_groups is None or version is None:
         return None
     return ClusterAutoscalerArgs(kubernetes_version=version, groups=facts.node_groups)

@@ -3,8 +3,6 @@ are tried: the official release, conda-forge, Debian, a Go build."""
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from local import go_tools
 from local.conda_forge import CondaPackages
 from local.debian import DebianPackage, Scope
@@ -124,8 +122,8 @@ CLICKHOUSE = Tool(
     sources=(
         Release(
             name="clickhouse",
-            version="26.9.2.8",
-            archive="https://packages.clickhouse.com/tgz/stable/clickhouse-common-static-{version}-{processor}.tgz",
+            version="26.8.40.7",
+            archive="https://packages.clickhouse.com/tgz/lts/clickhouse-common-static-{version}-{processor}.tgz",
             files=("usr/bin/clickhouse",),
             checksums="{archive}.sha512",
         ),
@@ -151,12 +149,7 @@ PROMETHEUS = Tool(
     on_path=("prometheus",),
     companions=("promtool",),
     sources=(
-        replace(
-            like_prometheus("prometheus/prometheus", "3.14.0", "prometheus", "promtool"),
-            pinned={
-                "linux-amd64": "f665c6da19eb7ba399c915d30c7d9793c9b417bf8a749b504bc470678631478d"
-            },
-        ),
+        like_prometheus("prometheus/prometheus", "3.13.5", "prometheus", "promtool"),
         DebianPackage(name="prometheus", executable="usr/bin/prometheus"),
     ),
 )

@@ -12,12 +12,16 @@ from pathlib import Path
 import pytest
 from hypothesis import settings
 
+from components.aws.eks_releases import OTHER_DAY
 from control.garbage_collection import collect_rarely
 from local.aws.parser_lock import parse_in_one_thread_at_a_time
 from local.clickhouse.engine import Engine, provision
 from local.instance import ClickHouse
 from tests.kube_api import KubeApi, started_kube_api
 from tests.programs import program
+
+SUPPORT_DAY = "2026-12-27"
+"""Support dates are compared with this day, also in programs that tests start."""
 
 pytest_plugins = ["tests.suites.plugin"]
 settings.register_profile("no clock", deadline=None)
@@ -29,6 +33,7 @@ def pytest_configure(config: pytest.Config) -> None:
     starts to interrupt it."""
     collect_rarely()
     parse_in_one_thread_at_a_time()
+    os.environ.setdefault(OTHER_DAY, SUPPORT_DAY)
     os.environ.setdefault("GOGC", "300")  # the Pulumi CLI spends much of its time on garbage
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)

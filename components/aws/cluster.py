@@ -81,6 +81,8 @@ class Cluster(pulumi.ComponentResource):
     """Uses only IAM access entries, encrypts Secrets and keeps all control plane logs."""
 
     cluster_name: pulumi.Output[str]
+    version: pulumi.Input[str]
+    """The Kubernetes version that it runs."""
     endpoint: pulumi.Output[str]
     issuer: pulumi.Output[str]
     kubeconfig: pulumi.Output[str]
@@ -98,9 +100,9 @@ class Cluster(pulumi.ComponentResource):
         self._child = pulumi.ResourceOptions(parent=self)
         cluster = self._create_cluster()
         self.cluster_name = cluster.name
-        self._kubernetes: pulumi.Input[str] = args.version
+        self.version = args.version
         if args.keeps_version:
-            self._kubernetes = cluster.version
+            self.version = cluster.version
         early = self._create_addons(needs_nodes=False, after=())
         identities = self._create_identities()
         groups = self._create_node_groups(early)
@@ -186,7 +188,7 @@ class Cluster(pulumi.ComponentResource):
                 scope=self._args.scope,
                 tags=self._args.tags,
                 cluster_name=self.cluster_name,
-                version=self._kubernetes,
+                version=self.version,
                 needs_nodes=needs_nodes,
                 chosen=self._args.addons,
                 versions=self._args.addon_versions,
@@ -244,7 +246,7 @@ class Cluster(pulumi.ComponentResource):
                 tags=args.tags,
                 pool=pool,
                 cluster_name=self.cluster_name,
-                version=self._kubernetes,
+                version=self.version,
                 role_arn=args.role_arns["k8s-worker"],
                 subnet_ids=args.subnet_ids,
                 volume_key_arn=args.volumes_key_arn,
@@ -273,7 +275,7 @@ def kept_by(args: ClusterArgs) -> Iterator[str]:
     yield ASKED_AT_CREATION
     if args.keeps_version:
         yield "version"
-    if args.support is Support.EXTENDED:
+    if args.keeps_version or args.support is Support.EXTENDED:
         yield "upgradePolicy"
 
 

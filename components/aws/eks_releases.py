@@ -5,6 +5,7 @@ release calendar.
 lists the sources and how to update the rows.
 """
 
+import os
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime
@@ -12,6 +13,8 @@ from enum import StrEnum
 
 CHECKED = date(2026, 10, 12)
 """Date on which the rows were compared with AWS's release calendar."""
+OTHER_DAY = "BYOC_SUPPORT_DAY"
+"""A variable with the date to use instead of today's, so that tests do not age."""
 CALENDAR = "https://docs.aws.amazon.com/eks/latest/userguide/kubernetes-versions.html"
 
 CLOSED_ZONE_IDS = frozenset({"use1-az3", "usw1-az2", "cac1-az3"})
@@ -111,7 +114,7 @@ RELEASES = (
             Addon.POD_IDENTITY_AGENT: "v1.3.10-eksbuild.3",
             Addon.EBS_CSI_DRIVER: "v1.62.0-eksbuild.1",
             Addon.METRICS_SERVER: "v0.8.1-eksbuild.11",
-            Addon.CERT_MANAGER: "v1.20.2-eksbuild.3",
+            Addon.CERT_MANAGER: "v1.21.3-eksbuild.1",
             Addon.EXTERNAL_DNS: "v0.21.0-eksbuild.8",
         },
     ),
@@ -141,6 +144,8 @@ def oldest_supported(day: date) -> str:
 
 def today() -> date:
     """Today's date; if the clock is behind the table, the date of the table."""
+    if chosen := os.environ.get(OTHER_DAY):
+        return date.fromisoformat(chosen)
     return max(datetime.now(UTC).date(), CHECKED)
 
 

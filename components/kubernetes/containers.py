@@ -86,7 +86,7 @@ class SecretKey:
 @dataclass(frozen=True, kw_only=True)
 class Container:
     name: str
-    image: str
+    image: pulumi.Input[str]
     compute: Compute
     command: tuple[str, ...] = ()
     args: tuple[pulumi.Input[str], ...] = ()

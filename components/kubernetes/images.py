@@ -10,6 +10,7 @@ from components.errors import ConfigError
 from components.kubernetes.deployment import Deployment
 from components.kubernetes.names import ImageName
 from components.kubernetes.release import CONTROL_IMAGE, VERSION
+from control.scaling.upgrading import version_key
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -35,18 +36,25 @@ LOCAL_CONTROL = "clickhouse-byoc/control"
 """Name of an image that is in no registry: `byoc image build` creates it, and the local cloud
 provides it."""
 
+CLICKHOUSE_VERSION = "26.8.40.7"
+"""A release with long-term support. Only new deployments get it."""
+
 IMAGES = {
-    ImageName.CLICKHOUSE_SERVER: Pinned(repository="clickhouse/clickhouse-server", tag="26.9"),
-    ImageName.CLICKHOUSE_KEEPER: Pinned(repository="clickhouse/clickhouse-keeper", tag="26.9"),
+    ImageName.CLICKHOUSE_SERVER: Pinned(
+        repository="clickhouse/clickhouse-server", tag=CLICKHOUSE_VERSION
+    ),
+    ImageName.CLICKHOUSE_KEEPER: Pinned(
+        repository="clickhouse/clickhouse-keeper", tag=CLICKHOUSE_VERSION
+    ),
     ImageName.CONTROL: pinned(CONTROL_IMAGE or f"{LOCAL_CONTROL}:{VERSION}"),
-    ImageName.PROMETHEUS: Pinned(repository="quay.io/prometheus/prometheus", tag="v3.14.0"),
+    ImageName.PROMETHEUS: Pinned(repository="quay.io/prometheus/prometheus", tag="v3.13.5"),
     ImageName.ALERTMANAGER: Pinned(repository="quay.io/prometheus/alertmanager", tag="v0.34.2"),
     ImageName.THANOS: Pinned(repository="quay.io/thanos/thanos", tag="v0.42.0"),
-    ImageName.GRAFANA: Pinned(repository="grafana/grafana", tag="12.2.0"),
+    ImageName.GRAFANA: Pinned(repository="grafana/grafana", tag="12.4.15"),
     ImageName.KUBE_STATE_METRICS: Pinned(
         repository="registry.k8s.io/kube-state-metrics/kube-state-metrics", tag="v2.20.0"
     ),
-    ImageName.HAPROXY: Pinned(repository="haproxy", tag="3.2.6"),
+    ImageName.HAPROXY: Pinned(repository="haproxy", tag="3.2.27"),
     ImageName.TAILSCALE: Pinned(repository="ghcr.io/tailscale/tailscale", tag="v1.102.5"),
     ImageName.OTEL_COLLECTOR: Pinned(
         repository="ghcr.io/open-telemetry/opentelemetry-collector-releases"
@@ -54,17 +62,46 @@ IMAGES = {
         tag="0.165.0",
     ),
     ImageName.CLUSTER_AUTOSCALER: Pinned(
-        repository="registry.k8s.io/autoscaling/cluster-autoscaler", tag="v1.34.5"
+        repository="registry.k8s.io/autoscaling/cluster-autoscaler", tag="v1.36.1"
     ),
 }
 
 AUTOSCALER_RELEASES = {"1.33": "v1.33.6", "1.34": "v1.34.5", "1.35": "v1.35.2", "1.36": "v1.36.1"}
 """It contains the scheduler of one Kubernetes version, so it has a release for each."""
 
+VERSION_LABEL = "clickhouse-version"
+"""Of the namespace `clickhouse`. Without a prefix, because the provider splits ignored paths at
+every dot."""
+FIRST_CLICKHOUSE, FIRST_PROMETHEUS = "26.9", "v3.14.0"
+"""The defaults of all releases that did not write the label."""
+
+
+def kept_tags(labels: Mapping[str, str]) -> dict[ImageName, str]:
+    """For a deployment whose namespace `clickhouse` has these labels."""
+    version = labels.get(VERSION_LABEL, FIRST_CLICKHOUSE)
+    tags = {ImageName.CLICKHOUSE_SERVER: version, ImageName.CLICKHOUSE_KEEPER: version}
+    if VERSION_LABEL not in labels:
+        tags[ImageName.PROMETHEUS] = prometheus_after(FIRST_PROMETHEUS)
+    return tags
+
+
+def prometheus_after(tag: str) -> str:
+    """The default, unless it is older: Prometheus promises only that later releases read its
+    data."""
+    default = IMAGES[ImageName.PROMETHEUS].tag
+    return max(default, tag, key=lambda each: version_key(each.removeprefix("v")))
+
+
+def autoscaler_release(kubernetes: str) -> str:
+    """For this version or the nearest older one, because the cloud may have upgraded a cluster
+    beyond the versions in this program."""
+    fitting = [each for each in AUTOSCALER_RELEASES if version_key(each) <= version_key(kubernetes)]
+    return AUTOSCALER_RELEASES[max(fitting, key=version_key, default=min(AUTOSCALER_RELEASES))]
+
 
 def image(deployment: Deployment, name: ImageName, *, tag: str | None = None) -> str:
     """The image reference for pods of this deployment; `tag` is set if it depends on the
-    cluster."""
+    deployment's age or cluster."""
     return reference(deployment.images, name, tag=tag)
 
 

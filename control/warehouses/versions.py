@@ -7,6 +7,7 @@ from control.contract.model import (
     Warehouse,
     image_of,
     keeper_base,
+    release_of,
     repository_of,
     server_base,
     tag_of,
@@ -30,10 +31,23 @@ def wanted_images(deployment: Deployment, warehouse: Warehouse, now: datetime) -
         return Images(server=image_of(server, version), keeper=image_of(keeper, version))
     running = warehouse.images
     version = offered(deployment.releases, warehouse.channel, tag_of(running.server), now)
-    return Images(
+    wanted = Images(
         server=at_version(server, version, running.server),
         keeper=at_version(keeper, version, running.keeper),
     )
+    return Images(
+        server=wanted.server if warehouse.image else not_older(wanted.server, running.server),
+        keeper=wanted.keeper
+        if warehouse.keeper.image
+        else not_older(wanted.keeper, running.keeper),
+    )
+
+
+def not_older(image: str, running: str) -> str:
+    """An older release may not read the data, so only the warehouse's own spec can ask for one."""
+    offered_release, running_release = release_of(image), release_of(running)
+    is_older = offered_release and running_release and offered_release < running_release
+    return running if is_older else image
 
 
 def at_version(image: str, version: str, running: str) -> str:

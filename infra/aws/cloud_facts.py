@@ -49,6 +49,7 @@ def cloud_facts(config: StackConfig, layers: Layers) -> CloudFacts:
         private_networks=private_networks(config),
         data_keys=data_keys(config, keys),
         node_groups=node_groups(config),
+        kubernetes_version=layers.cluster.version,
         largest_replica_gib=largest_replica_gib(config),
         dns_solver=dns_solver(config),
         private_service=private_service(config),

@@ -23,7 +23,7 @@ class KubernetesVersion(StrEnum):
     V1_36 = "1.36"
 
 
-NEW_CLUSTERS = KubernetesVersion.V1_35
+NEW_CLUSTERS = KubernetesVersion.V1_36
 """Version of a new cluster when the stack file sets none."""
 
 

@@ -1,7 +1,7 @@
 """Warnings about a valid configuration, shown before it is applied."""
 
 from collections.abc import Iterator
-from datetime import date, timedelta
+from datetime import date
 
 from components.aws.eks_releases import Support, release_of, support_of
 from components.kubernetes.names import ImageName
@@ -9,9 +9,7 @@ from infra.config.clouds import AnyConfig
 from infra.config.cluster import NEW_CLUSTERS
 from infra.config.stack import StackConfig
 from infra.config.warehouses import StorageProfile
-
-SOON = timedelta(days=60)
-"""AWS announces the end of standard support 60 days in advance."""
+from infra.end_of_support.dates import NOTICE
 
 
 def notes(config: AnyConfig, day: date) -> Iterator[str]:
@@ -73,7 +71,7 @@ def version_notes(version: str, day: date) -> Iterator[str]:
                 f" {release.standard_ends}; a new cluster gets extended support, which AWS"
                 f" charges for by the hour; {instead}"
             )
-        case Support.STANDARD if day >= release.standard_ends - SOON:
+        case Support.STANDARD if day >= release.standard_ends - NOTICE:
             yield (
                 f"byoc:cluster.version: standard support for {version} ends on"
                 f" {release.standard_ends}. AWS then upgrades the control plane"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from enum import StrEnum
@@ -161,13 +162,14 @@ def mirror(
     """
     from components.kubernetes.names import ImageName
     from infra.images.deployed import architectures_of, other_versions, sources_of
+    from infra.images.kept import find_resources, with_kept_images
     from infra.images.pushing import mirror as mirrored
 
     file, config = read_stack(stack)
     if config.is_onboarding:
         raise typer.BadParameter("a stack of kind onboarding has no images")
     registry = registry.removeprefix("https://").strip("/")
-    images = sources_of(config, registry)
+    images = sources_of(with_kept_images(config, find_resources(file, os.environ)), registry)
     with answering():
         require_control(images[ImageName.CONTROL])
         references = mirrored(images, registry, architectures_of(config), say)

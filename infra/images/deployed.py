@@ -9,9 +9,11 @@ from components.kubernetes.images import (
     AUTOSCALER_RELEASES,
     is_unpublished,
     pinned,
+    prometheus_after,
     reference,
 )
 from components.kubernetes.names import ImageName
+from control.contract.model import tag_of
 from infra.config.clouds import AnyConfig
 from infra.config.node_pools import Architecture
 from infra.config.stack import Cloud
@@ -68,7 +70,20 @@ def sources_of(config: AnyConfig, registry: str) -> dict[ImageName, str]:
         if not reference.startswith(f"{registry}/")
         or (name == ImageName.CONTROL and is_unpublished(default_control))
     }
-    return images_of(config, own)
+    return images_of(config, kept_versions(config) | own)
+
+
+def kept_versions(config: AnyConfig) -> dict[str, str]:
+    """The publisher's images in the versions that the stack file has, for those that a new release
+    must not change or downgrade."""
+    names = [ImageName.CLICKHOUSE_SERVER, ImageName.CLICKHOUSE_KEEPER]
+    if "version" not in config.cluster.model_fields_set:
+        names.append(ImageName.CLUSTER_AUTOSCALER)
+    tags = {name: tag_of(config.platform.images.get(name, "")) for name in names}
+    tags[ImageName.PROMETHEUS] = prometheus_after(
+        tag_of(config.platform.images.get(ImageName.PROMETHEUS, ""))
+    )
+    return {name: reference({}, name, tag=tag) for name, tag in tags.items() if tag}
 
 
 def other_versions(

@@ -11,6 +11,7 @@ from infra.clouds import support_of
 from infra.config import parse
 from infra.config.stack import Cloud
 from infra.config.valid import explained, load_valid
+from infra.images.kept import find_resources, with_kept_images
 
 
 def checks_of_stack(file: Path, environment: Environment) -> list[AccountCheck]:
@@ -19,6 +20,7 @@ def checks_of_stack(file: Path, environment: Environment) -> list[AccountCheck]:
         raise InvalidRequestError(
             "A stack of kind onboarding creates only roles, so it has no preflight checks."
         )
+    config = with_kept_images(config, find_resources(file, environment))
     return support_of(config.cloud).preflight(config, environment)
 
 

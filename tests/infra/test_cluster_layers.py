@@ -1,20 +1,25 @@
 """What the configuration means for the layers inside the cluster."""
 
+import pulumi
 import pytest
 
 from components.aws.cloud import aws_cloud, s3
 from components.kubernetes.platform import Buckets, IngressArgs
 from infra.aws.cloud_facts import (
     addresses,
+    cloud_facts,
     private_networks,
     private_service,
     s3_endpoint,
     telemetry,
 )
+from infra.aws.layers import create_layers
 from infra.cloud_facts import CloudFacts
-from infra.cluster_layers import deployment, ingress, prometheus
+from infra.cluster_layers import create_monitoring, create_platform, deployment, ingress, prometheus
 from infra.config import StackConfig, parse
 from tests.components.aws.deployments import deployed
+from tests.components.kubernetes.baseline import containers, found
+from tests.engine import run
 from tests.infra.config.documents import GOOD, Document, changed
 
 ENDPOINTS = {"domain": "db.example.com", "tlsSecret": "own-tls"}
@@ -161,3 +166,34 @@ def test_the_certificate_covers_the_names_over_private_link() -> None:
 def test_a_large_prometheus_gets_more_cpu(memory_gib: int, cpu: str, limit: str) -> None:
     settings = prometheus(parse(changed("monitoring", {"memoryGib": memory_gib})).monitoring)
     assert (settings.memory, settings.cpu, settings.cpu_limit) == (f"{memory_gib}Gi", cpu, limit)
+
+
+@pytest.mark.parametrize(("running", "release"), [("1.34", "v1.34."), ("1.37", "v1.36.")])
+def test_the_autoscaler_follows_the_version_of_an_existing_cluster(
+    running: str, release: str
+) -> None:
+    config = parse(changed("cluster.autoscaling", "cluster-autoscaler"))
+
+    def program() -> None:
+        opts = pulumi.ResourceOptions()
+        create_platform(config, cloud_facts(config, create_layers(config, opts)), opts)
+
+    seen = run(program, outputs={"aws:eks/cluster:Cluster": {"version": running}})
+    [container] = containers(found(seen, "Deployment", "cluster-autoscaler"))
+    assert f":{release}" in container["image"]
+
+
+@pytest.mark.parametrize(
+    ("labels", "tag"), [({}, "v3.14.0"), ({"clickhouse-version": "26.8.1.1"}, "v3.13.5")]
+)
+def test_prometheus_is_not_downgraded(labels: dict[str, str], tag: str) -> None:
+    config = parse(GOOD)
+
+    def program() -> None:
+        opts = pulumi.ResourceOptions()
+        facts = cloud_facts(config, create_layers(config, opts))
+        create_monitoring(config, facts, create_platform(config, facts, opts), opts)
+
+    recorded = {"metadata": {"name": "clickhouse", "labels": labels}}
+    seen = run(program, outputs={"kubernetes:core/v1:Namespace": recorded})
+    assert containers(found(seen, "StatefulSet", "prometheus"))[0]["image"].endswith(f":{tag}")

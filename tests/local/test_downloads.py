@@ -36,7 +36,7 @@ PUBLISHED = {
         ["etcd-v{v}-linux-arm64/etcdctl", "etcd-v{v}-linux-arm64/etcd"],
     ),
     "clickhouse": (
-        "packages.clickhouse.com/tgz/stable/clickhouse-common-static-{v}-arm64.tgz",
+        "packages.clickhouse.com/tgz/lts/clickhouse-common-static-{v}-arm64.tgz",
         "{archive}.sha512",
         [
             "clickhouse-common-static-{v}/usr/share/bash-completion/completions/clickhouse",

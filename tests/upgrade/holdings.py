@@ -7,7 +7,7 @@ from typing import Any
 
 from clickhouse_connect.driver.client import Client
 from lightkube.resources.apps_v1 import StatefulSet
-from lightkube.resources.core_v1 import Namespace, PersistentVolumeClaim, Secret
+from lightkube.resources.core_v1 import Namespace, PersistentVolumeClaim, Pod, Secret
 from lightkube.resources.storage_v1 import StorageClass
 
 from control.contract.names import SERVICE_LABEL
@@ -84,6 +84,20 @@ def objects(stack: Checkout) -> dict[str, str]:
             name = f"{kind.__name__} {metadata.namespace or ''}/{metadata.name}"
             found[name] = metadata.uid
     return found
+
+
+def clickhouse_images(stack: Checkout) -> set[str]:
+    """Of the pods of all servers and Keepers."""
+    pods = stack.kube().list(Pod, namespace="clickhouse")
+    images = {str(each.image) for pod in pods if pod.spec for each in pod.spec.containers}
+    return {image for image in images if image.startswith("clickhouse/")}
+
+
+def prometheus_image(stack: Checkout) -> str:
+    found = stack.kube().get(StatefulSet, "prometheus", namespace="byoc-monitoring")
+    assert found.spec
+    assert found.spec.template.spec
+    return str(found.spec.template.spec.containers[0].image)
 
 
 def cloud(stack: Checkout) -> dict[str, Any]:

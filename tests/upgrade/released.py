@@ -12,6 +12,8 @@ from pathlib import Path
 
 import psutil
 
+from components.aws.eks_releases import today
+from local.aws.eks.versions import DAY
 from local.instance import write_atomically
 from tests.kube_api import launcher
 from tests.programs import program
@@ -58,6 +60,7 @@ def released(release: Release, folder: Path) -> Checkout:
     assert f'\nversion = "{release.version}"' in (folder / "pyproject.toml").read_text()
     env = shell_env()
     env.pop("PYTHON", None)  # its kubelet does not run on conda's Python
+    env[DAY] = today().isoformat()  # its EKS would go by the clock
     checkout = Checkout(folder=folder, env=env)
     text = (folder / STACK_FILE).read_text()
     for before, after in release.edits.items():

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from control.contract.scaling_schema import DAYS
+from infra.config.cluster import NEW_CLUSTERS
 from local.environment import turn_off_debug_log
 from tests.stack.checkout import Checkout, clone
 from tests.stack.deployed import processes_below
@@ -18,7 +19,15 @@ from tests.stack.load import SERVICES, every_row_is_there_once, steady_load
 from tests.stack.operating import controllers, edit_service, edit_warehouse, rids, settle
 from tests.stack.sql import connect, service_address
 from tests.stack.traffic import Traffic
-from tests.upgrade.holdings import ANSWERS, answers, cloud, create, objects
+from tests.upgrade.holdings import (
+    ANSWERS,
+    answers,
+    clickhouse_images,
+    cloud,
+    create,
+    objects,
+    prometheus_image,
+)
 from tests.upgrade.released import RELEASES, released, take_over
 from tests.waiting import wait_for
 
@@ -32,6 +41,7 @@ class Deployed:
     checkout: Checkout
     objects: dict[str, str]
     cloud: dict[str, Any]
+    clickhouse: set[str]
     controllers: list[str]
     replicas: set[str]
 
@@ -53,6 +63,7 @@ def old(
             checkout=checkout,
             objects=objects(checkout),
             cloud=cloud(checkout),
+            clickhouse=clickhouse_images(checkout),
             controllers=controllers(checkout.kube()),
             replicas=replicas(checkout),
         )
@@ -139,17 +150,33 @@ def test_nothing_that_holds_data_is_replaced(old: Deployed, upgraded: Upgraded) 
     assert cloud(upgraded.checkout) == old.cloud
 
 
+def test_clickhouse_keeps_its_version(old: Deployed, upgraded: Upgraded) -> None:
+    assert old.clickhouse == {f"clickhouse/clickhouse-{part}:26.9" for part in ("server", "keeper")}
+    assert clickhouse_images(upgraded.checkout) == old.clickhouse
+
+
+def test_kubernetes_keeps_its_version(old: Deployed, upgraded: Upgraded) -> None:
+    [(_, version)] = cloud(upgraded.checkout)["clusters"].values()
+    assert [version] == [each for _, each in old.cloud["clusters"].values()]
+    assert version != NEW_CLUSTERS
+
+
+def test_prometheus_is_not_downgraded(upgraded: Upgraded) -> None:
+    assert prometheus_image(upgraded.checkout).endswith("/prometheus:v3.14.0")
+
+
 def test_every_object_of_the_databases_is_found(upgraded: Upgraded) -> None:
     for service in SERVICES:
         client = connect(upgraded.checkout, service_address(upgraded.checkout, service))
         wait_for(lambda c=client: answers(c) == ANSWERS, within_s=30, what=f"all at {service}")
 
 
-def test_the_backup_of_before_is_restored(upgraded: Upgraded) -> None:
+def test_the_backup_of_before_is_restored(old: Deployed, upgraded: Upgraded) -> None:
     stack = upgraded.checkout
     stack.byoc("backup", "restore", RESTORED, "--backup", BACKUP).ok()
     client = connect(stack, service_address(stack, RESTORED, RESTORED), warehouse=RESTORED)
     assert answers(client) == ANSWERS
+    assert clickhouse_images(stack) == old.clickhouse
 
 
 def test_the_next_preview_is_quiet(upgraded: Upgraded) -> None:

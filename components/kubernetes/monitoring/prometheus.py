@@ -6,7 +6,7 @@ import pulumi
 import pulumi_kubernetes as k8s
 
 from components.kubernetes.containers import LISTEN_ADDRESS, Compute, Container, Mount, Probe
-from components.kubernetes.images import image
+from components.kubernetes.kept_versions import kept_image
 from components.kubernetes.labels import metadata
 from components.kubernetes.monitoring.alerts import ALERTS
 from components.kubernetes.monitoring.args import MonitoringArgs
@@ -138,7 +138,7 @@ def prometheus_container(args: MonitoringArgs) -> Container:
     settings = args.prometheus
     return Container(
         name=APP,
-        image=image(args.deployment, ImageName.PROMETHEUS),
+        image=kept_image(args.deployment, ImageName.PROMETHEUS, args.after),
         args=(*SERVER_FLAGS, *(BLOCK_FLAGS if args.thanos is not None else ())),
         compute=Compute(cpu=settings.cpu, cpu_limit=settings.cpu_limit, memory=settings.memory),
         ports={"http": PORT},

@@ -124,15 +124,16 @@ class AdmissionArgs:
 @accepts_earlier({"cluster_name": "groups"})
 @dataclass(frozen=True, kw_only=True)
 class ClusterAutoscalerArgs:
-    kubernetes_version: str
+    kubernetes_version: pulumi.Input[str]
     groups: NodeGroups
 
     def __post_init__(self) -> None:
-        if self.kubernetes_version not in AUTOSCALER_RELEASES:
+        version = self.kubernetes_version
+        if isinstance(version, str) and version not in AUTOSCALER_RELEASES:
             known = ", ".join(AUTOSCALER_RELEASES)
             raise ConfigError(
                 "kubernetes_version",
-                f"{self.kubernetes_version!r} has no autoscaler release; use one of {known}",
+                f"{version!r} has no autoscaler release; use one of {known}",
             )
 
 

@@ -2,9 +2,11 @@
 
 from datetime import timedelta
 
+import pulumi
+
 from components.kubernetes.containers import Compute, Container, Probe
 from components.kubernetes.deployment import Deployment
-from components.kubernetes.images import AUTOSCALER_RELEASES, image
+from components.kubernetes.images import autoscaler_release, image
 from components.kubernetes.names import ImageName, Namespace, Priority, ServiceAccount
 from components.kubernetes.platform.args import ClusterAutoscalerArgs
 from components.kubernetes.platform.cluster_autoscaler_rights import (
@@ -42,10 +44,10 @@ def cluster_autoscaler_workload(
 ) -> Workload:
     container = Container(
         name=APP,
-        image=image(
-            deployment,
-            ImageName.CLUSTER_AUTOSCALER,
-            tag=AUTOSCALER_RELEASES[args.kubernetes_version],
+        image=pulumi.Output.from_input(args.kubernetes_version).apply(
+            lambda version: image(
+                deployment, ImageName.CLUSTER_AUTOSCALER, tag=autoscaler_release(version)
+            )
         ),
         command=("/cluster-autoscaler",),
         args=flags(args),

@@ -12,6 +12,7 @@ from components.kubernetes.containers import Compute
 from components.kubernetes.control_program import CONTROL_UID, METRICS, VOLUMES, control_container
 from components.kubernetes.deployment import Deployment
 from components.kubernetes.images import image
+from components.kubernetes.kept_versions import kept_image
 from components.kubernetes.labels import metadata
 from components.kubernetes.monitoring.prometheus import URL
 from components.kubernetes.names import (
@@ -96,8 +97,9 @@ def create_controller(
     ingress: IngressArgs | None,
     features: frozenset[Feature],
     data_keys: KeyService | None,
+    foundation: tuple[pulumi.Resource, ...],
 ) -> None:
-    facts = deployment_facts(deployment, buckets, releases, ingress, data_keys)
+    facts = deployment_facts(deployment, buckets, releases, ingress, data_keys, foundation)
     config_map = k8s.core.v1.ConfigMap(
         f"{children.prefix}-{DEPLOYMENT_CONFIG_MAP}",
         metadata=metadata(
@@ -142,6 +144,7 @@ def deployment_facts(
     releases: Mapping[str, date],
     ingress: IngressArgs | None,
     data_keys: KeyService | None,
+    foundation: tuple[pulumi.Resource, ...],
 ) -> dict[str, pulumi.Input[str]]:
     """The controller's configuration, without secrets."""
     optional: dict[str, pulumi.Input[str]] = {}
@@ -161,8 +164,8 @@ def deployment_facts(
         "monitoring_bucket": buckets.monitoring,
         "server_service_account": ServiceAccount.CLICKHOUSE_SERVER,
         "keeper_service_account": ServiceAccount.CLICKHOUSE_KEEPER,
-        "image_server": image(deployment, ImageName.CLICKHOUSE_SERVER),
-        "image_keeper": image(deployment, ImageName.CLICKHOUSE_KEEPER),
+        "image_server": kept_image(deployment, ImageName.CLICKHOUSE_SERVER, foundation),
+        "image_keeper": kept_image(deployment, ImageName.CLICKHOUSE_KEEPER, foundation),
         "image_control": image(deployment, ImageName.CONTROL),
         "releases": json.dumps({v: day.isoformat() for v, day in sorted(releases.items())}),
         **shown_hosts(ingress),

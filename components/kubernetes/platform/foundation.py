@@ -5,6 +5,7 @@ from dataclasses import dataclass
 import pulumi
 import pulumi_kubernetes as k8s
 
+from components.kubernetes import kept_versions
 from components.kubernetes.cloud import StorageClass
 from components.kubernetes.deployment import Deployment
 from components.kubernetes.labels import metadata
@@ -50,11 +51,14 @@ def create_namespace(
     described["labels"] |= {
         f"{POD_SECURITY}/{mode}": level for mode in ("enforce", "audit", "warn")
     }
-    patient = pulumi.ResourceOptions(custom_timeouts=pulumi.CustomTimeouts(delete=LONGEST_REMOVAL))
+    own = pulumi.ResourceOptions(custom_timeouts=pulumi.CustomTimeouts(delete=LONGEST_REMOVAL))
+    if name is Namespace.CLICKHOUSE:
+        described["labels"] |= kept_versions.LABELS
+        own.ignore_changes = [kept_versions.IGNORED]
     namespace: pulumi.Resource = k8s.core.v1.Namespace(
         f"{children.prefix}-{name}",
         metadata=described,
-        opts=pulumi.ResourceOptions.merge(children.options(), patient),
+        opts=pulumi.ResourceOptions.merge(children.options(), own),
     )
     return namespace
 

@@ -62,6 +62,7 @@ class Platform(pulumi.ComponentResource):
             args.ingress,
             features(args),
             args.data_keys,
+            self.foundation,
         )
         create_activator(informed, args.deployment, features(args))
         if args.cluster_autoscaler is not None:

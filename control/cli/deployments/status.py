@@ -33,7 +33,10 @@ SLOW_IMPORTS = (
 
 
 def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
-    """Show the layers, cluster, workloads, warehouses and services."""
+    """Show the layers, cluster, workloads, warehouses and services.
+
+    Warns 90 days before the support for a running version ends.
+    """
     from control.operations.deployments.deployment_state import state_of
 
     found = read_stack(stack, SLOW_IMPORTS)
@@ -77,6 +80,7 @@ def document(state: DeploymentState, cluster: ClusterState | None) -> dict[str, 
         "workloads": cluster.workloads if cluster else None,
         "warehouses": cluster.warehouses if cluster else None,
         "services": cluster.services if cluster else None,
+        "warnings": cluster.support_warnings() if cluster and cluster.reachable else None,
     }
 
 
@@ -116,6 +120,10 @@ def print_cluster(cluster: ClusterState) -> None:
     print_section("Workloads", cluster.workloads, print_workloads)
     print_section("Warehouses", cluster.warehouses, print_warehouses)
     print_section("Services", cluster.services, print_services)
+    if warnings := cluster.support_warnings():
+        heading("End of support")
+        for warning in warnings:
+            print_line(warning)
 
 
 def print_section(title: str, items: Any, print_items: Any) -> None:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from control.contract.moments import optional_moment
 from control.contract.names import NAMESPACE, POOL_LABEL, SERVICE_LABEL
+from control.operations.deployments import program
 from control.operations.errors import OperationError
 from control.operations.service_view import UNKNOWN, ServiceView
 from control.operations.warehouse_view import WarehouseView
@@ -44,6 +45,7 @@ class WorkloadView:
     wanted: int
     reason: str = ""
     """Why it is not ready, according to its pods."""
+    images: tuple[str, ...] = ()
 
     @property
     def is_ready(self) -> bool:
@@ -61,6 +63,13 @@ class ClusterState:
     workloads: tuple[WorkloadView, ...] | None = None
     warehouses: tuple[WarehouseView, ...] | None = None
     services: tuple[ServiceView, ...] | None = None
+
+    def support_warnings(self) -> list[str]:
+        return program.support_warnings(
+            self.version,
+            {each.name: each.version for each in self.warehouses or ()},
+            {image for each in self.workloads or () for image in each.images},
+        )
 
 
 def read_cluster(cluster: Cluster) -> ClusterState:
@@ -149,6 +158,7 @@ def workload_view(kind: Kind, document: Document, pods: Sequence[Document]) -> W
         ready=ready,
         wanted=wanted,
         reason=reason,
+        images=tuple(each["image"] for each in spec["template"]["spec"]["containers"]),
     )
 
 

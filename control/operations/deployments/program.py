@@ -176,3 +176,13 @@ def policy_rules() -> Sequence[Mapping[str, Any]]:
         "clickhouse_byoc.project_commands"
     ).rule_rows()
     return found
+
+
+def support_warnings(
+    kubernetes: str, warehouses: Mapping[str, str], images: Iterable[str]
+) -> list[str]:
+    """For each running version whose support has ended, or ends soon."""
+    found: list[str] = import_module("infra.end_of_support.running").warnings(
+        kubernetes, warehouses, images
+    )
+    return found

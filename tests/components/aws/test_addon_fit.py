@@ -36,7 +36,7 @@ CASES: dict[str, tuple[str, Addon, str, str | None]] = {
         "1.35", Addon.CERT_MANAGER, "v1.20.1-eksbuild.1", None,
     ),
     "certificates of a release that nobody looked at": (
-        "1.35", Addon.CERT_MANAGER, "v1.21.0-eksbuild.1", "before v1.21.0",
+        "1.35", Addon.CERT_MANAGER, "v1.22.0-eksbuild.1", "before v1.22.0",
     ),
     "certificates of an earlier release": (
         "1.34", Addon.CERT_MANAGER, "v1.18.2-eksbuild.1", "v1.19.0 or later",

@@ -196,8 +196,8 @@ def test_an_existing_cluster_keeps_its_version_until_one_is_named() -> None:
     config = parse(GOOD)
     existing = {CLUSTER: {"version": "1.34"}}
     seen = run(lambda: create_layers(config, pulumi.ResourceOptions()), outputs=existing)
-    assert config.cluster.version.value == "1.35"
-    assert "version" in seen.one(CLUSTER).ignore_changes
+    assert config.cluster.version.value == "1.36"
+    assert {"version", "upgradePolicy"} <= set(seen.one(CLUSTER).ignore_changes)
     assert {group.inputs["version"] for group in seen.all(GROUP)} == {"1.34"}
     versions = {a.inputs["addonName"]: a.inputs["addonVersion"] for a in seen.all(ADDON)}
     assert versions.items() <= {a.value: v for a, v in ADDON_VERSIONS["1.34"].items()}.items()

@@ -18,6 +18,13 @@ def test_every_image_is_in_the_table_and_pinned():
         assert is_pinned(pinned.reference)
 
 
+def test_no_default_has_a_tag_that_moves():
+    """ClickHouse moves its tags of three numbers to later builds."""
+    for name, pinned in IMAGES.items():
+        numbers = 4 if name.startswith("clickhouse") else 3
+        assert len(pinned.tag.split(".")) == numbers, name
+
+
 def test_a_digest_is_part_of_the_reference():
     pinned = Pinned(repository="quay.io/a/b", tag="v1", digest=DIGEST)
     assert pinned.reference == f"quay.io/a/b:v1@{DIGEST}"

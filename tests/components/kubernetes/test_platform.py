@@ -111,8 +111,8 @@ def test_the_controller_learns_of_its_deployment():
         data_bucket="acme-data",
         backup_bucket="acme-backup",
         monitoring_bucket="acme-monitoring",
-        image_server="clickhouse/clickhouse-server:26.9",
-        image_keeper="clickhouse/clickhouse-keeper:26.9",
+        image_server="clickhouse/clickhouse-server:26.8.40.7",
+        image_keeper="clickhouse/clickhouse-keeper:26.8.40.7",
         image_control=f"clickhouse-byoc/control:{VERSION}",
         tde_key_arn="arn:aws:kms:eu-west-1:111111111111:key/tde",
         tde_role_arn="arn:aws:iam::111111111111:role/acme-eu-west-1-tde-delegate",
@@ -121,6 +121,28 @@ def test_the_controller_learns_of_its_deployment():
         server_cloud=S3,
     )
     assert found(everything(), "ServiceAccount", "clickhouse-server", "clickhouse")
+
+
+RECORDED = {
+    "by a release without the label": ({}, "26.9"),
+    "by an earlier release with it": ({"clickhouse-version": "26.3.20.7"}, "26.3.20.7"),
+}
+
+
+@pytest.mark.parametrize(("labels", "version"), RECORDED.values(), ids=RECORDED.keys())
+def test_an_existing_deployment_keeps_its_clickhouse_until_an_image_is_chosen(labels, version):
+    """The engine keeps an ignored property as it is recorded; here it answers so."""
+    namespace = "kubernetes:core/v1:Namespace"
+    chosen = replace(DEPLOYMENT, images={"clickhouse-keeper": "mirror/keeper:26.10"})
+    seen = run(
+        lambda: Platform("platform", replace(PLATFORM, deployment=chosen)),
+        outputs={namespace: {"metadata": {"name": "clickhouse", "labels": labels}}},
+    )
+    ignored = seen.one(namespace, "platform-clickhouse").ignore_changes
+    assert ignored == ("metadata.labels.clickhouse-version",)
+    facts = found(seen, "ConfigMap", "deployment")["data"]
+    assert facts["image_server"] == f"clickhouse/clickhouse-server:{version}"
+    assert facts["image_keeper"] == "mirror/keeper:26.10"
 
 
 def test_the_controller_learns_which_versions_were_released():

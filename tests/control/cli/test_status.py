@@ -12,8 +12,15 @@ from control.cli import stack
 from control.contract.names import POOL_LABEL
 from control.operations.cluster import DEPLOYMENT, SERVICE
 from control.operations.deployments import pulumi_cli
-from control.operations.deployments.cluster_state import first_reason, node_view, workload_view
+from control.operations.deployments.cluster_state import (
+    ClusterState,
+    WorkloadView,
+    first_reason,
+    node_view,
+    workload_view,
+)
 from control.operations.deployments.deployment_state import SECRET_MARK, state_of
+from control.operations.warehouse_view import warehouse_view
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import play_on
 from tests.kube_api import KubeApi
@@ -105,7 +112,11 @@ def test_why_a_workload_is_not_ready(pods: list[Any], reason: str) -> None:
 def test_a_workload_has_the_pods_that_its_selector_finds() -> None:
     document = {
         "metadata": {"namespace": "byoc-system", "name": "controller"},
-        "spec": {"replicas": 2, "selector": {"matchLabels": {"app": "x"}}},
+        "spec": {
+            "replicas": 2,
+            "selector": {"matchLabels": {"app": "x"}},
+            "template": {"spec": {"containers": [{"image": "control:1"}]}},
+        },
         "status": {"readyReplicas": 1},
     }
     stranger = pod(containerStatuses=[waiting("Wrong")])
@@ -114,6 +125,7 @@ def test_a_workload_has_the_pods_that_its_selector_finds() -> None:
         DEPLOYMENT, document, [stranger, pod(containerStatuses=[waiting("Right")])]
     )
     assert (view.ready, view.wanted, view.is_ready, view.reason) == (1, 2, False, "main: Right")
+    assert view.images == ("control:1",)
 
 
 @pytest.fixture
@@ -171,6 +183,34 @@ def test_a_cluster_that_does_not_answer_is_unknown(opened: dict[str, Any], byoc:
     assert document["cluster"]["version"] == "unknown"
     assert document["nodes"] is None
     assert "https://127.0.0.1:1: unknown." in byoc("status", "--stack", "local").ok().out
+
+
+def test_versions_near_the_end_of_their_support_are_warned_of(
+    opened: dict[str, Any], byoc: Byoc, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    warehouse = {"metadata": {"name": "main", "namespace": "x"}, "status": {"version": "26.9"}}
+    grafana = WorkloadView(
+        namespace="x", kind="Deployment", name="g", ready=1, wanted=1, images=("grafana:12.2.0",)
+    )
+    cluster = ClusterState(
+        server="https://127.0.0.1:1",
+        reachable=True,
+        version="v1.35.2-eks-f69f56f",
+        warehouses=(warehouse_view(warehouse),),
+        workloads=(grafana,),
+    )
+    set_kubeconfig(opened, "unused")
+    monkeypatch.setattr("control.cli.deployments.status.cluster_of", lambda *_: cluster)
+    monkeypatch.setenv("BYOC_SUPPORT_DAY", "2027-01-01")
+    warnings = json.loads(byoc("status", "--stack", "local", "--json").ok().out)["warnings"]
+    assert [each.partition(". ")[0] for each in warnings] == [
+        "Support for EKS 1.35 ends on 2027-03-27",
+        "Support for ClickHouse 26.9 ended around 2026-12-20",
+        "Support for grafana 12.2 ended on 2026-06-23",
+    ]
+    assert "\nEnd of support\nSupport for EKS" in byoc("status", "--stack", "local").ok().out
+    monkeypatch.setenv("BYOC_SUPPORT_DAY", "2026-01-01")
+    assert "End of support" not in byoc("status", "--stack", "local").ok().out
 
 
 @pytest.mark.cluster

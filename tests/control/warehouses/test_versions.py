@@ -26,6 +26,17 @@ def test_a_named_version_goes_before_the_channel_and_that_before_the_default() -
     assert wanted_images(RELEASED, named, NOW).server == "clickhouse/clickhouse-server:26.8"
 
 
+def test_only_the_warehouse_itself_can_ask_for_an_older_release() -> None:
+    older = Images(server="mirror/server:26.8.40.7", keeper="mirror/keeper:26.8.40.7")
+    lowered = replace(DEPLOYMENT, image_server=older.server, image_keeper=older.keeper)
+    assert wanted_images(lowered, OLD, NOW) == RUNNING
+    assert wanted_images(lowered, LAKE, NOW) == older
+    assert wanted_images(lowered, replace(OLD, version="26.8.40.7"), NOW) == older
+    assert wanted_images(DEPLOYMENT, replace(OLD, image=older.server), NOW).server == older.server
+    same = replace(DEPLOYMENT, image_server="mirror/server:26.9.4.1")
+    assert wanted_images(same, OLD, NOW).server == same.image_server
+
+
 def test_what_runs_by_digest_is_not_replaced_for_want_of_a_new_version() -> None:
     running = replace(LAKE, channel=Channel.FAST, images=replace(RUNNING, server=DIGEST))
     listed = replace(

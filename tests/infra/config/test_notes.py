@@ -10,8 +10,8 @@ from tests.infra.config.documents import changed
 
 CASES = {
     "in the middle of standard support": ("1.35", date(2026, 12, 18), None),
-    "61 days before its end": ("1.35", date(2027, 1, 25), None),
-    "60 days before its end": ("1.35", date(2027, 1, 26), "ends on 2027-03-27"),
+    "91 days before its end": ("1.35", date(2026, 12, 26), None),
+    "90 days before its end": ("1.35", date(2026, 12, 27), "ends on 2027-03-27"),
     "in extended support": ("1.34", date(2026, 12, 2), "ended on 2026-12-02; a new cluster gets"),
     "after extended support": (
         "1.33",

@@ -119,6 +119,23 @@ def test_what_the_mirror_has_is_looked_up_at_its_publisher_again() -> None:
     assert found[ImageName.CONTROL] == own["control"]  # nobody has published it yet
 
 
+@pytest.mark.parametrize(
+    ("named", "autoscaler"), [({}, "v1.34.5"), ({"version": "1.35"}, "v1.35.2")]
+)
+def test_a_mirror_keeps_the_versions_that_a_release_must_not_change(
+    named: dict[str, str], autoscaler: str
+) -> None:
+    images = {
+        "clickhouse-server": "mine.example/byoc/clickhouse-server:26.9@sha256:0a",
+        "cluster-autoscaler": "mine.example/byoc/cluster-autoscaler:v1.34.5",
+    }
+    cluster = {**GOOD["cluster"], "autoscaling": "cluster-autoscaler", **named}
+    config = configured({**GOOD, "platform": {"images": images}, "cluster": cluster})
+    found = sources_of(config, "mine.example/byoc")
+    assert found[ImageName.CLICKHOUSE_SERVER] == "clickhouse/clickhouse-server:26.9"
+    assert found[ImageName.CLUSTER_AUTOSCALER].endswith(f"/cluster-autoscaler:{autoscaler}")
+
+
 def test_mirror_wants_an_image_of_the_programs_first(address: str, tmp_path: Path) -> None:
     done = CliRunner().invoke(app, ["mirror", address, "--stack", stack_file(tmp_path, {})])
     assert done.exit_code == 1

@@ -40,7 +40,7 @@ def test_the_accounts_answer_on_a_version_wins_over_the_table() -> None:
             return {"clusterVersions": [{**each, **ended} for each in found]}
 
     fine = only(check_version(parse(GOOD), client_of()))
-    assert (fine.outcome, fine.found) == (Outcome.OK, "in standard support until 2027-03-27")
+    assert (fine.outcome, fine.found) == (Outcome.OK, "in standard support until 2027-08-02")
     late = only(check_version(parse(GOOD), client_of(eks=Later())))
     assert late.outcome is Outcome.PROBLEM
     assert late.remedy == "set cluster.version to one of 1.35, 1.36, 1.37"
@@ -57,7 +57,7 @@ def test_an_addon_version_that_eks_does_not_offer_is_a_problem() -> None:
     assert {result.outcome for result in right} == {Outcome.OK}
     chosen = parse(changed("cluster.addonVersions", {"coredns": "v1.13.9-eksbuild.1"}))
     found = [r for r in check_addon_versions(chosen, client_of()) if r.outcome is Outcome.PROBLEM]
-    assert only(found).remedy == "set cluster.addonVersions.coredns: v1.13.2-eksbuild.4"
+    assert only(found).remedy == "set cluster.addonVersions.coredns: v1.14.2-eksbuild.4"
 
 
 OUTSIDE = IPv4Address("192.0.2.7")

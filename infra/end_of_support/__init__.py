@@ -1,0 +1,1 @@
+"""Warnings about versions whose support ends soon."""

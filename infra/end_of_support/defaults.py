@@ -1,0 +1,59 @@
+"""Checks that the defaults of this release are supported for another 90 days.
+
+    python -m infra.end_of_support.defaults
+
+A workflow runs it every night. It is the only check that fails because time has passed.
+"""
+
+import sys
+from collections.abc import Iterator
+from datetime import date, timedelta
+
+from components.aws.eks_releases import CHECKED, minor, today
+from components.kubernetes.images import CLICKHOUSE_VERSION, IMAGES
+from components.kubernetes.names import ImageName
+from infra.config.cluster import NEW_CLUSTERS
+from infra.end_of_support import dates
+from infra.end_of_support.dates import SupportEnd, clickhouse_end, image_end, kubernetes_end
+
+MAX_AGE = timedelta(days=180)
+"""Of the tables, and so of the images whose publishers announce no dates."""
+
+
+def main() -> int:
+    found = list(problems(today()))
+    for problem in found:
+        sys.stderr.write(f"{problem}\n")
+    if found:
+        sys.stderr.write("docs/decisions/0088-end-of-support.md says what to update.\n")
+    else:
+        sys.stdout.write(f"The defaults are supported for more than {dates.NOTICE.days} days.\n")
+    return 1 if found else 0
+
+
+def problems(day: date) -> Iterator[str]:
+    for subject, end in default_ends().items():
+        if end is None:
+            yield f"{subject}: the end of its support is not in the table."
+        elif end.is_near(day):
+            yield f"{subject}: {end.describe(day)}."
+    if day - CHECKED > MAX_AGE:
+        yield f"The versions were last compared with their sources on {CHECKED}."
+
+
+def default_ends() -> dict[str, SupportEnd | None]:
+    """GKE chooses the version of a new cluster, so only its table can become outdated."""
+    newest_gke = max(dates.KUBERNETES["GKE"], key=minor)
+    return {
+        "The default of byoc:cluster.version": kubernetes_end("EKS", NEW_CLUSTERS),
+        "The newest known version of GKE": kubernetes_end("GKE", newest_gke),
+        "The default version of ClickHouse": clickhouse_end(CLICKHOUSE_VERSION),
+        **{
+            f"The image {name}": image_end(name, IMAGES[ImageName(name)].tag)
+            for name in dates.IMAGES
+        },
+    }
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,46 @@
+"""Warnings about the versions that a deployment runs, for `byoc status`."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from datetime import date
+
+from components.aws.eks_releases import today
+from control.contract.model import repository_of, tag_of
+from infra.end_of_support.dates import SupportEnd, clickhouse_end, image_end, kubernetes_end
+
+KUBERNETES_ADVICE = {
+    "EKS": "After that day, AWS upgrades the control plane or charges more for it."
+    " `byoc upgrade-plan --to VERSION` shows the steps of an upgrade.",
+    "GKE": "After that day, Google upgrades the cluster also during maintenance exclusions, or"
+    " charges more for it. To upgrade earlier, set byoc:cluster.version.",
+}
+
+
+def warnings(kubernetes: str, warehouses: Mapping[str, str], images: Iterable[str]) -> list[str]:
+    """`kubernetes` is the version that the API server reports; `warehouses` has the version of
+    each."""
+    return warnings_on(today(), kubernetes, warehouses, images)
+
+
+def warnings_on(
+    day: date, kubernetes: str, warehouses: Mapping[str, str], images: Iterable[str]
+) -> list[str]:
+    return [
+        f"{end.describe(day)}. {advice}"
+        for end, advice in dict.fromkeys(ends_with_advice(kubernetes, warehouses, images))
+        if end is not None and end.is_near(day)
+    ]
+
+
+def ends_with_advice(
+    kubernetes: str, warehouses: Mapping[str, str], images: Iterable[str]
+) -> Iterator[tuple[SupportEnd | None, str]]:
+    for service, advice in KUBERNETES_ADVICE.items():
+        if f"-{service.lower()}" in kubernetes:
+            yield kubernetes_end(service, kubernetes), advice
+    for name, version in warehouses.items():
+        advice = f"Upgrade to a newer version: `byoc warehouse upgrade {name} --to VERSION`."
+        yield clickhouse_end(version), advice
+    for image in sorted(images):
+        name = repository_of(image).rpartition("/")[2]
+        advice = f"Set a newer one in byoc:platform.images.{name}, or upgrade this product."
+        yield image_end(name, tag_of(image)), advice

@@ -1,0 +1,49 @@
+"""The images that an existing deployment keeps although this release has other defaults."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from components.kubernetes.images import autoscaler_release, kept_tags, reference
+from components.kubernetes.names import ImageName, Namespace
+from control.operations.deployments import pulumi_cli
+from control.operations.errors import OperationError
+from infra.config.clouds import AnyConfig
+
+NAMESPACE, EKS_CLUSTER = "kubernetes:core/v1:Namespace", "aws:eks/cluster:Cluster"
+Resource = Mapping[str, Any]
+
+
+def find_resources(file: Path, environment: Mapping[str, str]) -> Sequence[Resource]:
+    """Those of the stack's state. None without a stack, or without a login to its backend."""
+    from control.operations.deployments.deployment import state_in
+
+    if not file.with_name("Pulumi.yaml").is_file():
+        return ()
+    words = ["stack", "export", "--stack", file.stem.removeprefix("Pulumi.")]
+    try:
+        done = pulumi_cli.run(words, file.parent, environment)
+    except OperationError:
+        return ()
+    return () if done.returncode else state_in(done.stdout).get("resources") or ()
+
+
+def with_kept_images(config: AnyConfig, resources: Sequence[Resource]) -> AnyConfig:
+    """As if the stack file named them. The images that it does name take precedence."""
+    kept = {name.value: reference({}, name, tag=tag) for name, tag in tags_of(config, resources)}
+    platform = config.platform.model_copy(update={"images": kept | dict(config.platform.images)})
+    return config.model_copy(update={"platform": platform})
+
+
+def tags_of(config: AnyConfig, resources: Sequence[Resource]) -> list[tuple[ImageName, str]]:
+    found: list[tuple[ImageName, str]] = []
+    for each in resources:
+        outputs = each.get("outputs") or {}
+        metadata = outputs.get("metadata", {}) if each["type"] == NAMESPACE else {}
+        if metadata.get("name") == Namespace.CLICKHOUSE:
+            found += kept_tags(metadata.get("labels", {})).items()
+        if each["type"] == EKS_CLUSTER and "version" not in config.cluster.model_fields_set:
+            found.append((ImageName.CLUSTER_AUTOSCALER, autoscaler_release(outputs["version"])))
+    return found
