@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import sys
 from collections.abc import Iterator, Mapping
 from importlib.metadata import distribution
@@ -11,9 +10,10 @@ from typing import Annotated, Any
 
 import typer
 
-from clickhouse_byoc.folders import CODE, PACKAGE
+from clickhouse_byoc.folders import CODE, INSTALLED, PACKAGE
+from clickhouse_byoc.requirement import requirement, vendored_wheel, write_wheel
 from control.cli.errors import UsageError
-from control.cli.output import print_line
+from control.cli.output import print_line, say
 
 DISTRIBUTION = "clickhouse-byoc"
 TEMPLATE = PACKAGE / "project"
@@ -56,8 +56,18 @@ def new(name: Name, cloud: CloudOption = DEFAULT_CLOUD) -> None:
         target.write_text(text, encoding="utf-8")
         if text.startswith("#!"):
             target.chmod(0o755)
+    installed = distribution(DISTRIBUTION)
+    if wheel := vendored_wheel(installed):
+        write_wheel(installed, folder / wheel)
     use_installation(folder)
     print_line(f"Created the project {folder} for the deployment {name}.")
+    if wheel:
+        print_line(f"Its pipelines install {wheel}, a copy of this installation. Commit it too.")
+    if not INSTALLED:
+        say(
+            f"requirements.txt names the folder {CODE}, which pipelines do not have."
+            " Before you use them, name a Git address or a wheel there."
+        )
     print_line(f"Next: `cd {folder}`, fill in Pulumi.{name}.yaml, then `byoc config check {name}`.")
 
 
@@ -134,11 +144,12 @@ def files(name: str, cloud: str) -> Mapping[str, str]:
     shared = {file: (CODE / file).read_text(encoding="utf-8") for file in SHARED}
     pipeline = without_checkout_jobs((CODE / GITLAB).read_text(encoding="utf-8"))
     pipelines = {**shared, GITLAB: pipeline.replace("BYOC_STACK: prod", f"BYOC_STACK: {name}")}
+    extra = None if cloud == DEFAULT_CLOUD else cloud
     own = {**dict(template()), f"Pulumi.{NAME}.yaml": stack_template(cloud).read_text("utf-8")}
     return {
         **{path.replace(NAME, name): text.replace(NAME, name) for path, text in own.items()},
         **{path: text.replace("docs/ci.md", "README.md") for path, text in pipelines.items()},
-        "requirements.txt": f"{requirement(cloud)}\n",
+        "requirements.txt": f"{requirement(distribution(DISTRIBUTION), extra)}\n",
     }
 
 
@@ -154,13 +165,3 @@ def without_checkout_jobs(text: str) -> str:
     return "\n\n".join(
         block for block in blocks.split("\n\n") if block.partition(":")[0] not in CHECKOUT_JOBS
     )
-
-
-def requirement(cloud: str = DEFAULT_CLOUD) -> str:
-    """The pip requirement for exactly this version, with the commit if installed from Git."""
-    installed = distribution(DISTRIBUTION)
-    package = DISTRIBUTION if cloud == DEFAULT_CLOUD else f"{DISTRIBUTION}[{cloud}]"
-    origin = json.loads(installed.read_text("direct_url.json") or "{}")
-    if control := origin.get("vcs_info"):
-        return f"{package} @ {control['vcs']}+{origin['url']}@{control['commit_id']}"
-    return f"{package}=={installed.version}"

@@ -4,7 +4,7 @@ are tried: the official release, conda-forge, Debian, a Go build."""
 from __future__ import annotations
 
 from local import go_tools
-from local.conda_forge import CondaPackages
+from local.conda_forge import CondaEnvironment, CondaPackages
 from local.debian import DebianPackage, Scope
 from local.downloads import Release
 from local.go_tools import GoTool
@@ -31,6 +31,12 @@ def only_built(build: GoTool) -> Tool:
     """Its publisher releases only images, or it has a main program of ours."""
     companions = tuple(package.rpartition("/")[2] for package in build.companions)
     return Tool(name=build.name, sources=(build,), companions=companions)
+
+
+def python(version: str, checksum: str) -> Tool:
+    name = f"python{version.rpartition('.')[0]}"
+    source = CondaEnvironment(version=version, executable=name, packages={"python": checksum})
+    return Tool(name=name, on_path=(name,), sources=(source,))
 
 
 PULUMI = Tool(
@@ -224,6 +230,11 @@ ACTIONLINT = Tool(
         ),
     ),
 )
+OLDEST_PYTHON = python(
+    "3.11.17", "4429baf50718406938c256b8b65bc4fbbaeb9b1513ba161f618908f302cc03e3"
+)
+NEWEST_PYTHON = python("3.14.8", "32a39d6b85fd55d9949ea48d63887bef0dc61dca46d9844d4b409eb993460617")
+"""The guide to the first deployment is tested on both."""
 KUBE_STATE_METRICS = only_built(go_tools.KUBE_STATE_METRICS)
 CERT_MANAGER = only_built(go_tools.CERT_MANAGER)
 EXTERNAL_DNS = only_built(go_tools.EXTERNAL_DNS)

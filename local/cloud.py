@@ -19,6 +19,7 @@ from pathlib import Path
 
 import psutil
 
+from control.extras import install_command
 from local import add_ons, process
 from local.accounts import aws_access
 from local.cache import GIB, require_disk_space
@@ -225,7 +226,7 @@ def start_nodes(instance: Instance, env: Mapping[str, str], say: Say) -> None:
 def start_control_plane(instance: Instance, env: Mapping[str, str], say: Say) -> None:
     """Nothing waits for it: it is ready long before a deployment is."""
     if find_spec("uvicorn") is None:
-        say('no control plane: it needs pip install "clickhouse-byoc[server]"')
+        say(f"no control plane: it needs {install_command('server')}")
         return
     ensure_started(CONTROL_PLANE, instance, env)
 

@@ -1,5 +1,4 @@
-"""Packages of conda-forge, unpacked into the cache without their dependencies. No conda client has
-to be installed."""
+"""Packages of conda-forge, unpacked into the cache. No conda client has to be installed."""
 
 from __future__ import annotations
 
@@ -24,7 +23,7 @@ PINNED_SUBDIR = "linux-64"
 
 @dataclass(frozen=True, kw_only=True)
 class CondaPackages:
-    """Packages of one version, unpacked into one folder."""
+    """Packages of one version, unpacked into one folder without their dependencies."""
 
     origin: ClassVar[str] = "conda-forge"
 
@@ -84,3 +83,32 @@ class CondaPackages:
             found, _ = await download_and_extract(client, newest.url, folder)
             if found != newest.sha256:
                 raise ValueError(f"the checksum of {name} is {found.hex()}, not the published one")
+
+
+@dataclass(frozen=True, kw_only=True)
+class CondaEnvironment(CondaPackages):
+    """Packages with their dependencies, which are checked against the channel's index."""
+
+    async def download(self, folder: Path, index: Path) -> None:
+        from rattler import Client, Gateway, VirtualPackage, install, solve
+
+        client = Client.default_client()
+        records = await solve(
+            [self.channel],
+            [self.spec(name) for name in self.packages],
+            gateway=Gateway(cache_dir=index, client=client),
+            virtual_packages=VirtualPackage.detect(),
+        )
+        await install(
+            records,
+            folder,
+            cache_dir=index.with_name("packages"),
+            client=client,
+            show_progress=False,
+            alternative_target_prefix=self.folder(index.parent.parent),  # `folder` is a draft
+        )
+
+    def spec(self, name: str) -> str:
+        is_pinned = SUBDIRS.get(str(self.machine)) == PINNED_SUBDIR
+        checksum = f"[sha256={self.packages[name]}]" if is_pinned else ""
+        return f"{name}=={self.version}{checksum}"

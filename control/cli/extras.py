@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 import re
-from importlib.metadata import requires
 
 from control.cli.errors import CliError
-
-DISTRIBUTION = "clickhouse-byoc"
-OPTIONAL = re.compile(r"""([\w.-]+).*; extra == ["'](\w+)["']""")
+from control.extras import extras, install_command
 
 
 def missing_extra(module: str) -> CliError | None:
-    """The error that names the extra to install; None if no extra provides the module."""
+    """The error that says what to install; None if no extra provides the module."""
     name = module.partition(".")[0]
-    for requirement in requires(DISTRIBUTION) or ():
-        found = OPTIONAL.fullmatch(requirement)
-        if found and found[1] in (name, f"{name}-cffi"):
+    for extra, requirements in extras().items():
+        if any(re.split(r"[^\w.-]", each)[0] in (name, f"{name}-cffi") for each in requirements):
             return CliError(
                 f"This command needs the package {name}, which is not installed.",
-                f'Install it with: pip install "{DISTRIBUTION}[{found[2]}]"',
+                f"Install the extra `{extra}` with: {install_command(extra)}",
             )
     return None

@@ -10,6 +10,7 @@ import typer
 
 from control.cli.errors import CliError, UsageError
 from control.cli.output import column, print_json, print_table, say
+from control.extras import install_command
 
 if TYPE_CHECKING:
     from control.scaling.schedule import Entry
@@ -243,9 +244,7 @@ def draw_charts(
     except OSError as error:
         raise CliError(f"The chart could not be written: {error}.") from error
     except ImportError as error:
-        raise CliError(
-            f"Charts need matplotlib: {error}.", "pip install 'clickhouse-byoc[charts]'"
-        ) from error
+        raise CliError(f"Charts need matplotlib: {error}.", install_command("charts")) from error
     for file in files:
         say(f"drew {file}")
 

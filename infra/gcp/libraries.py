@@ -3,11 +3,11 @@
 from importlib.util import find_spec
 
 from components.errors import ComponentError
+from control.extras import install_command
 
 
 def require_libraries() -> None:
     if find_spec("pulumi_gcp") is None:
         raise ComponentError(
-            "byoc:cloud: gcp needs more libraries. Install them with"
-            " `pip install 'clickhouse-byoc[gcp]'`."
+            f"byoc:cloud: gcp needs more libraries. Install them with `{install_command('gcp')}`."
         )

@@ -3,7 +3,7 @@
 from pathlib import Path
 from typing import Any
 
-from control.operations.deployments.account_check import AccountCheck
+from control.operations.deployments.account_check import AccountCheck, Group
 from control.operations.deployments.program import Environment
 from control.operations.deployments.site import Site
 from control.operations.errors import InvalidRequestError
@@ -12,6 +12,7 @@ from infra.config import parse
 from infra.config.stack import Cloud
 from infra.config.valid import explained, load_valid
 from infra.images.kept import find_resources, with_kept_images
+from infra.preflight.passphrase import check_passphrase
 
 
 def checks_of_stack(file: Path, environment: Environment) -> list[AccountCheck]:
@@ -21,7 +22,13 @@ def checks_of_stack(file: Path, environment: Environment) -> list[AccountCheck]:
             "A stack of kind onboarding creates only roles, so it has no preflight checks."
         )
     config = with_kept_images(config, find_resources(file, environment))
-    return support_of(config.cloud).preflight(config, environment)
+    passphrase = AccountCheck(
+        name="Passphrase of the stack",
+        action="pulumi up",
+        group=Group.ENCRYPTION,
+        results=tuple(check_passphrase(file, environment)),
+    )
+    return [*support_of(config.cloud).preflight(config, environment), passphrase]
 
 
 def checks_of_site(site: Site, environment: Environment) -> list[AccountCheck]:

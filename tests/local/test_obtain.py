@@ -11,7 +11,7 @@ import pytest
 from components.kubernetes.images import IMAGES
 from components.kubernetes.names import ImageName
 from local import catalog
-from local.conda_forge import CondaPackages
+from local.conda_forge import CondaEnvironment, CondaPackages
 from local.debian import DebianPackage
 from local.downloads import Release
 from local.errors import LocalError
@@ -81,7 +81,7 @@ def test_the_error_has_the_reason_of_each_source(env) -> None:
 
 
 def test_every_tool_tries_downloads_before_a_build() -> None:
-    order = [Release, CondaPackages, DebianPackage, GoTool]
+    order = [Release, CondaPackages, CondaEnvironment, DebianPackage, GoTool]
     for tool in catalog.TOOLS.values():
         places = [order.index(type(source)) for source in tool.sources]
         assert places == sorted(places), tool.name

@@ -2,30 +2,42 @@
 
 from __future__ import annotations
 
-import os
+import json
 import re
 import subprocess
 import sys
-from collections.abc import Iterator
+import tomllib
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from pathlib import Path
+from zipfile import ZipFile
 
+import boto3
 import pytest
 import yaml
+from packaging.specifiers import SpecifierSet
 
+from components.kubernetes.images import LOCAL_CONTROL
+from local import catalog
+from local.instance import find_instance, write_atomically
+from tests.infra.images.registry_server import registry
+from tests.infra.images.test_control_image import base
+from tests.package import workstation
 from tests.package.shell import Shell
 from tests.package.test_new_project import FILLED
-from tests.package.wheel import PROJECT, copy_sources
-from tests.stack.checkout import shell_env
+from tests.package.wheel import PROJECT, build_wheel, copy_sources
+from tests.programs import program
+from tests.stack.checkout import REGION, shell_env
 
 pytestmark = [pytest.mark.stack, pytest.mark.timeout(2400)]
 
 PAGE = PROJECT / "docs" / "first-deployment.md"
-LOGINS = ("aws sso login", "pulumi login")
+PACKAGE = tomllib.loads((PROJECT / "pyproject.toml").read_text())["project"]
+UV = Path(sys.executable).with_name("uv")
+BUCKET, KEY_ALIAS = "acme-pulumi-state", "alias/acme-pulumi"
+ECR = "111111111111.dkr.ecr.eu-central-1.amazonaws.com"
 HERE = {
-    "eu-central-1": "us-east-1",
-    "eu-central-1a": "us-east-1a",
-    "eu-central-1b": "us-east-1b",
-    "eu-central-1c": "us-east-1c",
+    "eu-central-1": REGION,
     "198.51.100.0/24": "11.22.33.0/24",  # EKS refuses networks that are kept for documentation
 }
 """What the local cloud has in place of a user's own region and network."""
@@ -37,49 +49,114 @@ LIGHTER = {
 }
 
 
-def sections() -> dict[str, list[str]]:
+@dataclass(frozen=True, kw_only=True)
+class Reader:
+    python: str
+    choices: tuple[str, ...]
+    """Among the blocks of the page that follow a paragraph which begins in bold."""
+
+
+READERS = {
+    "oldest": Reader(python=catalog.OLDEST_PYTHON.name, choices=("From Git", "With a passphrase")),
+    "newest": Reader(python=catalog.NEWEST_PYTHON.name, choices=("From a wheel", "With a KMS key")),
+}
+
+
+def sections(reader: Reader, replacements: Mapping[str, str]) -> list[list[str]]:
     """The commands below each heading of the page."""
-    found: dict[str, list[str]] = {}
-    for part in PAGE.read_text().split("\n## ")[1:]:
-        blocks = re.findall(r"```sh\n(.*?)```", part, re.DOTALL)
-        lines = [line for block in blocks for line in block.splitlines()]
-        if lines:
-            found[part.partition("\n")[0]] = [x for x in lines if not x.startswith(LOGINS)]
+    found, taken = [], []
+    for part in PAGE.read_text().partition("\n## On Google Cloud")[0].split("\n## ")[1:]:
+        lines: list[str] = []
+        for before, block in re.findall(r"(.*?)\n\n```sh\n(.*?)```", part, re.DOTALL):
+            choice = re.match(r"\*\*([\w ]+)", before.rpartition("\n\n")[2])
+            if choice is None or choice[1] in reader.choices:
+                lines += replaced(block, replacements).splitlines()
+                taken += [choice[1]] if choice else []
+        found += [lines] if lines else []
+    assert tuple(taken) == reader.choices
     return found
 
 
+def replaced(text: str, replacements: Mapping[str, str]) -> str:
+    for old, new in replacements.items():
+        text = text.replace(old, new)
+    return text
+
+
 @pytest.fixture(scope="module")
-def shell(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shell]:
-    """In a checkout, beside an environment that holds what an installation downloads."""
-    folder = tmp_path_factory.mktemp("first")
-    checkout = folder / "checkout"
-    copy_sources(checkout)
-    git = ["git", "-C", checkout, "-c", "user.name=t", "-c", "user.email=t@example.com"]
+def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    folder = tmp_path_factory.mktemp("checkout")
+    copy_sources(folder)
+    git = ["git", "-C", folder, "-c", "user.name=t", "-c", "user.email=t@example.com"]
     for words in (["init", "-q"], ["add", "--all"], ["commit", "-q", "--message", "all"]):
         subprocess.run([*git, *words], check=True)
-    uv, python = Path(sys.executable).with_name("uv"), folder / "byoc-python"
-    subprocess.run(
-        [uv, "venv", "--quiet", "--seed", "--python", sys.executable, python], check=True
-    )
-    address = f"clickhouse-byoc[local] @ git+file://{checkout}"
-    install = [uv, "pip", "install", "--quiet", "--python", python, "-c", "requirements.lock"]
-    subprocess.run([*install, "setuptools", address], cwd=PROJECT, check=True)
-    env = shell_env()
-    # The page's `python3 -m venv` must be the Python that made the environment above.
-    env["PATH"] = os.pathsep.join([str(Path(sys.base_prefix, "bin")), env["PATH"]])
-    quick = {"PIP_NO_COMPILE": "1", "PIP_NO_BUILD_ISOLATION": "0", "PIP_QUIET": "1"}
-    shell = Shell.opened(folder / "shell", checkout, {**env, **quick})
-    yield shell
-    if (shell.folder / "Pulumi.yaml").exists():
+    return folder
+
+
+@pytest.fixture(scope="module")
+def wheel(checkout: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return build_wheel(checkout, tmp_path_factory.mktemp("wheel"))
+
+
+def install(python: str | Path, environment: Path, *requirements: str) -> None:
+    """In the versions of the lock, and faster than pip."""
+    subprocess.run([UV, "venv", "--quiet", "--seed", "--python", python, environment], check=True)
+    words = ["pip", "install", "--quiet", "--python", environment, "-c", "requirements.lock"]
+    subprocess.run([UV, *words, *requirements], cwd=PROJECT, check=True)
+
+
+@pytest.fixture
+def cloud(wheel: Path, tmp_path: Path) -> Iterator[Path]:
+    """The folder of a local cloud, which another installation runs."""
+    install(sys.executable, tmp_path / "cloud-python", f"{wheel}[local]")
+    shell = Shell.opened(tmp_path / "cloud-shell", tmp_path, shell_env())
+    shell.type("source cloud-python/bin/activate", "byoc new cloud", "cd cloud")
+    add_folders_with_our_names(shell.folder)
+    try:
+        shell.type("byoc local up")
+        yield shell.folder
+    finally:
         shell.type("byoc local down")
-        assert not (shell.folder / ".byoc").exists()
+    assert not (shell.folder / ".byoc").exists()
+
+
+def add_folders_with_our_names(project: Path) -> None:
+    """The user's own, which must not be taken for ours."""
+    for name in ("infra", "local"):
+        (project / name).mkdir()
+        (project / name / "__init__.py").write_text("raise SystemExit('not this one')\n")
+
+
+@pytest.fixture
+def address(cloud: Path, tmp_path: Path) -> Iterator[str]:
+    """Of a registry in place of ECR, whose image `control` the local nodes know."""
+    instance = find_instance(cloud)
+    assert instance
+    with registry(tmp_path) as found:
+        images = json.loads(instance.images_file.read_text())
+        images[f"{found}/{LOCAL_CONTROL}"] = images[LOCAL_CONTROL]
+        write_atomically(instance.images_file, json.dumps(images))
+        yield found
+
+
+def open_shell(reader: Reader, cloud: Path, folder: Path) -> Shell:
+    """With what the page lists before its first step, and with the package's dependencies."""
+    variables = json.loads((cloud / ".byoc" / "local" / "env.json").read_text())
+    session = boto3.Session(
+        variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"], region_name=REGION
+    )
+    s3, kms = (session.client(n, endpoint_url=variables["AWS_ENDPOINT_URL"]) for n in ("s3", "kms"))
+    s3.create_bucket(Bucket=BUCKET)
+    kms.create_alias(AliasName=KEY_ALIAS, TargetKeyId=kms.create_key()["KeyMetadata"]["KeyId"])
+    home = folder / "home"
+    env = workstation.set_up(home, program(reader.python), variables)
+    assert set(env) & set(variables) <= set(workstation.OFFLINE)
+    install(home / "tools" / "python3", home / "byoc-python", *PACKAGE["dependencies"])
+    return Shell.opened(folder / "shell", home, env)
 
 
 def fill_in(file: Path) -> None:
-    text = file.read_text()
-    for place, value in FILLED:
-        text = text.replace(place, HERE.get(value, value))
-    document = yaml.safe_load(text)
+    document = yaml.safe_load(replaced(replaced(file.read_text(), dict(FILLED)), HERE))
     document["config"] |= LIGHTER
     [warehouse] = document["config"]["byoc:warehouses"]
     warehouse |= {"keeper": {"replicas": 1}, "volumeGib": 10}
@@ -87,23 +164,58 @@ def fill_in(file: Path) -> None:
     file.write_text(yaml.safe_dump(document, sort_keys=False))
 
 
-def test_the_page_leads_to_a_query_and_back(shell: Shell) -> None:
-    install, check, stack, deploy, query, undo = sections().values()
-    shell.type(*install)
+def test_the_readers_have_the_oldest_and_the_newest_python_that_the_package_allows() -> None:
+    allowed = list(SpecifierSet(PACKAGE["requires-python"]).filter(f"3.{n}" for n in range(50)))
+    assert [each.python for each in READERS.values()] == [f"python{allowed[n]}" for n in (0, -1)]
+    assert f"Python {allowed[0]} to {allowed[-1]}," in PAGE.read_text()
+
+
+@pytest.mark.parametrize("reader", READERS.values(), ids=READERS.keys())
+def test_the_page_leads_to_a_query_and_back(
+    reader: Reader, checkout: Path, wheel: Path, cloud: Path, address: str, tmp_path: Path
+) -> None:
+    shell = open_shell(reader, cloud, tmp_path)
+    replacements = {
+        "./WHEEL": str(wheel),
+        "ssh://HOST/PATH.git": checkout.as_uri(),
+        "aws sso login\n": "",  # the profile has a key
+        "byoc image build": f"byoc image build --base {base(tmp_path, 'PYTHON_VERSION=3.11.18')}",
+        ECR: address,
+        **HERE,
+    }
+    create, check, stack, deploy, query, undo = sections(reader, replacements)
+    shell.type(*create)
     project = shell.folder
-    for name in ("infra", "local"):  # the user's own, which must not be taken for ours
-        (project / name).mkdir()
-        (project / name / "__init__.py").write_text("raise SystemExit('not this one')\n")
+    assert reader.python.removeprefix("python") in shell.type("python --version")
+    require_the_same_product(project, checkout, wheel, reader)
+    add_folders_with_our_names(project)
     fill_in(project / "Pulumi.acme.yaml")
     shell.type(*check)
     assert "byoc-bucket-protected" in shell.type("byoc policy list")
 
-    shell.type("byoc local up", 'eval "$(byoc local env)"')  # in place of the logins
     shell.type(*stack)
+    assert f"{address}/{LOCAL_CONTROL}:" in (project / "Pulumi.acme.yaml").read_text()
     shell.type(*deploy)
     assert shell.type(*query).split()[-1] == "42"
 
-    planned = shell.type("pulumi preview --non-interactive --expect-no-changes")
-    assert "unchanged" in planned
+    assert "unchanged" in shell.type("pulumi preview --non-interactive --expect-no-changes")
     shell.type("pulumi up --yes --skip-preview --non-interactive")
     shell.type(*undo)
+
+
+def require_the_same_product(project: Path, checkout: Path, wheel: Path, reader: Reader) -> None:
+    """What the project's pipelines install."""
+    line = (project / "requirements.txt").read_text().strip()
+    if "From Git" in reader.choices:
+        commit = subprocess.check_output(["git", "-C", checkout, "rev-parse", "HEAD"], text=True)
+        assert line == f"clickhouse-byoc @ git+{checkout.as_uri()}@{commit.strip()}"
+        return
+    with ZipFile(project / line) as copy, ZipFile(wheel) as original:
+        assert checksums(copy) == checksums(original)
+    pip = [project / ".venv" / "bin" / "pip", "install", "--quiet", "--no-compile", "--no-index"]
+    target = ["--no-deps", "--target", project.parent / "in-a-pipeline"]
+    subprocess.run([*pip, *target, "-r", "requirements.txt"], cwd=project, check=True)
+
+
+def checksums(wheel: ZipFile) -> dict[str, int]:
+    return {each.filename: each.CRC for each in wheel.infolist() if "/RECORD" not in each.filename}

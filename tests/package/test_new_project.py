@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
 import subprocess
 import sys
+from importlib.metadata import PathDistribution
 from pathlib import Path
 
 import pytest
 import yaml
 from packaging.requirements import Requirement
 
+from clickhouse_byoc import requirement
 from clickhouse_byoc.new_project import files, new
 from control.cli.errors import UsageError
+from tests.package.wheel import PROJECT
 
 BYOC = Path(sys.executable).with_name("byoc")
 FILLED = (
@@ -116,3 +120,39 @@ def test_the_gitlab_pipeline_has_jobs_for_its_stages_and_no_other(project: Path)
 @pytest.mark.parametrize(("cloud", "extras"), [("aws", set()), ("gcp", {"gcp"})])
 def test_pipelines_install_the_libraries_of_their_cloud(cloud: str, extras: set[str]) -> None:
     assert Requirement(files("acme", cloud)["requirements.txt"].strip()).extras == extras
+
+
+GIT = {"url": "ssh://git@git.example/byoc.git", "vcs_info": {"vcs": "git", "commit_id": "3f1c"}}
+COPY = "./vendor/clickhouse_byoc-1.2.3-py3-none-any.whl[gcp]"
+ORIGINS = {
+    "Git": (GIT, False, "clickhouse-byoc[gcp] @ git+ssh://git@git.example/byoc.git@3f1c"),
+    "a folder": ({"url": "file:///checkout", "dir_info": {}}, False, COPY),
+    "a wheel": ({"url": "file:///some.whl", "archive_info": {}}, False, COPY),
+    "a folder of wheels, or a private index": ({}, False, COPY),
+    "a published release": ({}, True, "clickhouse-byoc[gcp]==1.2.3"),
+}
+
+
+@pytest.mark.parametrize(("origin", "is_published", "line"), ORIGINS.values(), ids=ORIGINS.keys())
+def test_pipelines_install_by_name_only_what_is_published(
+    origin: dict[str, object],
+    is_published: bool,
+    line: str,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(requirement, "INSTALLED", True)
+    monkeypatch.setattr(requirement, "IS_PUBLISHED", is_published)
+    (tmp_path / "METADATA").write_text("Name: clickhouse-byoc\nVersion: 1.2.3\n")
+    (tmp_path / "direct_url.json").write_text(json.dumps(origin))
+    assert requirement.requirement(PathDistribution(tmp_path), "gcp") == line
+
+
+def test_a_project_of_an_editable_checkout_names_that_folder(project: Path) -> None:
+    assert Requirement((project / "requirements.txt").read_text().strip()).url == PROJECT.as_uri()
+
+
+def test_no_page_or_message_installs_the_package_by_its_name() -> None:
+    by_name = r"pip install .?clickhouse[-_]byoc(\[[a-z,]+\])?([^[ ]|$| [^@])"
+    grep = ["git", "grep", "-n", "-E", by_name]
+    assert subprocess.run(grep, cwd=PROJECT, capture_output=True, text=True).stdout == ""

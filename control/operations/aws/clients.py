@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from functools import cache
 from threading import Lock
 from typing import Any
@@ -176,6 +177,12 @@ def assume_role(own: ClientOf, role_arn: str, external_id: str | None) -> Mappin
 
 
 def is_emulated(service: str, environment: Environment) -> bool:
-    """Whether AWS is emulated on this machine, as by the local cloud."""
+    """Whether AWS is emulated on this machine, as by the local cloud. Variables or the profile
+    name the endpoint."""
+    from botocore.exceptions import BotoCoreError
+
     url = environment.get(f"AWS_ENDPOINT_URL_{service}") or environment.get("AWS_ENDPOINT_URL")
+    if not url and environment.get("AWS_PROFILE"):
+        with suppress(BotoCoreError):  # the first call reports a broken profile
+            url = endpoint(session_in(environment), environment, service.lower())
     return is_on_this_machine(url or "")

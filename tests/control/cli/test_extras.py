@@ -8,7 +8,8 @@ from control.cli.extras import missing_extra
 def test_the_extra_that_brings_a_missing_package_is_named() -> None:
     error = missing_extra("moto.server")
     assert error is not None
-    assert error.remedy == 'Install it with: pip install "clickhouse-byoc[local]"'
+    assert error.remedy.startswith("Install the extra `local` with: pip install 'moto[server]==")
+    assert "clickhouse-byoc" not in error.remedy
 
 
 def test_a_module_that_no_extra_brings_is_an_error_of_the_program() -> None:

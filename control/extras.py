@@ -1,0 +1,24 @@
+"""The package's optional dependencies."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from importlib.metadata import requires
+
+DISTRIBUTION = "clickhouse-byoc"
+OPTIONAL = re.compile(r"""(.+?) *; extra == ["'](\w+)["']""")
+
+
+def extras() -> dict[str, list[str]]:
+    """The requirements of each."""
+    found: dict[str, list[str]] = {}
+    for line in requires(DISTRIBUTION) or ():
+        if optional := OPTIONAL.fullmatch(line):
+            found.setdefault(optional[2], []).append(optional[1])
+    return found
+
+
+def install_command(extra: str) -> str:
+    """Names the dependencies and not this package, which pip might fetch from a stranger."""
+    return shlex.join(["pip", "install", *extras()[extra]])
