@@ -16,6 +16,7 @@ PRIVATE_RANGES = tuple(
 def _network(value: Any) -> Any:
     if isinstance(value, IPv4Network) or not isinstance(value, str):
         return value
+    value = "/".join(".".join(map(str.strip, part.split("."))) for part in value.split("/"))
     try:
         network = ip_network(value, strict=False)
     except ValueError:

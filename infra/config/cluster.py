@@ -1,5 +1,6 @@
 """The Kubernetes cluster and its nodes."""
 
+import re
 from enum import StrEnum
 from ipaddress import IPv4Network
 from typing import Annotated
@@ -11,7 +12,7 @@ from infra.config.aws.identifiers import RoleArn
 from infra.config.aws.node_pools import DEFAULT_POOLS, NodePoolConfig
 from infra.config.cidr import Cidr, is_private, private_network
 from infra.config.node_autoscaler import ChosenAutoscaler, NodeAutoscaler
-from infra.config.section import Section, wrong
+from infra.config.section import Section, rewritten, wrong
 
 ANYWHERE = IPv4Network("0.0.0.0/0")
 
@@ -42,6 +43,7 @@ def _service_network(network: IPv4Network) -> IPv4Network:
 
 
 ServiceCidr = Annotated[Cidr, AfterValidator(private_network), AfterValidator(_service_network)]
+AddonVersion = Annotated[str, rewritten(lambda text: re.sub(r"^V?(?=\d)", "v", text))]
 ListedCidr = Annotated[Cidr, AfterValidator(_not_anywhere)]
 
 
@@ -72,7 +74,7 @@ class ClusterConfig(Section):
         " cluster autoscaler, which the deployment then installs. desiredNodes"
         " applies only when a pool is created",
     )
-    addon_versions: dict[str, str] = Field(
+    addon_versions: dict[str, AddonVersion] = Field(
         {}, description="Versions of EKS add-ons that differ from the tested set, by add-on"
     )
     node_pools: tuple[NodePoolConfig, ...] = Field(

@@ -14,7 +14,8 @@ from components.kubernetes.names import LETS_ENCRYPT, Autoscaling, ImageName
 from control.contract.warehouse_schema import VERSION_PATTERN
 from infra.config.aws.private_link import PrivateLinkConfig
 from infra.config.cidr import Cidr
-from infra.config.section import DnsName, Finding, Section, matching
+from infra.config.notations import bare_version
+from infra.config.section import DnsName, Finding, Section, matching, rewritten
 
 if TYPE_CHECKING:
     from infra.config.clouds import AnyConfig
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
 
 ReleasedVersion = Annotated[
     str,
+    rewritten(bare_version),
     AfterValidator(
         matching(
             VERSION_PATTERN.removeprefix("^").removesuffix("$"),
@@ -58,6 +60,7 @@ class PlatformConfig(Section):
 
 HostedZoneId = Annotated[
     str,
+    rewritten(lambda name: name.removeprefix("/hostedzone/")),  # as the AWS CLI prints it
     AfterValidator(
         matching(
             r"Z[A-Z0-9]{1,31}", "is not a valid hosted zone ID", "Use an ID such as Z0123456789ABC"

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable
-from typing import Annotated, Any, NamedTuple
+from typing import Annotated, NamedTuple
 
 from pydantic import (
     AfterValidator,
@@ -73,16 +73,20 @@ def matching(pattern: str, what: str, right: str) -> Callable[[str], str]:
     return check
 
 
-def _lower(value: Any) -> Any:
-    return value.lower() if isinstance(value, str) else value
+def rewritten(rewrite: Callable[[str], str]) -> BeforeValidator:
+    """Accepts another notation of a text."""
+    return BeforeValidator(lambda value: rewrite(value) if isinstance(value, str) else value)
 
 
-AnyCase = BeforeValidator(_lower)
+AnyCase = rewritten(str.lower)
 """For values that are always lower-case."""
+FinalDot = rewritten(lambda name: name.removesuffix("."))
+"""For DNS names, which Route 53 and Cloud DNS show with one."""
 
 DnsName = Annotated[
     str,
     AnyCase,
+    FinalDot,
     AfterValidator(
         matching(
             r"(?=.{4,200}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z]{2,63}",

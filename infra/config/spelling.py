@@ -1,6 +1,7 @@
 """Accepts values in any unambiguous spelling, and rejects those that YAML has changed beyond
 recovery."""
 
+import re
 import unicodedata
 from collections.abc import Iterator, Mapping
 from datetime import date
@@ -9,7 +10,9 @@ from typing import Any, NamedTuple, get_args, get_origin
 
 from pydantic_core import ErrorDetails
 
+from control.file_limits import MOST_YAML_ENTRIES
 from control.yaml_files import go_text
+from infra.config.notations import bare_version, full_hour, is_hour, split_list, without_unit
 from infra.config.section import AsTyped, Section
 
 Path = tuple[str | int, ...]
@@ -31,15 +34,22 @@ class Speller:
     def __init__(self, typed: Typed) -> None:
         self.typed = typed
         self.lost: list[ErrorDetails] = []
+        self.entries_left = MOST_YAML_ENTRIES
+        """Lists on one line get the limit that the file's own lists have."""
 
     def section(self, value: Mapping[str, Any], model: type[Section], path: Path) -> dict[str, Any]:
         """Keys without a value count as not set."""
         fields = {field.alias or name: field for name, field in model.model_fields.items()}
         return {
-            key: self.value(item, fields[key].annotation, (*path, key)) if key in fields else item
+            key: self.field(item, fields[key].annotation, (*path, key)) if key in fields else item
             for key, item in value.items()
             if item is not None or key not in fields
         }
+
+    def field(self, value: Any, annotation: Any, path: Path) -> Any:
+        if path[-1] == "version" and isinstance(value, str):
+            value = bare_version(tidy(value))
+        return self.value(value, annotation, path)
 
     def value(self, value: Any, annotation: Any, path: Path) -> Any:
         kind = meant_kind(annotation)
@@ -64,14 +74,25 @@ class Speller:
         return self.text(value, path)
 
     def entries(self, value: Any, annotation: Any, path: Path) -> Any:
-        """A single entry is accepted as a list of one."""
-        if isinstance(value, list | tuple):
-            return [self.value(item, annotation, (*path, i)) for i, item in enumerate(value)]
+        """A single entry is accepted as a list of one, and so are several on one line."""
         kind = meant_kind(annotation)
         is_section = isinstance(kind, type) and issubclass(kind, Section)
-        if value in (None, "") or isinstance(value, dict) != is_section:
+        if isinstance(value, list | tuple):
+            given = [(item, (*path, i)) for i, item in enumerate(value)]
+        elif value in (None, "") or isinstance(value, dict) != is_section:
             return value
-        return [self.value(value, annotation, path)]
+        else:
+            given = [(value, path)]
+        return [
+            self.value(entry, annotation, place)
+            for item, place in given
+            for entry in ([item] if is_section else self.split(item))
+        ]
+
+    def split(self, item: Any) -> list[Any]:
+        found = split_list(item) if isinstance(item, str) and self.entries_left > 0 else [item]
+        self.entries_left -= len(found) - 1
+        return found if self.entries_left >= 0 else [item]
 
     def mapping(self, value: dict[str, Any], of_value: Any, path: Path) -> Any:
         found: dict[str, Any] = {}
@@ -91,11 +112,20 @@ class Speller:
         return typed
 
     def number(self, value: Any, path: Path) -> Any:
+        key = str(path[-1])
+        if isinstance(value, str):
+            return self.hour(value, path) if is_hour(key) else without_unit(value, key)
         typed = self.typed.values.get(path, "")
         digits = typed.lstrip("+-")
         if digits[:1] == "0" and digits.isdecimal() and int(digits) != abs(int(value)):
             self.lose(path, typed, octal(go_text(value)), f"Use {int(digits)} or {value}")
         return value
+
+    def hour(self, text: str, path: Path) -> int | str:
+        hour = full_hour(text)
+        if hour is None:
+            self.lose(path, text, "is not a full hour in UTC", "Use an hour such as 6 or 06:00")
+        return text if hour is None else hour
 
     def day(self, value: Any, path: Path) -> Any:
         """The engine passes 2026-10-28 as 2026-10-28 00:00:00 +0000 UTC."""
@@ -146,12 +176,17 @@ def tidy(text: str) -> str:
 
 
 def chosen(value: Any, kind: type[Enum]) -> Any:
-    """Finds a choice in any letter case, or by its full name, such as Sunday for Sun."""
-    wanted = go_text(value).casefold()
+    """Finds a choice in any letter case and with any separator between its words, or by its full
+    name, such as Sunday for Sun."""
+    wanted = joined(go_text(value))
     for choice, name in choices(kind):
-        if wanted in (choice.casefold(), name):
+        if wanted in (joined(choice), joined(name)):
             return choice
     return value
+
+
+def joined(words: str) -> str:
+    return re.sub(r"(?<=\w)[-_ ](?=[a-z])", "", words.casefold())
 
 
 def choices(kind: type[Enum]) -> Iterator[tuple[str, str]]:

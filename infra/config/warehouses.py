@@ -18,7 +18,7 @@ from control.contract.warehouse_schema import SPEC as WAREHOUSE
 from control.scaling.upgrading import Channel
 from control.warehouses.admission import MOST_SERVICES
 from infra.config.cidr import Cidr
-from infra.config.section import AnyCase, Finding, Section, matching, wrong
+from infra.config.section import AnyCase, FinalDot, Finding, Section, matching, wrong
 
 if TYPE_CHECKING:
     from infra.config.clouds import AnyConfig
@@ -89,6 +89,7 @@ SecretName = Annotated[
 HostName = Annotated[
     str,
     AnyCase,
+    FinalDot,
     Field(max_length=253),
     AfterValidator(
         matching(HOST_NAME, "is not a valid host name", "Use a name such as main.example.com")

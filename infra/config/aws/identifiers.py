@@ -1,10 +1,14 @@
 """Field types for AWS accounts, regions, roles and keys."""
 
+import re
 from typing import Annotated, Any
 
 from pydantic import AfterValidator, BeforeValidator, WithJsonSchema
 
-from infra.config.section import AnyCase, matching
+from infra.config.section import AnyCase, matching, rewritten
+
+GROUPED_ACCOUNT = re.compile(r"^(\d{4})[- ](\d{4})[- ](\d{4})$")
+"""As the AWS console shows it."""
 
 
 def _text_of_number(value: Any) -> Any:
@@ -15,6 +19,7 @@ def _text_of_number(value: Any) -> Any:
 AccountId = Annotated[
     str,
     BeforeValidator(_text_of_number),
+    rewritten(lambda text: GROUPED_ACCOUNT.sub(r"\1\2\3", text)),
     AfterValidator(
         matching(
             r"\d{12}",
