@@ -32,14 +32,19 @@ async def create() -> None:
     from infra.clouds import support_of
     from infra.config import ConfigError, load
     from infra.deploying import deploy
+    from infra.fixed.guard import refused_changes
+    from infra.fixed.own_state import find_own_state
     from infra.images.outdated import require_current_image
 
     try:
         config = load()
         support = support_of(config.cloud)
+        is_destroy = os.environ.get(OPERATION) == "destroy"
+        if not is_destroy and (refused := refused_changes(await find_own_state(), config)):
+            raise ConfigError(f"stack {pulumi.get_stack()}", refused)
         if config.is_onboarding:
             support.onboard(config)
-        elif os.environ.get(OPERATION) == "destroy":
+        elif is_destroy:
             await deploy(support.taking_down(config))
         else:
             if OPERATION not in os.environ:  # a deployment that is deleted needs no new image

@@ -12,7 +12,7 @@ import asyncio
 import contextvars
 import inspect
 import itertools
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -23,6 +23,7 @@ from pulumi.runtime.proto import engine_pb2, provider_pb2, resource_pb2
 from pulumi.runtime.settings import Settings, configure
 from pulumi.runtime.stack import run_in_stack
 
+from infra.fixed.own_state import READ_STATE
 from infra.preview_speed import registrations, shorten_stack_traces
 from tests.engine_outputs import computed_outputs
 
@@ -74,6 +75,8 @@ class Run:
     log: tuple[tuple[str, str], ...]
     component_outputs: Mapping[str, Props]
     looked_up: tuple[tuple[str, Props], ...] = ()
+    state: tuple[Props, ...] = ()
+    """The resources as a later run reads them from the engine: URN, type and outputs."""
 
     def all(self, type_: str) -> list[Registered]:
         return [resource for resource in self.resources if resource.type == type_]
@@ -108,11 +111,13 @@ def run(
     stack: str = "test",
     outputs: Mapping[str, Props] | None = None,
     lookups: Mapping[str, Props] | None = None,
+    state: Sequence[Props] = (),
 ) -> Run:
     """Run `program` as a stack of its own. `outputs` adds computed outputs per resource type.
 
     An error of the program is raised as it is. A lookup (invoke) is an error, unless `lookups` has
-    the answer for its function; what was asked is then in `Run.looked_up`.
+    the answer for its function; what was asked is then in `Run.looked_up`. `state` is that of an
+    earlier run.
     """
     monitor = MemoryMonitor(
         stack=stack,
@@ -120,6 +125,7 @@ def run(
         preview=preview,
         outputs=outputs or {},
         lookups=lookups or {},
+        state=state,
     )
     contextvars.Context().run(
         _run_isolated, program, monitor, dict(config or {}), list(secret_config)
@@ -166,6 +172,8 @@ class MemoryMonitor:
     preview: bool
     outputs: Mapping[str, Props]
     lookups: Mapping[str, Props]
+    state: Sequence[Props] = ()
+    answers: dict[str, struct_pb2.Struct] = field(default_factory=dict)
     looked_up: list[tuple[str, Props]] = field(default_factory=list)
     registered: dict[str, Registered] = field(default_factory=dict)
     registered_outputs: dict[str, struct_pb2.Struct] = field(default_factory=dict)
@@ -191,6 +199,10 @@ class MemoryMonitor:
             log=tuple(self.log),
             component_outputs=components,
             looked_up=tuple(self.looked_up),
+            state=tuple(
+                {"urn": urn, "type": urn.split("::")[2].rpartition("$")[2], "outputs": plain(o)[0]}
+                for urn, o in (self.registered_outputs | self.answers).items()
+            ),
         )
 
     def urn(self, request: Any) -> str:
@@ -216,6 +228,7 @@ class MemoryMonitor:
         computed = computed_outputs(request.type, request.name, inputs)
         computed |= self.outputs.get(request.type, {})
         state.update({k: v for k, v in computed.items() if k != "id" and k not in secret_paths})
+        self.answers[urn] = state
         return resource_pb2.RegisterResourceResponse(
             urn=urn, id=request.importId or computed["id"], object=state
         )
@@ -225,10 +238,13 @@ class MemoryMonitor:
         return empty_pb2.Empty()
 
     def Invoke(self, request: Any) -> Any:
+        answer = struct_pb2.Struct()
+        if request.tok == READ_STATE:
+            answer.update({"outputs": {each["urn"]: each for each in self.state}})
+            return provider_pb2.InvokeResponse(**{"return": answer})
         if request.tok not in self.lookups:
             raise AssertionError(f"the program looks something up: {request.tok}")
         self.looked_up.append((request.tok, plain(request.args)[0]))
-        answer = struct_pb2.Struct()
         answer.update(self.lookups[request.tok])
         return provider_pb2.InvokeResponse(**{"return": answer})
 

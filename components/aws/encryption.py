@@ -23,6 +23,8 @@ class EncryptionArgs:
     """Whether servers encrypt data with their own data keys."""
     rotation: timedelta = timedelta(days=365)
     deletion_window: timedelta = timedelta(days=30)
+    protect_keys: bool = False
+    """Whether Pulumi refuses to delete or replace the created keys."""
 
 
 class Encryption(pulumi.ComponentResource):
@@ -54,7 +56,7 @@ class Encryption(pulumi.ComponentResource):
             rotation_period_in_days=args.rotation.days,
             deletion_window_in_days=args.deletion_window.days,
             tags=args.tags.named(alias),
-            opts=child,
+            opts=pulumi.ResourceOptions(parent=self, protect=args.protect_keys or None),
         )
         kms.Alias(name, name=f"alias/{alias}", target_key_id=key.key_id, opts=child)
         arn: pulumi.Output[str] = key.arn

@@ -27,6 +27,8 @@ class EncryptionArgs:
     key_ring: str | None = None
     rotation: timedelta = timedelta(days=365)
     deletion_window: timedelta = timedelta(days=30)
+    protect_keys: bool = False
+    """Whether Pulumi refuses to delete or replace the created keys."""
 
 
 class Encryption(pulumi.ComponentResource):
@@ -71,7 +73,7 @@ class Encryption(pulumi.ComponentResource):
             rotation_period=f"{int(self._args.rotation.total_seconds())}s",
             destroy_scheduled_duration=f"{int(self._args.deletion_window.total_seconds())}s",
             labels=self._args.labels.common(),
-            opts=self._child,
+            opts=pulumi.ResourceOptions(parent=self, protect=self._args.protect_keys or None),
         )
         name: pulumi.Output[str] = key.id
         return name

@@ -19,6 +19,8 @@ class CloudTraits:
     name: str
     """Also the prefix of the cloud's resource types."""
     region_pattern: str
+    key_type: str
+    cluster_type: str
     bucket_type: str
     bucket_grant_types: frozenset[str] = frozenset()
     """Access to a bucket for identities that are deleted with the deployment."""
@@ -30,5 +32,7 @@ class CloudTraits:
     """Makes the engine use a role. Does nothing for a stack on another cloud."""
     advice: tuple[tuple[str, str], ...] = ()
     """Patterns in the engine's errors, and what to do about each."""
+    propagation_errors: tuple[str, ...] = ()
+    """Patterns of errors that a new role, account or grant causes until it is known everywhere."""
     secret_variables: tuple[str, ...] = ()
     secret_patterns: tuple[str, ...] = ()

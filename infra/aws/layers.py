@@ -86,6 +86,7 @@ def create_encryption(config: StackConfig, opts: pulumi.ResourceOptions) -> Encr
             tde=encryption.tde,
             rotation=timedelta(days=encryption.rotation_days),
             deletion_window=timedelta(days=encryption.deletion_window_days),
+            protect_keys=True,
         ),
         opts,
     )

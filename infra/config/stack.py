@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
+from infra.config import deletions
 from infra.config.aws.access import AccessConfig
 from infra.config.aws.encryption import EncryptionConfig
 from infra.config.aws.identifiers import AccountId
@@ -102,6 +103,7 @@ class StackConfig(Section):
         description="Warehouses to create with the deployment. Change them later with `byoc`,"
         " not here",
     )
+    allow_deletion: tuple[deletions.Deletion, ...] = Field((), description=deletions.DESCRIPTION)
 
     @property
     def is_onboarding(self) -> bool:

@@ -1,19 +1,42 @@
-"""Checks for unsupported changes in `byoc up` and `byoc preview`."""
+"""Refuses changes that an existing deployment does not support, or that would lose data. The
+commands check before they start the engine, and the program checks before it registers anything."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import Any
+
+from infra.clouds import support_of
+from infra.config import AnyConfig, ConfigError, Problem, load_file
+from infra.config.stack import Cloud
+from infra.fixed.deletions import cluster_holders, unconfirmed
+from infra.fixed.refusal import ANEW, problem
+from infra.fixed.state import Resource, of_type
 
 
-def problems(file: Path, resources: Iterable[Mapping[str, Any]]) -> str | None:
-    """Changes in this stack file that the existing deployment does not support. An invalid file
-    is reported by the configuration check instead."""
-    from infra.clouds import support_of
-    from infra.config import ConfigError, load_file
-
+def problems(file: Path, resources: Iterable[Resource]) -> str | None:
+    """For a stack file, as one text. An invalid file is reported by the configuration check
+    instead."""
     try:
         wanted = load_file(file)
     except ConfigError:
         return None
-    found = support_of(wanted.cloud).fixed_changes(resources, wanted)
+    found = refused_changes(list(resources), wanted)
     return str(ConfigError(file.name, found)) if found else None
+
+
+def refused_changes(resources: Sequence[Resource], wanted: AnyConfig) -> tuple[Problem, ...]:
+    if other := tuple(other_stack(resources, wanted)):
+        return other
+    found = support_of(wanted.cloud).fixed_changes(resources, wanted)
+    return (*found, *unconfirmed(cluster_holders(resources, wanted), wanted.allow_deletion))
+
+
+def other_stack(resources: Sequence[Resource], wanted: AnyConfig) -> Iterator[Problem]:
+    """The program of another cloud, or that of onboarding, has none of the recorded resources."""
+    for cloud in Cloud:
+        if not of_type(resources, f"byoc:{cloud}:Encryption"):
+            continue
+        wrong = "would delete the existing deployment with its keys, buckets and cluster"
+        if cloud is not wanted.cloud:
+            yield problem("cloud", wanted.cloud, wrong, f"Use {cloud}, or {ANEW}")
+        elif wanted.is_onboarding:
+            yield problem("kind", wanted.kind, wrong, "Use a stack of its own for onboarding")

@@ -17,6 +17,7 @@ TIMEOUT_S = (3, 10)
 ENDPOINTS = {
     "cloudbilling": ("BILLING", "https://cloudbilling.googleapis.com/v1/"),
     "cloudkms": ("KMS", "https://cloudkms.googleapis.com/v1/"),
+    "cloudquotas": ("CLOUD_QUOTAS", "https://cloudquotas.googleapis.com/v1/"),
     "cloudresourcemanager": ("RESOURCE_MANAGER", "https://cloudresourcemanager.googleapis.com/v1/"),
     "compute": ("COMPUTE", "https://compute.googleapis.com/compute/v1/"),
     "dns": ("DNS", "https://dns.googleapis.com/dns/v1/"),

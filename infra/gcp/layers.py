@@ -159,6 +159,7 @@ def create_encryption(
             key_ring=encryption.key_ring,
             rotation=timedelta(days=encryption.rotation_days),
             deletion_window=timedelta(days=encryption.deletion_window_days),
+            protect_keys=True,
         ),
         opts,
     )

@@ -35,6 +35,9 @@ class PendingKind:
     within: str = ""
     """The list that has it, if the API only has it as a part of something else."""
     labels: str = "labels"
+    is_reusable: bool = False
+    """Whether one of an earlier stack is adopted too, because it cannot be deleted and its
+    content is judged by itself."""
 
 
 KINDS = {
@@ -78,7 +81,7 @@ KINDS = {
                     path="{keyRing}/cryptoKeys/{name}", right="cloudkms.cryptoKeys.get"),
         PendingKind(type="gcp:kms/keyRing:KeyRing", service="cloudkms",
                     path=f"{IN_PROJECT}/locations/{{location}}/keyRings/{{name}}",
-                    right="cloudkms.keyRings.get"),
+                    right="cloudkms.keyRings.get", is_reusable=True),
         PendingKind(type="gcp:serviceaccount/account:Account", service="iam",
                     path=f"{IN_PROJECT}/serviceAccounts/"
                          "{accountId}@{project}.iam.gserviceaccount.com",
@@ -156,7 +159,7 @@ def judged(kind: PendingKind, pending: Pending, deployment: str, seen: Found, id
     if label != deployment:
         return Sight(fate=Fate.FOREIGN, id=id_, why=f"{id_} belongs to deployment {label}")
     made_at = next((moment(seen[key]) for key in MADE_AT if key in seen), None)
-    if is_older(made_at, pending.not_before):
+    if is_older(made_at, pending.not_before) and not kind.is_reusable:
         why = f"{id_} was created at {made_at:%Y-%m-%d %H:%M} UTC, before this stack asked for it"
         return Sight(fate=Fate.FOREIGN, id=id_, why=why)
     state = seen.get("status")

@@ -146,7 +146,8 @@ def pending(
 
 
 def fixed_changes(standing: Iterable[Resource], config: GcpStackConfig) -> tuple[Problem, ...]:
-    from infra.gcp.fixed import changed, recorded
+    from infra.gcp.fixed.fields import changed
+    from infra.gcp.fixed.recorded import recorded
 
     was = recorded(standing)
     return () if was is None else tuple(changed(was, config))

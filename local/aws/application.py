@@ -18,6 +18,7 @@ from local.aws.extensions import extend_moto
 from local.aws.failures import failure, is_unknown_path, request_name
 from local.aws.iam.enforcement import Enforcement
 from local.aws.outages import Outages
+from local.aws.role_propagation import RolePropagation
 from local.aws.settings import EksSettings
 
 log = logging.getLogger(__name__)
@@ -49,11 +50,13 @@ class LocalApplication:
         self.moto = moto
         self.iam = Enforcement()
         self.outages = Outages()
+        self.propagation = RolePropagation()
         self.routes = {
             "/local/healthz": healthz,
             "/local/iam/enforcement": self.iam.settings_page,
             "/local/iam/trace": self.iam.trace_page,
             "/local/outages": self.outages.page,
+            "/local/propagation": self.propagation.page,
             **routes,
         }
         self.turn = threading.Lock()
@@ -86,6 +89,8 @@ class LocalApplication:
     def answer(self, environ: Environ, service: str) -> Response:
         """moto's answer; what moto cannot do becomes an error that the AWS SDKs can read."""
         away = self.outages.refusal(environ, service)
+        if away is None and service in ("eks", "iam"):
+            away = self.propagation.refusal(environ, held_body(environ), service)
         if away is not None:
             return away
         if self.iam.principals:

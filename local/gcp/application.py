@@ -28,6 +28,7 @@ def make_application(cloud: Cloud) -> web.Application:
     application.router.add_delete("/local/trace", pages.trace)
     application.router.add_get("/local/enforcement", pages.enforcement)
     application.router.add_put("/local/enforcement", pages.enforcement)
+    application.router.add_put("/local/propagation", pages.propagation)
     application.router.add_post("/local/gke/token-review", pages.token_review)
     application.router.add_post("/local/gke/access-review", pages.access_review)
     application.router.add_route("*", "/{path:.*}", pages.call)
@@ -55,6 +56,10 @@ class Pages:
             gate.principals = tuple(wanted["principals"])
             gate.refuse = bool(wanted.get("refuse", True))
         return web.json_response({"principals": gate.principals, "refuse": gate.refuse})
+
+    async def propagation(self, request: web.Request) -> web.Response:
+        self.cloud.gate.propagation_s = float((await request.json())["seconds"])
+        return web.json_response({"seconds": self.cloud.gate.propagation_s})
 
     async def token_review(self, request: web.Request) -> web.Response:
         return web.json_response(token_review(self.cloud.store, await request.json()))

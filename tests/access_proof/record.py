@@ -121,6 +121,7 @@ def record(world: World, *, refuse: bool) -> list[Recorded]:
     for phase, document, command in steps:
         if phase is Phase.DEPROVISION:
             fill(world.aws)
+            world.operator.unprotect_keys()
         control(world.aws, "trace", "DELETE")
         configure(world.operator, document)
         world.operator.init()

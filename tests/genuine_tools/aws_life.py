@@ -59,6 +59,7 @@ class Life:
 
     def destroy(self) -> list[str]:
         record.fill(self.world.aws)
+        self.world.operator.unprotect_keys()
         problems = self.run(Acting.REMOVE, *DESTROY).problems
         left = counted(self.world.aws).items() - self.before.items()
         return [*problems, *(f"{kind}: {n}, {self.before[kind]} before" for kind, n in left)]

@@ -58,6 +58,7 @@ class GcpDeployment:
         config = with_account(config_of(self.document))
         if account := config.access.service_account:
             self.configure(changed("access.serviceAccount", account, self.document))
+        self.project.unprotect_keys()
         self.run("destroy", *AT_ONCE, "--run-program")
         google = Google(Session(self.proxy.cloud), environment(ROOT, config.project, config.region))
         return scan(config, google, self.of_the_owner)

@@ -17,7 +17,8 @@ from infra.aws.layers import create_layers
 from infra.cloud_facts import CloudFacts
 from infra.cluster_layers import create_monitoring, create_platform, deployment, ingress, prometheus
 from infra.config import StackConfig, parse
-from tests.components.aws.deployments import deployed
+from infra.preflight.volumes import volumes_gib
+from tests.components.aws.deployments import deployed, small
 from tests.components.kubernetes.baseline import containers, found
 from tests.engine import run
 from tests.infra.config.documents import GOOD, Document, changed
@@ -197,3 +198,12 @@ def test_prometheus_is_not_downgraded(labels: dict[str, str], tag: str) -> None:
     recorded = {"metadata": {"name": "clickhouse", "labels": labels}}
     seen = run(program, outputs={"kubernetes:core/v1:Namespace": recorded})
     assert containers(found(seen, "StatefulSet", "prometheus"))[0]["image"].endswith(f":{tag}")
+
+
+def test_the_preflight_counts_the_volumes_that_monitoring_claims() -> None:
+    claimed = [
+        int(claim["spec"]["resources"]["requests"]["storage"].removesuffix("Gi"))
+        for each in small().all("kubernetes:apps/v1:StatefulSet")
+        for claim in each.inputs["spec"]["volumeClaimTemplates"]
+    ]
+    assert volumes_gib(parse(changed("warehouses", []))) == sum(claimed)

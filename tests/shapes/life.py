@@ -129,9 +129,7 @@ def destroyed(project: Project, *, under_role: bool) -> Any:
     """As `byoc destroy` does it: by the role that deprovisions, where there is one."""
     if not under_role:
         return project.destroy()
-    return project.run(
-        "destroy", "--yes", "--skip-preview", "--run-program", BYOC_OPERATION="destroy"
-    )
+    return project.destroy("--run-program", BYOC_OPERATION="destroy")
 
 
 def unfound(project: Project, document: Document, aws: LocalAws) -> Iterator[str]:

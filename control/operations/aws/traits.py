@@ -28,6 +28,8 @@ def use_role(deployment: Deployment, acting: Acting) -> None:
 TRAITS = CloudTraits(
     name="aws",
     region_pattern=r"[a-z]{2}(-[a-z]+){1,2}-\d",
+    key_type="aws:kms/key:Key",
+    cluster_type="aws:eks/cluster:Cluster",
     bucket_type="aws:s3/bucket:Bucket",
     access_key="roleArn",
     audit_log=audit_log,
@@ -43,6 +45,11 @@ TRAITS = CloudTraits(
             "An AWS permission is missing. Compare the role with this deployment's access"
             " document.",
         ),
+    ),
+    propagation_errors=(
+        r"InvalidParameterException.*(role.* does not exist|Error in role params)",
+        r"(?i)role (could not|cannot) be assumed|invalid principal",
+        r"the server has asked for the client to provide credentials",  # a new access entry
     ),
     secret_variables=("AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"),
     secret_patterns=(

@@ -71,6 +71,12 @@ class Deployment:
         """The state that was read when the deployment was opened. Later calls read it again."""
         return self._ahead.pop() if self._ahead else self.state()
 
+    def edit_state(self, *arguments: str) -> None:
+        """Runs a command of `pulumi state`."""
+        command = ["state", *arguments, "--yes", "--stack", self.name]
+        with translated(self.name):
+            pulumi_cli.read(command, self.project, self._variables())
+
     def cluster(self) -> Cluster:
         return connect(self.project, self.name, self.environment)
 

@@ -6,11 +6,13 @@ passes a Listener.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Mapping
+from datetime import UTC, datetime
 from pathlib import Path
 
 from control.operations.clouds import CLOUDS
-from control.operations.deployments import operation
+from control.operations.deployments import operation, propagation
 from control.operations.deployments.acting import Acting
 from control.operations.deployments.checks import check_configuration, check_fixed
 from control.operations.deployments.deployment import Deployment, open_deployment
@@ -23,6 +25,7 @@ from control.operations.deployments.unrecorded import is_interrupted, take_in_lo
 from control.operations.deployments.unrecorded_plan import FailedCreates, PlannedCreates
 
 MOST_ATTEMPTS = 3
+WAITING = "New permissions can take up to 10 minutes to take effect. Trying again."
 SILENT = Listener()
 
 
@@ -69,19 +72,37 @@ def prepare(
 
 def up(deployment: Deployment, options: Options = DEFAULTS, listener: Listener = SILENT) -> Outcome:
     """Creates or updates the deployment. Records resources that were created despite a reported
-    failure, then continues with the rest."""
-    for _ in range(MOST_ATTEMPTS):
+    failure, waits for permissions that are still propagating, and continues with the rest."""
+    adoptions, first_failure = 0, None
+    while True:
         failed = FailedCreates()
         outcome = attempt(operation.UP, deployment, options, listener, failed)
         if outcome.ok:
             return outcome
         error = DeploymentFailedError(outcome, deployment.environment)
         if outcome.result is not Result.FAILED:
-            break
-        if not take_in_lost(deployment, failed.found, listener).taken_in:
-            break
-        listener.tell(f"{error.problem}\nIt was created anyway. Continuing with the rest.")
-    raise error
+            raise error
+        adopted = bool(take_in_lost(deployment, failed.found, listener).taken_in)
+        adoptions += adopted
+        if is_too_early(deployment, outcome, first_failure or datetime.now(UTC)):
+            first_failure = first_failure or datetime.now(UTC)
+            listener.tell(f"{error.problem}\n{WAITING}")
+            time.sleep(propagation.PAUSE.total_seconds())
+        elif adopted and adoptions < MOST_ATTEMPTS:
+            listener.tell(f"{error.problem}\nIt was created anyway. Continuing with the rest.")
+        else:
+            raise error
+
+
+def is_too_early(deployment: Deployment, failed: Outcome, first_failure: datetime) -> bool:
+    """Errors of the stack itself only repeat that a resource failed."""
+    failures = failed.progress.failures
+    return propagation.is_propagating(
+        [each.message for each in failures if each.resource and each.resource.counts],
+        deployment.state().get("resources") or (),
+        first_failure=first_failure,
+        now=datetime.now(UTC),
+    )
 
 
 def preview_refresh(

@@ -92,6 +92,12 @@ class Progress:
             case Closed(maybe_corrupt=corrupt):
                 self.maybe_corrupt, self.closed = corrupt, True
 
+    def add_deletion(self, resource: Resource, now_s: float) -> None:
+        """For one that the engine had to leave out of its plan, and may report as unchanged."""
+        if self._changed.pop((resource.urn, Change.SAME), None):
+            self._layers[resource.layer].counts -= Counter([Change.SAME])
+        self._end(resource, Change.DELETE, (), now_s)
+
     def _begin(self, resource: Resource, operation: str, now_s: float) -> None:
         if resource.counts:
             running = Running(resource=resource, operation=operation, since_s=now_s)

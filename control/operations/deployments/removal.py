@@ -6,6 +6,7 @@ invalid configuration does not prevent it.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -16,12 +17,14 @@ from control.operations.deployments import lifecycle, operation, program
 from control.operations.deployments.acting import Acting
 from control.operations.deployments.data_at_stake import AtStake, at_stake
 from control.operations.deployments.deployment import Deployment, open_deployment
-from control.operations.deployments.kept_data import kept
+from control.operations.deployments.kept_data import kept, with_needs
+from control.operations.deployments.layers import resource_of
 from control.operations.deployments.lifecycle import SILENT
 from control.operations.deployments.listener import Listener
 from control.operations.deployments.operation import Operation, Outcome, Result
 from control.operations.deployments.pending import settle_pending
 from control.operations.deployments.progress import Progress
+from control.operations.deployments.protection import check_cluster, protected_keys, unprotect
 from control.operations.deployments.runs import DEFAULTS, Options, succeeded
 from control.operations.deployments.service_removal import (
     take_down_services,
@@ -71,24 +74,42 @@ def unguard(
 def preview(
     deployment: Deployment, options: Options = DEFAULTS, listener: Listener = SILENT
 ) -> Outcome:
-    return delete(operation.PREVIEW_DESTROY, deployment, options, listener)
+    """Keys stay protected, so the engine cannot plan their deletion. It is added to its plan."""
+    resources = deployment.state().get("resources") or ()
+    check_cluster(resources)
+    staying = kept(resources)
+    held = {str(each["urn"]): each for each in resources}
+    unplanned = with_needs(protected_keys(resources), held) - staying
+    skipped = staying | unplanned
+    plan = delete(operation.PREVIEW_DESTROY, deployment, resources, skipped, options, listener)
+    for urn in sorted(unplanned):
+        plan.progress.add_deletion(resource_of(urn), time.monotonic())
+    return plan
 
 
 def destroy(
     deployment: Deployment, options: Options = DEFAULTS, listener: Listener = SILENT
 ) -> Outcome:
-    """Deletes everything but guarded buckets. Callers ask first."""
+    """Deletes everything but guarded buckets and their keys. Callers ask first."""
+    check_cluster(deployment.state().get("resources") or ())
     take_down_services(deployment, listener)
-    return delete(operation.DESTROY, deployment, options, listener)
+    resources = deployment.state().get("resources") or ()
+    staying = kept(resources)
+    unprotect(deployment, protected_keys(resources) - staying, listener)
+    return delete(operation.DESTROY, deployment, resources, staying, options, listener)
 
 
 def delete(
-    wanted: Operation, deployment: Deployment, options: Options, listener: Listener
+    wanted: Operation,
+    deployment: Deployment,
+    resources: Sequence[Mapping[str, Any]],
+    skipped: frozenset[str],
+    options: Options,
+    listener: Listener,
 ) -> Outcome:
     chosen = with_program(deployment, options)
-    resources = deployment.state().get("resources") or ()
-    if staying := kept(resources):
-        target = [each["urn"] for each in resources if each["urn"] not in staying]
+    if skipped:
+        target = [each["urn"] for each in resources if each["urn"] not in skipped]
         if not target:  # for the engine, an empty list means everything
             return Outcome(
                 operation=wanted,

@@ -20,6 +20,8 @@ def audit_log(environment: Mapping[str, str]) -> AuditLog:
 TRAITS = CloudTraits(
     name="gcp",
     region_pattern=r"[a-z]+-[a-z]+\d+",
+    key_type="gcp:kms/cryptoKey:CryptoKey",
+    cluster_type="gcp:container/cluster:Cluster",
     bucket_type="gcp:storage/bucket:Bucket",
     bucket_grant_types=frozenset({"gcp:storage/bucketIAMMember:BucketIAMMember"}),
     access_key="serviceAccount",
@@ -30,5 +32,10 @@ TRAITS = CloudTraits(
             "Your organization restricts sharing by domain. An Organization Policy Administrator"
             " must admit the operator: see Domain-restricted sharing in docs/security.md.",
         ),
+    ),
+    propagation_errors=(
+        r"Permission denied on Cloud KMS key|cloudkms\.cryptoKeyVersions\.useTo(En|De)crypt",
+        r"Failed to test encryption operation(?!.*is not enabled)",
+        r"(?i)service account \S+ does not exist|does not have access to service account",
     ),
 )

@@ -4,11 +4,15 @@ anything is planned."""
 from collections.abc import Iterator
 
 from components.aws.eks_releases import ADDON_VERSIONS, minor
-from infra.aws.fixed.recorded import Recorded
+from infra.aws import scope
+from infra.aws.fixed.recorded import LOG_BUCKET, REPLICA_BUCKET, Recorded
 from infra.config.problem import Problem
 from infra.config.stack import StackConfig
-
-ANEW = "create a new stack and restore the data from a backup with `byoc backup restore`"
+from infra.fixed.deletions import Holder, bucket_holder, unconfirmed
+from infra.fixed.keys import key_changes
+from infra.fixed.refusal import ANEW, problem
+from infra.fixed.state import values_of
+from permissions.names import BucketPurpose
 
 
 def changed(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
@@ -18,12 +22,12 @@ def changed(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
     yield from vpc(was, wanted)
     yield from zones(was, wanted)
     yield from cluster(was, wanted)
-    yield from tde_key(was, wanted)
+    yield from roles(was, wanted)
+    encryption = wanted.encryption
+    yield from key_changes(was.keys, encryption.own_keys, tde=encryption.tde, suffix="KeyArn")
+    yield from replica_key(was, wanted)
+    yield from unconfirmed(optional_buckets(was, wanted), wanted.allow_deletion)
     yield from private_link_regions(was, wanted)
-
-
-def problem(field: str, held: object, wrong: str, right: str) -> Problem:
-    return Problem(field=f"byoc:{field}", held=str(held), wrong=wrong, right=right)
 
 
 def identity(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
@@ -97,7 +101,6 @@ def cluster(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
         )
     if was.kubernetes is not None and config.names_version:
         yield from version(was.kubernetes, config.version.value)
-    yield from secrets_key(was, wanted)
 
 
 def version(running: str, wanted: str) -> Iterator[Problem]:
@@ -132,34 +135,37 @@ def skipping(running: str, wanted: str) -> Iterator[Problem]:
         )
 
 
-def secrets_key(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
-    """EKS cannot change the key that encrypts Secrets."""
-    own = wanted.encryption.secrets_key_arn
-    kept = own == was.secrets_key or (own is None and was.secrets_key_made)
-    if was.secrets_key is None or kept:
-        return
-    held = "the key created by the deployment" if was.secrets_key_made else was.secrets_key
-    yield problem(
-        "encryption.secretsKeyArn",
-        own or "no key",
-        f"is not the key that encrypts the cluster's Secrets, {held}",
-        f"{'Remove it' if was.secrets_key_made else f'Use {was.secrets_key}'}, or {ANEW}",
-    )
-
-
-def tde_key(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
-    """Data encrypted with a key can only be read with that key, and a removed key is disabled
-    immediately."""
-    encryption = wanted.encryption
-    if not was.tde_key_made or (encryption.tde and encryption.tde_key_arn is None):
-        return
-    wrong = "would delete the KMS key that protects the data keys of warehouses"
-    if not encryption.tde:
-        yield problem("encryption.tde", "false", wrong, f"Set it to true, or {ANEW}")
-    else:
+def roles(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
+    if was.made_roles and not scope.makes_deployment_roles(wanted):
         yield problem(
-            "encryption.tdeKeyArn", encryption.tde_key_arn, wrong, f"Remove it, or {ANEW}"
+            "access.deploymentRoles",
+            wanted.access.deployment_roles,
+            "would delete the roles of the cluster, with their access to keys and buckets",
+            f"Use deployment, or {ANEW}",
         )
+
+
+def replica_key(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
+    """A key in another region comes with another bucket."""
+    replica, held = wanted.storage.backup_replica, was.replica_key
+    if replica and held and held != replica.key_arn and held.split(":")[3] == replica.region:
+        yield problem(
+            "storage.backupReplica.keyArn",
+            replica.key_arn,
+            f"would abandon the key that encrypts the copies of backups, {held}",
+            f"Use {held}, or remove storage.backupReplica first, which deletes the copies",
+        )
+
+
+def optional_buckets(was: Recorded, wanted: StackConfig) -> Iterator[Holder]:
+    storage, name = wanted.storage, scope.scope(wanted).bucket_name
+    if logs := was.buckets.get(LOG_BUCKET):
+        is_kept = storage.access_logs
+        yield bucket_holder(logs, name(BucketPurpose.LOGS), "storage.accessLogs", is_kept=is_kept)
+    if copies := was.buckets.get(REPLICA_BUCKET):
+        replica, field = storage.backup_replica, "storage.backupReplica"
+        is_kept = replica is not None and values_of(copies).get("region") in (None, replica.region)
+        yield bucket_holder(copies, name(BucketPurpose.REPLICA), field, is_kept=is_kept)
 
 
 def private_link_regions(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:

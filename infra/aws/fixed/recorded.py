@@ -1,18 +1,33 @@
 """The settings that a deployment was created with, read from its Pulumi state."""
 
-from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from ipaddress import ip_network
-from typing import Any
 
 from components.aws.inventory import CLUSTER, ENDPOINT_SERVICE, KEY, SUBNET, VPC
+from infra.fixed.keys import TDE, RecordedKey, recorded_keys
+from infra.fixed.state import (
+    STACK,
+    STORAGE_CLASS,
+    Resource,
+    first_values,
+    name_of,
+    of_type,
+    text_at,
+    values_of,
+)
+from permissions.names import DEPLOYMENT_TAG
 
-STACK = "pulumi:pulumi:Stack"
+BUCKET = "aws:s3/bucket:Bucket"
+BUCKET_KEY = (
+    "aws:s3/bucketServerSideEncryptionConfiguration:BucketServerSideEncryptionConfiguration"
+)
+LOG_GROUP = "aws:cloudwatch/logGroup:LogGroup"
+ENCRYPTION = "byoc:aws:Encryption"
 OWN_NETWORK = "byoc:aws:OwnNetwork"
-TDE_KEY = "::encryption-tde"
+ROLES = "byoc:aws:DeploymentRoles"
 PRIVATE = "network-private-"
-
-Resource = Mapping[str, Any]
+DATA_BUCKET, LOG_BUCKET, REPLICA_BUCKET = "storage-data", "storage-logs", "storage-replica-bucket"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -28,63 +43,63 @@ class Recorded:
     """In the order of their private subnets' addresses, which is the original order."""
     service_cidr: str | None = None
     kubernetes: str | None = None
-    secrets_key: str | None = None
-    secrets_key_made: bool = False
-    tde_key_made: bool = False
+    made_roles: bool = False
+    """Whether a cluster runs with roles of this stack."""
+    keys: Mapping[str, RecordedKey] = field(default_factory=dict)
+    replica_key: str | None = None
+    buckets: Mapping[str, Resource] = field(default_factory=dict)
+    """By their name in the program."""
     private_link_regions: tuple[str, ...] = ()
 
 
 def recorded(resources: Iterable[Resource]) -> Recorded | None:
     """None if nothing has been created yet."""
     held = list(resources)
-    if not any(resource.get("custom") for resource in held if not is_provider(resource)):
+    if not any(str(each["type"]).startswith("aws:") for each in held):
         return None
-    outputs = next((r.get("outputs") or {} for r in held if r["type"] == STACK), {})
-    cluster = one(held, CLUSTER.type)
-    vpc = one(held, VPC.type)
-    own = next((r for r in held if r["type"] == OWN_NETWORK), None)
-    key = secrets_key(cluster)
+    outputs, cluster = first_values(held, STACK), first_values(held, CLUSTER.type)
+    key = first_values(held, KEY.type)  # an interrupted first deployment has no outputs
+    arn = (text_at(key, "arn") or "").split(":")
     return Recorded(
-        name=outputs.get("deployment"),
-        region=outputs.get("region"),
-        account=outputs.get("account"),
-        made_cidr=vpc.get("cidrBlock") if vpc else None,
-        own_vpc=(own.get("outputs") or {}).get("vpc_id") if own else None,
+        name=outputs.get("deployment") or text_at(key, "tags", DEPLOYMENT_TAG),
+        region=outputs.get("region") or text_at(arn, 3),
+        account=outputs.get("account") or text_at(arn, 4),
+        made_cidr=first_values(held, VPC.type).get("cidrBlock"),
+        own_vpc=first_values(held, OWN_NETWORK).get("vpc_id") if cluster else None,
         zones=tuple(zones(held)),
-        service_cidr=(cluster.get("kubernetesNetworkConfig") or {}).get("serviceIpv4Cidr"),
+        service_cidr=text_at(cluster, "kubernetesNetworkConfig", "serviceIpv4Cidr"),
         kubernetes=cluster.get("version"),
-        secrets_key=key,
-        secrets_key_made=any(inputs_of(r).get("arn") == key for r in held if r["type"] == KEY.type),
-        tde_key_made=any(str(r["urn"]).endswith(TDE_KEY) for r in held if r["type"] == KEY.type),
-        private_link_regions=tuple(one(held, ENDPOINT_SERVICE.type).get("supportedRegions") or ()),
+        made_roles=bool(cluster and of_type(held, ROLES)),
+        keys=keys_of(held),
+        replica_key=bucket_key(held, REPLICA_BUCKET),
+        buckets={name_of(bucket): bucket for bucket in of_type(held, BUCKET)},
+        private_link_regions=tuple(
+            first_values(held, ENDPOINT_SERVICE.type).get("supportedRegions") or ()
+        ),
     )
 
 
-def is_provider(resource: Resource) -> bool:
-    return str(resource["type"]).startswith("pulumi:providers:")
-
-
-def one(resources: Iterable[Resource], type_: str) -> Mapping[str, Any]:
-    return next((inputs_of(r) for r in resources if r["type"] == type_), {})
-
-
-def inputs_of(resource: Resource) -> Mapping[str, Any]:
-    """Inputs and outputs; outputs also have the values that the cloud chose."""
-    return {**(resource.get("inputs") or {}), **(resource.get("outputs") or {})}
-
-
 def zones(resources: Iterable[Resource]) -> Iterator[str]:
-    subnets = [
-        resource
-        for resource in resources
-        if resource["type"] == SUBNET.type
-        and str(resource["urn"]).rpartition("::")[2].startswith(PRIVATE)
-    ]
-    for subnet in sorted(subnets, key=lambda each: ip_network(inputs_of(each)["cidrBlock"])):
-        yield str(subnet["urn"]).rpartition("::")[2].removeprefix(PRIVATE)
+    subnets = [s for s in of_type(resources, SUBNET.type) if name_of(s).startswith(PRIVATE)]
+    if not all("cidrBlock" in values_of(subnet) for subnet in subnets):
+        return
+    for subnet in sorted(subnets, key=lambda each: ip_network(values_of(each)["cidrBlock"])):
+        yield name_of(subnet).removeprefix(PRIVATE)
 
 
-def secrets_key(cluster: Mapping[str, Any]) -> str | None:
-    provider = (cluster.get("encryptionConfig") or {}).get("provider") or {}
-    key = provider.get("keyArn")
-    return key if isinstance(key, str) else None
+def keys_of(held: Sequence[Resource]) -> Mapping[str, RecordedKey]:
+    named = first_values(held, ENCRYPTION).get("key_arns") or {}
+    cluster, volumes = first_values(held, CLUSTER.type), first_values(held, STORAGE_CLASS)
+    used = {
+        "secrets": text_at(cluster, "encryptionConfig", "provider", "keyArn"),
+        "buckets": bucket_key(held, DATA_BUCKET),
+        "volumes": text_at(volumes, "parameters", "kmsKeyId"),
+        "logs": text_at(first_values(held, LOG_GROUP), "kmsKeyId"),
+        TDE: named.get(TDE) if volumes else None,
+    }
+    return recorded_keys(of_type(held, KEY.type), named, used)
+
+
+def bucket_key(held: Iterable[Resource], bucket: str) -> str | None:
+    settings = [values_of(each) for each in of_type(held, BUCKET_KEY) if name_of(each) == bucket]
+    return text_at(settings, 0, "rules", 0, "applyServerSideEncryptionByDefault", "kmsMasterKeyId")

@@ -15,6 +15,7 @@ from infra.config.platform import LoadBalancers
 from infra.config.stack import StackConfig
 from infra.log_store import all_warehouses
 from infra.preflight.finding import ok, problem, unknown
+from infra.preflight.volumes import volumes_gib
 
 AREA = "quotas"
 SPARE_CPUS = 100
@@ -128,16 +129,9 @@ def nat_gateways(config: StackConfig) -> int:
 
 
 def disk_tib(config: StackConfig) -> int:
-    """Volumes of nodes, replicas, Keeper members and Prometheus."""
+    """Volumes of nodes and pods."""
     nodes = sum(pool.wanted_nodes * pool.volume_gib for pool in config.cluster.node_pools)
-    services = sum(
-        warehouse.keeper.replicas * warehouse.keeper.volume_gib
-        + sum(service.replicas for service in warehouse.services) * warehouse.volume_gib
-        for warehouse in all_warehouses(config)
-    )
-    monitoring = config.monitoring
-    metrics = monitoring.replicas * monitoring.volume_gib if monitoring.enabled else 0
-    return math.ceil((nodes + services + metrics) / GIB_PER_TIB)
+    return math.ceil((nodes + volumes_gib(config)) / GIB_PER_TIB)
 
 
 def disk_tib_used(client: ClientOf) -> int:

@@ -4,6 +4,7 @@ from typing import Annotated
 
 from pydantic import AfterValidator, Field
 
+from infra.config import deletions
 from infra.config.gcp.access import AccessConfig
 from infra.config.gcp.cluster import ClusterConfig
 from infra.config.gcp.encryption import EncryptionConfig
@@ -96,6 +97,7 @@ class GcpStackConfig(Section):
         description="Warehouses to create with the deployment. Change them later with `byoc`,"
         " not here",
     )
+    allow_deletion: tuple[deletions.Deletion, ...] = Field((), description=deletions.DESCRIPTION)
 
     @property
     def is_onboarding(self) -> bool:

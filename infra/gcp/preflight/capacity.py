@@ -1,20 +1,17 @@
 """Whether region, network and keys have room for a deployment."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from control.operations.deployments.account_check import CheckResult
-from infra.config.gcp.machine_types import MACHINE_TYPE, DiskType
 from infra.config.gcp.network import zones_of
-from infra.config.gcp.node_pools import NodePoolConfig, disk_type
 from infra.config.gcp.stack import GcpStackConfig
 from infra.gcp.google import Google
 from infra.gcp.scope import scope
-from infra.preflight.finding import ok, problem, unknown
+from infra.preflight.finding import ok, problem
+from permissions.names import DEPLOYMENT_TAG
 
-CPU_QUOTAS = {"c3": "C3_CPUS", "e2": "CPUS", "n2": "N2_CPUS", "n2d": "N2D_CPUS",
-              "t2a": "T2A_CPUS", "t2d": "T2D_CPUS"}  # fmt: skip
-"""Families with a quota of their own in a region's list. Newer ones share another list."""
-DISK_QUOTAS = {DiskType.HYPERDISK: "HDB_TOTAL_GB", DiskType.PERSISTENT_DISK: "SSD_TOTAL_GB"}
+DESTROYED = ("DESTROY_SCHEDULED", "DESTROYED")
 
 
 def check_machine_types(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
@@ -31,37 +28,6 @@ def check_machine_types(config: GcpStackConfig, google: Google) -> Iterator[Chec
             yield problem("machine types", pool.name, found, "choose other zones or another type")
         else:
             yield ok("machine types", pool.name, f"{pool.machine_type} in all zones")
-
-
-def check_quotas(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
-    region = google.get("compute", f"projects/{config.project}/regions/{config.region}")
-    free = {q["metric"]: q["limit"] - q.get("usage", 0) for q in region.get("quotas", ())}
-    pools = config.cluster.node_pools
-    for metric, needed in needs(pools).items():
-        if metric not in free:
-            remedy = f"see the quota for {config.region} in the console, under Quotas"
-            yield unknown("quotas", metric, f"needs {needed}; the region does not list it", remedy)
-        elif free[metric] < needed:
-            found = f"{free[metric]:g} left in {config.region}, but the node pools need {needed}"
-            yield problem("quotas", metric, found, "request more, or use fewer nodes")
-        else:
-            yield ok("quotas", metric, f"{free[metric]:g} left, {needed} needed")
-
-
-def needs(pools: tuple[NodePoolConfig, ...]) -> dict[str, int]:
-    """By quota, for the smallest size of the pools, which the deployment starts with."""
-    needed: dict[str, int] = {}
-    disks = disk_type(pools)
-    for pool in pools:
-        match = MACHINE_TYPE.fullmatch(pool.machine_type)
-        assert match is not None
-        family = match["family"]
-        metric = CPU_QUOTAS.get(family, f"{family.upper()} CPUs")
-        needed[metric] = needed.get(metric, 0) + pool.min_nodes * pool.shape.cpus
-        if disks is not None:
-            space = DISK_QUOTAS[disks]
-            needed[space] = needed.get(space, 0) + pool.min_nodes * pool.volume_gib
-    return needed
 
 
 def check_own_network(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
@@ -92,16 +58,26 @@ def check_own_network(config: GcpStackConfig, google: Google) -> Iterator[CheckR
 
 
 def check_key_ring(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
-    """Google never deletes key rings, so one from an earlier deployment causes a conflict."""
-    if len(config.encryption.own_keys) == len(config.encryption.purposes):
+    """The provider never deletes key rings and keys, so those of a deleted deployment cause a
+    conflict. An interrupted deployment has a ring too, with usable keys or none yet."""
+    encryption, of = config.encryption, scope(config)
+    created = [purpose for purpose in encryption.purposes if purpose not in encryption.own_keys]
+    if not created:
         return
-    of = scope(config)
     place = f"projects/{config.project}/locations/{config.region}"
-    name = config.encryption.key_ring or of.prefix
+    name = encryption.key_ring or of.prefix
     if google.find("cloudkms", f"{place}/keyRings/{name}") is None:
         yield ok("encryption", "key ring", f"{name} is free")
-    elif google.find("container", f"{place}/clusters/{of.cluster_name}") is not None:
+        return
+    keys = (google.find("cloudkms", f"{place}/keyRings/{name}/cryptoKeys/{p}") for p in created)
+    has_cluster = google.find("container", f"{place}/clusters/{of.cluster_name}") is not None
+    if has_cluster or all(key is None or is_usable(key, config.name) for key in keys):
         yield ok("encryption", "key ring", f"{name} belongs to this deployment")
     else:
-        found = f"{name} exists from an earlier deployment"
+        found = f"{name} has keys of an earlier or another deployment"
         yield problem("encryption", "key ring", found, "set byoc:encryption.keyRing to a new name")
+
+
+def is_usable(key: Mapping[str, Any], deployment: str) -> bool:
+    is_ours = (key.get("labels") or {}).get(DEPLOYMENT_TAG) == deployment
+    return is_ours and (key.get("primary") or {}).get("state") not in DESTROYED

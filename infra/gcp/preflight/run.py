@@ -13,7 +13,7 @@ from control.operations.deployments.account_check import (
 from control.operations.deployments.program import Environment
 from infra.config.gcp.stack import GcpStackConfig
 from infra.gcp.google import Google, GoogleError, google_in
-from infra.gcp.preflight import capacity, customer_resources, project
+from infra.gcp.preflight import capacity, customer_resources, project, quotas
 from infra.preflight.finding import problem, unknown
 from infra.preflight.images import check_images
 
@@ -55,7 +55,7 @@ CHECKS = (
     Check(name="Machine types", action="container.clusters.create", group=Group.CLUSTER,
           look=capacity.check_machine_types),
     Check(name="Quotas", action="container.clusters.create", group=Group.CLUSTER,
-          look=capacity.check_quotas),
+          look=quotas.check_quotas),
     Check(name="Key ring", action="cloudkms.keyRings.create", group=Group.ENCRYPTION,
           look=capacity.check_key_ring, before_up=True),
 )  # fmt: skip

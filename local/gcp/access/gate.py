@@ -4,6 +4,7 @@ GET    /local/trace         every call since the start, or since the trace was l
 DELETE /local/trace
 PUT    /local/enforcement   {"principals": ["serviceAccount:*"], "refuse": true}
 GET    /local/enforcement
+PUT    /local/propagation   {"seconds": 120}
 """
 
 from __future__ import annotations
@@ -38,6 +39,8 @@ class Gate:
         self.principals: tuple[str, ...] = ()
         self.refuse = True
         """Else the calls of the principals are written down with what they lack, and go on."""
+        self.propagation_s = 0.0
+        """How long Google's services do not see a new policy of a key."""
 
     def check(self, call: Call) -> None:
         wanted = tuple(needs(call))

@@ -39,7 +39,7 @@ def put_policy(call: Call, name: str, given: Document) -> Document:
     if given.get("auditConfigs"):
         new["auditConfigs"] = given["auditConfigs"]
     new["etag"] = fingerprint({**new, "after": old["etag"]})
-    call.store.add(f"{name}:policy", "policies", new)
+    call.store.add(f"{name}:policy", "policies", new, ready_at=call.store.clock())
     return new
 
 

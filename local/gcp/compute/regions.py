@@ -75,6 +75,7 @@ def machine_type(call: Call) -> Document:
 
 HANDLERS: dict[str, Handler] = {
     "compute.machineTypes.get": machine_type,
+    "compute.projects.get": lambda call: {"kind": "compute#project", "name": call.project},
     "compute.regions.get": one,
     "compute.regions.list": lambda call: {"kind": "compute#regionList", "items": all_regions(call)},
     "compute.zones.get": one,

@@ -95,7 +95,9 @@ def require_usable(call: Call, key: str, service: str, location: str) -> None:
     if entry and place != location.lower():
         raise invalid(f"The key {key} is in {place}, and must be in {location.lower()}.")
     need = Need(permission="cloudkms.cryptoKeyVersions.useToEncrypt", resource=f"cloudkms/{name}")
-    if entry is None or not allowed(call.store, f"serviceAccount:{agent}", need):
+    policy = call.store.find(f"cloudkms/{name}:policy")
+    is_new = policy and call.store.clock() - policy.ready_at < call.cloud.gate.propagation_s
+    if entry is None or is_new or not allowed(call.store, f"serviceAccount:{agent}", need):
         raise ApiError(
             403 if service == "storage" else 400,
             f"Permission denied on Cloud KMS key {key}. Please ensure that the service account"

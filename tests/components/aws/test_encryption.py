@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from components.aws.key_policies import KEYS, KeyPurpose, key_policy
-from infra.aws.fixed.recorded import TDE_KEY
+from infra.fixed.keys import CREATED, TDE
 from permissions.aws.names import Scope
 from tests.components.aws.deployments import example, with_change
 
@@ -74,7 +74,8 @@ def test_the_customers_own_key_is_used_instead(purpose: KeyPurpose) -> None:
 def test_data_keys_of_servers_have_a_key_and_a_role_that_does_nothing_else() -> None:
     seen = with_change("encryption.tde", True)
     assert len(seen.all(KEY)) == len(PURPOSES) + 1
-    assert str(seen.one(KEY, "encryption-tde").urn).endswith(TDE_KEY)
+    assert all(key.protect for key in seen.all(KEY))
+    assert seen.one(KEY, f"{CREATED}{TDE}")
     role = seen.one("aws:iam/role:Role", "access-role-tde-delegate").inputs
     assert not [r for r in seen.all("aws:iam/rolePolicy:RolePolicy") if "tde-delegate" in r.name]
     (trust,) = json.loads(role["assumeRolePolicy"])["Statement"]

@@ -5,8 +5,9 @@ from typing import Any
 import pytest
 
 from infra.config import ConfigError, parse
+from infra.fixed.state import STACK
 from infra.gcp import support
-from infra.gcp.fixed import CLUSTER, STACK, SUBNETWORK
+from infra.gcp.fixed.recorded import CLUSTER, SUBNETWORK
 from tests.infra.config.documents import changed
 from tests.infra.config.gcp_documents import GOOD_GCP
 

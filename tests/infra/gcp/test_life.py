@@ -93,7 +93,7 @@ def test_each_phase_needs_no_more_than_its_account_may(
     project.configure(stack_config(changed("network.natAddresses", 2, grown(under("operate")))))
     project.up().check()
     project.configure(stack_config(under("deprovision")))
-    project.run("destroy", "--yes", "--skip-preview", "--run-program").check()
+    project.destroy("--run-program").check()
     assert refused(gcp) == set()
     callers = {call["caller"] for call in trace(gcp)}
     assert {f"serviceAccount:{account(phase.value)}" for phase in Phase} <= callers

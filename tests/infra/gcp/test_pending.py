@@ -66,6 +66,14 @@ def test_an_older_resource_belongs_to_another_stack() -> None:
     assert fate(asked, {CLUSTER: old}).fate is Fate.FOREIGN
 
 
+def test_the_key_ring_of_an_earlier_stack_is_used_again() -> None:
+    inputs = {"project": "p", "location": "europe-west4", "name": "r"}
+    since = datetime(2026, 12, 1, tzinfo=UTC)
+    ring = replace(CREATING, type="gcp:kms/keyRing:KeyRing", inputs=inputs, not_before=since)
+    old = {"projects/p/locations/europe-west4/keyRings/r": {"createTime": "2026-11-01T00:00:00Z"}}
+    assert fate(ring, old).fate is Fate.THERE
+
+
 def test_every_account_of_the_operator_may_look() -> None:
     """The lives of the examples find every resource by its inputs."""
     free = {r.permission for r in OPERATOR_ROWS if r.limit is Limit.NONE and set(Phase) <= r.phases}

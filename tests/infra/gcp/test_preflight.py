@@ -75,6 +75,14 @@ def test_a_right_project_has_no_problem() -> None:
     assert {s for s, f in found.items() if f[0] is Outcome.UNKNOWN} == {"N4 CPUs"}
 
 
+def limit(value: int, location: str, **dimensions: str) -> dict[str, Any]:
+    named = {"dimensions": dimensions} if dimensions else {}
+    return named | {"details": {"value": str(value)}, "applicableLocations": [location]}
+
+
+QUOTAS = f"{PROJECT}/locations/global/services/compute.googleapis.com/quotaInfos"
+KEY = f"{RING}/cryptoKeys/volumes"
+OURS = {"labels": {"clickhouse-byoc-deployment": "acme"}, "primary": {"state": "ENABLED"}}
 N2 = [{"name": "system", "purpose": "system", "machineType": "n2-standard-8"},
       {"name": "workload", "purpose": "workload", "machineType": "n2-standard-8"}]  # fmt: skip
 OTHER = {"clusters": [{"name": "other", "resourceLabels": {"clickhouse-byoc-deployment": "b"}}]}
@@ -94,13 +102,36 @@ CASES: dict[str, tuple[dict[str, Any], Document, str, str]] = {
         "workload", "not offered in europe-west4-b",
     ),
     "too few processors": (
-        {}, changed("cluster.nodePools", N2, GOOD_GCP), "N2_CPUS", "the node pools need 48",
+        {}, changed("cluster.nodePools", N2, GOOD_GCP), "N2_CPUS", "the deployment needs 48",
     ),
     "another range": (
         {SUBNETWORK: RIGHT[SUBNETWORK] | {"ipCidrRange": "10.9.0.0/22"}},
         changed("network.vpc", VPC, GOOD_GCP), "cidr", "the subnetwork has 10.9.0.0/22",
     ),
-    "a key ring of before": ({RING: {}}, GOOD_GCP, "key ring", "byoc:encryption.keyRing"),
+    "too few processors in the project": (
+        {PROJECT: RIGHT[PROJECT] | {"quotas": [{"metric": "CPUS_ALL_REGIONS", "limit": 32}]}},
+        GOOD_GCP, "CPUS_ALL_REGIONS", "32 left in the project, but the deployment needs 36",
+    ),
+    "room for boot disks, but not for volumes": (
+        {REGION: {"quotas": [{"metric": "HDB_TOTAL_GB", "limit": 1000}]}}, GOOD_GCP,
+        "HDB_TOTAL_GB", "needs 1095",
+    ),
+    "too few disks, by Cloud Quotas": (
+        {REGION: {}, f"{QUOTAS}/HDB-TOTAL-GB-per-project-region": {"dimensionsInfos": [
+            limit(4096, "us-east1", region="us-east1"), limit(500, "europe-west4")]}},
+        GOOD_GCP, "HDB_TOTAL_GB", "500 allowed in europe-west4",
+    ),
+    "too few processors of a newer family": (
+        {f"{QUOTAS}/CPUS-PER-VM-FAMILY-per-project-region": {"dimensionsInfos": [
+            limit(99, "europe-west4", region="europe-west4", vm_family="C4"),
+            limit(24, "europe-west4", region="europe-west4", vm_family="N4")]}},
+        GOOD_GCP, "N4 CPUs", "24 allowed in europe-west4",
+    ),
+    "the keys of a deleted deployment": (
+        {RING: {}, KEY: OURS | {"primary": {"state": "DESTROY_SCHEDULED"}}}, GOOD_GCP,
+        "key ring", "byoc:encryption.keyRing",
+    ),
+    "somebody else's key": ({RING: {}, KEY: {}}, GOOD_GCP, "key ring", "byoc:encryption.keyRing"),
 }  # fmt: skip
 
 
@@ -210,8 +241,9 @@ def test_a_missing_permission_is_named() -> None:
     assert "missing: compute.routers.create." in text
 
 
-def test_the_key_ring_of_a_running_deployment_is_its_own() -> None:
-    outcome, _ = looked_at({**RIGHT, RING: {}, CLUSTER: {}})["key ring"]
+@pytest.mark.parametrize("more", [{}, {KEY: OURS}, {KEY: {}, CLUSTER: {}}])
+def test_the_key_ring_of_an_interrupted_or_running_deployment_is_its_own(more: Document) -> None:
+    outcome, _ = looked_at({**RIGHT, RING: {}, **more})["key ring"]
     assert outcome is Outcome.OK
 
 

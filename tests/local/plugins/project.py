@@ -15,6 +15,7 @@ from typing import Any
 
 import yaml
 
+from control.operations.deployments.protection import protected_keys
 from local.environment import turn_off_debug_log
 from tests.local.plugins.fake_vault import SECRETS_PROVIDER, fake_vault_url
 from tests.local.plugins.warm_python.environment import warm_environment
@@ -116,14 +117,23 @@ class Project:
     def refresh(self, *args: str) -> Outcome:
         return self.run("refresh", "--yes", "--skip-preview", "--diff", *args)
 
-    def destroy(self) -> Outcome:
-        return self.run("destroy", "--yes", "--skip-preview")
+    def destroy(self, *args: str, **env: str) -> Outcome:
+        self.unprotect_keys()
+        return self.run("destroy", "--yes", "--skip-preview", *args, **env)
+
+    def unprotect_keys(self) -> None:
+        """As `byoc destroy` does."""
+        if keys := protected_keys(self.recorded()):
+            self.run("state", "unprotect", "--yes", *keys).check()
 
     def resources(self) -> dict[str, Any]:
         """The state's resources by their logical names."""
-        state = json.loads(self.state_file.read_text())
-        found = state["checkpoint"]["latest"].get("resources", [])
-        return {resource["urn"].rpartition("::")[2]: resource for resource in found}
+        return {resource["urn"].rpartition("::")[2]: resource for resource in self.recorded()}
+
+    def recorded(self) -> list[dict[str, Any]]:
+        """All resources of the state. Those of different types can have the same name."""
+        latest = json.loads(self.state_file.read_text())["checkpoint"].get("latest") or {}
+        return list(latest.get("resources") or ())
 
     def environment(self) -> dict[str, str]:
         keep = {name: os.environ[name] for name in ("PATH", "HOME", "LANG") if name in os.environ}

@@ -1,10 +1,8 @@
 """What is fixed once a deployment is made, told from the state that its own program leaves."""
 
-import copy
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
 import pytest
 import yaml
@@ -13,8 +11,8 @@ from infra.aws.fixed.fields import changed as problems_of
 from infra.aws.fixed.recorded import Recorded, recorded
 from infra.config import parse
 from infra.fixed.guard import problems
+from infra.fixed.keys import RecordedKey
 from tests.components.aws.deployments import deployed
-from tests.engine import Run
 from tests.infra.config.documents import GOOD, OWN_VPC, Document, changed, without
 
 ZONES = ("us-east-1a", "us-east-1b", "us-east-1c")
@@ -27,12 +25,11 @@ MADE = Recorded(
     zones=ZONES,
     service_cidr="172.20.0.0/16",
     kubernetes="1.34",
-    secrets_key=KEY.format(1),
-    secrets_key_made=True,
+    keys={"secrets": RecordedKey()},
 )
 OWN = replace(MADE, made_cidr=None, zones=(), own_vpc="vpc-0123456789abcdef0")
-ENCRYPTED = replace(MADE, tde_key_made=True)
-CMEK = replace(MADE, secrets_key_made=False)
+ENCRYPTED = replace(MADE, keys={"tde": RecordedKey()})
+CMEK = replace(MADE, keys={"secrets": RecordedKey(own=(KEY.format(1),))})
 OFFERED = replace(MADE, private_link_regions=("eu-west-1", "us-east-1"))
 
 
@@ -112,25 +109,6 @@ def test_what_cannot_be_changed(was: Recorded, document: Document, fields: list[
         assert problem.right
 
 
-def state_of(run: Run) -> list[dict[str, Any]]:
-    """The run as the engine records it."""
-    stack = {"type": "pulumi:pulumi:Stack", "urn": "urn:pulumi:t::p::pulumi:pulumi:Stack::p-t",
-             "outputs": run.outputs}  # fmt: skip
-    return [
-        stack,
-        *(
-            {
-                "type": r.type,
-                "urn": r.urn,
-                "custom": r.custom,
-                "inputs": copy.deepcopy(r.inputs),
-                "outputs": run.component_outputs.get(r.name, {}) if not r.custom else r.inputs,
-            }
-            for r in run.resources
-        ),
-    ]
-
-
 STATES: Mapping[str, tuple[Document, Callable[[Recorded], bool]]] = {
     "a made network": (
         GOOD, lambda was: (was.made_cidr, was.zones, was.own_vpc) == ("10.20.0.0/16", ZONES, None),
@@ -145,13 +123,12 @@ def test_the_state_of_our_own_program_is_read_and_fits_its_configuration(
     document: Document, right: Callable[[Recorded], bool]
 ) -> None:
     config = parse(document)
-    was = recorded(state_of(deployed(config)))
+    was = recorded(deployed(config).state)
     assert was is not None
     assert right(was)
     assert (was.name, was.region, was.account) == ("acme", "us-east-1", "111111111111")
     assert (was.service_cidr, was.kubernetes) == ("172.20.0.0/16", config.cluster.version.value)
-    identity = replace(was, secrets_key=None)
-    assert list(problems_of(identity, config)) == []
+    assert list(problems_of(was, config)) == []
 
 
 UPGRADED_BY_AWS = {"1.35": '"1.35"', "1.37": "Remove cluster.version"}

@@ -1,0 +1,24 @@
+"""Confirms that a change of the stack file may delete data."""
+
+from typing import Annotated
+
+from pydantic import AfterValidator
+
+from infra.config.section import AnyCase, matching
+
+DESCRIPTION = (
+    "Buckets, volumes, warehouses and services that a change of this file may delete with their"
+    " data. `byoc preview` prints the entries that a change needs"
+)
+
+Deletion = Annotated[
+    str,
+    AnyCase,
+    AfterValidator(
+        matching(
+            r"(bucket|volumes|warehouse|service)/[a-z0-9][a-z0-9.-]*",
+            "does not name something that can be deleted",
+            "Use an entry that `byoc preview` prints, such as warehouse/main",
+        )
+    ),
+]

@@ -1,0 +1,83 @@
+"""Buckets, volumes, warehouses and services that a stack file no longer has. They are deleted only
+if `byoc:allowDeletion` names them."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from itertools import groupby
+
+from control.contract.names import API_VERSION, LOG_STORE
+from infra.config.clouds import AnyConfig
+from infra.config.problem import Problem
+from infra.fixed.refusal import problem
+from infra.fixed.state import Resource, name_of, of_type, text_at, values_of
+from infra.log_store import all_warehouses
+
+STATEFUL_SET = "kubernetes:apps/v1:StatefulSet"
+WAREHOUSE, SERVICE = (f"kubernetes:{API_VERSION}:{kind}" for kind in ("Warehouse", "Service"))
+VOLUMES = {
+    "monitoring-prometheus": "monitoring",
+    "monitoring-alertmanager": "monitoring",
+    "monitoring-thanos-store": "long-term-metrics",
+    "monitoring-thanos-compactor": "long-term-metrics",
+}
+"""StatefulSets whose volumes are deleted with them, and their name in `byoc:allowDeletion`."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Holder:
+    """Something in the state that holds data."""
+
+    entry: str
+    """Its name in `byoc:allowDeletion`."""
+    field: str
+    """The setting that removes it."""
+    is_kept: bool
+    is_guarded: bool = False
+
+
+def bucket_holder(bucket: Resource, name: str, field: str, *, is_kept: bool) -> Holder:
+    is_guarded = not values_of(bucket).get("forceDestroy")
+    return Holder(entry=f"bucket/{name}", field=field, is_kept=is_kept, is_guarded=is_guarded)
+
+
+def cluster_holders(resources: Sequence[Resource], config: AnyConfig) -> Iterator[Holder]:
+    monitoring = config.monitoring
+    field = "monitoring.longTerm" if monitoring.enabled else "monitoring.enabled"
+    for group in {VOLUMES.get(name_of(each)) for each in of_type(resources, STATEFUL_SET)} - {None}:
+        is_kept = monitoring.enabled and (group == "monitoring" or monitoring.long_term)
+        yield Holder(entry=f"volumes/{group}", field=field, is_kept=is_kept)
+    warehouses = {each.name: each for each in all_warehouses(config)}
+    for each in of_type(resources, WAREHOUSE):
+        name = name_of(each).removeprefix("warehouse-")
+        field = "monitoring.logs.enabled" if name == LOG_STORE else "warehouses"
+        yield Holder(entry=f"warehouse/{name}", field=field, is_kept=name in warehouses)
+    services = {service.name for each in warehouses.values() for service in each.services}
+    for each in of_type(resources, SERVICE):
+        name = name_of(each).removeprefix("service-")
+        field = "monitoring.logs.enabled" if name == LOG_STORE else "warehouses"
+        # The entry of a warehouse covers its services.
+        if text_at(values_of(each), "spec", "warehouse") in (None, *warehouses):
+            yield Holder(entry=f"service/{name}", field=field, is_kept=name in services)
+
+
+def unconfirmed(holders: Iterable[Holder], allowed: Sequence[str]) -> Iterator[Problem]:
+    """An entry for something that stays is refused too, because it would confirm a later
+    accident."""
+    ordered = sorted(holders, key=lambda holder: (holder.field, holder.entry))
+    for holder in ordered:
+        if holder.is_kept and holder.entry in allowed:
+            wrong = "names something that the stack file keeps"
+            yield problem("allowDeletion", holder.entry, wrong, "Remove this entry")
+        elif not holder.is_kept and holder.is_guarded:
+            yield problem(
+                holder.field,
+                "this change",
+                f"would delete {holder.entry}, which is guarded",
+                "Undo it. To delete the bucket, first apply byoc:storage.removal: disposable, then"
+                f" repeat the change and add {holder.entry} to byoc:allowDeletion",
+            )
+    lost = (h for h in ordered if not (h.is_kept or h.is_guarded or h.entry in allowed))
+    for field, group in groupby(lost, key=lambda holder: holder.field):
+        entries = ", ".join(holder.entry for holder in group)
+        right = f"Undo it, or confirm it with byoc:allowDeletion: [{entries}]"
+        yield problem(field, "this change", f"would delete {entries}", right)

@@ -1,0 +1,59 @@
+"""Data stays encrypted with the key that it was written with, so a key in use can be neither
+deleted nor exchanged for another."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+
+from infra.config.problem import Problem
+from infra.fixed.refusal import ANEW, problem
+from infra.fixed.state import Resource, name_of
+
+TDE = "tde"
+CREATED = "encryption-"
+ENCRYPTED = {
+    "secrets": "the cluster's Secrets",
+    "buckets": "the data and backups in the buckets",
+    "volumes": "the volumes",
+    "logs": "the logs",
+    TDE: "the data keys of warehouses",
+}
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecordedKey:
+    """A key that the deployment created, or one of the customer that is in use."""
+
+    own: tuple[str, ...] = ()
+    """Empty for a created key. Otherwise the key that the stack file named, followed by the one
+    that was found in the cloud, which differs after a change by hand."""
+
+
+def recorded_keys(
+    created: Iterable[Resource], named: Mapping[str, str], used: Mapping[str, str | None]
+) -> dict[str, RecordedKey]:
+    """By purpose. `named` are the keys of the last deployment, and `used` those of resources that
+    exist. A customer's key that nothing uses yet can still be corrected."""
+    own = {
+        purpose: RecordedKey(own=(named.get(purpose) or key, key))
+        for purpose, key in used.items()
+        if key is not None
+    }
+    return own | {name_of(key).removeprefix(CREATED): RecordedKey() for key in created}
+
+
+def key_changes(
+    was: Mapping[str, RecordedKey], own: Mapping[str, str], *, tde: bool, suffix: str
+) -> Iterator[Problem]:
+    """`own` are the customer's keys in the stack file, whose fields end with `suffix`."""
+    for purpose, key in was.items():
+        field, wanted, data = f"encryption.{purpose}{suffix}", own.get(purpose), ENCRYPTED[purpose]
+        if purpose == TDE and not tde:
+            loss = "take away the access to" if key.own else "delete"
+            wrong = f"would {loss} the key that encrypts {data}"
+            yield problem("encryption.tde", False, wrong, f"Set it to true, or {ANEW}")
+        elif not key.own and wanted is not None:
+            wrong = f"would delete the key that encrypts {data}"
+            yield problem(field, wanted, wrong, f"Remove it, or {ANEW}")
+        elif key.own and wanted not in key.own and purpose != TDE:  # data keys are re-encrypted
+            wrong = f"would abandon the key that encrypts {data}, {key.own[0]}"
+            yield problem(field, wanted or "no key", wrong, f"Use {key.own[0]}, or {ANEW}")

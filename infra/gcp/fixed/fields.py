@@ -1,0 +1,143 @@
+"""Changes to settings that cannot change after creation, found in the recorded state before
+anything is planned."""
+
+from collections.abc import Iterator
+
+from infra.config.gcp.machine_types import FAMILIES
+from infra.config.gcp.network import zones_of
+from infra.config.gcp.node_pools import disk_type
+from infra.config.gcp.stack import GcpStackConfig
+from infra.config.problem import Problem
+from infra.fixed.deletions import Holder, bucket_holder, unconfirmed
+from infra.fixed.keys import key_changes
+from infra.fixed.refusal import ANEW, problem
+from infra.fixed.state import name_of, values_of
+from infra.gcp import scope
+from infra.gcp.fixed.recorded import Recorded
+
+OF_WAREHOUSE = "warehouse-"
+
+
+def changed(was: Recorded, wanted: GcpStackConfig) -> Iterator[Problem]:
+    renamed = list(
+        differing(
+            ("name", was.name, wanted.name),
+            ("region", was.region, wanted.region),
+            ("project", was.project, wanted.project),
+        )
+    )
+    if renamed:  # the names of keys, zones and buckets follow from these
+        yield from renamed
+        return
+    yield from differing(
+        ("cluster.maxPodsPerNode", was.max_pods, wanted.cluster.max_pods_per_node),
+        ("access.podIdentity", was.identity, wanted.access.pod_identity),
+    )
+    yield from network(was, wanted)
+    yield from volumes(was, wanted)
+    yield from keys(was, wanted)
+    yield from access(was, wanted)
+    yield from backup_lock(was, wanted)
+    yield from unconfirmed(warehouse_buckets(was, wanted), wanted.allow_deletion)
+
+
+def differing(*fields: tuple[str, object, object]) -> Iterator[Problem]:
+    for field, held, now in fields:
+        if held is not None and held != now:
+            wrong = f"does not match the existing deployment, {held}"
+            yield problem(field, now, wrong, f"Use {held}, or {ANEW}")
+
+
+def network(was: Recorded, wanted: GcpStackConfig) -> Iterator[Problem]:
+    config, own = wanted.network, wanted.network.vpc
+    if was.made_network and own is not None:
+        wrong = "would replace the existing network and everything in it"
+        yield problem("network.vpc", own.name, wrong, f"Remove network.vpc, or {ANEW}")
+    elif was.own_network is None:
+        yield from differing(
+            ("network.cidr", was.nodes, str(config.cidr)),
+            ("network.podsCidr", was.pods, str(config.pods_cidr)),
+            ("network.servicesCidr", was.services, str(config.services_cidr)),
+        )
+    elif own is None:
+        name = was.own_network.name
+        wrong = f"is not the network of the existing cluster, {name}"
+        yield problem("network.vpc", "no network", wrong, f"Use {name}, or {ANEW}")
+    else:
+        held = was.own_network
+        yield from differing(
+            ("network.vpc.hostProject", held.host_project, own.host_project or wanted.project),
+            ("network.vpc.name", held.name, own.name),
+            ("network.vpc.subnetwork", held.subnetwork, own.subnetwork),
+            ("network.vpc.podsRange", held.pods_range, own.pods_range),
+            ("network.vpc.servicesRange", held.services_range, own.services_range),
+        )
+
+
+def volumes(was: Recorded, wanted: GcpStackConfig) -> Iterator[Problem]:
+    """A volume keeps its zone and its type of disk, and nodes must fit both."""
+    zones, pools = zones_of(wanted), wanted.cluster.node_pools
+    if removed := [zone for zone in was.zones if zone not in zones]:
+        yield problem(
+            "network.zones",
+            ", ".join(zones),
+            f"no longer includes {', '.join(removed)}, which has nodes and volumes",
+            "Add it again. To stop using a zone, remove it from cluster.nodePools[].zones",
+        )
+    if was.disk_type not in (None, disk_type(pools)):
+        fitting = [name for name, family in FAMILIES.items() if family.disks == (was.disk_type,)]
+        yield problem(
+            "cluster.nodePools[].machineType",
+            ", ".join(pool.machine_type for pool in pools),
+            f"would use {disk_type(pools)} disks, but the existing volumes are {was.disk_type}",
+            f"Stay with the families {', '.join(fitting)}, or {ANEW}",
+        )
+
+
+def keys(was: Recorded, wanted: GcpStackConfig) -> Iterator[Problem]:
+    """The provider replaces a key by destroying all its versions first."""
+    config = wanted.encryption
+    yield from key_changes(was.keys, config.own_keys, tde=config.tde, suffix="Key")
+    for field, held, now in (
+        ("keyRing", was.key_ring, config.key_ring or scope.scope(wanted).prefix),
+        ("deletionWindowDays", was.deletion_window_days, config.deletion_window_days),
+    ):
+        if held is not None and held != now:
+            wrong = f"would destroy the existing keys, which were created with {held}"
+            yield problem(f"encryption.{field}", now, wrong, f"Use {held}, or {ANEW}")
+
+
+def access(was: Recorded, wanted: GcpStackConfig) -> Iterator[Problem]:
+    if was.made_key_grants and scope.owner_admits_to_keys(wanted):
+        yield problem(
+            "access.keyWrite",
+            False,
+            "together with access.serviceAccount would remove the grants on the keys, without"
+            " which no data can be read",
+            f"Set it to true, or {ANEW}",
+        )
+    if was.made_accounts and not scope.makes_accounts(wanted):
+        yield problem(
+            "access.deploymentAccounts",
+            wanted.access.deployment_accounts,
+            "would delete the service accounts of the cluster, with their access to keys and"
+            " buckets",
+            f"Use deployment, or {ANEW}",
+        )
+
+
+def backup_lock(was: Recorded, wanted: GcpStackConfig) -> Iterator[Problem]:
+    """The provider replaces a bucket to remove its lock."""
+    held, now = was.backup_lock_days, wanted.storage.backup_lock_days
+    if held is not None and (now or 0) < held:
+        wrong = f"would weaken the lock of the backup bucket, {held} days, which is permanent"
+        yield problem("storage.backupLockDays", now or "no lock", wrong, f"Use {held} or more")
+
+
+def warehouse_buckets(was: Recorded, wanted: GcpStackConfig) -> Iterator[Holder]:
+    for bucket in was.buckets:
+        if name_of(bucket).startswith(OF_WAREHOUSE):
+            warehouse = name_of(bucket).removeprefix(OF_WAREHOUSE).rpartition("-")[0]
+            name = values_of(bucket).get("name") or name_of(bucket)
+            is_kept = warehouse in wanted.storage.warehouse_buckets
+            yield bucket_holder(bucket, name, "storage.warehouseBuckets", is_kept=is_kept)

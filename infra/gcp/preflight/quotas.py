@@ -1,0 +1,98 @@
+"""Whether the quotas of project and region have room for the smallest size of a deployment."""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from control.operations.deployments.account_check import CheckResult
+from infra.config.gcp.machine_types import MACHINE_TYPE, DiskType
+from infra.config.gcp.node_pools import disk_type
+from infra.config.gcp.stack import GcpStackConfig
+from infra.gcp.emulated import is_emulated
+from infra.gcp.google import Google, GoogleError
+from infra.preflight.finding import ok, problem, unknown
+from infra.preflight.volumes import volumes_gib
+
+ALL_CPUS = "CPUS_ALL_REGIONS"
+"""A quota of the project. Not every project has it."""
+CPU_QUOTAS = {"c3": "C3_CPUS", "e2": "CPUS", "n2": "N2_CPUS", "n2d": "N2D_CPUS",
+              "t2a": "T2A_CPUS", "t2d": "T2D_CPUS"}  # fmt: skip
+"""Families with a quota of their own in a region's list. Newer ones share FAMILY_CPUS."""
+DISK_QUOTAS = {DiskType.HYPERDISK: "HDB_TOTAL_GB", DiskType.PERSISTENT_DISK: "SSD_TOTAL_GB"}
+FAMILY_CPUS, HYPERDISKS = "CPUS-PER-VM-FAMILY-per-project-region", "HDB-TOTAL-GB-per-project-region"
+"""IDs in the Cloud Quotas API, which tells limits but not their use."""
+REMEDY = "request more in the console, under Quotas, or use fewer nodes and smaller volumes"
+UNLIMITED = -1
+
+
+def check_quotas(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
+    project = f"projects/{config.project}"
+    in_region = left(google.get("compute", f"{project}/regions/{config.region}"))
+    for metric, needed in needs(config).items():
+        if metric in in_region:
+            yield compared(metric, needed, in_region[metric], f"left in {config.region}")
+        else:
+            yield check_limit(metric, needed, config, google)
+    in_project = left(google.get("compute", project))
+    if ALL_CPUS in in_project:
+        cpus = sum(pool.min_nodes * pool.shape.cpus for pool in config.cluster.node_pools)
+        yield compared(ALL_CPUS, cpus, in_project[ALL_CPUS], "left in the project")
+
+
+def left(place: Mapping[str, Any]) -> dict[str, float]:
+    return {q["metric"]: q["limit"] - q.get("usage", 0) for q in place.get("quotas", ())}
+
+
+def needs(config: GcpStackConfig) -> Counter[str]:
+    """By regional quota. Boot disks and volumes have the same type."""
+    pools, needed = config.cluster.node_pools, Counter[str]()
+    for pool in pools:
+        match = MACHINE_TYPE.fullmatch(pool.machine_type)
+        assert match is not None
+        family = match["family"]
+        needed[CPU_QUOTAS.get(family, f"{family.upper()} CPUs")] += pool.min_nodes * pool.shape.cpus
+    disks = disk_type(pools)
+    assert disks is not None  # checked with the configuration
+    boot_gib = sum(pool.min_nodes * pool.volume_gib for pool in pools)
+    needed[DISK_QUOTAS[disks]] = boot_gib + volumes_gib(config)
+    return needed
+
+
+def compared(metric: str, needed: int, room: float, where: str) -> CheckResult:
+    if room < needed:
+        found = f"{room:g} {where}, but the deployment needs {needed}"
+        return problem("quotas", metric, found, REMEDY)
+    return ok("quotas", metric, f"{room:g} {where}, {needed} needed")
+
+
+def check_limit(metric: str, needed: int, config: GcpStackConfig, google: Google) -> CheckResult:
+    """For quotas that a region does not list. That API is optional."""
+    remedy = f"see the quota for {config.region} in the console, under Quotas"
+    try:
+        limit = None if is_emulated(google.environment) else find_limit(metric, config, google)
+    except GoogleError as error:
+        enable = f"`gcloud services enable cloudquotas.googleapis.com --project={config.project}`"
+        remedy += f", or run {enable} and check again with roles/cloudquotas.viewer"
+        return unknown("quotas", metric, f"needs {needed}; Cloud Quotas answered {error}", remedy)
+    if limit is None:
+        return unknown("quotas", metric, f"needs {needed}; the region does not list it", remedy)
+    if limit == UNLIMITED:
+        return ok("quotas", metric, f"unlimited, {needed} needed")
+    return compared(metric, needed, limit, f"allowed in {config.region} for the whole project")
+
+
+def find_limit(metric: str, config: GcpStackConfig, google: Google) -> int | None:
+    """Google lists the most specific dimensions first, and leaves out a limit of 0."""
+    family, is_family, _ = metric.partition(" CPUs")
+    if not is_family and metric != DISK_QUOTAS[DiskType.HYPERDISK]:
+        return None
+    service = f"projects/{config.project}/locations/global/services/compute.googleapis.com"
+    info = google.get(
+        "cloudquotas", f"{service}/quotaInfos/{FAMILY_CPUS if is_family else HYPERDISKS}"
+    )
+    wanted = {"region": config.region, "vm_family": family}
+    for each in info.get("dimensionsInfos", ()):
+        is_here = config.region in each.get("applicableLocations", (config.region,))
+        if is_here and each.get("dimensions", {}).items() <= wanted.items():
+            return int(each.get("details", {}).get("value", 0))
+    return None

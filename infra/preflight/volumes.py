@@ -1,0 +1,21 @@
+"""The volumes that the pods of a new deployment claim, on any cloud."""
+
+from infra.config.clouds import AnyConfig
+from infra.log_store import all_warehouses
+
+ALERTMANAGER_GIB, STORE_GATEWAY_GIB = 5, 10
+"""As in the components, whose import would load the SDK for Kubernetes."""
+
+
+def volumes_gib(config: AnyConfig) -> int:
+    warehouses = sum(
+        warehouse.keeper.replicas * warehouse.keeper.volume_gib
+        + sum(service.replicas for service in warehouse.services) * warehouse.volume_gib
+        for warehouse in all_warehouses(config)
+    )
+    monitoring = config.monitoring
+    if not monitoring.enabled:
+        return warehouses
+    recent = monitoring.replicas * monitoring.volume_gib + ALERTMANAGER_GIB
+    compactor = monitoring.compactor_volume_gib or 2 * monitoring.volume_gib
+    return warehouses + recent + (STORE_GATEWAY_GIB + compactor if monitoring.long_term else 0)

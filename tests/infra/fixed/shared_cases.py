@@ -1,0 +1,90 @@
+"""Sections and other values of the keys that all clouds have."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from infra.config.section import Secret
+from tests.infra.config.documents import GOOD, Document
+from tests.infra.fixed.changes import Edits
+
+SECOND = {
+    "name": "second",
+    "maintenanceWindow": {"weekday": "Sun", "startHourUtc": 0},
+    "services": [{"name": "etl", "role": "primary", "tls": {"secret": "etl-tls"}}],
+}
+INSIDE: Document = {
+    "warehouses": [*GOOD["warehouses"], SECOND],
+    "monitoring": {
+        "logs": {"enabled": True},
+        "alertEmail": {"to": ["a@example.com"], "sender": "b@example.com",
+                       "server": "mail.example.com:587"},
+    },
+    "tailscale": {"enabled": True, "existingSecret": "tailnet"},
+}  # fmt: skip
+PIPELINES = {"system": "github", "repository": "acme/infra", "environment": "production",
+             "stateBucket": "acme-state"}  # fmt: skip
+TAINTS = [{"key": "dedicated", "value": "data", "effect": "preferNoSchedule"}]
+HOOK = Secret("https://alerts.example.com/hook")
+ROUTER = {"enabled": True}
+
+VALUES: Mapping[str, Sequence[Any]] = {
+    "name": ["other"],
+    "allowDeletion": [["warehouse/deleted-earlier"]],
+    "pipelines.repository": ["acme/other"],
+    "pipelines.environment": ["staging"],
+    "pipelines.branch": ["release"],
+    "pipelines.issuer": ["git.example.com"],
+    "pipelines.stateBucket": ["other-state"],
+    "peering[].name": ["other"],
+    "peering[].cidrs": [["192.168.8.0/24"]],
+    "cluster.nodePools[].name": ["other"],
+    "cluster.nodePools[].labels": [{"team": "data"}],
+    "cluster.nodePools[].taints[].key": ["other"],
+    "cluster.nodePools[].taints[].value": ["other"],
+    "cluster.nodePools[].purpose": [
+        Edits({"cluster.nodePools.0.purpose": "workload", "cluster.nodePools.1.purpose": "system"})
+    ],
+    "platform.images": [{"prometheus": "mirror.example.com/prometheus:v3"}],
+    "platform.releases": [{"26.10": "2026-10-28"}],
+    "endpoints.domain": ["other.example.com"],
+    "endpoints.certificateEmail": ["other@example.com"],
+    "endpoints.acmeServer": ["https://acme.example.com/directory"],
+    "endpoints.tlsSecret": ["other"],
+    "endpoints.publicSourceRanges": [["203.0.113.0/24"]],
+    "endpoints.private": [
+        Edits({"endpoints.private": False, "endpoints.publicSourceRanges": ["203.0.113.0/24"]})
+    ],
+    "endpoints.privateSourceRanges": [["10.200.0.0/16"]],
+    "storage.backupLockDays": [7],
+    "monitoring.fullResolutionDays": [60],
+    "monitoring.compactorVolumeGib": [200],
+    "monitoring.scrapeTokens": [Secret("a-token-that-is-long-enough-0123456789")],
+    "monitoring.alertWebhook": [HOOK],
+    "monitoring.operatorWebhook": [HOOK],
+    "monitoring.alertEmail.to": [["c@example.com"]],
+    "monitoring.alertEmail.sender": ["c@example.com"],
+    "monitoring.alertEmail.server": ["other.example.com:465"],
+    **dict.fromkeys(
+        ("monitoring.alertEmail.user", "monitoring.alertEmailPassword"),
+        (Edits({"monitoring.alertEmail.user": "u", "monitoring.alertEmailPassword": Secret("p")}),),
+    ),
+    "tailscale.enabled": [Edits({"tailscale": {"enabled": False}})],
+    "tailscale.authKey": [Edits({"tailscale": ROUTER | {"authKey": Secret("tskey-auth-test")}})],
+    "tailscale.authKeyFile": [Edits({"tailscale": ROUTER | {"authKeyFile": "Pulumi.yaml"}})],
+    "tailscale.existingSecret": ["other"],
+    "tailscale.tags": [["tag:other"]],
+    "tailscale.hostname": ["other"],
+    "tailscale.loginServer": ["https://headscale.example.com"],
+    "warehouses[].name": ["other"],
+    "warehouses[].version": ["26.10"],
+    "warehouses[].services[].name": ["other"],
+    "warehouses[].services[].role": [
+        Edits({"warehouses.0.services.0.role": "secondary",
+               "warehouses.0.services.1": {"name": "reports", "role": "primary"}})
+    ],
+    "warehouses[].services[].memoryGib": [12],
+    "warehouses[].services[].maxMemoryGib": [12],
+    "warehouses[].services[].allowedCidrs": [["10.0.0.0/8"]],
+    "warehouses[].services[].tls.secret": ["other"],
+    "warehouses[].services[].tls.hosts": [["etl.example.com"]],
+}  # fmt: skip
