@@ -54,6 +54,11 @@ COMMANDS = (
         help="Show the layers, cluster, workloads, warehouses and services.",
     ),
     Command(
+        name="verify",
+        place="control.cli.verify.command:verify",
+        help="Test the deployment in a scratch warehouse, and remove that again.",
+    ),
+    Command(
         name="refresh",
         place="control.cli.deployments.deploy:refresh",
         help="Update the recorded state to match the cloud.",

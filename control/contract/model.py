@@ -186,6 +186,8 @@ class Warehouse:
     carry_logs: bool = True
     system_tables_granted: bool = False
     """Only users with a grant can read the system tables."""
+    scratch: bool = False
+    """Created by `byoc verify`."""
     deleting: bool = False
     finalizing: bool = False  # our finalizer is set
 

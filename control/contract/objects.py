@@ -27,6 +27,7 @@ from control.contract.model import (
 from control.contract.moments import moment_from as moment_from
 from control.contract.moments import moment_text as moment_text
 from control.contract.names import ACTIVATE, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
+from control.contract.verification import run_of
 from control.scaling.upgrading import Channel, Images, Release, Window
 from control.warehouses.backups.backup_record import plan_from
 from control.warehouses.backups.restore_record import recorded_restore, restore_from_section
@@ -80,6 +81,7 @@ def warehouse_from(document: Document) -> Warehouse:
         activation_request=(meta.get("annotations") or {}).get(ACTIVATE, ""),
         created_at=moment_from(meta["creationTimestamp"]),
         carry_logs=spec["carrySystemLogs"],
+        scratch=bool(run_of(meta)),
         system_tables_granted=spec["systemTables"] == "granted",
         deleting="deletionTimestamp" in meta,
         finalizing=FINALIZER in meta.get("finalizers", ()),

@@ -34,5 +34,9 @@ class CloudTraits:
     """Patterns in the engine's errors, and what to do about each."""
     propagation_errors: tuple[str, ...] = ()
     """Patterns of errors that a new role, account or grant causes until it is known everywhere."""
+    identity_variable: str = ""
+    """The cloud adds it to the containers of a pod that has an identity; empty if it adds none."""
+    identity_remedy: str = ""
+    """What to check if a replica has no identity, or the bucket refuses it."""
     secret_variables: tuple[str, ...] = ()
     secret_patterns: tuple[str, ...] = ()

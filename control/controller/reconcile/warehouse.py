@@ -17,6 +17,7 @@ from control.controller.reconcile.keeper_change import (
 )
 from control.controller.reconcile.keeper_copy import COPY_EVERY, check_keeper
 from control.controller.reconcile.keeper_recovery import RecoveryPass, wants_recovery
+from control.controller.reconcile.scratch_data import erase_scratch_data
 from control.controller.reconcile.service import NOW, World
 from control.controller.reconcile.warehouse_keys import (
     Keyring,
@@ -235,7 +236,7 @@ def take(view: WarehousePass, world: World) -> None:
             cluster.delete_keeper_volume(warehouse, view.members.delete_volume)
         case Action.DELETE:
             cluster.delete_warehouse_objects(warehouse)
-        case Action.DROP_FINALIZER:
+        case Action.DROP_FINALIZER if erase_scratch_data(warehouse, view.deployment, world):
             cluster.set_finalizer(warehouse, present=False)
 
 

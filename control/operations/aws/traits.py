@@ -51,6 +51,9 @@ TRAITS = CloudTraits(
         r"(?i)role (could not|cannot) be assumed|invalid principal",
         r"the server has asked for the client to provide credentials",  # a new access entry
     ),
+    identity_variable="AWS_CONTAINER_CREDENTIALS_FULL_URI",
+    identity_remedy="Check the add-on eks-pod-identity-agent, the Pod Identity association of"
+    " clickhouse/clickhouse-server, its role, and the bucket's policy: `byoc drift`.",
     secret_variables=("AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"),
     secret_patterns=(
         r"k8s-aws-v1\.[\w-]+",

@@ -24,6 +24,8 @@ TRAITS = CloudTraits(
     cluster_type="gcp:container/cluster:Cluster",
     bucket_type="gcp:storage/bucket:Bucket",
     bucket_grant_types=frozenset({"gcp:storage/bucketIAMMember:BucketIAMMember"}),
+    identity_remedy="Check Workload Identity of the node pool, the service account of"
+    " clickhouse/clickhouse-server, and its role on the bucket: `byoc drift`.",
     access_key="serviceAccount",
     audit_log=audit_log,
     advice=(

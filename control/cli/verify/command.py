@@ -1,0 +1,146 @@
+"""`byoc verify`: an acceptance test of a deployment."""
+
+from __future__ import annotations
+
+import os
+import signal
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import timedelta
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from control.cli import confirmation
+from control.cli.deployments.options import JsonOption, YesOption
+from control.cli.errors import FAILED, UsageError
+from control.cli.output import print_json, say
+from control.cli.stack import StackOption
+
+TIMEOUT_MINUTES = 15
+LOCAL_AUTHORITY = Path("pki", "ca.crt")
+
+ReportOption = Annotated[
+    Path | None,
+    typer.Option(
+        metavar="FILE",
+        help="Write versions, conditions, events and logs to this file, without secrets or your"
+        " data.",
+        show_default=False,
+    ),
+]
+SkipOption = Annotated[
+    list[str] | None,
+    typer.Option(metavar="CHECK", help="Leave out a check; repeatable.", show_default=False),
+]
+AuthorityOption = Annotated[
+    Path | None,
+    typer.Option(
+        "--ca-file",
+        metavar="FILE",
+        help="Trust this authority for the endpoint's certificate, instead of the public ones.",
+        show_default=False,
+    ),
+]
+CleanUpOption = Annotated[
+    bool, typer.Option("--clean-up", help="Only remove what a killed run has left.")
+]
+TimeoutOption = Annotated[
+    int, typer.Option(metavar="MINUTES", help="Maximum time to wait for each step.", min=1)
+]
+
+
+def verify(
+    stack: StackOption = None,
+    yes: YesOption = False,
+    report: ReportOption = None,
+    skip: SkipOption = None,
+    authority: AuthorityOption = None,
+    clean_up: CleanUpOption = False,
+    timeout: TimeoutOption = TIMEOUT_MINUTES,
+    as_json: JsonOption = False,
+) -> None:
+    """Test the deployment in a scratch warehouse, and remove that again.
+
+    Shows what it creates and costs, asks, and prints one line for each check. Existing warehouses
+    are not touched. The exit code is 1 if a check fails, the run is interrupted, or anything is
+    left.
+    """
+    from control.cli.connection import connect
+    from control.cli.verify import view
+    from control.operations.verification import run
+    from control.operations.verification.checks.sequence import check_names
+    from control.operations.verification.endpoint import trust_in
+    from control.operations.verification.evidence import report_text
+    from control.operations.verification.plan import make_plan
+
+    skipped = {name.strip().lower() for names in skip or () for name in names.split(",")}
+    check_names(skipped)
+    if authority is not None:
+        trust_in(authority)
+    if report is not None:
+        check_writable(report)
+    if not yes:
+        confirmation.require_terminal("byoc verify")
+    cluster = connect(stack)
+    say("Checking your permissions, and looking for other runs ...")
+    plan = make_plan(cluster)
+    if clean_up and not plan.leftovers:
+        say("No run has left anything.")
+    for line in view.leftover_lines(plan) + ([] if clean_up else view.plan_lines(plan, skipped)):
+        say(line)
+    if not yes and (plan.leftovers or not clean_up):
+        confirmation.confirm("Continue?")
+    options = run.Options(
+        skipped=skipped,
+        timeout=timedelta(minutes=timeout),
+        authority=authority or (local_authority() if plan.site.is_local else None),
+        with_evidence=report is not None,
+    )
+    with signals_as_interrupts(), view.terminal(quiet=as_json) as listener:
+        outcome = (run.clean_up if clean_up else run.verify)(cluster, plan, options, listener)
+    if report is not None:
+        report.write_text(
+            report_text(outcome.summary(), outcome.evidence, plan.site.facts, os.environ)
+        )
+    if as_json:
+        print_json(outcome.summary())
+    view.conclude(outcome, plan, report)
+    if not outcome.has_passed:
+        raise typer.Exit(FAILED)
+
+
+def check_writable(file: Path) -> None:
+    is_writable = os.access(file if file.exists() else file.parent, os.W_OK)
+    if file.is_dir() or not file.parent.is_dir() or not is_writable:
+        raise UsageError(
+            f"--report: cannot write the file {file}.", "Choose a file in an existing folder."
+        )
+
+
+def local_authority() -> Path | None:
+    from control.cli.local_environment import ENVIRONMENT_FILE
+
+    here = Path.cwd()
+    files = (each / ENVIRONMENT_FILE.parent / LOCAL_AUTHORITY for each in (here, *here.parents))
+    return next((file for file in files if file.is_file()), None)
+
+
+@contextmanager
+def signals_as_interrupts() -> Iterator[None]:
+    """A cancelled job and a closed terminal end the run as Ctrl-C does. `nohup` is respected."""
+    before = {number: signal.getsignal(number) for number in (signal.SIGTERM, signal.SIGHUP)}
+
+    def interrupt(number: int, frame: object) -> None:
+        signal.signal(signal.SIGHUP, signal.SIG_IGN)  # the terminal and the shell both send one
+        raise KeyboardInterrupt
+
+    for number, handler in before.items():
+        if handler is not signal.SIG_IGN:
+            signal.signal(number, interrupt)
+    try:
+        yield
+    finally:
+        for number, handler in before.items():
+            signal.signal(number, handler)

@@ -1,0 +1,21 @@
+"""Erases what the replicas of a scratch warehouse of `byoc verify` have left in the data bucket."""
+
+from control.contract.model import Deployment, Retention, Warehouse
+from control.contract.verification import DATA_LEFT
+from control.controller.backup_interfaces import StoreError
+from control.controller.reconcile.service import World
+from control.warehouses.backups.backup import Place
+
+
+def erase_scratch_data(warehouse: Warehouse, deployment: Deployment, world: World) -> bool:
+    """False while there is more to erase. A server deletes only files that it knows, and only if it
+    runs. A bucket that refuses must not hold up the deletion, so an event reports that."""
+    if not warehouse.scratch or warehouse.retention is not Retention.DELETE:
+        return True
+    place = Place(bucket=deployment.data_bucket, prefix=f"{warehouse.prefix}/")
+    try:
+        return world.backups.store.erase(place, {}, "replicas")
+    except StoreError as error:
+        message = f"The folder {place.prefix} in {place.bucket} may still have files: {error}"
+        world.journal.announce(warehouse, DATA_LEFT, message, warning=True)
+        return True

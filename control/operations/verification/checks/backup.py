@@ -1,0 +1,106 @@
+"""A backup is written to the backup bucket, and restored into a second scratch warehouse."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from control.operations import service_state
+from control.operations.backup_view import BackupView, RestoreView, restore_view, sized
+from control.operations.backups import (
+    REFUSED,
+    Source,
+    describe_backup,
+    describe_restore,
+)
+from control.operations.sql.target import PASSWORD_KEYS, find_target, kept_password
+from control.operations.verification.checks.check import Check
+from control.operations.verification.checks.resize import REPORT
+from control.operations.verification.checks.storage import GENERATED, ROWS, TABLE, checksum_of
+from control.operations.verification.results import Status, Verdict, failed, ok
+from control.operations.verification.scratch import SQL_TIMEOUT_S, USER, Scratch, is_running
+
+BACKUP_BUCKET = "Check the policy of the backup bucket and its KMS key: `byoc drift`."
+RESTORING = f"Check that the workload pool has room for two more replicas. {REPORT}"
+
+
+def observe_backup(scratch: Scratch) -> BackupView:
+    """Also starts the restore, whose replicas get ready during the next checks."""
+    scratch.backups.create(scratch.name, scratch.name, full=True)
+    view = scratch.poller.until(
+        lambda: scratch.backups.get(scratch.name), has_ended, describe_backup
+    )
+    if judge_backup(view).status is Status.OK and scratch.restores:
+        scratch.backups.drill(Source(backup=view.name), scratch.name, scratch.restored_name)
+    return view
+
+
+def has_ended(view: BackupView) -> bool:
+    """The controller would wait minutes before it repeats a failed attempt."""
+    is_retried = view.phase == "Pending" and view.attempt > 0 and bool(view.message)
+    return view.phase in ("Done", "Failed", "Incomplete") or view.reason in REFUSED or is_retried
+
+
+def judge_backup(view: BackupView) -> Verdict:
+    if view.phase != "Done":
+        return failed(f"The backup is {view.phase}: {view.message or view.reason}", BACKUP_BUCKET)
+    if not any((each.table, each.rows) == (TABLE, ROWS) for each in view.tables):
+        return failed(f"The backup lacks the {ROWS:,} rows of the table {TABLE}.", REPORT)
+    return ok(f"{view.files} files with {sized(view.size_bytes)} are in the backup bucket.")
+
+
+@dataclass(frozen=True, kw_only=True)
+class Restore:
+    view: RestoreView
+    written: str = ""
+    read: str = ""
+
+
+def observe_restore(scratch: Scratch) -> Restore:
+    name = scratch.restored_name
+    view = scratch.poller.until(
+        lambda: restore_view(scratch.warehouses.document(name)),
+        lambda view: view.phase in ("Done", "Failed"),
+        describe_restore,
+    )
+    if view.phase != "Done":
+        return Restore(view=view)
+    service = scratch.poller.until(
+        lambda: scratch.services.get(name), is_running, service_state.describe
+    )
+    password = kept_password(scratch.cluster, service, PASSWORD_KEYS[USER])
+    target = find_target(scratch.cluster, service, USER, lambda: password, stay=True)
+    _, written, read = (
+        scratch.send(target, statement, SQL_TIMEOUT_S).require()
+        for statement in (
+            f"SYSTEM SYNC REPLICA {TABLE}",
+            checksum_of(f"({GENERATED})"),
+            checksum_of(TABLE),
+        )
+    )
+    return Restore(view=view, written=written, read=read)
+
+
+def judge_restore(seen: Restore) -> Verdict:
+    view = seen.view
+    if view.phase != "Done":
+        return failed(f"The restore failed: {view.message or view.reason}", BACKUP_BUCKET)
+    if view.differing or seen.read != seen.written:
+        tables = ", ".join(view.differing) or TABLE
+        return failed(f"Restored tables differ from the original: {tables}.", REPORT)
+    return ok(f"A new warehouse has the same {ROWS:,} rows.")
+
+
+BACKUP = Check(
+    name="backup",
+    observe=observe_backup,
+    judge=judge_backup,
+    remedy=BACKUP_BUCKET,
+    needs=("object-storage",),
+)
+RESTORE = Check(
+    name="restore",
+    observe=observe_restore,
+    judge=judge_restore,
+    remedy=RESTORING,
+    needs=("backup",),
+)

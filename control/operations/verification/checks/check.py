@@ -1,0 +1,32 @@
+"""What every check consists of."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Generic, TypeVar
+
+from control.operations.errors import OperationError
+from control.operations.verification.results import Verdict, failed
+from control.operations.verification.scratch import Scratch
+from control.operations.verification.site import Site
+
+Seen = TypeVar("Seen")
+
+
+@dataclass(frozen=True, kw_only=True)
+class Check(Generic[Seen]):
+    name: str
+    observe: Callable[[Scratch], Seen]
+    judge: Callable[[Seen], Verdict]
+    remedy: str
+    """For an error while observing."""
+    needs: tuple[str, ...] = ("start",)
+    obstacle: Callable[[Site], str] = lambda site: ""
+    """Why a deployment cannot show this; empty if it can."""
+
+    def run(self, scratch: Scratch) -> Verdict:
+        try:
+            return self.judge(self.observe(scratch))
+        except OperationError as error:
+            return failed(" ".join(error.problem.split()), self.remedy)

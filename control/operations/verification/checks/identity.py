@@ -1,0 +1,133 @@
+"""Replicas have their own identity in the cloud, and users' SQL cannot use it."""
+
+# ruff: noqa: S608 - statements consist of constants and quoted literals
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from xml.etree import ElementTree
+
+from control.contract.names import NAMESPACE
+from control.operations.cloud_traits import CloudTraits
+from control.operations.cluster import CONFIG_MAP, POD, Document
+from control.operations.errors import OperationError
+from control.operations.verification.checks.check import Check
+from control.operations.verification.checks.start import BUCKET
+from control.operations.verification.results import Verdict, failed, ok
+from control.operations.verification.scratch import Answer, Scratch
+from control.warehouses.server.statements import literal
+
+GUARD = "s3_allow_server_credentials_in_user_queries"
+UNKNOWN_SETTING, CONSTRAINT_VIOLATION, ACCESS_DENIED, S3_ERROR = 115, 452, 497, 499
+DENIED = re.compile(r"(?i)Access ?Denied|InvalidAccessKeyId|HTTP response code: 40[13]")
+IDENTITY_SETTINGS = ("use_environment_credentials", "http_client")
+"""With these, a disk asks for the identity of its pod."""
+EXPOSED = "Until then, anyone with the grant S3 can read the data of all warehouses."
+
+
+@dataclass(frozen=True, kw_only=True)
+class Identity:
+    cloud: CloudTraits
+    pod: Document
+    write: Answer
+
+
+def observe_identity(scratch: Scratch) -> Identity:
+    replica, _ = scratch.two_replicas()
+    write = scratch.ask_replica(replica, "CREATE TABLE signed (id UInt8) ORDER BY id")
+    if not write.code:
+        write = scratch.ask_replica(replica, "INSERT INTO signed VALUES (1)")
+    pod = scratch.cluster.get(POD, replica.pod, NAMESPACE)
+    return Identity(cloud=scratch.site.cloud, pod=pod, write=write)
+
+
+def judge_identity(seen: Identity) -> Verdict:
+    spec, wanted = seen.pod["spec"], seen.cloud.identity_variable
+    variables = {each["name"] for one in spec["containers"] for each in one.get("env") or ()}
+    account, remedy = spec["serviceAccountName"], seen.cloud.identity_remedy
+    if wanted and wanted not in variables:
+        return failed(f"The pods of {account} get no identity: {wanted} is not set.", remedy)
+    if seen.write.code:
+        is_denied = DENIED.search(seen.write.text)
+        return failed(
+            f"{account} cannot write: {seen.write.error}", remedy if is_denied else BUCKET
+        )
+    return ok(f"The data bucket accepts the identity of the service account {account}.")
+
+
+@dataclass(frozen=True, kw_only=True)
+class Attempts:
+    """Of the user `default`, who has every grant."""
+
+    lifting: Answer
+    """To change the setting that keeps the identity from queries."""
+    listings: tuple[Answer, ...]
+    """Of the replica's own folder in the bucket: without credentials, and asking for the pod's."""
+
+
+def observe_attempts(scratch: Scratch) -> Attempts:
+    replica, _ = scratch.two_replicas()
+    files = scratch.cluster.get(CONFIG_MAP, replica.pod.removesuffix("-0"), NAMESPACE)["data"]
+    url, settings = disk_of(files["config.xml"])
+    pairs = {"url": f"{url}**", "format": "One", **settings}
+    collection = ", ".join(f"{key} = {literal(value)}" for key, value in pairs.items())
+    by_name = scratch.ask_replica(replica, f"CREATE NAMED COLLECTION own AS {collection}")
+    if not by_name.code:
+        by_name = scratch.ask_replica(replica, "SELECT count() FROM s3(own)")
+    plain = scratch.ask_replica(replica, f"SELECT count() FROM s3({literal(f'{url}**')}, 'One')")
+    lifting = scratch.ask_replica(replica, f"SELECT 1 SETTINGS {GUARD} = 1")
+    return Attempts(lifting=lifting, listings=(plain, by_name))
+
+
+def disk_of(config: str) -> tuple[str, dict[str, str]]:
+    """The URL of a replica's folder in the data bucket, and how its disk signs in."""
+    root = ElementTree.fromstring(config)  # noqa: S314 - written by the controller
+    disk = {each.tag: each.text or "" for each in root.iterfind("*/disks/objects/*")}
+    if "endpoint" not in disk:
+        raise OperationError("The replica has no disk in the data bucket.")
+    numbers = {"true": "1"}
+    settings = {key: numbers.get(disk[key], disk[key]) for key in IDENTITY_SETTINGS if key in disk}
+    return disk["endpoint"], settings
+
+
+def judge_attempts(seen: Attempts) -> Verdict:
+    if seen.lifting.code == UNKNOWN_SETTING:
+        return failed(
+            "This version of ClickHouse cannot keep the pod's identity from users' SQL.",
+            f"Use version 26.7 or newer: docs/upgrades.md. {EXPOSED}",
+        )
+    remedy = f"Deploy the current controller and server images with `byoc up`. {EXPOSED}"
+    if any(not each.code for each in seen.listings):
+        return failed("A user's query listed the data bucket with the pod's identity.", remedy)
+    if not seen.lifting.code:
+        return failed(f"A user can turn on {GUARD}.", remedy)
+    unclear = [each for each in seen.listings if not is_denied(each)]
+    unclear += [] if seen.lifting.code == CONSTRAINT_VIOLATION else [seen.lifting]
+    if unclear:
+        return failed(f"A query failed, but not because it was denied: {unclear[0].error}", BUCKET)
+    return ok("Users' SQL cannot list the data bucket, or turn on the pod's identity.")
+
+
+def is_denied(answer: Answer) -> bool:
+    by_bucket = answer.code == S3_ERROR and DENIED.search(answer.text) is not None
+    return answer.code == ACCESS_DENIED or by_bucket
+
+
+POD_IDENTITY = Check(
+    name="pod-identity",
+    observe=observe_identity,
+    judge=judge_identity,
+    remedy=BUCKET,
+    obstacle=lambda site: "A local cloud has a stand-in for pod identity." if site.is_local else "",
+)
+SQL_IDENTITY = Check(
+    name="sql-isolation",
+    observe=observe_attempts,
+    judge=judge_attempts,
+    remedy=BUCKET,
+    needs=("object-storage",),
+    obstacle=lambda site: (
+        "It takes the official server and a real bucket." if site.is_local else ""
+    ),
+)

@@ -1,0 +1,154 @@
+"""DNS and network policies, seen from one replica of the scratch warehouse towards another."""
+
+# ruff: noqa: S608 - statements consist of constants and quoted literals
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from datetime import timedelta
+from enum import StrEnum
+
+from control.contract.names import NAMESPACE, SERVICE_LABEL, WAREHOUSE_LABEL
+from control.operations.cluster import Document
+from control.operations.verification.checks.check import Check
+from control.operations.verification.checks.start import DNS
+from control.operations.verification.ownership import NETWORK_POLICY
+from control.operations.verification.results import Verdict, failed, ok
+from control.operations.verification.scratch import Answer, Scratch
+from control.operations.verification.site import Nodes, Site
+from control.warehouses.server.statements import literal
+
+OPEN, CLOSED_INBOUND, CLOSED_OUTBOUND = 9701, 9702, 9703
+"""Nothing listens on them. A policy opens the first in both directions, and each of the others in
+one, so that only the other direction can drop a connection."""
+DROPPED_AFTER_S = 4
+POLICY_TIMEOUT = timedelta(seconds=60)
+ENFORCEMENT = (
+    "Check that the cluster's network plugin enforces policies, and that the policy `default-deny`"
+    " exists in the namespace clickhouse: `byoc drift`."
+)
+
+
+class Reach(StrEnum):
+    ANSWERED = "answered"
+    REFUSED = "refused"
+    """The packet arrived at a port on which nothing listens."""
+    DROPPED = "dropped"
+    UNRESOLVED = "not resolved"
+    UNKNOWN = "unknown"
+
+
+def request_to(host: str, port: int) -> str:
+    return (
+        f"SELECT * FROM url({literal(f'http://{host}:{port}/ping')}, LineAsString, 'line String')"
+        f" SETTINGS http_max_tries = 1, http_connection_timeout = {DROPPED_AFTER_S},"
+        " http_make_head_request = 0"
+    )
+
+
+def reach_of(answer: Answer) -> Reach:
+    if not answer.code:
+        return Reach.ANSWERED
+    patterns = {
+        Reach.UNRESOLVED: "DNS_ERROR|Not found address of host|Host not found",
+        Reach.REFUSED: "Connection refused",
+        Reach.DROPPED: "connect timed out",
+    }
+    found = (reach for reach, pattern in patterns.items() if re.search(pattern, answer.text))
+    return next(found, Reach.UNKNOWN)
+
+
+def observe_dns(scratch: Scratch) -> dict[str, Answer]:
+    """The server has not used these short names, so they are not in its cache."""
+    first, second = scratch.two_replicas()
+    clients = f"{scratch.name}-{scratch.name}"
+    names = (f"{second.pod}.{clients}-replicas.{NAMESPACE}.svc", f"{clients}.{NAMESPACE}.svc")
+    return {name: scratch.ask_replica(first, request_to(name, OPEN)) for name in names}
+
+
+def judge_dns(answers: dict[str, Answer]) -> Verdict:
+    """A connection that is refused or dropped had an address."""
+    for name, answer in answers.items():
+        if reach_of(answer) in (Reach.UNRESOLVED, Reach.UNKNOWN):
+            return failed(f"A replica cannot resolve {name}: {answer.error}", DNS)
+    return ok("A replica resolves the names of another replica and of its service.")
+
+
+@dataclass(frozen=True, kw_only=True)
+class Paths:
+    opened: Answer
+    """Shows that the run's policy is in effect, and that nothing else drops connections."""
+    closed: Answer
+
+
+def observe_paths(scratch: Scratch, closed_port: int) -> Paths:
+    if scratch.cluster.find(NETWORK_POLICY, scratch.name, NAMESPACE) is None:
+        scratch.cluster.create(NETWORK_POLICY, probe_policy(scratch.name))
+    first, second = scratch.two_replicas()
+    opened = scratch.poller.settle(
+        lambda: scratch.ask_replica(first, request_to(second.address, OPEN)),
+        lambda answer: reach_of(answer) is Reach.REFUSED,
+        POLICY_TIMEOUT,
+    )
+    closed = scratch.ask_replica(first, request_to(second.address, closed_port))
+    return Paths(opened=opened, closed=closed)
+
+
+def probe_policy(run: str) -> Document:
+    """Between the replicas of the scratch service, and no other pods."""
+    own = {"podSelector": {"matchLabels": {WAREHOUSE_LABEL: run, SERVICE_LABEL: run}}}
+
+    def ports(*numbers: int) -> list[Document]:
+        return [{"port": number, "protocol": "TCP"} for number in numbers]
+
+    return {
+        "apiVersion": "networking.k8s.io/v1",
+        "kind": "NetworkPolicy",
+        "metadata": {"name": run, "namespace": NAMESPACE},
+        "spec": {
+            **own,
+            "policyTypes": ["Ingress", "Egress"],
+            "ingress": [{"from": [own], "ports": ports(OPEN, CLOSED_OUTBOUND)}],
+            "egress": [{"to": [own], "ports": ports(OPEN, CLOSED_INBOUND)}],
+        },
+    }
+
+
+def judge_paths(seen: Paths, direction: str) -> Verdict:
+    if reach_of(seen.opened) is not Reach.REFUSED:
+        return failed(
+            f"A connection that a policy allows does not arrive: {seen.opened.error}",
+            "Check the network plugin's pods in kube-system, and the firewall between nodes.",
+        )
+    reach = reach_of(seen.closed)
+    if reach is Reach.DROPPED:
+        return ok(f"An {direction} connection is dropped unless a policy allows it.")
+    if reach in (Reach.REFUSED, Reach.ANSWERED):
+        return failed(f"An {direction} connection arrives that no policy allows.", ENFORCEMENT)
+    return failed(f"The connection ended in an unexpected way: {seen.closed.error}", ENFORCEMENT)
+
+
+def on_processes(site: Site, why: str) -> str:
+    return why if site.nodes is Nodes.LOCAL_PROCESSES else ""
+
+
+def policy_check(direction: str, closed_port: int) -> Check[Paths]:
+    return Check(
+        name=f"{direction}-policy",
+        observe=lambda scratch: observe_paths(scratch, closed_port),
+        judge=lambda seen: judge_paths(seen, direction),
+        remedy=ENFORCEMENT,
+        obstacle=lambda site: on_processes(site, "These local nodes enforce no network policies."),
+    )
+
+
+POD_DNS = Check(
+    name="dns",
+    observe=observe_dns,
+    judge=judge_dns,
+    remedy=DNS,
+    obstacle=lambda site: on_processes(site, "These local nodes have a stand-in for cluster DNS."),
+)
+INBOUND = policy_check("inbound", CLOSED_INBOUND)
+OUTBOUND = policy_check("outbound", CLOSED_OUTBOUND)

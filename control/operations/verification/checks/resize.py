@@ -1,0 +1,131 @@
+"""The service is resized while a client writes and reads."""
+
+# ruff: noqa: S608 - statements consist of constants and quoted literals
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from itertools import count
+
+from control.operations.errors import OperationError
+from control.operations.service_changes import Memory
+from control.operations.verification.checks.check import Check
+from control.operations.verification.checks.start import NODES, wait_for_replicas
+from control.operations.verification.plan import Size
+from control.operations.verification.results import Verdict, failed, ok
+from control.operations.verification.scratch import SQL_TIMEOUT_S, Answer, Scratch
+
+TABLE, BATCH_ROWS = "load", 1_000
+PAUSE_S = 0.5
+REPORT = "Run again with `--report FILE`, and send the file to the maintainers."
+
+
+@dataclass(kw_only=True)
+class Load:
+    requests: int = 0
+    acknowledged: list[int] = field(default_factory=list)
+    """The batches whose INSERT has succeeded."""
+    errors: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Resize:
+    wanted: Size
+    load: Load
+    problem: str = ""
+    """Why the resize did not end; empty if it did."""
+    reached: Size | None = None
+    rows: Mapping[int, int] = field(default_factory=dict)
+    """Of each batch, afterwards."""
+    peak_gib: int = 0
+
+
+def observe_resize(scratch: Scratch) -> Resize:
+    wanted = scratch.plan.resized
+    first, second = scratch.two_replicas()
+    table = f"CREATE TABLE {TABLE} (batch UInt32, id UInt64) ORDER BY (batch, id)"
+    scratch.ask_replica(first, table).require()
+    scratch.ask_replica(second, "SYSTEM SYNC DATABASE REPLICA default").require()
+    with running_load(scratch.ask_service) as load:
+        scratch.services.scale(scratch.name, wanted.replicas, Memory(now=wanted.memory_gib))
+        try:
+            view = wait_for_replicas(scratch)
+        except OperationError as error:
+            peak_gib = scratch.plan.peak_gib
+            return Resize(wanted=wanted, load=load, problem=error.problem, peak_gib=peak_gib)
+    replica, _ = scratch.two_replicas()
+    scratch.ask_replica(replica, f"SYSTEM SYNC REPLICA {TABLE} LIGHTWEIGHT").require()
+    rows = scratch.ask_replica(replica, f"SELECT batch, count() FROM {TABLE} GROUP BY batch")
+    serving = {each.pod for each in view.replicas if each.serving}
+    memory = [
+        int(pod["spec"]["containers"][0]["resources"]["limits"]["memory"].removesuffix("Gi"))
+        for pod in scratch.pods()
+        if pod["metadata"]["name"] in serving
+    ]
+    return Resize(
+        wanted=wanted,
+        load=load,
+        reached=Size(replicas=len(memory), memory_gib=min(memory, default=0)),
+        rows={int(a): int(b) for a, b in map(str.split, rows.require().splitlines())},
+    )
+
+
+@contextmanager
+def running_load(ask: Callable[[str], Answer]) -> Iterator[Load]:
+    """The client does not retry, so that it notices every failure."""
+    load, stop = Load(), threading.Event()
+
+    def send(statement: str) -> bool:
+        load.requests += 1
+        try:
+            ask(statement).require()
+        except OperationError as error:
+            load.errors.append(error.problem)
+            return False
+        return True
+
+    def work() -> None:
+        for batch in count():
+            if send(f"INSERT INTO {TABLE} SELECT {batch}, number FROM numbers({BATCH_ROWS})"):
+                load.acknowledged.append(batch)
+            send(f"SELECT sum(id) FROM {TABLE}")
+            if stop.wait(PAUSE_S):
+                return
+
+    worker = threading.Thread(target=work, daemon=True)
+    worker.start()
+    try:
+        yield load
+    finally:
+        stop.set()
+    worker.join(2 * SQL_TIMEOUT_S)
+
+
+def judge_resize(seen: Resize) -> Verdict:
+    load = seen.load
+    if seen.problem:
+        return failed(seen.problem, NODES.format(gib=seen.peak_gib))
+    if seen.reached != seen.wanted:
+        return failed(f"The service has {seen.reached} instead of {seen.wanted}.", REPORT)
+    if wrong := [batch for batch in load.acknowledged if seen.rows.get(batch) != BATCH_ROWS]:
+        return failed(f"{len(wrong)} acknowledged inserts are lost or duplicated.", REPORT)
+    if load.errors:
+        return failed(
+            f"{len(load.errors)} of {load.requests} requests failed. {load.errors[0]}",
+            f"A break in this machine's own connection also counts. {REPORT}",
+        )
+    if not load.acknowledged:
+        return failed("No insert ended during the resize.", REPORT)
+    return ok(f"Now {seen.wanted}. None of {load.requests} requests failed, and no row was lost.")
+
+
+RESIZE = Check(
+    name="resize",
+    observe=observe_resize,
+    judge=judge_resize,
+    remedy=REPORT,
+    needs=("object-storage",),
+)

@@ -1,0 +1,69 @@
+"""All checks in their order, and which of them can run."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from typing import Any
+
+from control.operations.errors import InvalidRequestError
+from control.operations.verification.checks import (
+    alerts,
+    backup,
+    certificate,
+    clients,
+    identity,
+    images,
+    metrics,
+    network,
+    resize,
+    sleep,
+    start,
+    storage,
+)
+from control.operations.verification.checks.check import Check
+from control.operations.verification.results import Status
+from control.operations.verification.site import Site
+
+CHECKS: tuple[Check[Any], ...] = (
+    start.START,
+    images.IMAGE_PULLS,
+    network.POD_DNS,
+    identity.POD_IDENTITY,
+    storage.OBJECT_STORAGE,
+    identity.SQL_IDENTITY,
+    network.INBOUND,
+    network.OUTBOUND,
+    certificate.HOST_NAME,
+    certificate.CERTIFICATE,
+    clients.ENDPOINT,
+    clients.ALLOWLIST,
+    resize.RESIZE,
+    # The restored replicas start meanwhile, on the nodes that the resize has just freed.
+    backup.BACKUP,
+    metrics.METRICS,
+    alerts.ALERT,
+    alerts.NOTIFICATION,
+    backup.RESTORE,
+    sleep.SLEEP,
+)
+
+
+def check_names(names: Collection[str]) -> None:
+    known = [check.name for check in CHECKS]
+    if unknown := sorted(set(names) - set(known)):
+        raise InvalidRequestError(
+            f"There is no check {unknown[0]!r}.", f"The checks are {', '.join(known)}."
+        )
+
+
+def why_not(
+    check: Check[Any], site: Site, skipped: Collection[str], earlier: Mapping[str, Status]
+) -> str:
+    """Empty if the check can run. `earlier` lacks those that the deployment cannot show, which
+    hold up no other."""
+    if obstacle := check.obstacle(site):
+        return obstacle
+    if check.name in skipped:
+        return "Skipped on request."
+    unmet = [name for name in check.needs if earlier.get(name, Status.OK) is not Status.OK]
+    return f"It needs the check {unmet[0]}." if unmet else ""

@@ -1,0 +1,149 @@
+"""What a run will create and cost. Nothing is changed to find that out."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from control.contract.names import (
+    GROUP,
+    INGRESS_NAMESPACE,
+    MONITORING_NAMESPACE,
+    NAMESPACE,
+    SYSTEM_NAMESPACE,
+)
+from control.contract.scaling_schema import SMALLEST_GIB, STEP_GIB
+from control.costs.prices import Prices
+from control.operations.cluster import CONFIG_MAP, Cluster, translated
+from control.operations.errors import OperationError
+from control.operations.verification import ownership
+from control.operations.verification.ownership import Owned, find_owned, new_run
+from control.operations.verification.site import Site, read_site
+
+REPLICAS, KEEPER_GIB, VOLUME_GIB = 2, 1, 10
+SILENT_BEATS = 3
+WRITING = ("create", "get", "list", "patch", "delete")
+RIGHTS = (
+    (NAMESPACE, GROUP, "warehouses", WRITING),
+    (NAMESPACE, GROUP, "services", WRITING),
+    (NAMESPACE, GROUP, "backups", ("create", "get", "list", "delete")),
+    (NAMESPACE, "", "configmaps", WRITING),
+    (NAMESPACE, "networking.k8s.io", "networkpolicies", ("create", "get", "list", "delete")),
+    (NAMESPACE, "", "secrets", ("get",)),
+    (NAMESPACE, "", "services", ("get",)),
+    (NAMESPACE, "", "persistentvolumeclaims", ("list",)),
+    (NAMESPACE, "", "pods/log", ("get",)),
+    (NAMESPACE, "", "pods/portforward", ("get", "create")),
+    (MONITORING_NAMESPACE, "", "pods/portforward", ("get", "create")),
+    (MONITORING_NAMESPACE, "apps", "statefulsets", ("list",)),
+    (INGRESS_NAMESPACE, "", "services", ("list",)),
+    (SYSTEM_NAMESPACE, "", "configmaps", ("get",)),
+    ("", "", "pods", ("list",)),
+    ("", "", "events", ("list",)),
+    ("", "", "nodes", ("list",)),
+)
+"""Namespace, API group, resource and verbs. Without a namespace: in the whole cluster."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Size:
+    replicas: int
+    memory_gib: int
+
+    def __str__(self) -> str:
+        return f"{self.replicas} replicas of {self.memory_gib} GiB"
+
+    @property
+    def total_gib(self) -> int:
+        return self.replicas * self.memory_gib
+
+
+FIRST_SIZE = Size(replicas=REPLICAS, memory_gib=SMALLEST_GIB)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Plan:
+    run: str
+    site: Site
+    leftovers: tuple[Owned, ...] = ()
+    """Of killed runs. They are removed first."""
+
+    @property
+    def earlier_runs(self) -> list[str]:
+        return sorted({each.run for each in self.leftovers})
+
+    @property
+    def resized(self) -> Size:
+        """More replicas if no node can hold larger ones."""
+        larger = SMALLEST_GIB + STEP_GIB
+        if int(self.site.facts.get("largest_replica_gib", larger)) < larger:
+            return Size(replicas=REPLICAS + 1, memory_gib=SMALLEST_GIB)
+        return Size(replicas=REPLICAS, memory_gib=larger)
+
+    @property
+    def peak_gib(self) -> int:
+        """The resized service beside its old replicas, or beside the restored warehouse."""
+        return self.resized.total_gib + FIRST_SIZE.total_gib + 2 * KEEPER_GIB
+
+    def hourly_cost(self, prices: Prices) -> float | None:
+        """At the peak, in USD. None if the cloud has no prices."""
+        rates = prices.rates(self.site.cloud.name, self.site.facts.get("region", ""))
+        if rates is None:
+            return None
+        return self.peak_gib * (rates.memory_gib_hour + prices.fee.memory_gib_hour)
+
+
+def make_plan(cluster: Cluster) -> Plan:
+    """Raises OperationError if the caller could not finish a run, or another is in progress."""
+    if missing := missing_rights(cluster):
+        raise OperationError(
+            f"You lack permissions in the cluster: {'; '.join(missing)}. Nothing was changed.",
+            "Use the identity that runs `byoc up`, or another administrator of the cluster.",
+        )
+    site = read_site(cluster)
+    leftovers = find_owned(cluster)
+    if running := active_runs(cluster, leftovers):
+        raise OperationError(
+            f"Another run is in progress: {', '.join(running)}. Nothing was changed.",
+            "Wait until it has ended.",
+        )
+    return Plan(run=new_run(), site=site, leftovers=tuple(leftovers))
+
+
+def missing_rights(cluster: Cluster) -> list[str]:
+    """Someone who may create objects but not delete them must not start."""
+    path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
+    review = {"apiVersion": "authorization.k8s.io/v1", "kind": "SelfSubjectAccessReview"}
+    missing = []
+    with translated("read your permissions"), cluster.http() as client:
+        for namespace, group, name, verbs in RIGHTS:
+            resource, _, part = name.partition("/")
+            on = {"namespace": namespace, "group": group, "resource": resource, "subresource": part}
+            denied = []
+            for verb in verbs:
+                spec = {"resourceAttributes": on | {"verb": verb}}
+                answer = client.post(path, json={**review, "spec": spec}, timeout=30)
+                denied += [] if answer.raise_for_status().json()["status"]["allowed"] else [verb]
+            if denied:
+                where = f" in {namespace}" if namespace else ""
+                missing.append(f"{', '.join(denied)} {name}{f'.{group}' if group else ''}{where}")
+    return missing
+
+
+def active_runs(cluster: Cluster, found: Sequence[Owned]) -> list[str]:
+    """Watches the heartbeats, because the clocks of two machines can differ."""
+    before = heartbeats(found)
+    if not before:
+        return []
+    time.sleep(SILENT_BEATS * ownership.HEARTBEAT_S)
+    after = heartbeats(find_owned(cluster))
+    return sorted(run for run, seen in after.items() if seen != before.get(run))
+
+
+def heartbeats(found: Sequence[Owned]) -> dict[str, str]:
+    return {
+        each.run: each.document["metadata"]["resourceVersion"]
+        for each in found
+        if each.kind == CONFIG_MAP
+    }

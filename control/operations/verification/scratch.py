@@ -1,0 +1,156 @@
+"""The scratch warehouse of a run, and SQL on its replicas."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from functools import cached_property
+from pathlib import Path
+
+import httpx
+
+from control.contract.names import NAMESPACE, WAREHOUSE_LABEL
+from control.contract.verification import copy_of
+from control.operations import service_state
+from control.operations.backups import Backups
+from control.operations.cluster import POD, Cluster, Document
+from control.operations.errors import OperationError, UnreachableError
+from control.operations.service_view import ReplicaView, ServiceView
+from control.operations.services import Services
+from control.operations.sql.target import (
+    PASSWORD_KEYS,
+    Target,
+    client_for,
+    find_target,
+    kept_password,
+    replica_target,
+)
+from control.operations.verification.endpoint import Endpoint
+from control.operations.verification.plan import Plan
+from control.operations.verification.polling import Poller
+from control.operations.verification.site import Site
+from control.operations.warehouses import Warehouses
+from control.sql.refusals import EXCEPTION_CODE
+
+USER = "default"
+SQL_TIMEOUT_S = 90.0
+MAX_ERROR_CHARACTERS = 400
+
+
+@dataclass(frozen=True, kw_only=True)
+class Answer:
+    text: str
+    code: int = 0
+    """ClickHouse's error code, or the HTTP status of another error. 0 is success."""
+
+    @property
+    def error(self) -> str:
+        """On one line, without what every error of the server has."""
+        text = re.sub(
+            r"^Code: \d+\. DB::Exception: | \(version .*", "", " ".join(self.text.split())
+        )
+        return text[:MAX_ERROR_CHARACTERS]
+
+    def require(self) -> str:
+        if self.code:
+            raise OperationError(f"A statement failed: {self.error}")
+        return self.text
+
+
+def answer_of(response: httpx.Response) -> Answer:
+    otherwise = 0 if response.is_success else response.status_code
+    code = int(response.headers.get(EXCEPTION_CODE, otherwise))
+    return Answer(text=response.text.strip(), code=code)
+
+
+@dataclass(kw_only=True)
+class Scratch:
+    """Checks run inside its replicas, so they meet the identity, the name service and the policies
+    that users' replicas have, and need no pod of their own."""
+
+    cluster: Cluster
+    plan: Plan
+    poller: Poller
+    authority: Path | None = None
+    """Certificates to trust instead of those of this machine."""
+    restores: bool = True
+    entrance: Endpoint | None = None
+    """Set once a query from this machine has passed the endpoint."""
+    own_addresses: list[str] = field(default_factory=list)
+    """Of this machine, as the ingress has seen them."""
+
+    @property
+    def name(self) -> str:
+        return self.plan.run
+
+    @property
+    def restored_name(self) -> str:
+        return copy_of(self.name)
+
+    @property
+    def site(self) -> Site:
+        return self.plan.site
+
+    @property
+    def services(self) -> Services:
+        return Services(cluster=self.cluster)
+
+    @property
+    def warehouses(self) -> Warehouses:
+        return Warehouses(cluster=self.cluster)
+
+    @property
+    def backups(self) -> Backups:
+        return Backups(cluster=self.cluster)
+
+    @cached_property
+    def password(self) -> str:
+        return kept_password(self.cluster, self.view(), PASSWORD_KEYS[USER])
+
+    def view(self) -> ServiceView:
+        return self.services.get(self.name)
+
+    def pods(self, warehouse: str | None = None) -> list[Document]:
+        return self.cluster.list(POD, NAMESPACE, labels={WAREHOUSE_LABEL: warehouse or self.name})
+
+    def wait_until_running(self) -> ServiceView:
+        return self.poller.until(self.view, is_running, service_state.describe)
+
+    def two_replicas(self) -> tuple[ReplicaView, ReplicaView]:
+        view = self.view()
+        serving = [each for each in view.replicas if each.serving]
+        if len(serving) < 2:
+            raise OperationError(f"Fewer than two replicas serve: {service_state.describe(view)}.")
+        return serving[0], serving[1]
+
+    def ask_replica(self, replica: ReplicaView, statement: str) -> Answer:
+        target = replica_target(self.cluster, self.view(), replica.rid, USER, lambda: self.password)
+        return self.send(target, statement, SQL_TIMEOUT_S)
+
+    def ask_service(self, statement: str, timeout_s: float = SQL_TIMEOUT_S) -> Answer:
+        """On a new connection: through the endpoint if that works, else as `byoc sql` does."""
+        if self.entrance is not None:
+            return answer_of(self.entrance.post(statement, USER, self.password, timeout_s))
+        target = find_target(self.cluster, self.view(), USER, lambda: self.password, stay=False)
+        return self.send(target, statement, timeout_s)
+
+    def send(self, target: Target, statement: str, timeout_s: float) -> Answer:
+        try:
+            with client_for(self.cluster, target) as client:
+                response = client.post(
+                    f"{target.base}?wait_end_of_query=1",
+                    headers=target.headers(),
+                    content=statement.encode(),
+                    timeout=timeout_s,
+                )
+        except httpx.HTTPError as error:
+            why = str(error) or type(error).__name__
+            raise UnreachableError(f"The connection to a replica failed: {why}.") from error
+        return answer_of(response)
+
+
+def is_running(view: ServiceView) -> bool:
+    """Raises OperationError if the controller has rejected a change or given up."""
+    if problem := service_state.failure(view):
+        raise OperationError(problem)
+    return service_state.running(view)
