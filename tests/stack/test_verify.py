@@ -6,20 +6,42 @@ import json
 import signal
 import subprocess
 from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
 import pytest
+from lightkube.resources.core_v1 import Node
+from lightkube.types import PatchType
 
 from control.contract.names import NAMESPACE
-from control.operations.cluster import BACKUP, CONFIG_MAP, POD, SECRET, SERVICE, WAREHOUSE, Cluster
-from control.operations.services import Services
-from control.operations.verification.checks import identity, network, start, storage
+from control.operations.cluster import (
+    BACKUP,
+    CONFIG_MAP,
+    NODE,
+    POD,
+    SECRET,
+    SERVICE,
+    WAREHOUSE,
+    Cluster,
+)
+from control.operations.service_changes import Memory
+from control.operations.verification.checks import (
+    backup,
+    identity,
+    metrics,
+    network,
+    resize,
+    sleep,
+    start,
+    storage,
+)
+from control.operations.verification.checks.check import Check
 from control.operations.verification.checks.sequence import CHECKS
 from control.operations.verification.ownership import NETWORK_POLICY, RunCluster, find_owned
-from control.operations.verification.plan import make_plan
+from control.operations.verification.plan import FIRST_SIZE, make_plan
 from control.operations.verification.polling import Poller
 from control.operations.verification.removal import CLAIM, remove_run
 from control.operations.verification.results import Status
@@ -81,30 +103,74 @@ def test_a_run_passes_what_a_local_cloud_can_show(stack: Checkout, unchanged: No
     assert [each for each in (password(stack), bucket, "main-primary") if each in text] == []
 
 
-def test_checks_notice_what_the_stand_ins_lack(stack: Checkout, unchanged: None) -> None:
-    """These nodes enforce no policies, and the embedded engine lends its identity to any query.
-    The service is asleep in the end, so no replica deletes its files."""
+def test_checks_fail_for_real_faults(stack: Checkout, unchanged: None, monkeypatch) -> None:
+    """One warehouse meets them all, since starting it takes most of the time. No replica runs in
+    the end, so only the controller can delete its files."""
+
+    def fails(check: Check[Any], words: str, within_s: float = 300) -> None:
+        brief = replace(poller, timeout=timedelta(seconds=within_s))
+        verdict = check.run(replace(scratch, poller=brief))
+        assert verdict.status is Status.FAILED, verdict
+        assert words in f"{verdict.message} {verdict.remedy}", verdict
+
     cluster = Cluster(stack.kube())
     plan, poller = make_plan(cluster), Poller(timeout=timedelta(minutes=15), show=print)
     scratch = Scratch(cluster=RunCluster(cluster, plan.run), plan=plan, poller=poller)
+    monkeypatch.setattr(sleep, "WAKE_TIMEOUT_S", 3.0)
     try:
-        for check in (start.START, storage.OBJECT_STORAGE, network.POD_DNS):
-            assert (verdict := check.run(scratch)).status is Status.OK, verdict
-        for check in (network.INBOUND, network.OUTBOUND):
-            assert "arrives that no policy allows" in check.run(scratch).message
-        assert "get no identity" in identity.POD_IDENTITY.run(scratch).message
-        assert "listed the data bucket" in identity.SQL_IDENTITY.run(scratch).message
-        assert files_of_runs(stack)
-        wait_for(lambda: asleep(scratch.services, plan.run), within_s=90, what="asleep")
+        fails(metrics.METRICS, "no metrics from the replicas", within_s=0)
+        with without_room(cluster):
+            fails(start.START, "Raise its maxNodes", within_s=15)
+        scratch.wait_until_running()
+        with refused_writes(stack, plan.site.facts["data_bucket"], plan.run):
+            fails(storage.OBJECT_STORAGE, "S3_ERROR")
+        scratch.ask_service(f"DROP TABLE IF EXISTS {storage.TABLE} SYNC").require()
+        assert (verdict := storage.OBJECT_STORAGE.run(scratch)).status is Status.OK, verdict
+        # These nodes enforce no policies, and the embedded engine lends its identity to any query.
+        fails(network.INBOUND, "arrives that no policy allows")
+        fails(network.OUTBOUND, "arrives that no policy allows")
+        fails(identity.POD_IDENTITY, "get no identity")
+        fails(identity.SQL_IDENTITY, "listed the data bucket")
+        with refused_writes(stack, plan.site.facts["backup_bucket"], plan.run):
+            fails(backup.BACKUP, "policy of the backup bucket")
+            scratch.cluster.delete(BACKUP, plan.run, NAMESPACE)
+        with without_room(cluster):
+            fails(resize.RESIZE, "Raise its maxNodes", within_s=5)
+            scratch.services.scale(plan.run, FIRST_SIZE.replicas, Memory(now=FIRST_SIZE.memory_gib))
+            fails(sleep.SLEEP, "timed out")
+            assert files_of_runs(stack)
+            assert remove_run(cluster, plan.run, poller).is_complete
     finally:
-        assert remove_run(cluster, plan.run, replace(poller, pause_s=0.5)).is_complete
+        remove_run(cluster, plan.run, poller)
 
 
-def asleep(services: Services, name: str) -> bool:
-    view = services.get(name)
-    if view.phase == "Running":
-        services.sleep(name)
-    return view.phase == "Idle"
+@contextmanager
+def without_room(cluster: Cluster) -> Iterator[None]:
+    def cordon(value: bool | None) -> None:
+        for node in cluster.list(NODE):
+            change = {"spec": {"unschedulable": value}}
+            cluster.client.patch(Node, node["metadata"]["name"], change, patch_type=PatchType.MERGE)
+
+    cordon(True)
+    try:
+        yield
+    finally:
+        cordon(None)
+
+
+@contextmanager
+def refused_writes(stack: Checkout, bucket: str, run: str) -> Iterator[None]:
+    s3, files = stack.aws("s3"), f"arn:aws:s3:::{bucket}/ch-s3-{run}-*"
+    before = s3.get_bucket_policy(Bucket=bucket)["Policy"]
+    policy = json.loads(before)
+    policy["Statement"].append(
+        {"Effect": "Deny", "Principal": "*", "Action": "s3:PutObject", "Resource": files}
+    )
+    s3.put_bucket_policy(Bucket=bucket, Policy=json.dumps(policy))
+    try:
+        yield
+    finally:
+        s3.put_bucket_policy(Bucket=bucket, Policy=before)
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL], ids=lambda each: each.name)

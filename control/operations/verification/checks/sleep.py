@@ -9,10 +9,12 @@ from control.contract.names import SERVICE_LABEL
 from control.operations import service_state
 from control.operations.durations import duration
 from control.operations.verification.checks.check import Check
+from control.operations.verification.checks.clients import allow
 from control.operations.verification.checks.resize import REPORT
 from control.operations.verification.checks.storage import TABLE, checksum_of
 from control.operations.verification.results import Verdict, failed, ok
 from control.operations.verification.scratch import Answer, Scratch
+from control.operations.verification.site import Nodes
 
 WAKE_TIMEOUT_S = 330.0
 """A little longer than the activator holds a client."""
@@ -32,6 +34,8 @@ class Sleep:
 
 
 def observe_sleep(scratch: Scratch) -> Sleep:
+    if scratch.entrance is None and scratch.site.nodes is Nodes.LOCAL_PROCESSES:
+        allow(scratch, "127.0.0.0/8")  # only forwarded ports bypass the activator's allow-list
     scratch.wait_until_running()
     before = scratch.ask_service(checksum_of(TABLE)).require()
     time.sleep(2 * scratch.poller.pause_s)  # a query in the same second would cancel the request
