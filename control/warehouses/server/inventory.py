@@ -151,8 +151,8 @@ def detached_parts(leaving: Iterable[Stored], held: Iterable[Stored]) -> Iterato
                 which = f"PART {literal(one.parts[0])}"
             yield Finding(
                 what=f"detached data of {name}",
-                way_out=f"ALTER TABLE {name} ATTACH {which}, or DROP DETACHED {which}"
-                " SETTINGS allow_drop_detached = 1",
+                way_out=f"ALTER TABLE {name} ATTACH {which}, unless the table has these rows;"
+                f" or DROP DETACHED {which} SETTINGS allow_drop_detached = 1",
                 database=one.database,
             )
 
