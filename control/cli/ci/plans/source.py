@@ -46,7 +46,7 @@ def tree_of(top: Path, without: Path) -> Tree:
     objects.mkdir()
     own = top / git(top, "rev-parse", "--git-path", "index")
     if own.exists():
-        shutil.copy(own, index)
+        shutil.copy2(own, index)  # Git reads files again that are as new as the index
     env = {
         "GIT_INDEX_FILE": str(index),
         "GIT_OBJECT_DIRECTORY": str(objects),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 from dataclasses import replace
 from pathlib import Path
@@ -141,6 +142,17 @@ def git(folder: Path, *arguments: str) -> None:
 def commit(folder: Path) -> None:
     git(folder, "add", "--all")
     git(folder, "commit", "--quiet", "--allow-empty", "--message=next")
+
+
+def test_an_edit_in_the_second_of_the_commit_counts(clone: Path) -> None:
+    program, earlier = clone / "program.py", (1_700_000_000, 1_700_000_000)
+    git(clone, "config", "core.trustctime", "false")
+    os.utime(program, earlier)
+    commit(clone)
+    program.write_text("two\n")
+    for file in (program, clone / ".git" / "index"):
+        os.utime(file, earlier)
+    assert read_source(clone, clone / "out").edited == ("program.py",)
 
 
 def test_the_tree_is_that_of_the_files_as_they_are(clone: Path) -> None:
