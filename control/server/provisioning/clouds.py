@@ -13,6 +13,11 @@ CLOUD_FIELDS = {
     "service_principal_client_id": AZURE,
 }
 """Fields of a request that apply to one cloud only."""
+OPERATOR_SETTINGS = {
+    AWS: ("operatorAccount", "provisioning.{section}.access.operatorAccount, its own AWS account"),
+    GCP: ("operators", "provisioning.operators, its own principals on Google Cloud"),
+}
+"""The setting that names this control plane in an onboarding template, and its description."""
 
 
 def cloud_of(region: str) -> str:

@@ -12,7 +12,7 @@ from control.operations.deployments import program
 from control.operations.deployments.preflight import Check, Preflight, check_stack, configuration
 from control.operations.deployments.site import NewVpc, OwnVpc, Site
 from control.operations.errors import InvalidRequestError
-from control.server.provisioning.clouds import AWS, GCP, cloud_of
+from control.server.provisioning.clouds import OPERATOR_SETTINGS, cloud_of
 from control.server.provisioning.projects import Projects
 from control.server.provisioning.stack_file import (
     NAMESPACE,
@@ -132,12 +132,11 @@ def onboarding_problem(cloud: str, settings: Provisioning) -> str | None:
     """The setting that a template needs to name this control plane, if it is missing."""
     section = f"cloudDefaults.{cloud}" if cloud in settings.cloud_defaults else "defaults"
     access = settings.defaults_of(cloud).get("access") or {}
-    if cloud == AWS and not access.get("operatorAccount"):
-        missing = f"provisioning.{section}.access.operatorAccount, its own AWS account"
-    elif cloud == GCP and not settings.operators:
-        missing = "provisioning.operators, its own principals on Google Cloud"
-    else:
+    values = {"operatorAccount": access.get("operatorAccount"), "operators": settings.operators}
+    key, description = OPERATOR_SETTINGS.get(cloud, ("", ""))
+    if not key or values[key]:
         return None
+    missing = description.format(section=section)
     return f"This control plane cannot create access templates. Its settings need {missing}."
 
 
