@@ -47,7 +47,6 @@ CHANGES = {
 }
 API_SERVER = "GKE's API server asks for it, not one of Google's APIs."
 UNSEEN: Mapping[str, str] = {
-    "compute.projects.get": "The genuine provider asks for it when it imports a bucket.",
     "container.clusters.connect": API_SERVER,
     "container.clusterRoleBindings.create": API_SERVER,
     "container.clusterRoleBindings.get": API_SERVER,

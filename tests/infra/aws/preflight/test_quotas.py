@@ -83,4 +83,4 @@ def test_volumes_are_counted_in_whole_tib_of_nodes_replicas_keeper_and_metrics()
         Size=100, AvailabilityZone=f"{REGION}a", VolumeType="gp3"
     )
     told = found("TiB of gp3 volumes", Quotas(own=PLENTY))
-    assert told.found == "1 of 1000000 used, 1 needed"
+    assert told.found == "1 of 1000000 used, 2 needed"  # monitoring adds 165 GiB
