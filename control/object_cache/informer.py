@@ -201,7 +201,8 @@ class Informer:
             self.stream = response
             self.heard_at_s = self.seconds()
             try:
-                yield response.iter_lines()
+                # `stop` may have found no stream to hang up.
+                yield iter(()) if self.stopping.is_set() else response.iter_lines()
             finally:
                 self.stream = None
 

@@ -104,7 +104,9 @@ class CachedKube(KubeClient):
             informer.stop()
         for informer in self.watched.values():
             informer.thread.join(5)
-        self.http.close()
+        # A thread that still reads would use the descriptor of whichever file is opened next.
+        if not any(informer.thread.is_alive() for informer in self.watched.values()):
+            self.http.close()
 
     @property
     def alive(self) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import threading
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TypeVar
@@ -26,6 +27,8 @@ from control.sql.refusals import EXCEPTION_CODE, Form, next_form
 
 MOST_QUERIES = 200
 """Concurrent queries in each server process. Additional ones wait."""
+CLOSE_TIMEOUT_S = 5
+"""After that, the connection is closed in the background when its read returns."""
 PASSED_ON = (
     "content-type",
     "content-encoding",
@@ -65,6 +68,7 @@ class QueryResponse(Response):
     _found: tuple[Cluster, Console] | None = field(default=None, init=False)
     _answered: bool = field(default=False, init=False)
     """The client has the complete response and may disconnect."""
+    _in_use: threading.Lock = field(default_factory=threading.Lock, init=False)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """The watch begins when the request has been read."""
@@ -79,8 +83,18 @@ class QueryResponse(Response):
                 await self.exchange(scope, send)
                 tasks.cancel_scope.cancel()
             finally:
-                with anyio.CancelScope(shield=True):
-                    await in_thread(self.close)
+                with anyio.move_on_after(CLOSE_TIMEOUT_S, shield=True):
+                    await self.use_connection(self.close)
+
+    async def use_connection(self, function: Callable[[], Result]) -> Result:
+        """One thread at a time. If a TLS socket is closed while a cancelled thread still reads,
+        OpenSSL writes into the file that gets its descriptor next, such as the database."""
+
+        def call() -> Result:
+            with self._in_use:
+                return function()
+
+        return await in_thread(call)
 
     async def watch(self, exchange: anyio.CancelScope) -> None:
         await self.was_read.wait()
@@ -94,8 +108,10 @@ class QueryResponse(Response):
 
     async def exchange(self, scope: Scope, send: Send) -> None:
         try:
-            answer = await in_thread(self.open)
-            refusal = None if answer.is_success else await in_thread(lambda: refused(answer))
+            answer = await self.use_connection(self.open)
+            refusal = None
+            if not answer.is_success:
+                refusal = await self.use_connection(lambda: refused(answer))
         except ClientLeftError:
             return
         except OperationError as error:
@@ -116,7 +132,7 @@ class QueryResponse(Response):
         await send({"type": "http.response.start", "status": 200, "headers": raw})
         chunks = answer.iter_raw()
         try:
-            while chunk := await in_thread(lambda: next(chunks, b"")):
+            while chunk := await self.use_connection(lambda: next(chunks, b"")):
                 await send({"type": "http.response.body", "body": chunk, "more_body": True})
         except httpx.HTTPError as error:
             log.warning("query interrupted", query_id=self.query.query_id, error=str(error))

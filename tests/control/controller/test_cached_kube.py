@@ -147,6 +147,17 @@ def test_who_has_heard_nothing_for_long_is_not_answered(cached: CachedKube) -> N
     assert cached.list("Pod", "clickhouse", {"app": "nobody"}) == []
 
 
+def test_a_watch_that_opens_after_the_stop_ends_at_once(kube_client: Client) -> None:
+    made = CachedKube(kube_client, scopes("clickhouse"), now)
+    informer = made.watched["ConfigMap", "clickhouse"]
+    informer.relist()
+    made.http.event_hooks["response"].append(lambda _: informer.stop())
+    informer.start()
+    informer.thread.join(20)
+    assert not informer.thread.is_alive()
+    made.http.close()
+
+
 def test_it_tells_what_it_remembers_and_how_old_that_is(cached: CachedKube) -> None:
     registry = CollectorRegistry()
     registry.register(WatchMetrics(cached))

@@ -17,6 +17,7 @@ import uvicorn
 from control.operations.sql.console import Console, ConsoleRole
 from control.operations.sql.target import Target
 from control.server.api import queries
+from control.server.api.query_exchange import QueryResponse
 from control.server.app import create_app
 from control.server.body_limit import LARGEST_BODY_BYTES
 from control.server.clusters.cluster_state import ClusterState
@@ -275,15 +276,34 @@ def test_rows_are_passed_on_as_they_come(
     assert upstream.seen == ["SELECT 1", "INSERT INTO t FORMAT CSV\n", "1\n", "2\n"]
 
 
+def start_query(api: Api, service: httpx.Client, sql: str) -> HTTPConnection:
+    admit(api, "sql_console_read_only")
+    url = urlsplit(str(service.base_url))
+    connection = HTTPConnection(str(url.netloc))
+    key = f"{api.founded.key_id}:{api.founded.key_secret}".encode()
+    headers = {"Authorization": f"Basic {b64encode(key).decode()}"}
+    connection.request("POST", f"{url.path}run", f'{{"sql": "{sql}"}}'.encode(), headers)
+    return connection
+
+
+def test_a_connection_is_not_closed_while_a_thread_reads_from_it(
+    api: Api, service: httpx.Client, upstream: Upstream, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    closed = threading.Event()
+    monkeypatch.setattr(QueryResponse, "close", lambda _: closed.set())
+    leaving = start_query(api, service, "slow")
+    assert leaving.getresponse().read(6) == b"first\n"
+    leaving.close()
+    assert upstream.killed.wait(PATIENCE_S)
+    assert not closed.wait(0.5)
+    upstream.go_on.set()
+    assert closed.wait(PATIENCE_S)
+
+
 def test_a_query_ends_when_its_client_leaves(
     api: Api, service: httpx.Client, upstream: Upstream
 ) -> None:
-    admit(api, "sql_console_read_only")
-    url = urlsplit(str(service.base_url))
-    leaving = HTTPConnection(str(url.netloc))
-    key = f"{api.founded.key_id}:{api.founded.key_secret}".encode()
-    headers = {"Authorization": f"Basic {b64encode(key).decode()}"}
-    leaving.request("POST", f"{url.path}run", b'{"sql": "hang"}', headers)
+    leaving = start_query(api, service, "hang")
     wait_for(lambda: "hang" in upstream.seen, within_s=PATIENCE_S, what="the query")
     leaving.close()
     assert upstream.killed.wait(PATIENCE_S)
