@@ -49,6 +49,10 @@ class Warehouse:
     patience_s: float
     """For one event."""
 
+    def __post_init__(self) -> None:
+        """lightkube prepares a model at its first use, which is not safe in several threads."""
+        self.connect(Address.INSIDE)
+
     def connect(self, address: Address) -> Connection:
         secret = password(self.stack)
         if address is Address.INSIDE:
