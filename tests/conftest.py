@@ -56,7 +56,7 @@ class FailuresAtOnce:
         self.reporter = reporter
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        if report.failed and hasattr(report, "node"):
+        if report.failed and not hasattr(self.reporter.config, "workerinput"):
             self.reporter.write_line(f"\nFAILED {report.nodeid}\n{report.longreprtext[-2000:]}")
 
 
