@@ -34,7 +34,8 @@ def set_up(home: Path, python: str, cloud: Mapping[str, str]) -> dict[str, str]:
     tools = home / "tools"
     interpreter = subprocess.check_output([python, "-c", "import sys; print(sys.executable)"])
     write_command(tools / "python3", interpreter.decode().strip())
-    write_command(tools / "pulumi", program("pulumi"))
+    # Pulumi takes the home folder from the list of users, not from HOME.
+    write_command(tools / "pulumi", "env", f"PULUMI_HOME={home / '.pulumi'}", program("pulumi"))
     install_plugins(home, tools, cloud)
     write_atomically(
         home / ".aws" / "config",
