@@ -5,15 +5,13 @@ import os
 import pulumi
 
 from control.garbage_collection import collect_rarely
+from infra.operation import OPERATION, is_destroy
 from infra.preview_speed import (
     collector_at_rest,
     drop_debug_lines,
     registrations,
     shorten_stack_traces,
 )
-
-OPERATION = "BYOC_OPERATION"
-"""Set by `byoc destroy`, because Pulumi does not tell a program which command runs it."""
 
 
 async def main() -> None:
@@ -39,12 +37,11 @@ async def create() -> None:
     try:
         config = load()
         support = support_of(config.cloud)
-        is_destroy = os.environ.get(OPERATION) == "destroy"
-        if not is_destroy and (refused := refused_changes(await find_own_state(), config)):
+        if not is_destroy() and (refused := refused_changes(await find_own_state(), config)):
             raise ConfigError(f"stack {pulumi.get_stack()}", refused)
         if config.is_onboarding:
             support.onboard(config)
-        elif is_destroy:
+        elif is_destroy():
             await deploy(support.taking_down(config))
         else:
             if OPERATION not in os.environ:  # a deployment that is deleted needs no new image

@@ -20,6 +20,7 @@ from infra.aws.network_layer import create_network, flow_log_target
 from infra.config.aws.node_pools import Architecture, NodePoolConfig, Replacement, TaintEffect
 from infra.config.node_autoscaler import NodeAutoscaler
 from infra.config.stack import StackConfig
+from infra.operation import is_destroy
 
 AMI_TYPES = {Architecture.X86: AmiType.X86, Architecture.ARM: AmiType.ARM}
 UPDATE_STRATEGIES = {
@@ -86,7 +87,7 @@ def create_encryption(config: StackConfig, opts: pulumi.ResourceOptions) -> Encr
             tde=encryption.tde,
             rotation=timedelta(days=encryption.rotation_days),
             deletion_window=timedelta(days=encryption.deletion_window_days),
-            protect_keys=True,
+            protect_keys=not is_destroy(),
         ),
         opts,
     )

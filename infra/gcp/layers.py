@@ -26,6 +26,7 @@ from infra.config.gcp.node_pools import NodePoolConfig, disk_type
 from infra.config.gcp.stack import GcpStackConfig
 from infra.config.node_pools import Architecture, TaintEffect
 from infra.gcp import scope
+from infra.operation import is_destroy
 from permissions.gcp.deployment import CONTROLLER, OPENER, SERVER, created_accounts
 
 FLOW_LOG_SHARES = {FlowLogs.ALL: 1.0, FlowLogs.SAMPLED: 0.5, FlowLogs.NONE: 0.0}
@@ -159,7 +160,7 @@ def create_encryption(
             key_ring=encryption.key_ring,
             rotation=timedelta(days=encryption.rotation_days),
             deletion_window=timedelta(days=encryption.deletion_window_days),
-            protect_keys=True,
+            protect_keys=not is_destroy(),
         ),
         opts,
     )

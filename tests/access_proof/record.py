@@ -22,7 +22,7 @@ from tests.access_proof.trace import TRACE, Recorded, digest_of_deployment, dist
 from tests.local.aws.cloud import CUSTOMER, OPERATOR, Key, LocalAws, started_local_aws
 from tests.local.aws.iam.control import control
 from tests.local.plugins.aws_project import aws_project
-from tests.local.plugins.project import Project
+from tests.local.plugins.project import DESTROYING, Project
 from tests.programs import program
 
 PROGRAM = """
@@ -122,6 +122,7 @@ def record(world: World, *, refuse: bool) -> list[Recorded]:
         if phase is Phase.DEPROVISION:
             fill(world.aws)
             world.operator.unprotect_keys()
+            world.operator.env |= DESTROYING
         control(world.aws, "trace", "DELETE")
         configure(world.operator, document)
         world.operator.init()

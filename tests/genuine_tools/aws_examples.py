@@ -26,6 +26,7 @@ from tests.genuine_tools.aws_runs import DESTROY, REFRESH, UP, behind_proxy, run
 from tests.genuine_tools.aws_template import rendered
 from tests.local.aws.cloud import started_local_aws
 from tests.local.aws.iam.control import control
+from tests.local.plugins.project import DESTROYING
 from tests.programs import program
 from tests.shapes.account import brought, onboarding_of, without_load_balancer
 from tests.shapes.life import Account, acting, scan
@@ -90,7 +91,8 @@ def applied(example: Shape, account: Account, proxy: AwsProxy) -> Steps:
     project.env |= acting(example, project, Acting.REMOVE)
     if owner and not acting(example, project, Acting.REMOVE):
         record.configure(project, scenario.taken_down(document))
-    yield f"{name} destroy", run(project, aws, *DESTROY, "--run-program").problems
+    project.unprotect_keys()
+    yield f"{name} destroy", run(project, aws, *DESTROY, "--run-program", **DESTROYING).problems
     without_load_balancer(aws, document["name"], document["region"])
     left = scan(document, aws)
     yield f"{name} leftovers", map(str, (*left.orphans, *left.unknown))

@@ -58,8 +58,7 @@ class GcpDeployment:
         config = with_account(config_of(self.document))
         if account := config.access.service_account:
             self.configure(changed("access.serviceAccount", account, self.document))
-        self.project.unprotect_keys()
-        self.run("destroy", *AT_ONCE, "--run-program")
+        self.project.destroy("--diff", "--parallel=64", "--run-program").check()
         google = Google(Session(self.proxy.cloud), environment(ROOT, config.project, config.region))
         return scan(config, google, self.of_the_owner)
 

@@ -129,7 +129,7 @@ def destroyed(project: Project, *, under_role: bool) -> Any:
     """As `byoc destroy` does it: by the role that deprovisions, where there is one."""
     if not under_role:
         return project.destroy()
-    return project.destroy("--run-program", BYOC_OPERATION="destroy")
+    return project.destroy("--run-program")
 
 
 def unfound(project: Project, document: Document, aws: LocalAws) -> Iterator[str]:

@@ -16,6 +16,7 @@ from typing import Any
 import yaml
 
 from control.operations.deployments.protection import protected_keys
+from infra.operation import OPERATION
 from local.environment import turn_off_debug_log
 from tests.local.plugins.fake_vault import SECRETS_PROVIDER, fake_vault_url
 from tests.local.plugins.warm_python.environment import warm_environment
@@ -24,6 +25,7 @@ ROOT = Path(__file__).parents[3]
 WITHIN_S = 900
 STACK = "test"
 PASSPHRASE = "only for tests"
+DESTROYING = {OPERATION: "destroy"}
 ONE_CHECKPOINT = {"PULUMI_SKIP_CHECKPOINTS": "true"}
 """For runs that are not interrupted. Writing the whole state after each step takes more CPU than
 the steps."""
@@ -117,9 +119,9 @@ class Project:
     def refresh(self, *args: str) -> Outcome:
         return self.run("refresh", "--yes", "--skip-preview", "--diff", *args)
 
-    def destroy(self, *args: str, **env: str) -> Outcome:
+    def destroy(self, *args: str) -> Outcome:
         self.unprotect_keys()
-        return self.run("destroy", "--yes", "--skip-preview", *args, **env)
+        return self.run("destroy", "--yes", "--skip-preview", *args, **DESTROYING)
 
     def unprotect_keys(self) -> None:
         """As `byoc destroy` does."""

@@ -1,0 +1,9 @@
+"""Which command runs the program. Pulumi does not tell it, so `byoc destroy` does."""
+
+import os
+
+OPERATION = "BYOC_OPERATION"
+
+
+def is_destroy() -> bool:
+    return os.environ.get(OPERATION) == "destroy"
