@@ -20,6 +20,7 @@ from packaging.specifiers import SpecifierSet
 from components.kubernetes.images import LOCAL_CONTROL
 from local import catalog
 from local.instance import find_instance, write_atomically
+from policies.rules.kubernetes_image_registry import RULE as REGISTRY_RULE
 from tests.infra.images.registry_server import registry
 from tests.infra.images.test_control_image import base
 from tests.package import workstation
@@ -164,6 +165,14 @@ def fill_in(file: Path) -> None:
     file.write_text(yaml.safe_dump(document, sort_keys=False))
 
 
+def approve_registry(file: Path, address: str) -> None:
+    """ECR is approved by default, but not the registry in its place."""
+    document = json.loads(file.read_text())
+    registries = [*REGISTRY_RULE.parameters["registries"], f"{address}/"]
+    document["rules"][REGISTRY_RULE.name] = {"parameters": {"registries": registries}}
+    file.write_text(json.dumps(document))
+
+
 def test_the_readers_have_the_oldest_and_the_newest_python_that_the_package_allows() -> None:
     allowed = list(SpecifierSet(PACKAGE["requires-python"]).filter(f"3.{n}" for n in range(50)))
     assert [each.python for each in READERS.values()] == [f"python{allowed[n]}" for n in (0, -1)]
@@ -190,6 +199,7 @@ def test_the_page_leads_to_a_query_and_back(
     require_the_same_product(project, checkout, wheel, reader)
     add_folders_with_our_names(project)
     fill_in(project / "Pulumi.acme.yaml")
+    approve_registry(project / "policies" / "config.json", address)
     shell.type(*check)
     assert "byoc-bucket-protected" in shell.type("byoc policy list")
 
