@@ -63,6 +63,8 @@ def insert_values(model: Model) -> Iterator[str]:
         translated = plain and model.address is not Address.INSIDE
         setting = "" if translated else " SETTINGS deduplicate_insert = 'disable'"
         table.has_repeats |= bool(setting)
+        for source, target in (each.tables for each in model.readers if len(each.tables) > 1):
+            target.has_repeats |= source.has_repeats
         yield f"INSERT INTO {table} (id, n){setting} VALUES {rows}"
 
 
