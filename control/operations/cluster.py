@@ -35,6 +35,7 @@ from control.operations.errors import (
     OperationError,
     UnreachableError,
 )
+from control.operations.kube_client import create_client
 
 Document = dict[str, Any]
 Resource = type[GenericNamespacedResource] | type[GenericGlobalResource]
@@ -111,7 +112,7 @@ class Cluster:
     def acting_as(self, user: str, groups: Sequence[str] = ()) -> Cluster:
         """The same cluster as another user. The API server logs both, and requires the permission
         to impersonate."""
-        made = Client(config=self._client.config, timeout=TIMEOUT, field_manager=MANAGER)
+        made = create_client(config=self._client.config, timeout=TIMEOUT, field_manager=MANAGER)
         headers = [("Impersonate-User", user), *(("Impersonate-Group", each) for each in groups)]
         return Cluster(made, headers)
 

@@ -8,10 +8,11 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from lightkube import Client, KubeConfig
+from lightkube import KubeConfig
 
 from control.operations.cluster import MANAGER, TIMEOUT, Cluster, translated
 from control.operations.errors import OperationError
+from control.operations.kube_client import create_client
 from control.operations.token_command import isolate_exec, prepare_exec
 
 
@@ -32,7 +33,7 @@ def cluster_in(
         ) from error
     try:
         with translated("read the kubeconfig"):
-            return Cluster(Client(config=config, timeout=TIMEOUT, field_manager=MANAGER))
+            return Cluster(create_client(config=config, timeout=TIMEOUT, field_manager=MANAGER))
     except ssl.SSLError as error:
         raise OperationError(
             f"The kubeconfig {file or 'of the stack'} has an invalid certificate: {error}."
