@@ -35,7 +35,7 @@ from control.operations.errors import (
     OperationError,
     UnreachableError,
 )
-from control.operations.kube_client import create_client
+from control.operations.kube_client import accept_older_certificates, create_client
 
 Document = dict[str, Any]
 Resource = type[GenericNamespacedResource] | type[GenericGlobalResource]
@@ -244,6 +244,7 @@ class Cluster:
 
         params = client_adapter.ConnectionParams(timeout=httpx.Timeout(10, read=None))
         client = client_adapter.Client(self._client.config, params)
+        accept_older_certificates(client)
         client.headers.update(self._headers)
         if self.auth is not None:
             client.auth = self.auth
