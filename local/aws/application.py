@@ -74,6 +74,9 @@ class LocalApplication:
             response = self.answer(environ, service)
         return response(environ, start_response)
 
+    def may_refuse(self, service: str) -> bool:
+        return service in self.outages.services or bool(self.iam.principals)
+
     def own(self, path: str) -> Callable[[Environ, Any], Iterable[bytes]]:
         route = self.routes.get(path)
 

@@ -4,6 +4,7 @@ statement which refuses plain HTTP would refuse everything."""
 from __future__ import annotations
 
 import json
+from functools import lru_cache
 from typing import Any
 
 from moto.iam.access_control import IAMPolicy, PermissionResult
@@ -22,8 +23,12 @@ def extend_bucket_policies() -> None:
 def permission(bucket: FakeBucket, action: str, resource: str) -> Any:
     if bucket.policy is None:
         return PermissionResult.NEUTRAL
-    document = applying(json.loads(bucket.policy.decode()))
-    return IAMPolicy(json.dumps(document)).is_action_permitted(action, resource)
+    return parse_policy(bucket.policy).is_action_permitted(action, resource)
+
+
+@lru_cache
+def parse_policy(document: bytes) -> IAMPolicy:
+    return IAMPolicy(json.dumps(applying(json.loads(document))))
 
 
 def applying(document: dict[str, Any]) -> dict[str, Any]:

@@ -48,10 +48,10 @@ def arguments() -> argparse.ArgumentParser:
 def serve(args: argparse.Namespace) -> None:
     """Serve until SIGTERM or SIGINT; requests that run then are finished."""
     # moto reads its environment when it is imported
-    from moto.moto_server.werkzeug_app import MotoRequestHandler
     from werkzeug.serving import make_server
 
     from local.aws.application import make_application
+    from local.aws.object_requests import ObjectRequestHandler
     from local.aws.settings import eks_settings
 
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
@@ -66,7 +66,7 @@ def serve(args: argparse.Namespace) -> None:
         args.port,
         make_application(eks),
         threaded=True,
-        request_handler=MotoRequestHandler,
+        request_handler=ObjectRequestHandler,
     )
     server.socket.listen(ACCEPT_QUEUE)
 
