@@ -1,13 +1,16 @@
 """Admission policies for pods, generated from the policy pack for the cluster's API server."""
 
 import json
+import re
+from collections.abc import Mapping
 
-from components.kubernetes.names import PERMANENT, Feature, Namespace
+from components.kubernetes.names import PERMANENT, Feature, ImageName, Namespace
 from components.kubernetes.platform import AdmissionArgs
 from policies import settings
-from policies.admission import admission_policies
+from policies.admission import admission_policies, level_in_cluster
 from policies.catalog import all_rules, rules_of
 from policies.pods import AGENT_NAMESPACES
+from policies.rules import kubernetes_image_registry as registry_rule
 
 
 def admission(stack: str, features: frozenset[Feature]) -> tuple[AdmissionArgs, ...]:
@@ -21,6 +24,24 @@ def admission(stack: str, features: frozenset[Feature]) -> tuple[AdmissionArgs, 
     return tuple(
         AdmissionArgs(name=each.name, policy=each.policy, binding=each.binding) for each in found
     )
+
+
+def image_refusal(stack: str, images: Mapping[ImageName, str]) -> str | None:
+    """Why the cluster would refuse the pods of these images. An update would wait for them."""
+    chosen, rule = find_settings(), registry_rule.RULE
+    if level_in_cluster(rule, chosen, stack) is not settings.Level.MANDATORY:
+        return None
+    approved = {**rule.parameters, **chosen.parameters.get(rule.name, {})}["registries"]
+    refused = [
+        f"platform.images.{name}: {image} is not from an approved registry."
+        for name, image in images.items()
+        if not re.match(registry_rule.pattern(approved), registry_rule.full(image))
+    ]
+    remedy = (
+        f"  Use one of {', '.join(approved)}\n"
+        f"  or add yours to rules.{rule.name}.parameters.registries in {settings.FILE}."
+    )
+    return "\n".join([*refused, remedy]) if refused else None
 
 
 def find_settings() -> settings.Settings:

@@ -112,6 +112,7 @@ def unanswered(name: ImageName, error: "ImageError") -> CheckResult:
 def problem_before_up(file: Path, environment: Environment) -> str | None:
     """Checked by `byoc up` before planning. Without its image the controller would never start,
     and the deployment would wait for it."""
+    from infra.admission import image_refusal
     from infra.config import ConfigError, load_file
 
     try:
@@ -122,6 +123,8 @@ def problem_before_up(file: Path, environment: Environment) -> str | None:
         return None
     if too_old := check_release(config, environment):
         return f"{too_old.found}\n  {too_old.remedy}"
+    if refusal := image_refusal(file.stem.removeprefix("Pulumi."), images_of(config)):
+        return refusal
     if support_of(config.cloud).is_emulated(environment):
         return None
     reference = images_of(config)[ImageName.CONTROL]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 from pathlib import Path
 from typing import Any
@@ -98,8 +99,29 @@ def test_google_cloud_has_an_image_of_its_own(tmp_path: Path) -> None:
 
 
 def test_up_is_not_refused_with_an_image_of_the_accounts_own(tmp_path: Path) -> None:
-    document = {**GOOD, "platform": {"images": {"control": f"registry.example/control:{VERSION}"}}}
+    image = f"111111111111.dkr.ecr.eu-central-1.amazonaws.com/control:{VERSION}"
+    document = {**GOOD, "platform": {"images": {"control": image}}}
     assert problem_before_up(stack_file(tmp_path, document), os.environ) is None
+
+
+@pytest.mark.parametrize(
+    ("rule", "is_refused"),
+    [
+        ({}, True),
+        ({"level": "advisory"}, False),
+        ({"parameters": {"registries": ["registry.example/", "*/"]}}, False),
+    ],
+)
+def test_up_is_refused_if_the_cluster_would_refuse_an_image(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, rule: Document, is_refused: bool
+) -> None:
+    settings = tmp_path / "config.json"
+    settings.write_text(json.dumps({"rules": {"kubernetes-image-registry": rule}}))
+    monkeypatch.setattr("policies.settings.FILE", settings)
+    document = {**GOOD, "platform": {"images": {"control": f"registry.example/control:{VERSION}"}}}
+    said = problem_before_up(stack_file(tmp_path, document), os.environ)
+    assert (said is not None) == is_refused
+    assert said is None or said.startswith("platform.images.control: registry.example/control:")
 
 
 def test_up_is_not_refused_where_nodes_pull_nothing(
