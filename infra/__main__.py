@@ -1,11 +1,9 @@
 """The Pulumi program. A stack is either a deployment or the onboarding of its operator."""
 
-import os
-
 import pulumi
 
 from control.garbage_collection import collect_rarely
-from infra.operation import OPERATION, is_destroy
+from infra.operation import is_destroy, is_removal
 from infra.preview_speed import (
     collector_at_rest,
     drop_debug_lines,
@@ -44,7 +42,7 @@ async def create() -> None:
         elif is_destroy():
             await deploy(support.taking_down(config))
         else:
-            if OPERATION not in os.environ:  # a deployment that is deleted needs no new image
+            if not is_removal():  # a deployment that is deleted needs no new image
                 require_current_image(config)
             await deploy(config)
     except (ConfigError, ComponentError) as error:

@@ -2,7 +2,12 @@
 
 import os
 
-OPERATION = "BYOC_OPERATION"
+from control.operations.deployments.program import OPERATION
+
+
+def is_removal() -> bool:
+    """Any step of `byoc destroy`."""
+    return OPERATION in os.environ
 
 
 def is_destroy() -> bool:

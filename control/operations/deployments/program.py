@@ -25,6 +25,8 @@ if TYPE_CHECKING:
     from control.operations.deployments.stack_form import StackForm
 
 Resource = Mapping[str, Any]
+OPERATION = "BYOC_OPERATION"
+"""Tells the program that it runs for a destroy."""
 Environment = Mapping[str, str]
 """The deployment's environment: the credentials and settings used to inspect its account."""
 

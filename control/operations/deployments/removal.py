@@ -32,8 +32,6 @@ from control.operations.deployments.service_removal import (
 )
 
 ACCESS_ROLES = frozenset(cloud.access_key for cloud in CLOUDS)
-OPERATION = "BYOC_OPERATION"
-"""Tells the program that it runs for a destroy."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -67,7 +65,7 @@ def unguard(
     nothing else."""
     deployment = lifecycle.open_checked(project, stack, environment)
     if buckets := kept(deployment.state().get("resources") or ()):
-        deployment.set_variable(OPERATION, "unguard")
+        deployment.set_variable(program.OPERATION, "unguard")
         lifecycle.up(deployment, Options(target=sorted(buckets)), listener)
 
 
@@ -136,7 +134,7 @@ def with_program(deployment: Deployment, options: Options) -> Options:
     content = yaml.safe_load(file.read_text()) if file.is_file() else None
     if not names_access_role((content or {}).get("config") or {}):
         return options
-    deployment.set_variable(OPERATION, "destroy")
+    deployment.set_variable(program.OPERATION, "destroy")
     return replace(options, run_program=True)
 
 
