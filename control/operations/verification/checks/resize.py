@@ -17,6 +17,7 @@ from control.operations.verification.checks.start import NODES, wait_for_replica
 from control.operations.verification.plan import Size
 from control.operations.verification.results import Verdict, failed, ok
 from control.operations.verification.scratch import SQL_TIMEOUT_S, Answer, Scratch
+from control.scaling.steps import Reason
 
 TABLE, BATCH_ROWS = "load", 1_000
 PAUSE_S = 0.5
@@ -107,7 +108,8 @@ def running_load(ask: Callable[[str], Answer]) -> Iterator[Load]:
 def judge_resize(seen: Resize) -> Verdict:
     load = seen.load
     if seen.problem:
-        return failed(seen.problem, NODES.format(gib=seen.peak_gib))
+        lacks_nodes = Reason.WAITING_FOR_NODE in seen.problem
+        return failed(seen.problem, NODES.format(gib=seen.peak_gib) if lacks_nodes else REPORT)
     if seen.reached != seen.wanted:
         return failed(f"The service has {seen.reached} instead of {seen.wanted}.", REPORT)
     if wrong := [batch for batch in load.acknowledged if seen.rows.get(batch) != BATCH_ROWS]:
