@@ -125,7 +125,8 @@ def test_checks_fail_for_real_faults(stack: Checkout, unchanged: None, monkeypat
         with refused_writes(stack, plan.site.facts["data_bucket"], plan.run):
             fails(storage.OBJECT_STORAGE, "S3_ERROR")
         scratch.ask_service(f"DROP TABLE IF EXISTS {storage.TABLE} SYNC").require()
-        assert (verdict := storage.OBJECT_STORAGE.run(scratch)).status is Status.OK, verdict
+        verdict = storage.OBJECT_STORAGE.run(scratch)
+        assert verdict.status is Status.OK, verdict
         # These nodes enforce no policies, and the embedded engine lends its identity to any query.
         fails(network.INBOUND, "arrives that no policy allows")
         fails(network.OUTBOUND, "arrives that no policy allows")

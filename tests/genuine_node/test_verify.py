@@ -1,0 +1,91 @@
+"""The checks of `byoc verify` that need genuine DNS and network policies, with and without faults.
+Their SQL goes through the API server, as in a real deployment."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import timedelta
+
+import boto3
+import pytest
+
+from control.contract.names import NAMESPACE, WAREHOUSE_LABEL
+from control.operations import cluster as operations
+from control.operations.verification.checks import network, start
+from control.operations.verification.ownership import NETWORK_POLICY, RunCluster
+from control.operations.verification.plan import make_plan
+from control.operations.verification.polling import Poller
+from control.operations.verification.removal import remove_run
+from control.operations.verification.results import Status
+from control.operations.verification.scratch import Scratch
+from tests.genuine_node.cluster import Cluster
+from tests.waiting import wait_for
+
+POLICY_CHECKS = {"ingress": network.INBOUND, "egress": network.OUTBOUND}
+
+
+@pytest.fixture(scope="module")
+def scratch(cluster: Cluster) -> Iterator[Scratch]:
+    api = operations.Cluster(cluster.kube)
+    plan, poller = make_plan(api), Poller(timeout=timedelta(minutes=5), show=print)
+    boto3.client(
+        "s3",
+        region_name="us-east-1",
+        endpoint_url=cluster.env["AWS_ENDPOINT_URL"],
+        aws_access_key_id=cluster.env["AWS_ACCESS_KEY_ID"],
+        aws_secret_access_key=cluster.env["AWS_SECRET_ACCESS_KEY"],
+    ).create_bucket(Bucket=plan.site.facts["data_bucket"])
+    made = Scratch(cluster=RunCluster(api, plan.run), plan=plan, poller=poller)
+    try:
+        verdict = start.START.run(made)
+        assert verdict.status is Status.OK, verdict
+        yield made
+    finally:
+        assert remove_run(api, plan.run, poller).left == ()
+
+
+@pytest.mark.parametrize(
+    "check", [network.POD_DNS, *POLICY_CHECKS.values()], ids=lambda check: check.name
+)
+def test_a_check_passes_with_the_policies_of_the_product(scratch: Scratch, check) -> None:
+    assert not check.obstacle(scratch.site)
+    verdict = check.run(scratch)
+    assert verdict.status is Status.OK, verdict
+
+
+def test_a_name_without_a_record_fails(scratch: Scratch) -> None:
+    name = f"missing.{NAMESPACE}.svc.cluster.local."
+    answer = scratch.ask_replica(scratch.two_replicas()[0], network.request_to(name, network.OPEN))
+    assert network.reach_of(answer) is network.Reach.UNRESOLVED, answer
+    assert network.judge_dns({name: answer}).status is Status.FAILED
+
+
+@pytest.mark.parametrize("opened", POLICY_CHECKS)
+def test_an_open_direction_fails_only_its_own_check(
+    cluster: Cluster, scratch: Scratch, opened: str
+) -> None:
+    api = operations.Cluster(cluster.kube)
+    [other] = [check for direction, check in POLICY_CHECKS.items() if direction != opened]
+    api.create(
+        NETWORK_POLICY,
+        {
+            "apiVersion": "networking.k8s.io/v1",
+            "kind": "NetworkPolicy",
+            "metadata": {"name": "wide-open", "namespace": NAMESPACE},
+            "spec": {
+                "podSelector": {"matchLabels": {WAREHOUSE_LABEL: scratch.name}},
+                "policyTypes": [opened.title()],
+                opened: [{}],
+            },
+        },
+    )
+    try:
+        wait_for(
+            lambda: "arrives that no policy allows" in POLICY_CHECKS[opened].run(scratch).message,
+            within_s=30,
+            what="the check failing",
+        )
+        verdict = other.run(scratch)
+        assert verdict.status is Status.OK, verdict
+    finally:
+        api.delete(NETWORK_POLICY, "wide-open", NAMESPACE)
