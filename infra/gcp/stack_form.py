@@ -5,7 +5,6 @@ from typing import Any
 
 from control.operations.deployments.site import Site
 from control.operations.deployments.stack_form import StackForm
-from control.operations.errors import InvalidRequestError
 from infra.config.stack import Cloud, StackKind
 
 FORM = StackForm(
@@ -23,11 +22,6 @@ OF_DEPLOYMENTS = ("serviceAccount",)
 
 
 def onboarding_keys(site: Site, usual: Mapping[str, Any]) -> dict[str, Any]:
-    if not site.operators:
-        raise InvalidRequestError(
-            "The control plane has no principals configured for Google Cloud projects.",
-            "Its operator sets `provisioning.operators`.",
-        )
     access = usual.get("access") or {}
     chosen = {name: value for name, value in access.items() if name not in OF_DEPLOYMENTS}
     return {
