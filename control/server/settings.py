@@ -27,22 +27,31 @@ class RateLimit(Section):
     """For each API key, counted by each server process."""
 
     requests: int = Field(default=10, ge=1)
+    """Requests that are allowed in one period."""
     seconds: int = Field(default=10, ge=1)
+    """Length of the period."""
 
 
 class Quotas(Section):
     """Largest numbers for each organization."""
 
     services_per_organization: int = Field(default=100, ge=0)
+    """Services in all deployments of the organization."""
     replicas_per_warehouse: int = Field(default=50, ge=0)
+    """Replicas of all services of one warehouse, each at its autoscaling maximum."""
     api_keys_per_organization: int = Field(default=100, ge=0)
+    """API keys of the organization."""
 
 
 class OpenIdProvider(Section):
+    """The OpenID Connect provider for single sign-on."""
+
     issuer: str
     """As the provider writes it. An address of this machine may use http."""
     client_id: str
+    """The client ID that the provider has issued for this control plane."""
     client_secret_file: Path
+    """File with the secret of that client."""
     name: str = "single sign-on"
     """Shown on the sign-in page."""
 
@@ -59,11 +68,17 @@ class Mail(Section):
     """The server that delivers invitations."""
 
     host: str
+    """Host name of the SMTP server."""
     port: int = Field(default=587, ge=1, le=65535)
+    """Port of the SMTP server."""
     encryption: Literal["starttls", "tls", "none"] = "starttls"
+    """`starttls`, `tls` or `none`."""
     sender: str
+    """The From address of invitations."""
     user: str | None = None
+    """User for the SMTP login, which also needs `passwordFile`."""
     password_file: Path | None = None
+    """File with the password of that user."""
 
 
 class Provisioning(Section):
@@ -119,7 +134,9 @@ class Settings(Section):
     trusted_proxies: tuple[str, ...] = ()
     """Addresses and networks whose X-Forwarded-For header is trusted."""
     session_hours: int = Field(default=12, ge=1)
+    """Hours until a person has to sign in again."""
     invitation_days: int = Field(default=7, ge=1)
+    """Days until an invitation expires."""
     rate_limit: RateLimit = RateLimit()
     quotas: Quotas = Quotas()
     mail: Mail | None = None
