@@ -18,8 +18,8 @@ PAGES = [
 ]
 LINK = re.compile(r"\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)")
 LONGEST_LINE = 140
-OWN_LINES = ("decisions", "security", "policies.md")
-"""Decisions have longer lines, and generators write the others."""
+OWN_LINES = ("security", "policies.md")
+"""Generators write these."""
 
 
 def named(file: Path) -> str:
