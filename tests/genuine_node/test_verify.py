@@ -4,6 +4,7 @@ Their SQL goes through the API server, as in a real deployment."""
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import timedelta
 
 import boto3
@@ -26,8 +27,10 @@ POLICY_CHECKS = {"ingress": network.INBOUND, "egress": network.OUTBOUND}
 
 @pytest.fixture(scope="module")
 def scratch(cluster: Cluster) -> Iterator[Scratch]:
+    """Not encrypted, because the key that this deployment names does not exist."""
     api = operations.Cluster(cluster.kube)
     plan, poller = make_plan(api), Poller(timeout=timedelta(minutes=5), show=print)
+    plan = replace(plan, site=replace(plan.site, facts={**plan.site.facts, "tde_key_arn": ""}))
     boto3.client(
         "s3",
         region_name="us-east-1",
@@ -40,6 +43,23 @@ def scratch(cluster: Cluster) -> Iterator[Scratch]:
         verdict = start.START.run(made)
         assert verdict.status is Status.OK, verdict
         yield made
+    finally:
+        assert remove_run(api, plan.run, poller).left == ()
+
+
+def test_a_missing_key_is_named(cluster: Cluster) -> None:
+    api = operations.Cluster(cluster.kube)
+    plan, poller = make_plan(api), Poller(timeout=timedelta(minutes=5), show=print)
+    made = Scratch(
+        cluster=RunCluster(api, plan.run),
+        plan=plan,
+        poller=replace(poller, timeout=timedelta(seconds=5)),
+    )
+    try:
+        problem = start.START.observe(made).problem
+        wait_for(lambda: "TdeKey" in str(start.find_clues(made)), within_s=120, what="the reason")
+        seen = start.Start(problem=problem, clues=tuple(start.find_clues(made)))
+        assert start.judge_start(seen).remedy == start.KEY
     finally:
         assert remove_run(api, plan.run, poller).left == ()
 

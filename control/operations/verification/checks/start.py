@@ -47,6 +47,7 @@ BUCKET = (
     "Check the route to object storage, the policy of the bucket and its KMS key:"
     " `byoc preflight` and `byoc drift`."
 )
+KEY = "Check that the key is enabled and that its policy is unchanged: docs/keys-and-buckets.md."
 UNKNOWN = "Check the controller with `byoc status`. `--report FILE` saves the events and logs."
 
 
@@ -57,7 +58,7 @@ class Start:
     problem: str = ""
     """Empty if the service runs."""
     clues: tuple[str, ...] = ()
-    """From the status and the logs of its pods."""
+    """From the status of its warehouse, and the status and logs of its pods."""
     identity_remedy: str = ""
     peak_gib: int = 0
 
@@ -136,7 +137,12 @@ def hopeless(pods: Sequence[Document], now: datetime) -> str:
 
 
 def find_clues(scratch: Scratch) -> list[str]:
-    clues = []
+    conditions = (scratch.warehouses.document(scratch.name).get("status") or {}).get("conditions")
+    clues = [
+        f"{each['reason']}: {each['message']}"
+        for each in conditions or ()
+        if (each["type"], each["status"]) == ("Ready", "False")
+    ]
     for pod in scratch.pods():
         for condition in (pod.get("status") or {}).get("conditions") or ():
             if (condition["type"], condition["status"]) == ("PodScheduled", "False"):
@@ -166,6 +172,7 @@ def judge_start(seen: Start) -> Verdict:
         ("DNS_ERROR|Not found address of host|Host not found|Cannot resolve", DNS),
         ("IdentityUnavailable|Access ?Denied|InvalidAccessKeyId", seen.identity_remedy),
         ("S3_ERROR", BUCKET),
+        ("^TdeKeyUnavailable", KEY),
     )
     clues = [each for each in seen.clues if not UNUSED_MEMBER.search(each)]
     for pattern, remedy in causes:

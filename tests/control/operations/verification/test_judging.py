@@ -124,6 +124,7 @@ FAULTS = {
         stuck("Host not found: w-keeper-2.w-keeper", DENIED.text),
         "the identity",
     ),
+    "no key": ("start", stuck("TdeKeyUnavailable: it is disabled"), "keys-and-buckets"),
     "no controller": ("start", stuck(), "controller"),
     "a pull fails": ("images", [pod(), pod("grafana", **waiting("ErrImagePull"))], "grafana:1"),
     "a name is unknown": ("dns", {"a": REFUSED, "b": UNRESOLVED}, "cannot resolve b"),
