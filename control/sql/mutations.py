@@ -21,6 +21,12 @@ def is_mutation(statement: Statement) -> bool:
     return not verbs.isdisjoint((b"UPDATE", b"DELETE"))
 
 
+def changed_table(statement: Statement) -> bytes:
+    """The name after `DELETE FROM` or `ALTER TABLE`, without its database."""
+    end = statement.after(2)
+    return unquoted(statement.text_at(end + 1 if statement.text_at(end) == b"." else 2))
+
+
 def commands_of(statement: Statement) -> list[range]:
     """The tokens between the commas of an ALTER TABLE; none for other statements. A list of
     assignments or TTL rules is cut at its commas too."""

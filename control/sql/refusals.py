@@ -14,7 +14,7 @@ from control.sql.mutations import ends_clause
 from control.sql.statement import Statement, first_word
 
 EXCEPTION_CODE = "X-ClickHouse-Exception-Code"
-UNKNOWN_STORAGE, INCORRECT_QUERY = "56", "80"
+BAD_ARGUMENTS, UNKNOWN_STORAGE, INCORRECT_QUERY = "36", "56", "80"
 SCHEMA_VERBS = (
     b"CREATE", b"REPLACE", b"ALTER", b"DROP", b"RENAME", b"EXCHANGE", b"ATTACH", b"DETACH",
     b"TRUNCATE", b"DELETE", b"OPTIMIZE",
@@ -47,9 +47,17 @@ def next_form(form: Form, code: str) -> Form | None:
     found = form
     if code == INCORRECT_QUERY and verb in SCHEMA_VERBS and not database_statement(form.text):
         found = replace(form, text=Statement.parse(form.text).without_cluster().text)
-    if code == UNKNOWN_STORAGE and verb in (b"CREATE", b"REPLACE"):
+    if verb in (b"CREATE", b"REPLACE") and refuses_engine(form.text, code):
         found = with_shared_engine(form)
     return None if found == form else found
+
+
+def refuses_engine(definition: bytes, code: str) -> bool:
+    """The table of a refreshable view is refused with a code of its own."""
+    if code != BAD_ARGUMENTS:
+        return code == UNKNOWN_STORAGE
+    statement = Statement.parse(definition)
+    return any(statement.has_words(index, b"REFRESH") for index in statement.outermost())
 
 
 def with_shared_engine(form: Form) -> Form:

@@ -27,10 +27,10 @@ from control.sql.mutations import (
     uses_local_parts,
     waiting_for_own_replica,
 )
-from control.sql.refusals import Form, next_form
+from control.sql.refusals import BAD_ARGUMENTS, Form, next_form
 from control.sql.statement import Statement, unquoted
 
-BAD_ARGUMENTS, QUERY_IS_PROHIBITED, ACCESS_DENIED = "36", "392", "497"
+QUERY_IS_PROHIBITED, ACCESS_DENIED = "392", "497"
 TABLE_CHANGES = (b"ALTER", b"DELETE", b"TRUNCATE", b"OPTIMIZE")
 CHOSEN_SYNC = ("SELECT " + ", ".join(f"getSetting('{n}') AS {n}" for n in SYNC_SETTINGS)).encode()
 SUBQUERIES_ALLOWED = {"allow_nondeterministic_mutations": "1"}

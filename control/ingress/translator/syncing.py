@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from control.ingress.directory import Directory, Replica
 from control.ingress.translator.client import NETWORK_ERROR, Answer, Client, StatementError, refusal
-from control.sql.mutations import names_in, with_condition
+from control.sql.mutations import changed_table, names_in, with_condition
 from control.sql.statement import Statement
 from control.warehouses.server.statements import identifier, literal
 
@@ -25,6 +25,7 @@ MAX_NAME_BYTES = 255
 
 TABLES = """
 SELECT database, name, toString(uuid) AS id, startsWith(engine, 'Replicated') AS replicated,
+    engine IN ('Memory', 'Buffer') AS local,
     if(replicated, '', create_table_query) AS definition
 FROM system.tables
 WHERE (database = currentDatabase() OR database IN {databases}) AND {names}
@@ -39,6 +40,10 @@ GUARD = (
     " AND max(absolute_delay) > toInt64(now()) - {since},"
     " 'This replica does not yet have the rows that the mutation reads')"
     " FROM system.replicas WHERE (database, table) IN ({tables}))"
+)
+LOCAL_GUARD = (
+    "1 IN (SELECT 1 + throwIf(displayName() != {own},"
+    " 'The mutation reads a Memory or Buffer table of another replica'))"
 )
 SYNC = "SYSTEM SYNC REPLICA {}"
 MUTATIONS = "SELECT count() FROM system.mutations WHERE (database, table, is_done) = ({}, {}, 0)"
@@ -56,9 +61,11 @@ class Table:
 async def sync_sources(client: Client, directory: Directory, statement: Statement) -> bytes:
     """Waits until the serving replicas have the rows of the tables that a mutation may read, and
     returns the mutation with a guard against all others. Raises StatementError."""
-    tables = await find_sources(client, statement)
+    tables, local = await find_tables(client, statement)
     started_s = time.time()
     own = await sync_own(client, directory, tables)
+    if local and changed_table(statement) not in local:
+        return with_condition(statement, LOCAL_GUARD.format(own=literal(own.name)).encode())
     others = writers(client, directory)
     deadline_s = time.monotonic() + OTHERS_TIMEOUT_S
     problems = await asyncio.gather(*(sync(client, each, tables, deadline_s) for each in others))
@@ -98,7 +105,13 @@ def guard(synced: Sequence[Replica], tables: Sequence[Table], started_s: float) 
 
 
 async def find_sources(client: Client, statement: Statement) -> Sequence[Table]:
-    """Replicated tables that the statement names, also through views. One too many is harmless."""
+    replicated, _ = await find_tables(client, statement)
+    return replicated
+
+
+async def find_tables(client: Client, statement: Statement) -> tuple[Sequence[Table], set[bytes]]:
+    """Replicated tables that the statement names, also through views, and the names of those
+    whose rows are only on this replica. One too many is harmless."""
     names = names_in(statement) | parameter_names(client)
     while True:
         merges = not names.isdisjoint((b"merge", b"Merge"))  # it matches names with a pattern
@@ -110,11 +123,8 @@ async def find_sources(client: Client, statement: Statement) -> Sequence[Table]:
                 names |= names_in(Statement.parse(row["definition"].encode()))
                 names.add(f".inner_id.{row['id']}".encode())
         if len(names) == known:
-            return [
-                Table(database=row["database"], name=row["name"])
-                for row in rows
-                if row["replicated"]
-            ]
+            found = [Table(database=r["database"], name=r["name"]) for r in rows if r["replicated"]]
+            return found, {row["name"].encode() for row in rows if row["local"]}
 
 
 async def find_replica(client: Client, directory: Directory) -> Replica:

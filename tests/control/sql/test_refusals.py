@@ -2,7 +2,7 @@
 
 import pytest
 
-from control.sql.refusals import INCORRECT_QUERY, UNKNOWN_STORAGE, Form, next_form
+from control.sql.refusals import BAD_ARGUMENTS, INCORRECT_QUERY, UNKNOWN_STORAGE, Form, next_form
 
 CHANGED = (
     "CREATE TABLE t (n Int8) ENGINE = ^MergeTree ORDER BY n~",
@@ -61,6 +61,12 @@ def test_other_statements_have_no_second_form(typed):
             INCORRECT_QUERY,
             "EXCHANGE TABLES a AND b",
         ),
+        (
+            "CREATE MATERIALIZED VIEW v REFRESH EVERY 1 DAY ENGINE SharedMergeTree AS SELECT 1",
+            BAD_ARGUMENTS,
+            "CREATE MATERIALIZED VIEW v REFRESH EVERY 1 DAY ENGINE ReplicatedMergeTree AS SELECT 1",
+        ),
+        ("CREATE TABLE t ENGINE = MergeTree", BAD_ARGUMENTS, None),
         ("CREATE VIEW v AS SELECT 1 FROM a JOIN b ON cluster = 1", INCORRECT_QUERY, None),
         ("DROP DATABASE d ON CLUSTER 'all_groups.default'", INCORRECT_QUERY, None),
         ("CREATE TABLE t ON CLUSTER default ENGINE = MergeTree", "62", None),

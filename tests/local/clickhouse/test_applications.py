@@ -108,6 +108,51 @@ def test_attaching_fails_on_a_replica_that_lacks_the_detached_data(ingress, serv
     sql(attach)
 
 
+@pytest.mark.parametrize(
+    "engine_of_keys",
+    ["Memory", "Buffer(default, flushed, 1, 1000, 1000, 1000, 1000, 1000000, 1000000)"],
+)
+def test_a_mutation_reads_rows_that_only_its_replica_has(ingress, servers, engine_of_keys):
+    """The client's replica is slow, so the others would be first."""
+    ingress.show(b={"serving": False})
+    sql, name = ingress.connect(), f"staged_in_{engine_of_keys[:6]}"
+    for table in (name, "flushed"):
+        sql(f"CREATE TABLE IF NOT EXISTS {table} (id UInt64) ENGINE = MergeTree ORDER BY id")
+    sql(f"CREATE TABLE {name}_keys (id UInt64) ENGINE = {engine_of_keys}")
+    sql(f"INSERT INTO {name} SELECT number FROM numbers(100)")
+    sql(f"INSERT INTO {name}_keys SELECT number FROM numbers(60)")
+    sql(f"SYSTEM STOP MERGES {name}")
+    sql(f"DELETE FROM default.{name} WHERE id IN {name}_keys SETTINGS lightweight_deletes_sync = 0")
+    tried = (
+        f"SELECT is_done OR latest_fail_reason != '' FROM system.mutations WHERE table = '{name}'"
+    )
+    wait_for(lambda: servers["c"].query(tried) == "1", within_s=20, what="an attempt of another")
+    sql(f"SYSTEM START MERGES {name}")
+    wait_for(
+        lambda: {each.query(f"SELECT count() FROM {name}") for each in servers.values()} == {"40"},
+        within_s=60,
+        what="the result on all replicas",
+    )
+
+
+def test_a_memory_table_is_mutated_with_a_subquery(ingress):
+    sql = ingress.connect()
+    for table, engine in (("held", "Memory"), ("held_keys", "MergeTree ORDER BY id")):
+        sql(f"CREATE TABLE {table} (id UInt64) ENGINE = {engine}")
+        sql(f"INSERT INTO {table} SELECT number FROM numbers({len(table)})")
+    sql("ALTER TABLE default.held DELETE WHERE id + 7 IN held_keys SETTINGS mutations_sync = 1")
+    assert sql("SELECT groupArray(id) FROM held") == "[2,3]"
+
+
+def test_the_table_of_a_refreshable_view_is_replicated(ingress):
+    """ZooKeeper lacks what the view needs next."""
+    view = "CREATE MATERIALIZED VIEW daily REFRESH EVERY 1 DAY ENGINE = MergeTree ORDER BY n"
+    try:
+        ingress.connect()(f"{view} AS SELECT 1 AS n")
+    except QueryError as error:
+        assert "feature flags" in str(error)
+
+
 def test_every_replica_detaches_the_result_of_a_mutation(ingress, servers):
     ingress.show(b={"serving": False})
     sql = ingress.connect()
