@@ -57,7 +57,7 @@ class Scaling:
 
 
 def problems(asked: Scaling) -> Iterator[str]:
-    for gib in filter(None, (asked.min_gib, asked.max_gib, asked.present_gib)):
+    for gib in dict.fromkeys(filter(None, (asked.min_gib, asked.max_gib, asked.present_gib))):
         if not SMALLEST_GIB <= gib <= LARGEST_GIB or gib % STEP_GIB:
             yield (
                 f"A replica cannot have {gib} GiB: use {SMALLEST_GIB} to {LARGEST_GIB} in steps of"
@@ -65,7 +65,8 @@ def problems(asked: Scaling) -> Iterator[str]:
             )
     if asked.min_gib and asked.max_gib and asked.min_gib > asked.max_gib:
         yield "The minimum memory exceeds the maximum."
-    for number in (asked.replicas, asked.present_replicas, asked.min_replicas, asked.max_replicas):
+    numbers = (asked.replicas, asked.present_replicas, asked.min_replicas, asked.max_replicas)
+    for number in dict.fromkeys(numbers):
         if number is not None and not 1 <= number <= MOST_REPLICAS:
             yield f"A service cannot have {number} replicas: use 1 to {MOST_REPLICAS}."
     if (asked.min_replicas is None) != (asked.max_replicas is None):

@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 
 from control.scaling.copying import Progress
-from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen, Trouble
+from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen, Trouble, describe_lag
 from control.scaling.selection import keepers, matching, rids, stale, surplus
 from control.scaling.steps import Action, Reason, State, Step
 from control.scaling.time_limits import Limits
@@ -252,11 +252,9 @@ def stage(seen: ObservedReplicas, replica: ReplicaSeen) -> Step | None:
         return wait_for(replica, State.START, Reason.STARTING, soon)
     if replica.probe.keeper_lost:
         return wait_for(replica, State.SYNC, Reason.KEEPER_LOST, soon)
-    if names := replica.probe.incomplete_databases:
-        creating = replace(replica, detail=f"creating the tables of {', '.join(names)}")
-        return wait_for(creating, State.SYNC, Reason.SYNCING, soon)
-    if not seen.synced(replica):
-        return wait_for(replica, State.SYNC, Reason.SYNCING, next_look(replica, seen.limits))
+    if lag := describe_lag(replica, seen.limits):
+        look = soon if replica.probe.incomplete_databases else next_look(replica, seen.limits)
+        return wait_for(replace(replica, detail=lag), State.SYNC, Reason.SYNCING, look)
     return None
 
 

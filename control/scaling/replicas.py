@@ -216,15 +216,21 @@ class ObservedReplicas:
 
 
 def is_synced(replica: ReplicaSeen, limits: Limits) -> bool:
-    probe = replica.probe
-    return (
-        probe is not None
-        and replica.pod is PodPhase.READY
-        and probe.joined
-        and not probe.lacks
-        and replica.database_plan.settled
-        and not probe.incomplete_databases
-        and probe.readonly_tables == 0
-        and probe.delay <= limits.synced_delay
-        and probe.queue <= limits.synced_queue
-    )
+    return not describe_lag(replica, limits)
+
+
+def describe_lag(replica: ReplicaSeen, limits: Limits) -> str:
+    """Empty if it is in sync. Without figures, so that the status changes rarely."""
+    probe, plan = replica.probe, replica.database_plan
+    if probe is None or replica.pod is not PodPhase.READY:
+        return "not responding"
+    incomplete = ", ".join(probe.incomplete_databases)
+    lags = {
+        f"creating the tables of {incomplete}": incomplete,
+        "joining the warehouse": not probe.joined or probe.lacks,
+        plan.waits_for or "applying changes of databases": not plan.settled,
+        "waiting for read-only tables": probe.readonly_tables,
+        "fetching parts": probe.delay > limits.synced_delay,
+        "working through its replication queue": probe.queue > limits.synced_queue,
+    }
+    return next((lag for lag, applies in lags.items() if applies), "")

@@ -222,6 +222,13 @@ def test_a_replica_that_lags_is_not_admitted(probe: Probe) -> None:
     assert world.decide().action is not Action.SERVE
 
 
+def test_the_status_says_what_a_replica_waits_for() -> None:
+    world = resizing(State.ADMIT)
+    new = made(world)[0]
+    world.change(new, probe=Probe(joined=True, readonly_tables=1))
+    assert world.decide().message == f"replica {new}: waiting for read-only tables"
+
+
 def test_a_new_replica_drops_its_broken_tables_before_it_serves() -> None:
     world = resizing(State.ADMIT)
     new, recovered = made(world)[0], Probe(joined=True, broken_tables_in=("shop_broken_tables",))
