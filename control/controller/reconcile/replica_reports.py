@@ -90,12 +90,15 @@ class ReplicaReports:
     ) -> ReplicaSeen:
         """Compares its databases with those of the warehouse."""
         probe = seen.probe
-        if probe is None or seen.removing or self.warehouse is None:
+        if probe is None or self.warehouse is None:
             return seen
         default = database_uuid(self.warehouse, DEFAULT_DATABASE)
         comparison = Comparison(
             replica=seen, catalog=self.catalog, reference=reference, default_uuid=default
         )
+        if seen.removing:  # it still follows drops, or it would be kept as the last copy
+            drops = tuple(change for change in comparison.due().items() if change[1] is None)
+            return replace(seen, database_plan=DatabasePlan(due=drops))
         lacks, plan = comparison.lacks(), DatabasePlan()
         if probe.databases and not probe.keeper_lost:
             try:

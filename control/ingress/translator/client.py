@@ -53,6 +53,9 @@ class Answer:
         return self.body.decode(errors="replace").strip()
 
 
+SUCCESS = Answer(status=httpx.codes.OK, headers=httpx.Headers(), body=b"")
+
+
 class StatementError(Exception):
     """The client gets this answer."""
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from control.ingress.directory import Directory
 from control.ingress.translator.attaching import check_attached, check_current, detached_on
-from control.ingress.translator.client import Answer, Client, StatementError, refusal
+from control.ingress.translator.client import SUCCESS, Answer, Client, StatementError, refusal
 from control.ingress.translator.syncing import (
     await_database,
     find_sources,
@@ -30,7 +30,7 @@ from control.sql.mutations import (
 from control.sql.refusals import BAD_ARGUMENTS, Form, next_form
 from control.sql.statement import Statement, unquoted
 
-QUERY_IS_PROHIBITED, ACCESS_DENIED = "392", "497"
+NOT_IN_CLUSTER, QUERY_IS_PROHIBITED, ACCESS_DENIED = "371", "392", "497"
 TABLE_CHANGES = (b"ALTER", b"DELETE", b"TRUNCATE", b"OPTIMIZE")
 CHOSEN_SYNC = ("SELECT " + ", ".join(f"getSetting('{n}') AS {n}" for n in SYNC_SETTINGS)).encode()
 SUBQUERIES_ALLOWED = {"allow_nondeterministic_mutations": "1"}
@@ -98,9 +98,16 @@ async def change_database(
     answer = await client.run(Form(translated))
     if answer.code == ACCESS_DENIED:
         return await client.run(Form(database.statement.text))
+    if answer.code == NOT_IN_CLUSTER and await has_taken_effect(client, database):
+        answer = SUCCESS  # the error is from a replica that has just left the warehouse
     if answer.ok and EVERYWHERE in translated:
         await await_database(client, directory, database.outcome, exists=database.verb != b"DROP")
     return answer
+
+
+async def has_taken_effect(client: Client, database: DatabaseStatement) -> bool:
+    [row] = await client.rows(b"EXISTS DATABASE " + database.outcome)
+    return database.verb != b"ALTER" and bool(row["result"]) == (database.verb != b"DROP")
 
 
 async def for_all_replicas(client: Client, database: DatabaseStatement, text: bytes) -> bytes:

@@ -162,6 +162,20 @@ def test_data_that_arrives_after_the_proof_keeps_the_replica(lake: Stage, on_one
     assert lake.databases.joined[on_one]
 
 
+def test_a_replica_that_is_being_removed_follows_a_drop(lake: Stage, on_one: str) -> None:
+    """Otherwise only it has the database, and it stays for good."""
+    for names in lake.databases.joined.values():
+        names.add("shop")
+    lake.edit("main", restartToken="a")
+    lake.run(lambda: REMOVING_SINCE in notes(lake, on_one))
+    lake.databases.parts[on_one] = {"all_9_9_0"}
+    new = min(lake.serving("main"))
+    lake.run(lambda: is_held(lake, "all_9_9_0") and "shop" in noted(lake, new))
+    lake.databases.joined[new].discard("shop")
+    lake.run(lambda: with_database(lake, "shop") == set())
+    assert lake.databases.joined[on_one]
+
+
 @pytest.mark.parametrize("check", [Check.OWN_WRITES, Check.AWAITED])
 def test_what_a_replica_wrote_before_it_served_keeps_it(lake: Stage, check: Check) -> None:
     old = lake.serving("main")
