@@ -3,6 +3,7 @@
 import json
 import re
 from collections.abc import Mapping
+from pathlib import Path
 
 from components.kubernetes.names import PERMANENT, Feature, ImageName, Namespace
 from components.kubernetes.platform import AdmissionArgs
@@ -26,9 +27,11 @@ def admission(stack: str, features: frozenset[Feature]) -> tuple[AdmissionArgs, 
     )
 
 
-def image_refusal(stack: str, images: Mapping[ImageName, str]) -> str | None:
+def image_refusal(stack_file: Path, images: Mapping[ImageName, str]) -> str | None:
     """Why the cluster would refuse the pods of these images. An update would wait for them."""
-    chosen, rule = find_settings(), registry_rule.RULE
+    own = stack_file.parent / "policies" / settings.FILE.name
+    file, stack = own if own.is_file() else settings.FILE, stack_file.stem.removeprefix("Pulumi.")
+    chosen, rule = find_settings(file), registry_rule.RULE
     if level_in_cluster(rule, chosen, stack) is not settings.Level.MANDATORY:
         return None
     approved = {**rule.parameters, **chosen.parameters.get(rule.name, {})}["registries"]
@@ -39,14 +42,15 @@ def image_refusal(stack: str, images: Mapping[ImageName, str]) -> str | None:
     ]
     remedy = (
         f"  Use one of {', '.join(approved)}\n"
-        f"  or add yours to rules.{rule.name}.parameters.registries in {settings.FILE}."
+        f"  or add yours to rules.{rule.name}.parameters.registries in {file}."
     )
     return "\n".join([*refused, remedy]) if refused else None
 
 
-def find_settings() -> settings.Settings:
+def find_settings(file: Path | None = None) -> settings.Settings:
     """The policy pack validates the file itself, so all rules are loaded only if it is invalid."""
+    file = file or settings.FILE
     try:
-        return settings.parse(json.loads(settings.FILE.read_text()))
+        return settings.parse(json.loads(file.read_text()))
     except (AttributeError, KeyError, TypeError, ValueError):
-        return settings.load(settings.FILE, {rule.name: rule for rule in all_rules()})
+        return settings.load(file, {rule.name: rule for rule in all_rules()})

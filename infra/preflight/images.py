@@ -123,7 +123,7 @@ def problem_before_up(file: Path, environment: Environment) -> str | None:
         return None
     if too_old := check_release(config, environment):
         return f"{too_old.found}\n  {too_old.remedy}"
-    if refusal := image_refusal(file.stem.removeprefix("Pulumi."), images_of(config)):
+    if refusal := image_refusal(file, images_of(config)):
         return refusal
     if support_of(config.cloud).is_emulated(environment):
         return None

@@ -113,11 +113,11 @@ def test_up_is_not_refused_with_an_image_of_the_accounts_own(tmp_path: Path) -> 
     ],
 )
 def test_up_is_refused_if_the_cluster_would_refuse_an_image(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, rule: Document, is_refused: bool
+    tmp_path: Path, rule: Document, is_refused: bool
 ) -> None:
-    settings = tmp_path / "config.json"
+    settings = tmp_path / "policies" / "config.json"
+    settings.parent.mkdir()
     settings.write_text(json.dumps({"rules": {"kubernetes-image-registry": rule}}))
-    monkeypatch.setattr("policies.settings.FILE", settings)
     document = {**GOOD, "platform": {"images": {"control": f"registry.example/control:{VERSION}"}}}
     said = problem_before_up(stack_file(tmp_path, document), os.environ)
     assert (said is not None) == is_refused
