@@ -137,11 +137,10 @@ def hopeless(pods: Sequence[Document], now: datetime) -> str:
 
 
 def find_clues(scratch: Scratch) -> list[str]:
-    conditions = (scratch.warehouses.document(scratch.name).get("status") or {}).get("conditions")
     clues = [
-        f"{each['reason']}: {each['message']}"
-        for each in conditions or ()
-        if (each["type"], each["status"]) == ("Ready", "False")
+        f"{each.reason}: {each.message}"
+        for each in scratch.warehouses.get(scratch.name).conditions
+        if (each.type, each.status) == ("Ready", "False")
     ]
     for pod in scratch.pods():
         for condition in (pod.get("status") or {}).get("conditions") or ():
