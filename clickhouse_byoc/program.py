@@ -7,8 +7,6 @@ from pathlib import Path
 
 from clickhouse_byoc.folders import import_own_folders
 
-POLICY_SETTINGS = Path("policies", "config.json")
-
 
 def run() -> None:
     """Declares the resources for the stack file."""
@@ -32,5 +30,4 @@ def use_policy_settings(project: Path) -> None:
     """Reads levels, parameters and exemptions from the project's settings file, if it exists."""
     from policies import settings
 
-    if (project / POLICY_SETTINGS).is_file():
-        settings.FILE = project / POLICY_SETTINGS
+    settings.FILE = settings.find_file(project)

@@ -29,12 +29,11 @@ def admission(stack: str, features: frozenset[Feature]) -> tuple[AdmissionArgs, 
 
 def image_refusal(stack_file: Path, images: Mapping[ImageName, str]) -> str | None:
     """Why the cluster would refuse the pods of these images. An update would wait for them."""
-    own = stack_file.parent / "policies" / settings.FILE.name
-    file, stack = own if own.is_file() else settings.FILE, stack_file.stem.removeprefix("Pulumi.")
+    file, stack = settings.find_file(stack_file.parent), stack_file.stem.removeprefix("Pulumi.")
     chosen, rule = find_settings(file), registry_rule.RULE
     if level_in_cluster(rule, chosen, stack) is not settings.Level.MANDATORY:
         return None
-    approved = {**rule.parameters, **chosen.parameters.get(rule.name, {})}["registries"]
+    approved = chosen.parameters_of(rule)["registries"]
     refused = [
         f"platform.images.{name}: {image} is not from an approved registry."
         for name, image in images.items()

@@ -78,7 +78,7 @@ def level_in_cluster(rule: Rule, settings: Settings, stack: str) -> Level:
 
 
 def validation(rule: Rule, cel: Cel, settings: Settings) -> dict[str, str]:
-    parameters = {**rule.parameters, **settings.parameters.get(rule.name, {})}
+    parameters = settings.parameters_of(rule)
     says = f"{rule.summary} {rule.remedy}"
     return {
         "expression": cel.expression(parameters),

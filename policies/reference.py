@@ -54,7 +54,7 @@ def row(rule: AnyRule, settings: Settings) -> dict[str, Any]:
         "remedy": rule.remedy,
         "resourceTypes": list(rule.resource_types),
         "frameworks": list(dict.fromkeys(rule.frameworks)),
-        "parameters": {**rule.parameters, **settings.parameters.get(rule.name, {})},
+        "parameters": settings.parameters_of(rule),
         "wholeStack": isinstance(rule, StackRule),
         "inCluster": isinstance(rule, Rule) and rule.cel is not None,
     }

@@ -59,6 +59,10 @@ class Settings:
         """The rule's own level, or that of its severity; mandatory by default."""
         return self.levels.get(rule.name) or self.severities.get(rule.severity, Level.MANDATORY)
 
+    def parameters_of(self, rule: Row) -> Parameters:
+        """The rule's defaults, with the configured values in their place."""
+        return {**rule.parameters, **self.parameters.get(rule.name, {})}
+
     def exempt(self, rule: str, stack: str, resource: str, today: date) -> bool:
         return any(e.holds(today) and e.covers(rule, stack, resource) for e in self.exemptions)
 
@@ -69,6 +73,12 @@ class Settings:
                     f"The exemption of {exemption.resource} from {exemption.rule} ended on"
                     f" {exemption.until}. Owner: {exemption.owner}. Reason: {exemption.reason}"
                 )
+
+
+def find_file(project: Path) -> Path:
+    """The project's own settings if it has any, else the default ones."""
+    own = project / "policies" / "config.json"
+    return own if own.is_file() else FILE
 
 
 def load(file: Path, rules: Mapping[str, Row]) -> Settings:
