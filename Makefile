@@ -29,7 +29,7 @@ down: venv
 	$(BYOC) local down
 
 machine:
-	@$(PYTHON) -m local.machine
+	@$(PYTHON) -m clickhouse_byoc.local.machine
 
 check: venv
 	@$(RUN_TESTS) check

@@ -13,7 +13,7 @@ import psutil
 
 from benchmarks.activator_process import PORT, REPLICA_PORT
 from benchmarks.measure import in_turn, report_ratio
-from control.controller.activator.__main__ import raise_file_limit
+from clickhouse_byoc.controller.activator.__main__ import raise_file_limit
 
 ADDRESS, SLEEPY, REPLICA = "127.250.0.1", "127.250.0.2", "127.250.0.3"
 BYTES, RUNS = 1 << 28, 5

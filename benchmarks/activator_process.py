@@ -8,15 +8,15 @@ import sys
 
 from prometheus_client import CollectorRegistry
 
-from control.controller.activator.__main__ import raise_file_limit
-from control.controller.activator.connection import ConnectionHandler
-from control.controller.activator.directory import Directory
-from control.controller.activator.limits import Limits
-from control.controller.activator.listeners import Listeners
-from control.controller.activator.metrics import Metrics
-from control.controller.activator.target import State, Target
-from control.controller.activator.waker import Waker
-from control.controller.cluster import Key
+from clickhouse_byoc.controller.activator.__main__ import raise_file_limit
+from clickhouse_byoc.controller.activator.connection import ConnectionHandler
+from clickhouse_byoc.controller.activator.directory import Directory
+from clickhouse_byoc.controller.activator.limits import Limits
+from clickhouse_byoc.controller.activator.listeners import Listeners
+from clickhouse_byoc.controller.activator.metrics import Metrics
+from clickhouse_byoc.controller.activator.target import State, Target
+from clickhouse_byoc.controller.activator.waker import Waker
+from clickhouse_byoc.controller.cluster import Key
 
 PORT, REPLICA_PORT = 20_000, 8123
 CHUNK = b"x" * (1 << 18)

@@ -16,7 +16,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from benchmarks.stack_env import ROOT
-from local.process import proportional_memory_bytes
+from clickhouse_byoc.local.process import proportional_memory_bytes
 from tests.waiting import wait_for
 
 PORT, BARE_PORT = 18480, 18481

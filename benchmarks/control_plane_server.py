@@ -10,7 +10,7 @@ from pathlib import Path
 import uvicorn
 
 from benchmarks.services_api import bare, control_plane
-from control.logs import configure_logs
+from clickhouse_byoc.common.logs import configure_logs
 
 
 def main(port: str, place: str) -> None:

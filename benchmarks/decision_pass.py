@@ -10,10 +10,10 @@ from datetime import UTC, datetime
 
 import numpy as np
 
-from control.controller.autoscaler.window_store import WINDOW_MINUTES, Kind, WindowStore
-from control.controller.cluster import Key
-from control.scaling.sizing import Policy
-from control.scaling.vertical import Facts, decide
+from clickhouse_byoc.controller.autoscaler.window_store import WINDOW_MINUTES, Kind, WindowStore
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.scaling.sizing import Policy
+from clickhouse_byoc.scaling.vertical import Facts, decide
 
 GOAL_S, GOAL_MB = 1.0, 500
 NOW_MINUTE = WINDOW_MINUTES + 37

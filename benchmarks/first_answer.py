@@ -10,9 +10,9 @@ from urllib.parse import urlsplit
 
 from benchmarks.measure import command, in_turn, report_ratio
 from benchmarks.stack_env import ROOT, local_env
-from control.cli.connection import services_of
-from control.cli.sql.password import password
-from control.operations.sql.target import find_target
+from clickhouse_byoc.cli.connection import services_of
+from clickhouse_byoc.cli.sql.password import password
+from clickhouse_byoc.operations.sql.target import find_target
 
 GOAL = 3.0
 SERVICE, NAMESPACE = "primary", "clickhouse"

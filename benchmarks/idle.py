@@ -10,8 +10,8 @@ from pathlib import Path
 
 import psutil
 
-from local import process
-from local.instance import state_dir
+from clickhouse_byoc.local import process
+from clickhouse_byoc.local.instance import state_dir
 
 GOAL_CORES = 0.15
 INTERPRETERS = ("python", "sh")

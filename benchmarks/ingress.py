@@ -15,9 +15,9 @@ import psutil
 
 from benchmarks.activator import BYTES, RUNS, cpu_s
 from benchmarks.measure import in_turn, report_ratio
-from control.contract.ingress import DIRECT
-from control.contract.ports import HTTP_PORT, HTTPS_PORT
-from control.ingress.directory import Replica
+from clickhouse_byoc.contract.ingress import DIRECT
+from clickhouse_byoc.contract.ports import HTTP_PORT, HTTPS_PORT
+from clickhouse_byoc.ingress.directory import Replica
 from tests.control.ingress.proxy import DOMAIN, Proxy, running_proxy, service
 
 REPLICA = "127.250.0.4"

@@ -17,8 +17,8 @@ from pathlib import Path
 
 import psutil
 
-from local.clickhouse.engine import provision
-from local.instance import ClickHouse
+from clickhouse_byoc.local.clickhouse.engine import provision
+from clickhouse_byoc.local.instance import ClickHouse
 from tests.local.clickhouse.collected import Kube, agent_of, manager_of, pod_log
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import QueryError, Server, ended_afterwards

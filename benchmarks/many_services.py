@@ -26,7 +26,7 @@ from benchmarks.simulated_cluster import (
 )
 from benchmarks.simulated_controller import WRITES
 from benchmarks.watched import Watched
-from control.controller.kubernetes.client import SERVICE, KubeClient
+from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient
 from tests.kube_api import KubeApi
 from tests.waiting import wait_for
 

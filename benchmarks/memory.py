@@ -8,10 +8,10 @@ from collections import Counter
 import psutil
 
 from benchmarks.stack_env import ROOT
-from local import process
-from local.instance import find_instance
-from local.internet.servers import INTERNET_SERVERS
-from local.servers import SERVERS
+from clickhouse_byoc.local import process
+from clickhouse_byoc.local.instance import find_instance
+from clickhouse_byoc.local.internet.servers import INTERNET_SERVERS
+from clickhouse_byoc.local.servers import SERVERS
 
 GOAL_GIB = 4
 """After `byoc local enable-all`."""
@@ -35,7 +35,7 @@ def label(server: str, member: psutil.Process) -> str:
     """Servers by name, pods' processes by their program."""
     try:
         words = member.cmdline()
-        if any(word == "local.kubelet" for word in words):
+        if any(word == "clickhouse_byoc.local.kubelet" for word in words):
             return "kubelet"
         interesting = [
             word for word in words if word.endswith(".py") or word.startswith("control.")

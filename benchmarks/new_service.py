@@ -17,8 +17,8 @@ from lightkube.resources.core_v1 import Secret, Service
 
 from benchmarks.measure import Timing, command, report_ratio
 from benchmarks.stack_env import ROOT, local_env, local_instance
-from control.contract.names import NAMESPACE
-from control.controller.kubernetes.client import RESOURCES, SERVICE, WAREHOUSE
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.controller.kubernetes.client import RESOURCES, SERVICE, WAREHOUSE
 from tests.stack.api_client import api_client
 from tests.stack.clients import Caller
 from tests.waiting import wait_for

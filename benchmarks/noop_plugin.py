@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.provider import (
     Call,
     Property,
     Props,

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import argparse
 
-from control.simulate.command import summary
-from control.simulate.load import fleet
-from control.simulate.replay import replay
-from control.simulate.setting import Policy, Setting
+from clickhouse_byoc.cli.simulate.command import summary
+from clickhouse_byoc.simulate.load import fleet
+from clickhouse_byoc.simulate.replay import replay
+from clickhouse_byoc.simulate.setting import Policy, Setting
 
 
 def main() -> None:

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from benchmarks.measure import in_turn, report_ratio
-from policies.command import report_on
+from clickhouse_byoc.cli.policy import report_on
 from tests.policies.test_own_program import planned
 
 GOAL = 1.25

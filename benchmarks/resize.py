@@ -25,8 +25,8 @@ from benchmarks.simulated_cluster import (
 )
 from benchmarks.simulated_controller import QUICK
 from benchmarks.watched import Watched
-from control.contract.names import NAMESPACE, REPLICA_LABEL, SERVICE_LABEL
-from control.controller.kubernetes.client import SERVICE, KubeClient
+from clickhouse_byoc.contract.names import NAMESPACE, REPLICA_LABEL, SERVICE_LABEL
+from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient
 
 SIZES = (1, 3, 6, 10)
 WAREHOUSE = "lake"

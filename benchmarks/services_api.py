@@ -20,17 +20,20 @@ from fastapi import FastAPI, Response
 from starlette.types import ASGIApp, Message
 
 from benchmarks.measure import Run, in_turn, report_ratio
-from control.operations.cluster import Cluster, Document
-from control.server.app import create_app
-from control.server.clusters.cluster_state import ClusterState, Documents
-from control.server.clusters.clusters import Clusters
-from control.server.control_plane import ControlPlane
-from control.server.database.database import Database
-from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState
-from control.server.database.upgrade import upgrade
-from control.server.identity.founding import found_organization
-from control.server.provisioning.workers import Workers
-from control.server.settings import RateLimit, Settings
+from clickhouse_byoc.operations.cluster import Cluster, Document
+from clickhouse_byoc.server.app import create_app
+from clickhouse_byoc.server.clusters.cluster_state import ClusterState, Documents
+from clickhouse_byoc.server.clusters.clusters import Clusters
+from clickhouse_byoc.server.control_plane import ControlPlane
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.infrastructure import (
+    Infrastructure,
+    InfrastructureState,
+)
+from clickhouse_byoc.server.database.upgrade import upgrade
+from clickhouse_byoc.server.identity.founding import found_organization
+from clickhouse_byoc.server.provisioning.workers import Workers
+from clickhouse_byoc.server.settings import RateLimit, Settings
 
 GOAL = 2.0
 SERVICES = 1_000

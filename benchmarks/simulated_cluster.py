@@ -23,17 +23,17 @@ from lightkube.types import PatchType
 from benchmarks.simulated_node import BLOCK, START_S
 from benchmarks.stack_env import ROOT
 from benchmarks.watched import Watched
-from control.clouds.cloud import DEFAULT, find_cloud
-from control.contract.crds import crd_documents
-from control.contract.names import API_VERSION, NAMESPACE
-from control.contract.objects import service_from, warehouse_from
-from control.controller.__main__ import new_rid, now
-from control.controller.kubernetes.client import RESOURCES, SERVICE, WAREHOUSE, KubeClient
-from control.controller.kubernetes.cluster import KubernetesCluster
-from control.controller.operator import WORKERS
-from control.warehouses.keeper.manifests import keeper_manifests
-from control.warehouses.manifests.replica import replica_manifests
-from control.warehouses.manifests.service import service_manifests
+from clickhouse_byoc.clouds.cloud import DEFAULT, find_cloud
+from clickhouse_byoc.contract.crds import crd_documents
+from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
+from clickhouse_byoc.contract.objects import service_from, warehouse_from
+from clickhouse_byoc.controller.__main__ import new_rid, now
+from clickhouse_byoc.controller.kubernetes.client import RESOURCES, SERVICE, WAREHOUSE, KubeClient
+from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
+from clickhouse_byoc.controller.operator import WORKERS
+from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
+from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
+from clickhouse_byoc.warehouses.manifests.service import service_manifests
 from tests.kube_api import KubeApi, started_kube_api
 from tests.waiting import wait_for
 

@@ -12,17 +12,17 @@ from datetime import timedelta
 from lightkube import Client, KubeConfig
 from prometheus_client import CollectorRegistry
 
-from control.contract.names import NAMESPACE
-from control.controller.__main__ import build_world, now
-from control.controller.clickhouse.paced_databases import PacedDatabases
-from control.controller.kubernetes.cached_client import CachedKube, scopes
-from control.controller.kubernetes.client import Document
-from control.controller.operator import Operator
-from control.controller.running import running
-from control.logs import configure_logs
-from control.object_cache.informer import Scope
-from control.scaling.time_limits import Limits
-from control.telemetry.program import cloud_of_pod
+from clickhouse_byoc.common.logs import configure_logs
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.controller.__main__ import build_world, now
+from clickhouse_byoc.controller.clickhouse.paced_databases import PacedDatabases
+from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
+from clickhouse_byoc.controller.kubernetes.client import Document
+from clickhouse_byoc.controller.operator import Operator
+from clickhouse_byoc.controller.running import running
+from clickhouse_byoc.object_cache.informer import Scope
+from clickhouse_byoc.scaling.time_limits import Limits
+from clickhouse_byoc.telemetry.program import cloud_of_pod
 from tests.control.controller.memory_databases import MemoryDatabases
 
 WRITES = "byoc_benchmark_writes"

@@ -20,7 +20,7 @@ from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Node, Pod
 
 from benchmarks.watched import Document, Watched
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.contract.names import NAMESPACE
 from tests.control.controller.pod_faker import HEARTBEAT_S, NODE, PodFaker, ready_status
 
 THREADS = 4

@@ -5,9 +5,9 @@ from __future__ import annotations
 import argparse
 
 from benchmarks.measure import in_turn, report_ratio
-from control.simulate.load import Pattern, generated
-from control.simulate.replay import replay
-from control.simulate.setting import Policy, Setting
+from clickhouse_byoc.simulate.load import Pattern, generated
+from clickhouse_byoc.simulate.replay import replay
+from clickhouse_byoc.simulate.setting import Policy, Setting
 from tests.control.simulate.minute_by_minute import minute_by_minute
 
 GOAL = 0.1

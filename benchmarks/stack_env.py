@@ -12,8 +12,8 @@ from pathlib import Path
 
 import boto3
 
-from local.environment import applied
-from local.instance import Cloud, Instance, find_instance
+from clickhouse_byoc.local.environment import applied
+from clickhouse_byoc.local.instance import Cloud, Instance, find_instance
 
 ROOT = Path(__file__).resolve().parent.parent
 

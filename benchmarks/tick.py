@@ -21,16 +21,16 @@ import httpx
 import numpy as np
 from prometheus_client import CollectorRegistry
 
-from control.controller.autoscaler.autoscaler import Autoscaler
-from control.controller.autoscaler.instruments import Instruments
-from control.controller.autoscaler.loop import TICK
-from control.controller.autoscaler.measured import Measured
-from control.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
-from control.controller.autoscaler.window_store import KIB, WINDOW_MINUTES
-from control.controller.cluster import Key
-from control.controller.kubernetes.client import SERVICE, KubeClient
-from control.prometheus import Prometheus
-from control.scaling.sizing import GIB
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
+from clickhouse_byoc.controller.autoscaler.instruments import Instruments
+from clickhouse_byoc.controller.autoscaler.loop import TICK
+from clickhouse_byoc.controller.autoscaler.measured import Measured
+from clickhouse_byoc.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
+from clickhouse_byoc.controller.autoscaler.window_store import KIB, WINDOW_MINUTES
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient
+from clickhouse_byoc.scaling.sizing import GIB
 
 NAMESPACE, REPLICAS, TICKS = "clickhouse", 3, 5
 NOW = datetime(2026, 5, 4, 12, tzinfo=UTC)

@@ -24,8 +24,8 @@ from lightkube.types import PatchType
 
 from benchmarks.measure import Timing, report_ratio
 from benchmarks.stack_env import local_env
-from control.contract.names import NAMESPACE, SERVICE_LABEL, SLEEP, WAKE
-from control.controller.kubernetes.client import RESOURCES, SERVICE
+from clickhouse_byoc.contract.names import NAMESPACE, SERVICE_LABEL, SLEEP, WAKE
+from clickhouse_byoc.controller.kubernetes.client import RESOURCES, SERVICE
 from tests.stack.clients import HTTP_PORT, NATIVE_PORT, Caller
 
 NAME, WAREHOUSE, ROUNDS, CROWDS, CLIENTS = "reports", "main", 10, 3, 200

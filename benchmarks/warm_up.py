@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 
 from benchmarks.stack_env import ROOT
-from local.instance import STACKS, Cloud
+from clickhouse_byoc.local.instance import STACKS, Cloud
 
 PHASES = (
     ("environment (.venv)", ["make", "venv"]),

@@ -11,8 +11,8 @@ import httpx
 from lightkube import Client
 from lightkube.types import on_error_retry
 
-from control.contract.names import NAMESPACE
-from control.controller.kubernetes.client import RESOURCES
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.controller.kubernetes.client import RESOURCES
 
 Document = dict[str, Any]
 Hear = Callable[[Document], None]

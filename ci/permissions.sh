@@ -10,7 +10,7 @@ trap 'rm -rf "$work"' EXIT
 
 documents() { # the revision's own rows, by this revision's program
   mkdir "$work/$1"
-  git archive "$2" permissions | tar -x -C "$work/$1"
+  git archive "$2" | tar -x -C "$work/$1"
   PYTHONPATH=$work/$1 .venv/bin/python -P ci/permission_documents.py > "$work/$1.json"
 }
 

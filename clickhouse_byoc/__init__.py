@@ -1,1 +1,1 @@
-"""The only package that an installation adds to the import path. `folders` finds the others."""
+"""ClickHouse in your own cloud account: Pulumi components, and the control layer on top of them."""

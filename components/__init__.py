@@ -1,0 +1,5 @@
+"""Pulumi components for AWS, Google Cloud and Kubernetes."""
+
+from clickhouse_byoc.earlier_names import add_alias
+
+add_alias(__name__)

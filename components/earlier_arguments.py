@@ -1,6 +1,6 @@
 """Compatibility with programs for earlier releases of these components.
 
-Their arguments were specific to AWS. `components.aws.earlier_programs` converts them, and is
+Their arguments were specific to AWS. `aws.earlier_programs` converts them, and is
 only imported when needed.
 """
 
@@ -12,7 +12,7 @@ from dataclasses import dataclass, fields, is_dataclass, replace
 from importlib import import_module
 from typing import Any, TypeVar
 
-PROGRAMS = "components.aws.earlier_programs"
+PROGRAMS = "clickhouse_byoc.components.aws.earlier_programs"
 Class = TypeVar("Class", bound=type)
 
 

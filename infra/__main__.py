@@ -2,9 +2,9 @@
 
 import pulumi
 
-from control.garbage_collection import collect_rarely
-from infra.operation import is_destroy, is_removal
-from infra.preview_speed import (
+from clickhouse_byoc.common.garbage_collection import collect_rarely
+from clickhouse_byoc.infra.operation import is_destroy, is_removal
+from clickhouse_byoc.infra.preview_speed import (
     collector_at_rest,
     drop_debug_lines,
     registrations,
@@ -24,13 +24,13 @@ async def main() -> None:
 
 async def create() -> None:
     """Reports invalid configuration and components' errors as messages without a traceback."""
-    from components.errors import ComponentError
-    from infra.clouds import support_of
-    from infra.config import ConfigError, load
-    from infra.deploying import deploy
-    from infra.fixed.guard import refused_changes
-    from infra.fixed.own_state import find_own_state
-    from infra.images.outdated import require_current_image
+    from clickhouse_byoc.components.errors import ComponentError
+    from clickhouse_byoc.infra.clouds import support_of
+    from clickhouse_byoc.infra.config import ConfigError, load
+    from clickhouse_byoc.infra.deploying import deploy
+    from clickhouse_byoc.infra.fixed.guard import refused_changes
+    from clickhouse_byoc.infra.fixed.own_state import find_own_state
+    from clickhouse_byoc.infra.images.outdated import require_current_image
 
     try:
         config = load()

@@ -5,13 +5,13 @@ import re
 from collections.abc import Mapping
 from pathlib import Path
 
-from components.kubernetes.names import PERMANENT, Feature, ImageName, Namespace
-from components.kubernetes.platform import AdmissionArgs
-from policies import settings
-from policies.admission import admission_policies, level_in_cluster
-from policies.catalog import all_rules, rules_of
-from policies.pods import AGENT_NAMESPACES
-from policies.rules import kubernetes_image_registry as registry_rule
+from clickhouse_byoc.components.kubernetes.names import PERMANENT, Feature, ImageName, Namespace
+from clickhouse_byoc.components.kubernetes.platform import AdmissionArgs
+from clickhouse_byoc.policies import settings
+from clickhouse_byoc.policies.admission import admission_policies, level_in_cluster
+from clickhouse_byoc.policies.catalog import all_rules, rules_of
+from clickhouse_byoc.policies.pods import AGENT_NAMESPACES
+from clickhouse_byoc.policies.rules import kubernetes_image_registry as registry_rule
 
 
 def admission(stack: str, features: frozenset[Feature]) -> tuple[AdmissionArgs, ...]:

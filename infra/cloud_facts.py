@@ -4,10 +4,16 @@ from dataclasses import dataclass, field
 
 import pulumi
 
-from components.kubernetes.cloud import Cloud, DnsSolver, KeyService, NodeGroups, ObjectStore
-from components.kubernetes.deployment import Addresses
-from components.kubernetes.monitoring import TelemetryArgs
-from components.kubernetes.platform import Buckets
+from clickhouse_byoc.components.kubernetes.cloud import (
+    Cloud,
+    DnsSolver,
+    KeyService,
+    NodeGroups,
+    ObjectStore,
+)
+from clickhouse_byoc.components.kubernetes.deployment import Addresses
+from clickhouse_byoc.components.kubernetes.monitoring import TelemetryArgs
+from clickhouse_byoc.components.kubernetes.platform import Buckets
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -4,17 +4,17 @@ module `support` and add a case below."""
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Protocol, TypeVar
 
-from control.operations.deployments.account_check import AccountCheck, CheckResult
-from control.operations.deployments.operator_access import Level, OperatorAccess
-from control.operations.deployments.operator_access import Step as AccessStep
-from control.operations.deployments.pending_plan import Pending, Sight
-from control.operations.deployments.program import Environment
-from control.operations.deployments.site import Site
-from control.operations.deployments.stack_form import StackForm
-from infra.config.problem import Problem
-from infra.config.stack import Cloud
-from infra.orphans.scan import Scan
-from infra.upgrade.step import Step
+from clickhouse_byoc.infra.config.problem import Problem
+from clickhouse_byoc.infra.config.stack import Cloud
+from clickhouse_byoc.infra.orphans.scan import Scan
+from clickhouse_byoc.infra.pending.plan import Pending, Sight
+from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
+from clickhouse_byoc.infra.site import Site
+from clickhouse_byoc.infra.stack_form import StackForm
+from clickhouse_byoc.infra.upgrade.step import Step
+from clickhouse_byoc.operations.deployments.operator_access import Level, OperatorAccess
+from clickhouse_byoc.operations.deployments.operator_access import Step as AccessStep
+from clickhouse_byoc.operations.deployments.program import Environment
 
 Resource = Mapping[str, Any]
 """A resource in a stack's state."""
@@ -49,8 +49,8 @@ class CloudSupport(Protocol[Config]):
         """The operator's roles and permissions in the account."""
 
     def permission_reader(self) -> str:
-        """A Python script that prints the permissions of the version in the folder that is its
-        argument, as rows for `infra.access.versions`."""
+        """A Python script that prints the permissions of the version in its working folder, as rows
+        for `access.versions`."""
 
     def onboarding_template(self, config: Config, tool: str) -> dict[str, Any]:
         """What the account's owner creates for the operator, for a tool other than Pulumi. Raises
@@ -116,10 +116,10 @@ class CloudSupport(Protocol[Config]):
 def support_of(cloud: Cloud) -> CloudSupport[Any]:
     match cloud:
         case Cloud.AWS:
-            from infra.aws import support as aws
+            from clickhouse_byoc.infra.aws import support as aws
 
             return aws
         case Cloud.GCP:
-            from infra.gcp import support as gcp
+            from clickhouse_byoc.infra.gcp import support as gcp
 
             return gcp

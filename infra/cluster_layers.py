@@ -6,9 +6,9 @@ from datetime import timedelta
 
 import pulumi
 
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.logs import Logs, LogsArgs
-from components.kubernetes.monitoring import (
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.logs import Logs, LogsArgs
+from clickhouse_byoc.components.kubernetes.monitoring import (
     AlertmanagerArgs,
     EmailArgs,
     GrafanaArgs,
@@ -17,8 +17,8 @@ from components.kubernetes.monitoring import (
     MonitoringArgs,
     PrometheusArgs,
 )
-from components.kubernetes.names import DEFAULT_TLS_SECRET, Feature
-from components.kubernetes.platform import (
+from clickhouse_byoc.components.kubernetes.names import DEFAULT_TLS_SECRET, Feature
+from clickhouse_byoc.components.kubernetes.platform import (
     CertificatesArgs,
     ClusterAutoscalerArgs,
     IngressArgs,
@@ -27,16 +27,16 @@ from components.kubernetes.platform import (
     Platform,
     PlatformArgs,
 )
-from components.kubernetes.tailscale import SubnetRouter, SubnetRouterArgs
-from control.contract.crds import crd_documents
-from infra.admission import admission
-from infra.cloud_facts import CloudFacts, PrivateService
-from infra.config.clouds import AnyConfig
-from infra.config.monitoring import SharedMonitoringConfig
-from infra.config.section import Secret
-from infra.config.tailscale import MonitoringAccess
-from infra.images.deployed import chosen_images
-from infra.tailscale_key import opened
+from clickhouse_byoc.components.kubernetes.tailscale import SubnetRouter, SubnetRouterArgs
+from clickhouse_byoc.contract.crds import crd_documents
+from clickhouse_byoc.infra.admission import admission
+from clickhouse_byoc.infra.cloud_facts import CloudFacts, PrivateService
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.monitoring import SharedMonitoringConfig
+from clickhouse_byoc.infra.config.section import Secret
+from clickhouse_byoc.infra.config.tailscale import MonitoringAccess
+from clickhouse_byoc.infra.images.deployed import chosen_images
+from clickhouse_byoc.infra.tailscale_key import opened
 
 PRIVATE = "private"
 """Subdomain whose names lead to the private load balancer."""

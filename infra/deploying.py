@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pulumi
 
-from infra.clouds import support_of
-from infra.config.clouds import AnyConfig
-from infra.tailscale_key import find_auth_key
+from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.tailscale_key import find_auth_key
 
 
 async def deploy(config: AnyConfig) -> None:

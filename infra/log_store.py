@@ -1,9 +1,9 @@
 """The warehouse in which the deployment keeps its logs."""
 
-from control.contract.names import LOG_STORE
-from infra.config.clouds import AnyConfig
-from infra.config.logs import LogsConfig
-from infra.config.warehouses import FEWEST_PRIMARY_REPLICAS, WarehouseConfig
+from clickhouse_byoc.contract.names import LOG_STORE
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.logs import LogsConfig
+from clickhouse_byoc.infra.config.warehouses import FEWEST_PRIMARY_REPLICAS, WarehouseConfig
 
 NOBODY = "127.0.0.1/32"
 """As the only allowed network: clients cannot reach it through the load balancers."""

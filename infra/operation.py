@@ -2,7 +2,7 @@
 
 import os
 
-from control.operations.deployments.program import OPERATION
+from clickhouse_byoc.operations.deployments.program import OPERATION
 
 
 def is_removal() -> bool:

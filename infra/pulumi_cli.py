@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from control.operations.errors import OperationError
+from clickhouse_byoc.errors import OperationError
 
 NO_PULUMI = (
     "`byoc local up` builds it for the local cloud."

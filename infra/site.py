@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from control.operations.clouds import DEFAULT
+from clickhouse_byoc.operations.clouds import DEFAULT
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -4,17 +4,17 @@ from ipaddress import IPv4Network, collapse_addresses
 from pathlib import Path
 from typing import Any
 
-from control.operations.deployments.stack_facts import StackFacts
-from control.operations.errors import InvalidRequestError
-from infra.config import ConfigError, load_file
-from infra.config.aws.private_link import private_dns_name
-from infra.config.aws.storage import Removal
-from infra.config.gcp import private_service_connect
-from infra.config.gcp.network import NetworkConfig, zones_of
-from infra.config.gcp.stack import GcpStackConfig
-from infra.config.gcp.storage import Removal as GcpRemoval
-from infra.config.platform import SharedEndpointsConfig
-from infra.config.stack import StackConfig
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.config import ConfigError, load_file
+from clickhouse_byoc.infra.config.aws.private_link import private_dns_name
+from clickhouse_byoc.infra.config.aws.storage import Removal
+from clickhouse_byoc.infra.config.gcp import private_service_connect
+from clickhouse_byoc.infra.config.gcp.network import NetworkConfig, zones_of
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.gcp.storage import Removal as GcpRemoval
+from clickhouse_byoc.infra.config.platform import SharedEndpointsConfig
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.operations.deployments.stack_facts import StackFacts
 
 
 def stack_facts(file: Path) -> StackFacts:

@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pulumi
 
-from infra.config.problem import ConfigError, Problem
-from infra.config.section import Secret
-from infra.config.tailscale import TailscaleConfig
+from clickhouse_byoc.infra.config.problem import ConfigError, Problem
+from clickhouse_byoc.infra.config.section import Secret
+from clickhouse_byoc.infra.config.tailscale import TailscaleConfig
 
 IN_PREVIEW = "read from the file at the update"
 

@@ -12,8 +12,8 @@ from typing import Any
 import pulumi
 import pulumi_kubernetes as kubernetes
 
-from control.contract.names import API_VERSION, NAMESPACE
-from infra.config.warehouses import ServiceConfig, WarehouseConfig
+from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
+from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
 
 LONGEST_START = "20m"
 LONGEST_REMOVAL = "20m"

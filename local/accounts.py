@@ -9,7 +9,7 @@ from typing import Any
 
 import boto3
 
-from local.instance import CUSTOMER_ACCOUNT, Instance, write_atomically
+from clickhouse_byoc.local.instance import CUSTOMER_ACCOUNT, Instance, write_atomically
 
 ENGINEER = "platform-engineer"
 REGION = "us-east-1"

@@ -1,7 +1,7 @@
 """Programs of pods that the default stack does not have. Each is downloaded or built when a pod
 first needs it, and the pod starts when it is there.
 
-    python -m local.add_ons STATE_DIR NAME
+    python -m clickhouse_byoc.local.add_ons STATE_DIR NAME
 """
 
 from __future__ import annotations
@@ -15,16 +15,16 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from components.kubernetes.images import IMAGES
-from components.kubernetes.names import ImageName
-from local import catalog
-from local.cache import cache_dir
-from local.errors import LocalError
-from local.instance import Instance, Nodes, find_instance, write_atomically
-from local.internet.acme import CERT_MANAGER_IMAGE, cert_manager_image
-from local.internet.servers import start_internet
-from local.internet.tailnet import router_image
-from local.obtain import Found, Say, Tool, find, find_on_path, link, obtain
+from clickhouse_byoc.components.kubernetes.images import IMAGES
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.local import catalog
+from clickhouse_byoc.local.cache import cache_dir
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import Instance, Nodes, find_instance, write_atomically
+from clickhouse_byoc.local.internet.acme import CERT_MANAGER_IMAGE, cert_manager_image
+from clickhouse_byoc.local.internet.servers import start_internet
+from clickhouse_byoc.local.internet.tailnet import router_image
+from clickhouse_byoc.local.obtain import Found, Say, Tool, find, find_on_path, link, obtain
 
 LOG = "add-ons"
 

@@ -10,7 +10,7 @@ import tempfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from local.errors import LocalError
+from clickhouse_byoc.local.errors import LocalError
 
 GIB = 1024**3
 

@@ -3,12 +3,12 @@ are tried: the official release, conda-forge, Debian, a Go build."""
 
 from __future__ import annotations
 
-from local import go_tools
-from local.conda_forge import CondaEnvironment, CondaPackages
-from local.debian import DebianPackage, Scope
-from local.downloads import Release
-from local.go_tools import GoTool
-from local.obtain import Tool
+from clickhouse_byoc.local import go_tools
+from clickhouse_byoc.local.conda_forge import CondaEnvironment, CondaPackages
+from clickhouse_byoc.local.debian import DebianPackage, Scope
+from clickhouse_byoc.local.downloads import Release
+from clickhouse_byoc.local.go_tools import GoTool
+from clickhouse_byoc.local.obtain import Tool
 
 
 def on_github(repository: str, file: str) -> str:

@@ -19,21 +19,21 @@ from pathlib import Path
 
 import psutil
 
-from control.extras import install_command
-from local import add_ons, process
-from local.accounts import aws_access
-from local.cache import GIB, require_disk_space
-from local.clickhouse.engine import EngineKind
-from local.control_plane import EMAIL
-from local.environment import stack_environment, turn_off_debug_log
-from local.errors import LocalError
-from local.genuine_node import servers as genuine
-from local.genuine_node.programs import NodePrograms
-from local.genuine_node.programs import provision as provision_genuine
-from local.genuine_node.requirements import require_genuine_nodes
-from local.google_cloud import TRUSTED, google_access, require_google_cloud
-from local.images import write_image_map
-from local.instance import (
+from clickhouse_byoc.common.extras import install_command
+from clickhouse_byoc.local import add_ons, process
+from clickhouse_byoc.local.accounts import aws_access
+from clickhouse_byoc.local.cache import GIB, require_disk_space
+from clickhouse_byoc.local.clickhouse.engine import EngineKind
+from clickhouse_byoc.local.control_plane import EMAIL
+from clickhouse_byoc.local.environment import stack_environment, turn_off_debug_log
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.genuine_node import servers as genuine
+from clickhouse_byoc.local.genuine_node.programs import NodePrograms
+from clickhouse_byoc.local.genuine_node.programs import provision as provision_genuine
+from clickhouse_byoc.local.genuine_node.requirements import require_genuine_nodes
+from clickhouse_byoc.local.google_cloud import TRUSTED, google_access, require_google_cloud
+from clickhouse_byoc.local.images import write_image_map
+from clickhouse_byoc.local.instance import (
     ClickHouse,
     Cloud,
     Instance,
@@ -44,14 +44,14 @@ from local.instance import (
     state_dir,
     write_atomically,
 )
-from local.internet.servers import prepare_internet, stop_internet
-from local.internet.tailnet import KEY_FILES
-from local.machine import require_supported, this_machine
-from local.obtain import link
-from local.pki import ensure_pki
-from local.plugin_scripts import write_scripts
-from local.programs import REQUIRED, Programs, provision
-from local.servers import (
+from clickhouse_byoc.local.internet.servers import prepare_internet, stop_internet
+from clickhouse_byoc.local.internet.tailnet import KEY_FILES
+from clickhouse_byoc.local.machine import require_supported, this_machine
+from clickhouse_byoc.local.obtain import link
+from clickhouse_byoc.local.pki import ensure_pki
+from clickhouse_byoc.local.plugin_scripts import write_scripts
+from clickhouse_byoc.local.programs import REQUIRED, Programs, provision
+from clickhouse_byoc.local.servers import (
     CLOUDS,
     CONTROL_PLANE,
     Server,
@@ -59,7 +59,7 @@ from local.servers import (
     wait_until_healthy,
     write_webhook_kubeconfigs,
 )
-from local.stack import ensure_stack
+from clickhouse_byoc.local.stack import ensure_stack
 
 Say = Callable[[str], None]
 ACCESS = {Cloud.AWS: aws_access, Cloud.GCP: google_access}

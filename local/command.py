@@ -16,8 +16,9 @@ from typing import Annotated, Any, ParamSpec
 
 import typer
 
-from local.errors import LocalError
-from local.instance import ClickHouse, Cloud, Instance, Nodes, find_instance
+from clickhouse_byoc.common.folders import CODE, INSTALLED
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import ClickHouse, Cloud, Instance, Nodes, find_instance
 
 app = typer.Typer(
     name="local",
@@ -27,8 +28,12 @@ app = typer.Typer(
 
 
 def main_checkout() -> Path:
-    """The checkout that contains this package, independent of the current folder."""
-    return Path(__file__).resolve().parent.parent
+    """The checkout that contains this package, or the current project of an installation."""
+    if not INSTALLED:
+        return CODE
+    from clickhouse_byoc.cli.local_environment import find_project
+
+    return find_project(Path.cwd())
 
 
 P = ParamSpec("P")
@@ -93,8 +98,8 @@ def up(
     nodes: NodesOption = None, cloud: CloudOption = None, clickhouse: ClickHouseOption = None
 ) -> None:
     """Install missing parts and start the local cloud. Safe to run again."""
-    from local import cloud as life
-    from local.process import current_env
+    from clickhouse_byoc.local import cloud as life
+    from clickhouse_byoc.local.process import current_env
 
     instance = life.up(main_checkout(), current_env(), progress(), nodes, cloud, clickhouse)
     typer.echo(f"The local cloud is up at 127.{instance.block}.0.0/16.", err=True)
@@ -105,7 +110,7 @@ def up(
 @answering
 def down() -> None:
     """Stop the local cloud and delete its files. Programs stay cached."""
-    from local import cloud
+    from clickhouse_byoc.local import cloud
 
     cloud.down(main_checkout(), progress())
 
@@ -116,8 +121,8 @@ def reset(
     nodes: NodesOption = None, cloud: CloudOption = None, clickhouse: ClickHouseOption = None
 ) -> None:
     """Restart with an empty cloud and no stack."""
-    from local import cloud as life
-    from local.process import current_env
+    from clickhouse_byoc.local import cloud as life
+    from clickhouse_byoc.local.process import current_env
 
     life.reset(main_checkout(), current_env(), progress(), nodes, cloud, clickhouse)
 
@@ -126,7 +131,7 @@ def reset(
 @answering
 def env() -> None:
     """Print variables for `eval` that point pulumi, kubectl and clients to the local cloud."""
-    from local.environment import export_lines
+    from clickhouse_byoc.local.environment import export_lines
 
     variables = recorded_environment()
     typer.echo("\n".join(export_lines(variables, os.environ.get("PATH", ""))))
@@ -146,8 +151,8 @@ def status(
     as_json: Annotated[bool, typer.Option("--json", help="Print JSON.")] = False,
 ) -> None:
     """List the parts with their address, state and memory use."""
-    from local import status as report
-    from local.process import current_env
+    from clickhouse_byoc.local import status as report
+    from clickhouse_byoc.local.process import current_env
 
     rows = report.collect(this_instance(), current_env())
     if as_json:
@@ -173,7 +178,7 @@ def print_status(rows: list[Any]) -> None:
     from rich.console import Console
     from rich.table import Table
 
-    from local.cache import GIB
+    from clickhouse_byoc.local.cache import GIB
 
     table = Table(box=None, pad_edge=False)
     for column in ("part", "health", "kind", "version", "from", "where"):
@@ -200,7 +205,7 @@ def logs(
     lines: Annotated[int, typer.Option(help="Number of lines from the end of each log.")] = 40,
 ) -> None:
     """Print the last log lines of one or all parts."""
-    from local.instance import state_dir
+    from clickhouse_byoc.local.instance import state_dir
 
     folder = state_dir(main_checkout()) / "logs"
     files = sorted(folder.glob(f"{part}.log" if part else "*.log"))
@@ -218,9 +223,9 @@ def tailnet(
     command: Annotated[list[str], typer.Argument(help="Command and arguments, after `--`.")],
 ) -> None:
     """Run a command as an engineer in the local tailnet. It must honor the proxy variables."""
-    from local.add_ons import install
-    from local.catalog import TAILSCALE
-    from local.internet.workstation import joined
+    from clickhouse_byoc.local.add_ons import install
+    from clickhouse_byoc.local.catalog import TAILSCALE
+    from clickhouse_byoc.local.internet.workstation import joined
 
     instance = this_instance()
     if shutil.which(command[0]) is None:
@@ -236,9 +241,9 @@ def tailnet(
 @answering
 def enable_all() -> None:
     """Turn on all add-ons in the local stack file: logs, more metrics, DNS, ACME and Tailscale."""
-    from local import optional_parts
-    from local.environment import applied
-    from local.process import without_cloud_settings
+    from clickhouse_byoc.local import optional_parts
+    from clickhouse_byoc.local.environment import applied
+    from clickhouse_byoc.local.process import without_cloud_settings
 
     instance = this_instance()
     variables = applied(recorded_environment(), without_cloud_settings(os.environ))

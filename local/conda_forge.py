@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import ClassVar
 
-from local.cache import building
-from local.errors import LocalError
-from local.machine import Machine, this_machine
+from clickhouse_byoc.local.cache import building
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.machine import Machine, this_machine
 
 SUBDIRS = {
     "linux-amd64": "linux-64",

@@ -1,5 +1,5 @@
-"""`python -m local.control_plane`: the control plane, with an administrator, a key, and the stack
-on the local cloud while it is deployed."""
+"""Runs the control plane, with an administrator, a key, and the stack on the local cloud while it
+is deployed."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from local.instance import write_atomically
+from clickhouse_byoc.local.instance import write_atomically
 
 if TYPE_CHECKING:
-    from control.server.settings import Settings
+    from clickhouse_byoc.server.settings import Settings
 
 ORGANIZATION = "local"
 EMAIL = "admin@local.example"
@@ -24,9 +24,11 @@ LOOK_EVERY_S = 1.0
 
 
 def main() -> None:
-    from control.server.serving import serve
+    from clickhouse_byoc.server.serving import serve
 
-    parser = argparse.ArgumentParser(prog="python -m local.control_plane", description=__doc__)
+    parser = argparse.ArgumentParser(
+        prog="python -m clickhouse_byoc.local.control_plane", description=__doc__
+    )
     parser.add_argument("--address", required=True)
     parser.add_argument("--port", type=int, required=True)
     parser.add_argument("--folder", type=Path, required=True, help="for the database")
@@ -46,7 +48,7 @@ def main() -> None:
 
 def local_settings(folder: Path, url: str, environment_file: Path) -> Settings:
     """The wizard has its templates, and checks accounts on the local cloud."""
-    from control.server.settings import Provisioning, Settings
+    from clickhouse_byoc.server.settings import Provisioning, Settings
 
     return Settings(
         database=f"sqlite:///{folder / 'server.db'}",
@@ -62,8 +64,8 @@ def local_settings(folder: Path, url: str, environment_file: Path) -> Settings:
 
 def found(settings: Settings, password_file: Path, key_file: Path) -> None:
     """Creates the organization at the first start."""
-    from control.operations.errors import AlreadyExistsError
-    from control.server.administration import create_organization, opened_database
+    from clickhouse_byoc.errors import AlreadyExistsError
+    from clickhouse_byoc.server.administration import create_organization, opened_database
 
     try:
         with opened_database(settings) as database:
@@ -87,9 +89,9 @@ def found(settings: Settings, password_file: Path, key_file: Path) -> None:
 
 def follow_stack(settings: Settings, asked: argparse.Namespace) -> None:
     """Registers the stack when it has a cluster, and forgets it when it has none any more."""
-    from control.operations.errors import OperationError
-    from control.server.administration import add_stack, remove_stack
-    from control.server.database.database import Database
+    from clickhouse_byoc.errors import OperationError
+    from clickhouse_byoc.server.administration import add_stack, remove_stack
+    from clickhouse_byoc.server.database.database import Database
 
     database = Database(settings.database)
     stack = {"organization": ORGANIZATION, "project": asked.project, "stack": asked.stack}

@@ -10,26 +10,25 @@ import shutil
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from infra.images import contents
-from infra.images.manifest import ImageError
-from local.cache import GIB, building, require_disk_space
-from local.debian import Scope, fetch, release_codename
-from local.errors import LocalError
-from local.instance import Cloud
+from clickhouse_byoc.infra.images import contents
+from clickhouse_byoc.infra.images.manifest import ImageError
+from clickhouse_byoc.local.cache import GIB, building, require_disk_space
+from clickhouse_byoc.local.debian import Scope, fetch, release_codename
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import Cloud
 
 Say = Callable[[str], None]
 
 PACKAGES = ("libpython3-stdlib", "libstdc++6", "netbase", "python3-minimal", "tzdata")
 """What the official image has and the programs can use; numpy needs the library of C++."""
 PLACE = "app"
-EMPTY = Path("var", "empty")
-MOUNT_POINTS = (EMPTY, Path("dev"), Path("proc"), Path("run"), Path("sys"), Path("tmp"))
+MOUNT_POINTS = (Path("dev"), Path("proc"), Path("run"), Path("sys"), Path("tmp"))
 MERGED = ("bin", "lib", "lib64", "sbin")
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 
 
 def provision(cache: Path, env: Mapping[str, str], say: Say, cloud: Cloud = Cloud.AWS) -> Path:
-    """Unpacked once for each lock file. `app/control` is empty: a checkout is shown there.
+    """Unpacked once for each lock file. The programs are empty: a checkout is shown there.
 
     Raises LocalError where there is no apt, or no way to the packages.
     """
@@ -87,4 +86,6 @@ def add_dependencies(root: Path, cloud: Cloud) -> None:
         contents.compile_all(folder, f"/{PLACE}")
         library = f"usr/lib/python{python}"  # else every pod compiles it at every start
         contents.compile_all(root / library, f"/{library}")
-    (folder / "control").mkdir()
+    for place, part in contents.program_parts().items():
+        (folder / place).parent.mkdir(exist_ok=True)
+        (folder / place).mkdir() if part.is_dir() else (folder / place).touch()

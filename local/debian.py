@@ -15,8 +15,8 @@ from fcntl import LOCK_EX, flock
 from pathlib import Path
 from typing import ClassVar
 
-from local.cache import building
-from local.errors import LocalError
+from clickhouse_byoc.local.cache import building
+from clickhouse_byoc.local.errors import LocalError
 
 Say = Callable[[str], None]
 DOWNLOAD_TIMEOUT_S = 600

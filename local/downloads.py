@@ -14,9 +14,9 @@ from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 from typing import IO, ClassVar
 
-from local.cache import building
-from local.errors import LocalError
-from local.machine import Machine, this_machine
+from clickhouse_byoc.local.cache import building
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.machine import Machine, this_machine
 
 SILENCE_TIMEOUT_S = 15
 MAX_CHECKSUM_FILE_BYTES = 1 << 20

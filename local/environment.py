@@ -7,8 +7,8 @@ import sys
 from collections.abc import Mapping
 from pathlib import Path
 
-from local.instance import Instance, write_atomically
-from local.internet.acme import ADDRESS_VARIABLE
+from clickhouse_byoc.local.instance import Instance, write_atomically
+from clickhouse_byoc.local.internet.acme import ADDRESS_VARIABLE
 
 
 def stack_environment(

@@ -13,8 +13,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import ClassVar
 
-from local.cache import GIB, building, require_disk_space
-from local.errors import LocalError
+from clickhouse_byoc.local.cache import GIB, building, require_disk_space
+from clickhouse_byoc.local.errors import LocalError
 
 TOOLS_FOLDER = Path(__file__).parent / "tools"
 HEARTBEAT_S = 20

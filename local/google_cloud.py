@@ -11,12 +11,12 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from local.errors import LocalError
-from local.gcp.access.identity import OWNER, new_token
-from local.gcp.environment import environment
-from local.gcp.settings import DEFAULT_PROJECT
-from local.instance import Instance, Nodes, candidate_blocks, write_atomically
-from permissions.gcp.onboarding.plan import APIS
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.gcp.access.identity import OWNER, new_token
+from clickhouse_byoc.local.gcp.environment import environment
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.local.instance import Instance, Nodes, candidate_blocks, write_atomically
+from clickhouse_byoc.permissions.gcp.onboarding.plan import APIS
 
 REGION = "us-central1"
 TRUSTED = "SSL_CERT_FILE"

@@ -8,16 +8,16 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from components.gcp.images import GCP_IMAGES
-from components.kubernetes.images import IMAGES, LOCAL_CONTROL
-from components.kubernetes.names import ImageName
-from infra.images.contents import LEFT_OUT, PROGRAMS
-from local import control_root
-from local.add_ons import add_on_images
-from local.debian import libraries_beside
-from local.instance import Instance, Nodes, write_atomically
-from local.programs import Program, Programs
-from local.prometheus.launcher import needs_launcher
+from clickhouse_byoc.components.gcp.images import GCP_IMAGES
+from clickhouse_byoc.components.kubernetes.images import IMAGES, LOCAL_CONTROL
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.infra.images.contents import program_parts
+from clickhouse_byoc.local import control_root
+from clickhouse_byoc.local.add_ons import add_on_images
+from clickhouse_byoc.local.debian import libraries_beside
+from clickhouse_byoc.local.instance import Instance, Nodes, write_atomically
+from clickhouse_byoc.local.programs import Program, Programs
+from clickhouse_byoc.local.prometheus.launcher import needs_launcher
 
 CONTROL_IMAGES = {
     LOCAL_CONTROL,
@@ -51,14 +51,12 @@ def control_image(program: Program, checkout: Path) -> dict[str, Any]:
     if program.path is None:
         return own
     root = Path(program.path)
-    empty = str(root / control_root.EMPTY)
     shown = f"/{control_root.PLACE}"
     return {
         "root": program.path,
         "folders": {
             shown: str(root / control_root.PLACE),
-            f"{shown}/control": str(PROGRAMS),
-            **{f"{shown}/control/{name}": empty for name in LEFT_OUT},
+            **{f"{shown}/{place}": str(part) for place, part in program_parts().items()},
         },
         "env": {"PYTHONPATH": shown, "PYTHONDONTWRITEBYTECODE": "1", "PYTHONUNBUFFERED": "1"},
         "without_root": own,
@@ -88,7 +86,7 @@ def prometheus_image(program: Program, checkout: Path) -> dict[str, Any]:
     image = program_image(program, "/bin/prometheus")
     if program.path is None or not needs_launcher(Path(program.path)):
         return image
-    launcher = [sys.executable, "-m", "local.prometheus.launcher", program.path]
+    launcher = [sys.executable, "-m", "clickhouse_byoc.local.prometheus.launcher", program.path]
     own = interpreter_image(checkout)
     return {
         "entrypoint": launcher,

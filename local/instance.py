@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
 
-from local.errors import LocalError
+from clickhouse_byoc.local.errors import LocalError
 
 PROJECT = "clickhouse-byoc"
 CUSTOMER_ACCOUNT = "111111111111"

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from local.errors import LocalError
+from clickhouse_byoc.local.errors import LocalError
 
 PROCESSORS = {"x86_64": "amd64", "amd64": "amd64", "aarch64": "arm64", "arm64": "arm64"}
 DEV_CONTAINER = 'Use the dev container in .devcontainer; see "Supported systems" in README.md.'

@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 
-from local.cache import cache_dir
-from local.debian import libraries_beside
-from local.errors import LocalError
+from clickhouse_byoc.local.cache import cache_dir
+from clickhouse_byoc.local.debian import libraries_beside
+from clickhouse_byoc.local.errors import LocalError
 
 Say = Callable[[str], None]
 VERSION_TIMEOUT_S = 60

@@ -5,13 +5,13 @@ from __future__ import annotations
 import subprocess
 from collections.abc import Mapping
 
-from local.accounts import in_account
-from local.errors import LocalError
-from local.gcp.settings import DEFAULT_PROJECT
-from local.google_cloud import as_owner
-from local.instance import CUSTOMER_ACCOUNT, Cloud, Instance
-from local.internet import acme
-from local.pki import INGRESS_DOMAIN
+from clickhouse_byoc.local.accounts import in_account
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.local.google_cloud import as_owner
+from clickhouse_byoc.local.instance import CUSTOMER_ACCOUNT, Cloud, Instance
+from clickhouse_byoc.local.internet import acme
+from clickhouse_byoc.local.pki import INGRESS_DOMAIN
 
 
 def enable_all(instance: Instance, env: Mapping[str, str]) -> None:

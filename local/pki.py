@@ -15,7 +15,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-from local.instance import write_atomically
+from clickhouse_byoc.local.instance import write_atomically
 
 VALIDITY = datetime.timedelta(days=365)
 INGRESS_DOMAIN = "clickhouse.test"

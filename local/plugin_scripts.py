@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from importlib.util import find_spec
 from pathlib import Path
 
-from local.instance import write_atomically
+from clickhouse_byoc.local.instance import write_atomically
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -45,29 +45,29 @@ class Plugin:
 PLUGINS = (
     Plugin(
         executable="pulumi-language-python",
-        module="local.plugins.language_host",
+        module="clickhouse_byoc.local.plugins.language_host",
         what="Python language host",
     ),
     Plugin(
         executable="pulumi-analyzer-policy-python",
-        module="local.plugins.policy_runner",
+        module="clickhouse_byoc.local.plugins.policy_runner",
         what="policy runner",
     ),
     Plugin(
         executable="pulumi-resource-aws",
-        module="local.plugins.aws",
+        module="clickhouse_byoc.local.plugins.aws",
         what="AWS plugin",
         sdk="pulumi-aws",
     ),
     Plugin(
         executable="pulumi-resource-gcp",
-        module="local.plugins.gcp",
+        module="clickhouse_byoc.local.plugins.gcp",
         what="Google Cloud plugin",
         sdk="pulumi-gcp",
     ),
     Plugin(
         executable="pulumi-resource-kubernetes",
-        module="local.plugins.kubernetes",
+        module="clickhouse_byoc.local.plugins.kubernetes",
         what="Kubernetes plugin",
         sdk="pulumi-kubernetes",
     ),

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import psutil
 
-from local.instance import write_atomically
+from clickhouse_byoc.local.instance import write_atomically
 
 POLL_S = 0.05
 KILLED_WITHIN_S = 10

@@ -7,12 +7,12 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass
 from enum import StrEnum
 
-from local import catalog, control_root
-from local.cache import cache_dir
-from local.clickhouse import engine
-from local.errors import LocalError
-from local.instance import ClickHouse, Cloud
-from local.obtain import Found, Say, Tool, obtain
+from clickhouse_byoc.local import catalog, control_root
+from clickhouse_byoc.local.cache import cache_dir
+from clickhouse_byoc.local.clickhouse import engine
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import ClickHouse, Cloud
+from clickhouse_byoc.local.obtain import Found, Say, Tool, obtain
 
 REQUIRED = (catalog.PULUMI, catalog.KUBERNETES, catalog.ETCD, catalog.BUBBLEWRAP)
 FOR_PODS = (catalog.PROMETHEUS, catalog.ALERTMANAGER, catalog.HAPROXY)

@@ -11,9 +11,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from local import process
-from local.errors import LocalError
-from local.instance import (
+from clickhouse_byoc.local import process
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import (
     AWS_PORT,
     CONTROL_PLANE_PORT,
     GCP_PORT,
@@ -25,7 +25,7 @@ from local.instance import (
     port_is_free,
     write_atomically,
 )
-from local.process import Launch, Running
+from clickhouse_byoc.local.process import Launch, Running
 
 POLL_S = 0.1
 
@@ -67,7 +67,7 @@ def kubernetes_argv(instance: Instance) -> list[str]:
 def aws_argv(instance: Instance) -> list[str]:
     return [
         sys.executable,
-        *("-m", "local.aws.server"),
+        *("-m", "clickhouse_byoc.local.aws.server"),
         *("--address", instance.aws_address),
         *("--port", str(AWS_PORT)),
         *("--eks-endpoint", instance.kubernetes_url),
@@ -81,7 +81,7 @@ def aws_argv(instance: Instance) -> list[str]:
 def gcp_argv(instance: Instance) -> list[str]:
     return [
         sys.executable,
-        *("-m", "local.gcp.server"),
+        *("-m", "clickhouse_byoc.local.gcp.server"),
         *("--address", instance.gcp_address),
         *("--port", str(GCP_PORT)),
         *("--storage-port", str(GCP_STORAGE_PORT)),
@@ -109,7 +109,7 @@ def cloud_of_nodes(instance: Instance) -> tuple[str, ...]:
 def kubelet_argv(instance: Instance) -> list[str]:
     return [
         sys.executable,
-        *("-m", "local.kubelet"),
+        *("-m", "clickhouse_byoc.local.kubelet"),
         *("--kubeconfig", str(instance.pki_dir / "kubelet.kubeconfig")),
         *("--address", instance.kubelet_address),
         *("--port", str(KUBELET_PORT)),
@@ -128,7 +128,7 @@ def kubelet_argv(instance: Instance) -> list[str]:
 def control_plane_argv(instance: Instance) -> list[str]:
     return [
         sys.executable,
-        *("-m", "local.control_plane"),
+        *("-m", "clickhouse_byoc.local.control_plane"),
         *("--address", instance.control_plane_address),
         *("--port", str(CONTROL_PLANE_PORT)),
         *("--folder", str(instance.state_dir / "control-plane")),

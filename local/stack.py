@@ -7,10 +7,10 @@ import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 
-from local import process
-from local.environment import applied
-from local.errors import LocalError
-from local.instance import Instance, write_atomically
+from clickhouse_byoc.local import process
+from clickhouse_byoc.local.environment import applied
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import Instance, write_atomically
 
 PASSPHRASE = "public-passphrase-of-local-stacks"  # noqa: S105 - public on purpose
 SALT = "encryptionsalt: v1:XenPbFJgCQc=:v1:fZzm5DWinfgOCOPk:vNIYqI3JecLYrj9eYoaNselgKcLaCg=="

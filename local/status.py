@@ -10,14 +10,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from local import add_ons, process
-from local.genuine_node.servers import servers_behind_aws
-from local.instance import Instance
-from local.internet.servers import InternetServer, internet_servers
-from local.obtain import Tool, find
-from local.plugin_scripts import PLUGINS, official
-from local.programs import Kind
-from local.servers import (
+from clickhouse_byoc.local import add_ons, process
+from clickhouse_byoc.local.genuine_node.servers import servers_behind_aws
+from clickhouse_byoc.local.instance import Instance
+from clickhouse_byoc.local.internet.servers import InternetServer, internet_servers
+from clickhouse_byoc.local.obtain import Tool, find
+from clickhouse_byoc.local.plugin_scripts import PLUGINS, official
+from clickhouse_byoc.local.programs import Kind
+from clickhouse_byoc.local.servers import (
     AWS,
     CLOUDS,
     CONTROL_PLANE,

@@ -1,0 +1,5 @@
+"""Policy rules."""
+
+from clickhouse_byoc.earlier_names import add_alias
+
+add_alias(__name__)

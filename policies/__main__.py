@@ -1,5 +1,5 @@
 """The policy pack, as `pulumi preview --policy-pack policies` runs it."""
 
-from policies.pack import run
+from clickhouse_byoc.policies.pack import run
 
 run()

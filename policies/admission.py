@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from typing import Any
 
-from policies.catalog import AnyRule
-from policies.cel import VARIABLES, Cel
-from policies.rule import Rule
-from policies.settings import Level, Settings
+from clickhouse_byoc.policies.catalog import AnyRule
+from clickhouse_byoc.policies.cel import VARIABLES, Cel
+from clickhouse_byoc.policies.rule import Rule
+from clickhouse_byoc.policies.settings import Level, Settings
 
 ACTIONS = {
     Level.MANDATORY: ("Deny",),

@@ -1,6 +1,6 @@
 """Names of the AWS resource types that several rules check."""
 
-from components.aws import inventory
+from clickhouse_byoc.components.aws import inventory
 
 BUCKET = inventory.BUCKET.type
 CLUSTER = inventory.CLUSTER.type

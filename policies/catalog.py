@@ -5,8 +5,8 @@ import pkgutil
 from functools import cache
 from types import ModuleType
 
-from policies import rules
-from policies.rule import Rule, StackRule
+from clickhouse_byoc.policies import rules
+from clickhouse_byoc.policies.rule import Rule, StackRule
 
 AnyRule = Rule | StackRule
 

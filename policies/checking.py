@@ -6,9 +6,9 @@ from datetime import date
 
 from pulumi_policy.proxy import UnknownValueError
 
-from policies.catalog import AnyRule
-from policies.rule import Finding, Row, Rule, Severity, Stack
-from policies.settings import Level, Settings
+from clickhouse_byoc.policies.catalog import AnyRule
+from clickhouse_byoc.policies.rule import Finding, Row, Rule, Severity, Stack
+from clickhouse_byoc.policies.settings import Level, Settings
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from typing import Any
 
-from policies.shapes import listed
+from clickhouse_byoc.policies.shapes import listed
 
 
 @dataclass(frozen=True, kw_only=True)

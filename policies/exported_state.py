@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from control.text_files import FileError, json_of, read_text
-from policies.errors import PolicyError
+from clickhouse_byoc.common.text_files import FileError, json_of, read_text
+from clickhouse_byoc.policies.errors import PolicyError
 
 Row = Mapping[str, Any]
 

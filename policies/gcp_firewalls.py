@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from policies.cidrs import wide
-from policies.rule import Check, Props
-from policies.shapes import at, is_on, listed
+from clickhouse_byoc.policies.cidrs import wide
+from clickhouse_byoc.policies.rule import Check, Props
+from clickhouse_byoc.policies.shapes import at, is_on, listed
 
 
 def closed_to_world(port: int, what: str) -> Check:

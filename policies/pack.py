@@ -20,11 +20,11 @@ from pulumi_policy import (
 from pulumi_policy import Severity as SdkSeverity
 from pulumi_policy.proxy import UnknownValueError
 
-from policies.catalog import AnyRule, all_rules
-from policies.errors import PolicyError
-from policies.rule import Resource, Row, Rule, Stack, StackRule
-from policies.serving import TypedPolicy, serve
-from policies.settings import FILE, Level, Settings, load
+from clickhouse_byoc.policies.catalog import AnyRule, all_rules
+from clickhouse_byoc.policies.errors import PolicyError
+from clickhouse_byoc.policies.rule import Resource, Row, Rule, Stack, StackRule
+from clickhouse_byoc.policies.serving import TypedPolicy, serve
+from clickhouse_byoc.policies.settings import FILE, Level, Settings, load
 
 NAME = "clickhouse-byoc"
 EXEMPTIONS = "exemptions"

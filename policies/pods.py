@@ -3,8 +3,8 @@
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from policies.rule import Check, ParameterCheck, Parameters, Props
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.rule import Check, ParameterCheck, Parameters, Props
+from clickhouse_byoc.policies.shapes import at, listed
 
 CRON_JOB = "kubernetes:batch/v1:CronJob"
 DAEMON_SET = "kubernetes:apps/v1:DaemonSet"

@@ -4,9 +4,9 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rule import Check, Props, Rule, Severity
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Check, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, listed
 
 GROUP = "kubernetes:rbac.authorization.k8s.io/v1"
 CLUSTER_ROLE = f"{GROUP}:ClusterRole"

@@ -3,9 +3,9 @@
 import json
 from typing import Any
 
-from policies.catalog import AnyRule, all_rules
-from policies.rule import Rule, StackRule
-from policies.settings import FILE, Settings, load
+from clickhouse_byoc.policies.catalog import AnyRule, all_rules
+from clickhouse_byoc.policies.rule import Rule, StackRule
+from clickhouse_byoc.policies.settings import Settings
 
 AREAS = {
     "byoc": "ClickHouse BYOC deployments",
@@ -80,8 +80,7 @@ def explanation(rule: AnyRule, settings: Settings) -> str:
     return "\n".join(lines) + "\n"
 
 
-def markdown() -> str:
-    settings = load(FILE, {rule.name: rule for rule in all_rules()})
+def markdown(settings: Settings) -> str:
     parts = [HEAD]
     for area, title in AREAS.items():
         rules = [rule for rule in all_rules() if rule.name.partition("-")[0] == area]

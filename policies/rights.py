@@ -5,9 +5,9 @@ from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 
-from policies.aws_types import IAM_POLICY, ROLE_POLICY
-from policies.documents import Statement, statements
-from policies.rule import Resource, Stack
+from clickhouse_byoc.policies.aws_types import IAM_POLICY, ROLE_POLICY
+from clickhouse_byoc.policies.documents import Statement, statements
+from clickhouse_byoc.policies.rule import Resource, Stack
 
 ATTACHMENT = "aws:iam/rolePolicyAttachment:RolePolicyAttachment"
 USER_POLICY = "aws:iam/userPolicy:UserPolicy"

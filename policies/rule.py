@@ -6,7 +6,7 @@ from enum import StrEnum
 from functools import cache, cached_property
 from typing import Any, TypeVar
 
-from policies.cel import Cel
+from clickhouse_byoc.policies.cel import Cel
 
 Props = Mapping[str, Any]
 Parameters = Mapping[str, Any]

@@ -8,8 +8,8 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Generic, TypeVar
 
-from policies.pods import Block, selects
-from policies.shapes import at
+from clickhouse_byoc.policies.pods import Block, selects
+from clickhouse_byoc.policies.shapes import at
 
 Item = TypeVar("Item")
 Key = TypeVar("Key")

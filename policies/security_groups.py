@@ -4,10 +4,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from policies.aws_types import INGRESS_RULE, SECURITY_GROUP
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.rule import Check, Props, Rule, Severity
-from policies.shapes import listed
+from clickhouse_byoc.policies.aws_types import INGRESS_RULE, SECURITY_GROUP
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.rule import Check, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import listed
 
 GROUP_RULE = "aws:ec2/securityGroupRule:SecurityGroupRule"
 INBOUND = (SECURITY_GROUP, GROUP_RULE, INGRESS_RULE)

@@ -9,10 +9,10 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
-from policies.errors import SettingsError
-from policies.rule import Parameters, Row, Severity
+from clickhouse_byoc.policies.errors import SettingsError
+from clickhouse_byoc.policies.rule import Parameters, Row, Severity
 
-FILE = Path(__file__).with_name("config.json")
+FILE = Path(__file__).resolve().with_name("config.json")
 SECTIONS = {"severities", "rules", "exemptions"}
 EXEMPTION_FIELDS = {"rule", "stack", "resource", "owner", "reason", "until"}
 

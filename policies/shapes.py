@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from policies.rule import Check, Props
+from clickhouse_byoc.policies.rule import Check, Props
 
 
 def at(props: Any, path: str) -> Any:

@@ -5,10 +5,10 @@ from typing import Any
 
 from pulumi_policy.proxy import UNKNOWN_STRING_VALUE, unknown_checking_proxy
 
-from control.text_files import FileError, json_of
-from policies.errors import PolicyError
-from policies.exported_state import EXPORT, Row
-from policies.rule import Resource, Stack
+from clickhouse_byoc.common.text_files import FileError, json_of
+from clickhouse_byoc.policies.errors import PolicyError
+from clickhouse_byoc.policies.exported_state import EXPORT, Row
+from clickhouse_byoc.policies.rule import Resource, Stack
 
 SIGNATURE = "4dabf18193072939515e22adb298388d"
 SECRET = "1b47061264138c4ac30d75fd1eb44270"  # noqa: S105 - the engine's mark of a secret value

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from typing import Any
 
-from permissions.names import PROVENANCE_TAG
-from policies.frameworks import INVENTORY, LEAST_PRIVILEGE
-from policies.rule import Check, Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.permissions.names import PROVENANCE_TAG
+from clickhouse_byoc.policies.frameworks import INVENTORY, LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Check, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 
 def carries_tag(tags: Any) -> bool:

@@ -3,9 +3,9 @@
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from policies.pods import Block, containers
-from policies.rule import Check, Props
-from policies.shapes import listed
+from clickhouse_byoc.policies.pods import Block, containers
+from clickhouse_byoc.policies.rule import Check, Props
+from clickhouse_byoc.policies.shapes import listed
 
 
 def is_agent(container: Block) -> bool:

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.documents import Statement, account_of, statements
-from policies.rule import Props
-from policies.shapes import at
+from clickhouse_byoc.policies.documents import Statement, account_of, statements
+from clickhouse_byoc.policies.rule import Props
+from clickhouse_byoc.policies.shapes import at
 
 
 def foreign(props: Props) -> Iterator[tuple[Statement, str]]:

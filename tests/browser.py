@@ -7,8 +7,8 @@ import shlex
 import shutil
 from pathlib import Path
 
-from local.cache import cache_dir
-from local.debian import Scope, fetch
+from clickhouse_byoc.local.cache import cache_dir
+from clickhouse_byoc.local.debian import Scope, fetch
 from tests.programs import program
 
 PACKAGES = ("chromium", "fonts-dejavu-core")

@@ -8,7 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from local.cache import building, cache_dir
+from clickhouse_byoc.local.cache import building, cache_dir
 
 LOCK = Path(__file__).parent / "stack" / "tools" / "requirements.lock"
 

@@ -12,11 +12,11 @@ from pathlib import Path
 import pytest
 from hypothesis import settings
 
-from components.aws.eks_releases import OTHER_DAY
-from control.garbage_collection import collect_rarely
-from local.aws.parser_lock import parse_in_one_thread_at_a_time
-from local.clickhouse.engine import Engine, provision
-from local.instance import ClickHouse
+from clickhouse_byoc.common.garbage_collection import collect_rarely
+from clickhouse_byoc.components.aws.eks_releases import OTHER_DAY
+from clickhouse_byoc.local.aws.parser_lock import parse_in_one_thread_at_a_time
+from clickhouse_byoc.local.clickhouse.engine import Engine, provision
+from clickhouse_byoc.local.instance import ClickHouse
 from tests.kube_api import KubeApi, started_kube_api
 from tests.programs import program
 

@@ -23,8 +23,8 @@ from pulumi.runtime.proto import engine_pb2, provider_pb2, resource_pb2
 from pulumi.runtime.settings import Settings, configure
 from pulumi.runtime.stack import run_in_stack
 
-from infra.fixed.own_state import READ_STATE
-from infra.preview_speed import registrations, shorten_stack_traces
+from clickhouse_byoc.infra.fixed.own_state import READ_STATE
+from clickhouse_byoc.infra.preview_speed import registrations, shorten_stack_traces
 from tests.engine_outputs import computed_outputs
 
 UNKNOWN = rpc.UNKNOWN

@@ -15,10 +15,10 @@ from pathlib import Path
 
 import psutil
 
-from local.instance import port_is_free
-from local.pki import ensure_pki
-from local.process import KILLED_WITHIN_S, wait_until_ended
-from local.servers import kubernetes_launcher
+from clickhouse_byoc.local.instance import port_is_free
+from clickhouse_byoc.local.pki import ensure_pki
+from clickhouse_byoc.local.process import KILLED_WITHIN_S, wait_until_ended
+from clickhouse_byoc.local.servers import kubernetes_launcher
 from tests.programs import program
 
 BLOCKS = range(210, 250)

@@ -51,7 +51,10 @@ class Package:
 PACKAGES = (
     Package(
         name="permissions",
-        libraries=("local.aws.iam.evaluation", "cfnlint", "infra.config.aws.regions"),
+        libraries=(
+            "clickhouse_byoc.local.aws.iam.evaluation", "cfnlint",
+            "clickhouse_byoc.infra.config.aws.regions",
+        ),
         tests=tuple(
             f"tests.permissions.{name}"
             for name in (
@@ -63,7 +66,9 @@ PACKAGES = (
     ),
     Package(
         name="policies",
-        libraries=("pulumi_policy", "local.plugins.policy_runner", "typer.testing", "yaml"),
+        libraries=(
+            "pulumi_policy", "clickhouse_byoc.local.plugins.policy_runner", "typer.testing", "yaml",
+        ),
         tests=tuple(
             f"tests.policies.{name}"
             for name in (
@@ -74,7 +79,7 @@ PACKAGES = (
     ),
 )  # fmt: skip
 SHARED_BY_RULES = frozenset(
-    f"policies.{name}"
+    f"clickhouse_byoc.policies.{name}"
     for name in (
         "cidrs", "shapes", "pods", "documents", "trusts", "rights", "rbac", "security_groups",
         "searching", "tailscale", "tagging", "gcp_firewalls", "secrets",
@@ -83,7 +88,7 @@ SHARED_BY_RULES = frozenset(
 
 
 def modules(package: Package) -> list[str]:
-    files = sorted((ROOT / package.name).rglob("*.py"))
+    files = sorted((ROOT / "clickhouse_byoc" / package.name).rglob("[!_]*.py"))
     names = (".".join(file.relative_to(ROOT).with_suffix("").parts) for file in files)
     return [n for n in names if ".rules." not in n and n not in SHARED_BY_RULES]
 
@@ -186,8 +191,11 @@ def survivors(
             continue
         for library in ("pytest", *package.libraries):
             importlib.import_module(library)
-        for name in [n for n in sys.modules if n.partition(".")[0] == package.name]:
+        for name in [
+            n for n in sys.modules if n.split(".")[:2] == ["clickhouse_byoc", package.name]
+        ]:
             del sys.modules[name]
+        vars(sys.modules["clickhouse_byoc"]).pop(package.name, None)
         gc.freeze()
         if not survives(package):
             yield f"{package.name} as it is does not pass its tests"

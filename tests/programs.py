@@ -6,9 +6,9 @@ import os
 from functools import cache
 from pathlib import Path
 
-from local.catalog import TOOLS
-from local.images import package_data
-from local.obtain import obtain
+from clickhouse_byoc.local.catalog import TOOLS
+from clickhouse_byoc.local.images import package_data
+from clickhouse_byoc.local.obtain import obtain
 from tests.suites.table import FILE, Suite
 
 running: Suite | None = None

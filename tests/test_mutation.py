@@ -40,7 +40,7 @@ def test_no_module_of_the_pack_is_left_to_nobody() -> None:
 
 def test_a_turn_is_one_place_of_one_module() -> None:
     [permissions, _] = mutation.PACKAGES
-    found = list(mutation.turns(permissions, ["permissions.aws.rows"]))
-    source = mutation.source("permissions.aws.rows").read_text()
+    found = list(mutation.turns(permissions, ["clickhouse_byoc.permissions.aws.rows"]))
+    source = mutation.source("clickhouse_byoc.permissions.aws.rows").read_text()
     assert [str(turn.mutant) for turn in found] == [str(mutant) for mutant in mutants(source)]
     assert len(found) > 5

@@ -15,7 +15,7 @@ import pytest
 import yaml
 from google.auth import identity_pool
 
-from components.kubernetes.images import pinned
+from clickhouse_byoc.components.kubernetes.images import pinned
 from tests.gitlab_job import run_job
 from tests.programs import program
 

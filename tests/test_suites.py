@@ -8,7 +8,7 @@ from collections import Counter
 
 import pytest
 
-from local.catalog import TOOLS
+from clickhouse_byoc.local.catalog import TOOLS
 from tests.programs import program
 from tests.suites.rotation import LastRun, in_order
 from tests.suites.running import Outcome, Result, run_side_by_side

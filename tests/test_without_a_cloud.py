@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from local.environment import turn_off_debug_log
-from local.plugin_scripts import write_scripts
-from local.stack import PASSPHRASE
+from clickhouse_byoc.local.environment import turn_off_debug_log
+from clickhouse_byoc.local.plugin_scripts import write_scripts
+from clickhouse_byoc.local.stack import PASSPHRASE
 from tests.stack.checkout import Checkout, copy_files
 
 pytestmark = pytest.mark.engine

@@ -26,4 +26,4 @@ jobs:
         with:
           python-version: "3.11"
       - run: make venv
-      - run: .venv/bin/python -m infra.end_of_support.defaults
+      - run: .venv/bin/python -m clickhouse_byoc.infra.end_of_support.defaults

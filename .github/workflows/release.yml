@@ -166,7 +166,7 @@ jobs:
             docker pull "$image" || { echo "::error::Make ${image%%:*} public, and run this job again."; exit 1; }
           done
           for image in "${images[@]}"; do
-            docker run --rm --read-only --cap-drop ALL "$image" python -c 'import control.controller.__main__'
+            docker run --rm --read-only --cap-drop ALL "$image" python -c 'import clickhouse_byoc.controller.__main__'
           done
           docker run --rm --read-only --cap-drop ALL --tmpfs /data:mode=1777 --tmpfs /tmp "$server" sh -c 'byoc --version && pulumi version'
         env:

@@ -17,8 +17,8 @@ from benchmarks.monitoring_memory.chart import (
 from benchmarks.monitoring_memory.endpoint import measure_endpoint
 from benchmarks.monitoring_memory.exporters import measure_exporters
 from benchmarks.monitoring_memory.scraping import measure_prometheus
-from components.aws.cloud import s3
-from components.kubernetes.monitoring import LongTermArgs, PrometheusArgs
+from clickhouse_byoc.components.aws.cloud import s3
+from clickhouse_byoc.components.kubernetes.monitoring import LongTermArgs, PrometheusArgs
 from tests.components.kubernetes.baseline import (
     MONITORING,
     monitoring,

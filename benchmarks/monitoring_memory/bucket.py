@@ -22,8 +22,8 @@ from benchmarks.monitoring_memory.series import (
     START_S,
     replica_labels,
 )
-from control.prometheus import Prometheus
-from local.go_tools import THANOS
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.local.go_tools import THANOS
 from tests.components.kubernetes.test_thanos_runs import arguments
 from tests.control.ingress.proxy import free_address
 from tests.engine import Run

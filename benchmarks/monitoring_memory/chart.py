@@ -25,9 +25,9 @@ from benchmarks.monitoring_memory.series import (
     REPLICAS,
     START_S,
 )
-from components.kubernetes.monitoring.scrape_config import SCRAPE_INTERVAL
-from control.prometheus import Prometheus
-from local.go_tools import THANOS
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.components.kubernetes.monitoring.scrape_config import SCRAPE_INTERVAL
+from clickhouse_byoc.local.go_tools import THANOS
 from tests.components.kubernetes.test_prometheus_runs import in_folder
 from tests.control.ingress.proxy import free_address
 from tests.engine import Run

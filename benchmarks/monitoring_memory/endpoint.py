@@ -16,8 +16,8 @@ from benchmarks.monitoring_memory.series import (
     START_S,
     replica_labels,
 )
-from control.contract.ports import METRICS_ENDPOINT_PORT
-from control.telemetry.metrics_endpoint import KEPT_S
+from clickhouse_byoc.contract.ports import METRICS_ENDPOINT_PORT
+from clickhouse_byoc.telemetry.metrics_endpoint import KEPT_S
 from tests.components.kubernetes.baseline import (
     everything,
 )

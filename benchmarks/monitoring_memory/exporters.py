@@ -17,8 +17,8 @@ from benchmarks.monitoring_memory.series import (
     REPLICAS,
 )
 from benchmarks.simulated_cluster import simulated_cluster
-from components.kubernetes.monitoring.telemetry import EXPORTERS
-from local.go_tools import KUBE_STATE_METRICS
+from clickhouse_byoc.components.kubernetes.monitoring.telemetry import EXPORTERS
+from clickhouse_byoc.local.go_tools import KUBE_STATE_METRICS
 from tests.components.kubernetes.baseline import (
     containers,
     found,

@@ -13,7 +13,7 @@ import httpx
 import psutil
 from lightkube.utils.quantity import parse_quantity
 
-from local.go_tools import GoTool
+from clickhouse_byoc.local.go_tools import GoTool
 from tests.components.kubernetes.baseline import (
     containers,
     found,

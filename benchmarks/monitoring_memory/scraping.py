@@ -17,9 +17,9 @@ from benchmarks.monitoring_memory.series import (
     SERIES_OF_REPLICA,
     replica_labels,
 )
-from components.kubernetes.monitoring.scrape_config import SCRAPE_INTERVAL
-from control.prometheus import Prometheus
-from control.telemetry.service_samples import LABEL
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.components.kubernetes.monitoring.scrape_config import SCRAPE_INTERVAL
+from clickhouse_byoc.telemetry.service_samples import LABEL
 from tests.components.kubernetes.test_prometheus_runs import in_folder
 from tests.control.ingress.proxy import free_address
 from tests.engine import Run

@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from control.access.policy import AccessPolicy
-from control.access.request import OPEN, OVER, AccessRequest, Phase, State, Verdict
+from clickhouse_byoc.access.policy import AccessPolicy
+from clickhouse_byoc.access.request import OPEN, OVER, AccessRequest, Phase, State, Verdict
 
 CONTROLLER = "controller"
 UNDECIDED_FOR = timedelta(days=7)

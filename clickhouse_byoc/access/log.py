@@ -2,9 +2,9 @@
 
 from datetime import datetime, timedelta
 
-from control.access.decision import CONTROLLER, Ruling
-from control.access.request import AccessRequest, Event, Phase, State
-from control.contract.moments import moment_text
+from clickhouse_byoc.access.decision import CONTROLLER, Ruling
+from clickhouse_byoc.access.request import AccessRequest, Event, Phase, State
+from clickhouse_byoc.contract.moments import moment_text
 
 DONE = {
     Phase.APPROVED: "approved it",

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
-from control.contract.moments import moment_from
+from clickhouse_byoc.contract.moments import moment_from
 
 
 class Mode(StrEnum):

@@ -6,10 +6,15 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
-from control.contract.access_schema import LONGEST_LOG, SPEC
-from control.contract.access_scopes import Scope
-from control.contract.defaults import with_defaults
-from control.contract.moments import moment_from, moment_text, optional_moment, optional_text
+from clickhouse_byoc.contract.access_schema import LONGEST_LOG, SPEC
+from clickhouse_byoc.contract.access_scopes import Scope
+from clickhouse_byoc.contract.defaults import with_defaults
+from clickhouse_byoc.contract.moments import (
+    moment_from,
+    moment_text,
+    optional_moment,
+    optional_text,
+)
 
 Document = Mapping[str, Any]
 

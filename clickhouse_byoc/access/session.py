@@ -4,9 +4,9 @@ import base64
 from collections.abc import Mapping
 from typing import Any
 
-from control.access.request import AccessRequest
-from control.contract.access_scopes import RoleName, roles_for
-from control.contract.names import (
+from clickhouse_byoc.access.request import AccessRequest
+from clickhouse_byoc.contract.access_scopes import RoleName, roles_for
+from clickhouse_byoc.contract.names import (
     ACCESS_NAMESPACE,
     GROUP,
     MANAGER,

@@ -4,8 +4,8 @@ import hashlib
 from collections.abc import Iterable
 from datetime import UTC, datetime
 
-from control.contract.system_tables import SystemTable
-from control.warehouses.server.statements import identifier, literal
+from clickhouse_byoc.contract.system_tables import SystemTable
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 QUERY_TEXTS = "CHECK GRANT SELECT(query) ON system.processes"
 """Whether the current user can read the texts of queries. They contain values of rows."""

@@ -2,10 +2,10 @@
 
 from dataclasses import dataclass
 
-from control.access.request import AccessRequest
-from control.access.session import Manifest, document
-from control.contract.access_scopes import RoleName, Scope
-from control.contract.names import (
+from clickhouse_byoc.access.request import AccessRequest
+from clickhouse_byoc.access.session import Manifest, document
+from clickhouse_byoc.contract.access_scopes import RoleName, Scope
+from clickhouse_byoc.contract.names import (
     APP_LABEL,
     MONITORING_NAMESPACE,
     NAMESPACE,
@@ -13,7 +13,7 @@ from control.contract.names import (
     TAILSCALE_NAMESPACE,
     WAREHOUSE_LABEL,
 )
-from control.contract.ports import HTTP_PORT, MONITORING_PORTS, TCP_PORT
+from clickhouse_byoc.contract.ports import HTTP_PORT, MONITORING_PORTS, TCP_PORT
 
 SQL = "sql"
 PATH_NAMESPACES = (NAMESPACE, MONITORING_NAMESPACE, TAILSCALE_NAMESPACE)

@@ -12,7 +12,7 @@ GIB = re.compile(r"(\d{1,9})\s*(?:g|gb|gi|gib)?", re.IGNORECASE)
 
 def memory_gib(typed: str | int) -> int:
     """Accepts 8, 8GB, 8Gi and "8 GiB" as the same size: replicas have whole GiB."""
-    from control.contract.scaling_schema import LARGEST_GIB, SMALLEST_GIB, STEP_GIB
+    from clickhouse_byoc.contract.scaling_schema import LARGEST_GIB, SMALLEST_GIB, STEP_GIB
 
     found = GIB.fullmatch(str(typed).strip())
     value = int(found[1]) if found else 0
@@ -54,7 +54,7 @@ def length(typed: str | timedelta) -> timedelta:
 
 def near(value: int) -> str:
     """The nearest valid sizes."""
-    from control.contract.scaling_schema import LARGEST_GIB, SMALLEST_GIB, STEP_GIB
+    from clickhouse_byoc.contract.scaling_schema import LARGEST_GIB, SMALLEST_GIB, STEP_GIB
 
     lower = min(max(value - value % STEP_GIB, SMALLEST_GIB), LARGEST_GIB)
     upper = min(lower + STEP_GIB, LARGEST_GIB)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 if TYPE_CHECKING:
-    from infra.config.clouds import AnyConfig
+    from clickhouse_byoc.infra.config.clouds import AnyConfig
 
 StackFileOption = Annotated[
     str | None,
@@ -37,7 +37,7 @@ BAD_CONFIG = 2
 @app.command()
 def schema() -> None:
     """Print the JSON schema of a stack file."""
-    from infra.config.reference import json_schema
+    from clickhouse_byoc.infra.config.reference import json_schema
 
     typer.echo(json.dumps(json_schema(), indent=2))
 
@@ -45,7 +45,7 @@ def schema() -> None:
 @app.command()
 def docs() -> None:
     """Print the table of all keys as Markdown."""
-    from infra.config.reference import markdown
+    from clickhouse_byoc.infra.config.reference import markdown
 
     typer.echo(markdown(), nl=False)
 
@@ -60,11 +60,11 @@ def check(
     ] = None,
 ) -> None:
     """Check the configuration of a stack, without planning or changing anything."""
-    from components.aws.eks_releases import today
-    from infra.config import load_file
-    from infra.config.document import from_file
-    from infra.config.node_autoscaler import older_words
-    from infra.config.notes import notes
+    from clickhouse_byoc.components.aws.eks_releases import today
+    from clickhouse_byoc.infra.config import load_file
+    from clickhouse_byoc.infra.config.document import from_file
+    from clickhouse_byoc.infra.config.node_autoscaler import older_words
+    from clickhouse_byoc.infra.config.notes import notes
 
     failed = False
     for path in stack_files(stack, Path.cwd()):
@@ -81,9 +81,9 @@ def check(
 
 def problems(file: Path) -> str | None:
     """All problems of a stack file as one text. `byoc up` checks this before planning."""
-    from control.text_files import FileError
-    from control.yaml_files import read_yaml_text
-    from infra.config import ConfigError, load_file
+    from clickhouse_byoc.common.text_files import FileError
+    from clickhouse_byoc.common.yaml_files import read_yaml_text
+    from clickhouse_byoc.infra.config import ConfigError, load_file
 
     with suppress(FileError):  # reported below
         if places := list(placeholders(read_yaml_text(file))):
@@ -107,7 +107,7 @@ def placeholders(text: str) -> Iterator[str]:
 
 def read_stack(stack: str | None) -> tuple[Path, "AnyConfig"]:
     """The stack file and its configuration. Exits if the file is not valid."""
-    from infra.config import ConfigError, load_file
+    from clickhouse_byoc.infra.config import ConfigError, load_file
 
     file = stack_file(stack, Path.cwd())
     try:
@@ -120,7 +120,7 @@ def read_stack(stack: str | None) -> tuple[Path, "AnyConfig"]:
 @contextmanager
 def usage_errors() -> Iterator[None]:
     """Prints an invalid request, and exits as for an invalid configuration."""
-    from control.operations.errors import InvalidRequestError
+    from clickhouse_byoc.errors import InvalidRequestError
 
     try:
         yield

@@ -6,7 +6,7 @@ import sys
 
 import typer
 
-from control.cli.errors import CliError, UsageError
+from clickhouse_byoc.cli.errors import CliError, UsageError
 
 
 def require_terminal(doing: str) -> None:

@@ -9,39 +9,39 @@ from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from control.cli import kube_token
-from control.cli.errors import CliError
-from control.cli.local_environment import find_local_environment, stack_of
-from control.operations.deployments.environment import applied
+from clickhouse_byoc.cli import kube_token
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.local_environment import find_local_environment, stack_of
+from clickhouse_byoc.operations.deployments.environment import applied
 
 if TYPE_CHECKING:
-    from control.operations.access_requests import AccessRequests
-    from control.operations.backups import Backups
-    from control.operations.cluster import Cluster
-    from control.operations.services import Services
-    from control.operations.warehouses import Warehouses
+    from clickhouse_byoc.operations.access.requests import AccessRequests
+    from clickhouse_byoc.operations.backups.backups import Backups
+    from clickhouse_byoc.operations.cluster import Cluster
+    from clickhouse_byoc.operations.services.services import Services
+    from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 
 
 def services_of(stack: str | None, namespace: str) -> Services:
-    from control.operations.services import Services
+    from clickhouse_byoc.operations.services.services import Services
 
     return Services(cluster=connect(stack), namespace=namespace)
 
 
 def warehouses_of(stack: str | None, namespace: str) -> Warehouses:
-    from control.operations.warehouses import Warehouses
+    from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 
     return Warehouses(cluster=connect(stack), namespace=namespace)
 
 
 def backups_of(stack: str | None, namespace: str) -> Backups:
-    from control.operations.backups import Backups
+    from clickhouse_byoc.operations.backups.backups import Backups
 
     return Backups(cluster=connect(stack), namespace=namespace)
 
 
 def access_requests_of(stack: str | None) -> AccessRequests:
-    from control.operations.access_requests import AccessRequests
+    from clickhouse_byoc.operations.access.requests import AccessRequests
 
     return AccessRequests(cluster=connect(stack))
 
@@ -60,7 +60,7 @@ def connect(stack: str | None) -> Cluster:
 def cluster_from_file() -> Cluster:
     import yaml
 
-    from control.operations.kubeconfig import cluster_in
+    from clickhouse_byoc.operations.kubeconfig import cluster_in
 
     file = Path(os.environ["KUBECONFIG"].split(os.pathsep)[0]).expanduser()
     try:
@@ -75,7 +75,7 @@ def cluster_from_file() -> Cluster:
 
 
 def cluster_of_stack(stack: str | None) -> Cluster:
-    from control.operations.deployments.deployment import no_cluster
+    from clickhouse_byoc.operations.deployments.deployment import no_cluster
 
     found = read_stack(stack)
     if found.kubeconfig is None:
@@ -96,12 +96,12 @@ def read_stack(stack: str | None, modules: Sequence[str] = ()) -> RecordedStack:
     about as long."""
     from concurrent.futures import ThreadPoolExecutor
 
-    from control.cli.stack import choose_and_export
-    from control.operations.deployments.deployment import kubeconfig_of
+    from clickhouse_byoc.cli.stack import choose_and_export
+    from clickhouse_byoc.operations.deployments.deployment import kubeconfig_of
 
     with ThreadPoolExecutor(1) as thread:
         export = thread.submit(choose_and_export, stack)
-        for module in ("control.operations.kubeconfig", *modules):
+        for module in ("clickhouse_byoc.operations.kubeconfig", *modules):
             import_module(module)
         kube_token.preload(Path.cwd(), stack)
     project, name, state = export.result()
@@ -110,7 +110,7 @@ def read_stack(stack: str | None, modules: Sequence[str] = ()) -> RecordedStack:
 
 
 def signed_in(kubeconfig: str, stack: str) -> Cluster:
-    from control.operations.kubeconfig import cluster_from_text
+    from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 
     cluster = cluster_from_text(kubeconfig, stack)
     if token := kube_token.first_token(kubeconfig):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 
-from control.operations.errors import InvalidRequestError, OperationError
+from clickhouse_byoc.errors import InvalidRequestError, OperationError
 
 FAILED = 1
 BAD_USAGE = 2
@@ -18,7 +18,7 @@ def exit_code(error: OperationError) -> int:
 
 
 def report(error: OperationError) -> None:
-    from control.cli.redaction import redacted
+    from clickhouse_byoc.cli.redaction import redacted
 
     label = "\x1b[31merror:\x1b[0m" if sys.stderr.isatty() else "error:"
     lines = [f"{label} {redacted(error.problem)}"]

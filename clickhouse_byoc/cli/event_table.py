@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from control.cli.output import age, column, print_json, print_table, say
+from clickhouse_byoc.cli.output import age, column, print_json, print_table, say
 
 if TYPE_CHECKING:
-    from control.operations.cluster import Document
+    from clickhouse_byoc.operations.cluster import Document
 
 
 def print_events(found: list[Document], *, of: str, as_json: bool) -> None:
@@ -44,7 +44,7 @@ def event_facts(event: Document) -> dict[str, Any]:
 
 
 def event_row(event: Document) -> tuple[str, ...]:
-    from control.contract.moments import optional_moment
+    from clickhouse_byoc.contract.moments import optional_moment
 
     facts = event_facts(event)
     count = f" (x{facts['count']})" if facts["count"] > 1 else ""

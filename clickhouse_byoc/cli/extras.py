@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from control.cli.errors import CliError
-from control.extras import extras, install_command
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.common.extras import extras, install_command
 
 
 def missing_extra(module: str) -> CliError | None:

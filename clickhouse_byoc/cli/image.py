@@ -11,8 +11,8 @@ from typing import Annotated
 
 import typer
 
-from components.kubernetes.release import VERSION
-from infra.command import StackFileOption, read_stack
+from clickhouse_byoc.cli.config import StackFileOption, read_stack
+from clickhouse_byoc.components.kubernetes.release import VERSION
 
 app = typer.Typer(
     name="image",
@@ -84,10 +84,15 @@ def build(
     ] = None,
 ) -> None:
     """Build an image of this product, without a container engine."""
-    from infra.images.control_image import ARCHITECTURES, CONTROL, CONTROL_GCP, default_base
-    from infra.images.control_image import build as built
-    from infra.images.layout import Layout
-    from infra.images.server_image import SERVER, own_architecture
+    from clickhouse_byoc.infra.images.control_image import (
+        ARCHITECTURES,
+        CONTROL,
+        CONTROL_GCP,
+        default_base,
+    )
+    from clickhouse_byoc.infra.images.control_image import build as built
+    from clickhouse_byoc.infra.images.layout import Layout
+    from clickhouse_byoc.infra.images.server_image import SERVER, own_architecture
 
     recipes = {Image.CONTROL: CONTROL, Image.CONTROL_GCP: CONTROL_GCP, Image.SERVER: SERVER}
     usual = [own_architecture()] if image is Image.SERVER else ARCHITECTURES
@@ -127,7 +132,7 @@ def push(
 
     In ECR, the repository is created if it does not exist.
     """
-    from infra.images.pushing import push as pushed
+    from clickhouse_byoc.infra.images.pushing import push as pushed
 
     file = file_for(image, stack) if write else None
     with answering():
@@ -160,10 +165,10 @@ def mirror(
     Copies only the processor architectures of its nodes, and skips images that were copied before.
     In ECR, missing repositories are created.
     """
-    from components.kubernetes.names import ImageName
-    from infra.images.deployed import architectures_of, other_versions, sources_of
-    from infra.images.kept import find_resources, with_kept_images
-    from infra.images.pushing import mirror as mirrored
+    from clickhouse_byoc.components.kubernetes.names import ImageName
+    from clickhouse_byoc.infra.images.deployed import architectures_of, other_versions, sources_of
+    from clickhouse_byoc.infra.images.kept import find_resources, with_kept_images
+    from clickhouse_byoc.infra.images.pushing import mirror as mirrored
 
     file, config = read_stack(stack)
     if config.is_onboarding:
@@ -179,9 +184,9 @@ def mirror(
 
 
 def require_control(reference: str) -> None:
-    from components.kubernetes.images import is_unpublished
-    from infra.images.manifest import ImageError
-    from infra.images.outdated import how_to_build
+    from clickhouse_byoc.components.kubernetes.images import is_unpublished
+    from clickhouse_byoc.infra.images.manifest import ImageError
+    from clickhouse_byoc.infra.images.outdated import how_to_build
 
     if is_unpublished(reference):
         raise ImageError(
@@ -192,7 +197,7 @@ def require_control(reference: str) -> None:
 
 def deliver(images: Mapping[str, str], file: Path | None) -> None:
     """Prints the settings, and writes them into the stack file if there is one."""
-    from infra.images.stack_images import write_images
+    from clickhouse_byoc.infra.images.stack_images import write_images
 
     lines = [f"      {name}: {reference}" for name, reference in images.items()]
     typer.echo("\n".join(["config:", "  byoc:platform:", "    images:", *lines]))
@@ -213,7 +218,7 @@ def say(line: str) -> None:
 
 @contextmanager
 def answering() -> Iterator[None]:
-    from infra.images.manifest import ImageError
+    from clickhouse_byoc.infra.images.manifest import ImageError
 
     try:
         yield

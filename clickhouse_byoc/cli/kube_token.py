@@ -12,8 +12,8 @@ from importlib import import_module
 from pathlib import Path
 from typing import Protocol, cast
 
-from control.cli.errors import CliError, exit_code, report
-from control.cli.exec_credential import credential, requested_version
+from clickhouse_byoc.cli.errors import CliError, exit_code, report
+from clickhouse_byoc.cli.exec_credential import credential, requested_version
 
 COMMAND = "kube-token"
 NAMES_GCP = re.compile(rb"cloud\W+gcp\b")
@@ -28,7 +28,9 @@ class Tokens(Protocol):
 
 
 def tokens(*, google: bool) -> Tokens:
-    return cast("Tokens", import_module(f"control.cli.{'gcp' if google else 'aws'}.kube_token"))
+    return cast(
+        "Tokens", import_module(f"clickhouse_byoc.cli.{'gcp' if google else 'aws'}.kube_token")
+    )
 
 
 def main(arguments: Sequence[str]) -> int:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-from control.cli.errors import UsageError
-from control.operations.deployments.deployment import LOCAL_STACK
-from control.operations.deployments.environment import read_environment
+from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.operations.deployments.deployment import LOCAL_STACK
+from clickhouse_byoc.operations.deployments.environment import read_environment
 
 PROJECT_FILE = "Pulumi.yaml"
 ENVIRONMENT_FILE = Path(".byoc", "local", "env.json")

@@ -4,21 +4,21 @@ from __future__ import annotations
 
 import sys
 
-from control.cli.unused_imports import block_unused_imports
-from control.garbage_collection import collect_rarely
+from clickhouse_byoc.cli.unused_imports import block_unused_imports
+from clickhouse_byoc.common.garbage_collection import collect_rarely
 
 
 def main() -> None:
     collect_rarely()
     if sys.argv[1:2] == ["kube-token"]:  # kubectl runs it often: skip the slow imports
-        from control.cli.kube_token import main as kube_token
+        from clickhouse_byoc.cli.kube_token import main as kube_token
 
         sys.exit(kube_token(sys.argv[2:]))
     if sys.argv[1:2] == ["aws-session"]:  # run by AWS SDKs: likewise
-        from control.cli.aws.session import main as aws_session
+        from clickhouse_byoc.cli.aws.session import main as aws_session
 
         sys.exit(aws_session(sys.argv[2:]))
     block_unused_imports()
-    from control.cli.root import app
+    from clickhouse_byoc.cli.root import app
 
     app(prog_name="byoc")

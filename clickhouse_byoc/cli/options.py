@@ -6,7 +6,7 @@ from typing import Annotated
 
 import typer
 
-from control.cli.amounts import memory_gib, replica_count
+from clickhouse_byoc.cli.amounts import memory_gib, replica_count
 
 NameArgument = Annotated[str, typer.Argument(metavar="SERVICE", help="Name of the service.")]
 WarehouseArgument = Annotated[

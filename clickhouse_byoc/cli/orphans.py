@@ -7,7 +7,7 @@ from typing import Annotated, Any
 
 import typer
 
-from infra.command import StackFileOption, read_stack
+from clickhouse_byoc.cli.config import StackFileOption, read_stack
 
 app = typer.Typer(
     name="orphans",
@@ -37,8 +37,8 @@ def orphans(
     """
     import os
 
-    from infra.clouds import support_of
-    from infra.orphans.report import as_document, print_leftovers
+    from clickhouse_byoc.infra.clouds import support_of
+    from clickhouse_byoc.infra.orphans.report import as_document, print_leftovers
 
     file, config = read_stack(stack)
     support = support_of(config.cloud)
@@ -56,10 +56,10 @@ def orphans(
 
 def leftovers(file: Path, environment: Mapping[str, str]) -> tuple[bool, dict[str, Any], list[str]]:
     """For `byoc destroy`: whether nothing is left, and the result as a document and as lines."""
-    from infra.clouds import support_of
-    from infra.config import ConfigError, load_file
-    from infra.orphans.report import as_document, lines
-    from infra.orphans.scan import Scan, Unknown
+    from clickhouse_byoc.infra.clouds import support_of
+    from clickhouse_byoc.infra.config import ConfigError, load_file
+    from clickhouse_byoc.infra.orphans.report import as_document, lines
+    from clickhouse_byoc.infra.orphans.scan import Scan, Unknown
 
     try:
         config = load_file(file)
@@ -73,8 +73,8 @@ def leftovers(file: Path, environment: Mapping[str, str]) -> tuple[bool, dict[st
 
 def standing(file: Path) -> Sequence[Mapping[str, Any]]:
     """The current resources of the stack; empty if the stack does not exist."""
-    from control.cli.errors import UsageError
-    from control.cli.stack import open_stack
+    from clickhouse_byoc.cli.errors import UsageError
+    from clickhouse_byoc.cli.stack import open_stack
 
     folder = file.resolve().parent
     if not (folder / "Pulumi.yaml").is_file():

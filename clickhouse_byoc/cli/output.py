@@ -14,7 +14,7 @@ from typing import Any
 
 import typer
 
-from control.operations.service_view import UNKNOWN as UNKNOWN
+from clickhouse_byoc.operations.services.view import UNKNOWN as UNKNOWN
 
 PIPE_WIDTH = 10_000
 COLOURS: Mapping[str, str] = {

@@ -3,7 +3,7 @@
 import gc
 import json
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Annotated, Any
@@ -26,7 +26,7 @@ def list_rules(
     as_json: Annotated[bool, typer.Option("--json", help="Print a JSON list.")] = False,
 ) -> None:
     """List every rule with its severity and level."""
-    from policies.catalog import all_rules
+    from clickhouse_byoc.policies.catalog import all_rules
 
     if as_json:
         typer.echo(json.dumps(rule_rows(), indent=2))
@@ -40,8 +40,8 @@ def list_rules(
 @app.command()
 def explain(rule: Annotated[str, typer.Argument(metavar="RULE", help="Name of the rule.")]) -> None:
     """Explain a rule and how to comply with it."""
-    from policies.catalog import all_rules, rule_named
-    from policies.reference import explanation
+    from clickhouse_byoc.policies.catalog import all_rules, rule_named
+    from clickhouse_byoc.policies.reference import explanation
 
     found = rule_named(rule)
     if found is None:
@@ -69,7 +69,7 @@ def check(
     as_json: Annotated[bool, typer.Option("--json", help="Print a JSON document.")] = False,
 ) -> None:
     """Check an exported state against all rules, without changing anything."""
-    from policies.errors import PolicyError
+    from clickhouse_byoc.policies.errors import PolicyError
 
     try:
         stack, report = report_on(state)
@@ -84,13 +84,13 @@ def check(
 
 def report_on(state: Path) -> tuple[Any, Any]:
     """The stack in an exported state, and the results of all rules."""
-    from policies.exported_state import read_rows
+    from clickhouse_byoc.policies.exported_state import read_rows
 
     with no_garbage_collection():
         rows = read_rows(state)  # fail early, before the slow imports
-        from policies.catalog import all_rules
-        from policies.checking import check_stack
-        from policies.state_resources import stack_name, stack_of
+        from clickhouse_byoc.policies.catalog import all_rules
+        from clickhouse_byoc.policies.checking import check_stack
+        from clickhouse_byoc.policies.state_resources import stack_name, stack_of
 
         stack, today = stack_of(rows), datetime.now(UTC).date()
         name = stack_name(stack)
@@ -112,37 +112,50 @@ def no_garbage_collection() -> Iterator[None]:
 @app.command()
 def docs() -> None:
     """Print the reference of all rules in Markdown."""
-    from policies.reference import markdown
+    from clickhouse_byoc.policies.reference import markdown
 
-    typer.echo(markdown(), nl=False)
+    typer.echo(markdown(read_settings()), nl=False)
 
 
 def rule_rows() -> list[dict[str, Any]]:
     """Every rule, as `list --json` prints it."""
-    from policies.catalog import all_rules
-    from policies.reference import row
+    from clickhouse_byoc.policies.catalog import all_rules
+    from clickhouse_byoc.policies.reference import row
 
     settings = read_settings()
     return [row(rule, settings) for rule in all_rules()]
 
 
 def read_settings() -> Any:
-    from policies.catalog import all_rules
-    from policies.errors import SettingsError
-    from policies.settings import FILE, load
+    from clickhouse_byoc.policies.catalog import all_rules
+    from clickhouse_byoc.policies.errors import SettingsError
+    from clickhouse_byoc.policies.settings import load
 
     try:
-        return load(FILE, {rule.name: rule for rule in all_rules()})
+        return load(settings_file(), {rule.name: rule for rule in all_rules()})
     except SettingsError as error:
         typer.echo(str(error), err=True)
         raise typer.Exit(BAD_USAGE) from None
+
+
+def settings_file() -> Path:
+    """That of the checkout, or of the current project of an installation."""
+    from clickhouse_byoc.cli.errors import UsageError
+    from clickhouse_byoc.cli.local_environment import find_project
+    from clickhouse_byoc.common.folders import INSTALLED
+    from clickhouse_byoc.policies import settings
+
+    with suppress(UsageError):  # outside a project
+        if INSTALLED:
+            return settings.find_file(find_project(Path.cwd()))
+    return settings.FILE
 
 
 def show(report: Any, *, as_json: bool) -> None:
     """Most severe first."""
     from dataclasses import asdict
 
-    from policies.rule import Severity
+    from clickhouse_byoc.policies.rule import Severity
 
     order = list(Severity)
     violations = sorted(

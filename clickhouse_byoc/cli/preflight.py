@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from infra.command import StackFileOption, stack_file, usage_errors
+from clickhouse_byoc.cli.config import StackFileOption, stack_file, usage_errors
 
 if TYPE_CHECKING:
-    from control.operations.deployments.account_check import CheckResult
+    from clickhouse_byoc.infra.preflight.account_check import CheckResult
 
 app = typer.Typer(
     name="preflight",
@@ -37,7 +37,7 @@ def preflight(
     Uses the environment's credentials. The exit code is 0 without problems, 1 with
     problems, 2 for an invalid configuration. Checks that could not run are shown as unknown.
     """
-    from control.operations.deployments.preflight import check_stack
+    from clickhouse_byoc.operations.deployments.preflight import check_stack
 
     with usage_errors():
         results = check_stack(stack_file(stack, Path.cwd()), os.environ).results

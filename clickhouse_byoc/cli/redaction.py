@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 
-from control.operations import redaction
+from clickhouse_byoc.operations import redaction
 
 
 def redacted(text: str) -> str:

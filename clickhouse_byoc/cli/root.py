@@ -10,7 +10,7 @@ from typing import Any
 import typer
 from typer.core import TyperGroup
 
-from control.cli.errors import CliError, exit_code, report
+from clickhouse_byoc.cli.errors import CliError, exit_code, report
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -25,122 +25,122 @@ class Command:
 COMMANDS = (
     Command(
         name="new",
-        place="clickhouse_byoc.new_project:new",
+        place="clickhouse_byoc.cli.new:new",
         help="Create a project folder for a new deployment.",
     ),
     Command(
         name="config",
-        place="infra.command:app",
+        place="clickhouse_byoc.cli.config:app",
         help="Check the configuration and list its keys.",
     ),
     Command(
         name="preflight",
-        place="infra.preflight.command:app",
+        place="clickhouse_byoc.cli.preflight:app",
         help="Check the account before the first deployment.",
     ),
     Command(
         name="preview",
-        place="control.cli.deployments.deploy:preview",
+        place="clickhouse_byoc.cli.deployments.deploy:preview",
         help="Show what `up` would do, without changing anything.",
     ),
     Command(
         name="up",
-        place="control.cli.deployments.deploy:up",
+        place="clickhouse_byoc.cli.deployments.deploy:up",
         help="Create or update the deployment: show the plan, ask, apply it.",
     ),
     Command(
         name="status",
-        place="control.cli.deployments.status:status",
+        place="clickhouse_byoc.cli.deployments.status:status",
         help="Show the layers, cluster, workloads, warehouses and services.",
     ),
     Command(
         name="verify",
-        place="control.cli.verify.command:verify",
+        place="clickhouse_byoc.cli.verify.command:verify",
         help="Test the deployment in a scratch warehouse, and remove that again.",
     ),
     Command(
         name="refresh",
-        place="control.cli.deployments.deploy:refresh",
+        place="clickhouse_byoc.cli.deployments.deploy:refresh",
         help="Update the recorded state to match the cloud.",
     ),
     Command(
         name="drift",
-        place="control.cli.deployments.drift:drift",
+        place="clickhouse_byoc.cli.deployments.drift:drift",
         help="Show changes made outside the deployment, and who made them.",
     ),
     Command(
         name="upgrade-plan",
-        place="infra.upgrade.command:app",
+        place="clickhouse_byoc.cli.upgrade_plan:app",
         help="Show the steps of a Kubernetes upgrade.",
     ),
     Command(
         name="destroy",
-        place="control.cli.deployments.destroy:destroy",
+        place="clickhouse_byoc.cli.deployments.destroy:destroy",
         help="Delete the deployment and list anything left in the account.",
     ),
     Command(
         name="orphans",
-        place="infra.orphans.command:app",
+        place="clickhouse_byoc.cli.orphans:app",
         help="List resources that a deployment left in the account.",
     ),
     Command(
         name="warehouse",
-        place="control.cli.warehouses.commands:app",
+        place="clickhouse_byoc.cli.warehouses.commands:app",
         help="Manage warehouses: the data that services share.",
     ),
     Command(
         name="service",
-        place="control.cli.services.commands:app",
+        place="clickhouse_byoc.cli.services.commands:app",
         help="Manage services: create, list, scale, stop, start, delete.",
     ),
     Command(
         name="replica",
-        place="control.cli.services.replica:app",
+        place="clickhouse_byoc.cli.services.replica:app",
         help="Inspect replicas.",
     ),
     Command(
         name="sql",
-        place="control.cli.sql.command:sql",
+        place="clickhouse_byoc.cli.sql.command:sql",
         help="Run SQL on a service.",
     ),
     Command(
         name="backup",
-        place="control.cli.backups.commands:app",
+        place="clickhouse_byoc.cli.backups.commands:app",
         help="Manage backups: create, list, show, delete, restore, activate, drill.",
     ),
     Command(
         name="simulate",
-        place="control.simulate.command:simulate",
+        place="clickhouse_byoc.cli.simulate.command:simulate",
         help="Simulate scaling policies on recorded or generated load.",
     ),
     Command(
         name="access",
-        place="infra.access.command:app",
+        place="clickhouse_byoc.cli.access.commands:app",
         help="Show, compare and revoke the operator's permissions.",
     ),
     Command(
         name="policy",
-        place="clickhouse_byoc.project_commands:policy",
+        place="clickhouse_byoc.cli.policy:app",
         help="List policy rules and check a deployment against them.",
     ),
     Command(
         name="ci",
-        place="control.cli.ci.commands:app",
+        place="clickhouse_byoc.cli.ci.commands:app",
         help="Preview pull requests and apply exactly the approved plan.",
     ),
     Command(
         name="image",
-        place="infra.images.command:app",
+        place="clickhouse_byoc.cli.image:app",
         help="Build the control image and mirror images to your registry.",
     ),
     Command(
         name="server",
-        place="control.cli.server.commands:app",
+        place="clickhouse_byoc.cli.server.commands:app",
         help="Run the control plane, an API for many deployments.",
     ),
     Command(
         name="local",
-        place="clickhouse_byoc.project_commands:local_cloud",
+        place="clickhouse_byoc.local.command:app",
         help="Run a whole deployment on this machine, without an account.",
     ),
 )
@@ -175,7 +175,7 @@ class Commands(TyperGroup):
             report(error)
             raise typer.Exit(exit_code(error)) from None
         except ModuleNotFoundError as error:
-            from control.cli.extras import missing_extra
+            from clickhouse_byoc.cli.extras import missing_extra
 
             if (missing := missing_extra(error.name or "")) is None:
                 raise

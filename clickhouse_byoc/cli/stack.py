@@ -9,19 +9,19 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from control.cli.errors import UsageError
-from control.cli.local_environment import find_local_environment, find_project, stack_of
-from control.operations.deployments.deployment import (
+from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.cli.local_environment import find_local_environment, find_project, stack_of
+from clickhouse_byoc.operations.deployments.deployment import (
     Deployment,
     open_deployment,
     recorded_state,
     selected_state,
     stacks,
 )
-from control.operations.deployments.environment import applied
+from clickhouse_byoc.operations.deployments.environment import applied
 
 if TYPE_CHECKING:
-    from control.operations.deployments.acting import Acting
+    from clickhouse_byoc.operations.deployments.acting import Acting
 
 StackOption = Annotated[
     str | None,
@@ -52,8 +52,8 @@ def open_stack(project: Path, name: str) -> Deployment:
 
 def open_checked_stack(stack: str | None, acting: Acting | None = None) -> Deployment:
     """Raises UsageError if the configuration is invalid."""
-    from control.operations.deployments.acting import Acting
-    from control.operations.deployments.lifecycle import open_checked
+    from clickhouse_byoc.operations.deployments.acting import Acting
+    from clickhouse_byoc.operations.deployments.lifecycle import open_checked
 
     return open_checked(*choose(stack), os.environ, acting or Acting.CHANGE)
 

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from infra.command import StackFileOption, read_stack
+from clickhouse_byoc.cli.config import StackFileOption, read_stack
 
 if TYPE_CHECKING:
-    from infra.upgrade.step import Step
+    from clickhouse_byoc.infra.upgrade.step import Step
 
 app = typer.Typer(
     name="upgrade-plan",
@@ -40,8 +40,8 @@ def upgrade_plan(
     is 0 with a plan, 1 if the upgrade is not possible, 2 for an invalid configuration.
     """
     _, config = read_stack(stack)
-    from infra.clouds import support_of
-    from infra.upgrade.step import UpgradeError
+    from clickhouse_byoc.infra.clouds import support_of
+    from clickhouse_byoc.infra.upgrade.step import UpgradeError
 
     version = to or config.cluster.wanted_version
     try:

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
-from control.cli.output import say
-from control.operations.copy_progress import COPIED
-from control.operations.durations import duration
-from control.operations.waiting import Progress
+from clickhouse_byoc.cli.output import say
+from clickhouse_byoc.operations.durations import duration
+from clickhouse_byoc.operations.services.copy_progress import COPIED
+from clickhouse_byoc.operations.waiting import Progress
 
 if TYPE_CHECKING:
     from rich.status import Status

@@ -11,14 +11,14 @@ from importlib import import_module
 from pkgutil import iter_modules
 from typing import TYPE_CHECKING, Protocol, cast
 
-import control.clouds
-from control.warehouses.server.cloud import ServerCloud
+import clickhouse_byoc.clouds
+from clickhouse_byoc.warehouses.server.cloud import ServerCloud
 
 if TYPE_CHECKING:
-    from control.controller.backup_interfaces import ObjectStore
-    from control.controller.data_keys import DataKeys
-    from control.data_keys.opener import KeyOpener
-    from control.telemetry.destination import Destination, Send, UsageStore
+    from clickhouse_byoc.controller.backup_interfaces import ObjectStore
+    from clickhouse_byoc.controller.data_keys import DataKeys
+    from clickhouse_byoc.data_keys.opener import KeyOpener
+    from clickhouse_byoc.telemetry.destination import Destination, Send, UsageStore
 
 VARIABLE, DEFAULT = "CLOUD", "aws"
 """Environment variable that names the cloud. Deployments of earlier releases do not set it."""
@@ -49,7 +49,9 @@ class UnknownCloudError(ValueError):
 
 
 def find_cloud(name: str) -> Cloud:
-    known = [module.name for module in iter_modules(control.clouds.__path__) if module.ispkg]
+    known = [
+        module.name for module in iter_modules(clickhouse_byoc.clouds.__path__) if module.ispkg
+    ]
     if name not in known:
         raise UnknownCloudError(f"{name!r} is not one of {', '.join(known)}")
-    return cast(Cloud, import_module(f"{control.clouds.__name__}.{name}.cloud").CLOUD)
+    return cast(Cloud, import_module(f"{clickhouse_byoc.clouds.__name__}.{name}.cloud").CLOUD)

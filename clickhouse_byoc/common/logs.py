@@ -7,7 +7,7 @@ from typing import Any
 
 import structlog
 
-from control.redaction import HIDDEN, SECRET_FIELD, redacted
+from clickhouse_byoc.common.redaction import HIDDEN, SECRET_FIELD, redacted
 
 Event = MutableMapping[str, Any]
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from control.file_limits import DEEPEST_JSON, MIB, MOST_BYTES, MOST_JSON_ENTRIES
+from clickhouse_byoc.common.file_limits import DEEPEST_JSON, MIB, MOST_BYTES, MOST_JSON_ENTRIES
 
 MARKS = (
     (codecs.BOM_UTF8, "utf-8"),

@@ -11,9 +11,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from control.file_limits import DEEPEST_YAML, MOST_YAML_BYTES, MOST_YAML_ENTRIES
-from control.text_files import FileError, read_text
-from control.yaml_mistakes import control_character, mistake
+from clickhouse_byoc.common.file_limits import DEEPEST_YAML, MOST_YAML_BYTES, MOST_YAML_ENTRIES
+from clickhouse_byoc.common.text_files import FileError, read_text
+from clickhouse_byoc.common.yaml_mistakes import control_character, mistake
 
 Value = None | bool | int | float | str
 

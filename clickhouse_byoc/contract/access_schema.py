@@ -1,8 +1,8 @@
 """The schemas of AccessRequest and AccessPolicy: time-limited access to a deployment."""
 
-from control.contract.access_scopes import Scope
-from control.contract.names import SERVICE_NAME_MAX
-from control.contract.schema_parts import (
+from clickhouse_byoc.contract.access_scopes import Scope
+from clickhouse_byoc.contract.names import SERVICE_NAME_MAX
+from clickhouse_byoc.contract.schema_parts import (
     Schema,
     choice,
     fixed,

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from control.contract.names import (
+from clickhouse_byoc.contract.names import (
     GROUP,
     INGRESS_NAMESPACE,
     MONITORING_NAMESPACE,

@@ -2,8 +2,8 @@
 
 from copy import deepcopy
 
-from control.contract import access_schema, backup_schema, service_schema, warehouse_schema
-from control.contract.schema_parts import Schema, column, crd
+from clickhouse_byoc.contract import access_schema, backup_schema, service_schema, warehouse_schema
+from clickhouse_byoc.contract.schema_parts import Schema, column, crd
 
 
 def crd_documents() -> list[Schema]:

@@ -1,6 +1,6 @@
 """Names that the log store, its clients and the layer that installs them share."""
 
-from control.contract.names import LOG_STORE, NAMESPACE
+from clickhouse_byoc.contract.names import LOG_STORE, NAMESPACE
 
 TABLE = "default.logs"
 CONTAINER, EVENT, AUDIT = "container", "event", "audit"

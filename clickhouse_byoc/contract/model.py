@@ -6,13 +6,13 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from control.scaling.upgrading import Channel, Images, Release, Window
-from control.warehouses.backups.backup import BackupPlan
-from control.warehouses.backups.restore import Restore, RestoreFrom
-from control.warehouses.keeper.ensemble import Ensemble, first_members
-from control.warehouses.keeper.recovery import Recovery, trouble_message
-from control.warehouses.lifecycle.idle_state import Requests
-from control.warehouses.server.cloud import ServerCloud
+from clickhouse_byoc.scaling.upgrading import Channel, Images, Release, Window
+from clickhouse_byoc.warehouses.backups.backup import BackupPlan
+from clickhouse_byoc.warehouses.backups.restore import Restore, RestoreFrom
+from clickhouse_byoc.warehouses.keeper.ensemble import Ensemble, first_members
+from clickhouse_byoc.warehouses.keeper.recovery import Recovery, trouble_message
+from clickhouse_byoc.warehouses.lifecycle.idle_state import Requests
+from clickhouse_byoc.warehouses.server.cloud import ServerCloud
 
 GIB = 1024**3
 UNIT_GIB = 4

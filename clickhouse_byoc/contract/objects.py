@@ -5,9 +5,9 @@ from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from control.contract import service_schema, warehouse_schema
-from control.contract.defaults import with_defaults
-from control.contract.model import (
+from clickhouse_byoc.contract import service_schema, warehouse_schema
+from clickhouse_byoc.contract.defaults import with_defaults
+from clickhouse_byoc.contract.model import (
     UNIT_GIB,
     Access,
     Deployment,
@@ -24,18 +24,18 @@ from control.contract.model import (
     Volume,
     Warehouse,
 )
-from control.contract.moments import moment_from as moment_from
-from control.contract.moments import moment_text as moment_text
-from control.contract.names import ACTIVATE, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
-from control.contract.verification import run_of
-from control.scaling.upgrading import Channel, Images, Release, Window
-from control.warehouses.backups.backup_record import plan_from
-from control.warehouses.backups.restore_record import recorded_restore, restore_from_section
-from control.warehouses.keeper.ensemble import ensemble_from
-from control.warehouses.keeper.recovery import recovery_from
-from control.warehouses.lifecycle.idle_state import Requests
-from control.warehouses.lifecycle.scaling_settings import WEEKDAYS, schedule_text
-from control.warehouses.server.cloud import ServerCloud
+from clickhouse_byoc.contract.moments import moment_from as moment_from
+from clickhouse_byoc.contract.moments import moment_text as moment_text
+from clickhouse_byoc.contract.names import ACTIVATE, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
+from clickhouse_byoc.contract.verification import run_of
+from clickhouse_byoc.scaling.upgrading import Channel, Images, Release, Window
+from clickhouse_byoc.warehouses.backups.backup_record import plan_from
+from clickhouse_byoc.warehouses.backups.restore_record import recorded_restore, restore_from_section
+from clickhouse_byoc.warehouses.keeper.ensemble import ensemble_from
+from clickhouse_byoc.warehouses.keeper.recovery import recovery_from
+from clickhouse_byoc.warehouses.lifecycle.idle_state import Requests
+from clickhouse_byoc.warehouses.lifecycle.scaling_settings import WEEKDAYS, schedule_text
+from clickhouse_byoc.warehouses.server.cloud import ServerCloud
 
 Document = Mapping[str, Any]
 

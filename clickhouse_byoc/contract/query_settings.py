@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from control.contract.schema_parts import Schema, choice, record, switch, text, whole
+from clickhouse_byoc.contract.schema_parts import Schema, choice, record, switch, text, whole
 
 Value = str | int | bool
 GIB = 1024**3

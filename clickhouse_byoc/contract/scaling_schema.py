@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from control.contract.schema_parts import (
+from clickhouse_byoc.contract.schema_parts import (
     Schema,
     choice,
     moment,
@@ -12,7 +12,7 @@ from control.contract.schema_parts import (
     text,
     whole,
 )
-from control.scaling.schedule import MOST_ENTRIES
+from clickhouse_byoc.scaling.schedule import MOST_ENTRIES
 
 SMALLEST_GIB, LARGEST_GIB, STEP_GIB = 8, 356, 4
 MOST_REPLICAS = 20

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Any
 
-from control.contract.names import GROUP, VERSION
+from clickhouse_byoc.contract.names import GROUP, VERSION
 
 Schema = dict[str, Any]
 

@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from control.contract.names import SERVICE_NAME_MAX
-from control.contract.query_settings import SETTINGS
-from control.contract.scaling_schema import (
+from clickhouse_byoc.contract.names import SERVICE_NAME_MAX
+from clickhouse_byoc.contract.query_settings import SETTINGS
+from clickhouse_byoc.contract.scaling_schema import (
     HORIZONTAL_RULES,
     MEMORY,
     MOST_REPLICAS,
@@ -13,7 +13,7 @@ from control.contract.scaling_schema import (
     SCALING_STATUS,
     SCHEDULE,
 )
-from control.contract.schema_parts import (
+from clickhouse_byoc.contract.schema_parts import (
     CONDITIONS,
     Schema,
     choice,
@@ -27,7 +27,7 @@ from control.contract.schema_parts import (
     text,
     whole,
 )
-from control.contract.warehouse_schema import IMAGE_PATTERN
+from clickhouse_byoc.contract.warehouse_schema import IMAGE_PATTERN
 
 
 def fixed_choice(name: str, description: str, values: list[str], **more: Any) -> Schema:

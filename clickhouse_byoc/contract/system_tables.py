@@ -8,7 +8,7 @@ that a later ClickHouse version adds stay closed until they are listed here.
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from control.contract.access_scopes import Scope
+from clickhouse_byoc.contract.access_scopes import Scope
 
 
 @dataclass(frozen=True, kw_only=True)

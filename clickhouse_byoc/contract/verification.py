@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from control.contract.names import GROUP
+from clickhouse_byoc.contract.names import GROUP
 
 MARK_LABEL, MARK = f"{GROUP}/created-by", "verify"
 RUN_LABEL = f"{GROUP}/verification"

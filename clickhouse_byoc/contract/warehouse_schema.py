@@ -1,15 +1,15 @@
 """The schema of Warehouse: the settings that its services share."""
 
-from control.contract.backup_schema import (
+from clickhouse_byoc.contract.backup_schema import (
     BUCKET_PATTERN,
     OBJECT_PATTERN,
     PLAN,
     RESTORE_FROM,
     RESTORE_STATUS,
 )
-from control.contract.names import WAREHOUSE_NAME_MAX
-from control.contract.scaling_schema import DAYS
-from control.contract.schema_parts import (
+from clickhouse_byoc.contract.names import WAREHOUSE_NAME_MAX
+from clickhouse_byoc.contract.scaling_schema import DAYS
+from clickhouse_byoc.contract.schema_parts import (
     CONDITIONS,
     Schema,
     choice,
@@ -23,10 +23,10 @@ from control.contract.schema_parts import (
     text,
     whole,
 )
-from control.scaling.upgrading import WINDOW_HOURS
-from control.warehouses.keeper.ensemble import Standing
-from control.warehouses.keeper.recovery import RecoveryPhase
-from control.warehouses.server.data_keys import MOST_DATA_KEYS
+from clickhouse_byoc.scaling.upgrading import WINDOW_HOURS
+from clickhouse_byoc.warehouses.keeper.ensemble import Standing
+from clickhouse_byoc.warehouses.keeper.recovery import RecoveryPhase
+from clickhouse_byoc.warehouses.server.data_keys import MOST_DATA_KEYS
 
 VERSION_PATTERN = r"^[0-9]+\.[0-9]+(\.[0-9]+){0,2}(-[a-z0-9.]+)?$"
 IMAGE_PATTERN = r"^[a-z0-9][a-zA-Z0-9._:@/-]*$"

@@ -13,42 +13,42 @@ from datetime import UTC, datetime
 from lightkube import Client, KubeConfig
 from prometheus_client import CollectorRegistry
 
-from control.clouds.cloud import DEFAULT, VARIABLE, Cloud, find_cloud
-from control.contract.names import NAMESPACE
-from control.controller.access_interfaces import AccessTools
-from control.controller.autoscaler.autoscaler import Autoscaler
-from control.controller.autoscaler.instruments import Instruments
-from control.controller.autoscaler.loop import keep_ticking
-from control.controller.autoscaler.measured import Measured
-from control.controller.backup_interfaces import BackupTools
-from control.controller.backup_metrics import BackupMetrics
-from control.controller.clickhouse.access_users import SqlAccess
-from control.controller.clickhouse.backups import SqlBackups
-from control.controller.clickhouse.databases import SqlDatabases
-from control.controller.clickhouse.paced_databases import PacedDatabases
-from control.controller.clickhouse.sql_client import HttpSql
-from control.controller.cluster import ClusterError
-from control.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
-from control.controller.keeper_recovery.replicas import ReplicaRecovery
-from control.controller.keeper_recovery.tools import RecoveryTools
-from control.controller.kubernetes.access import KubeAccess
-from control.controller.kubernetes.backups import KubeBackups
-from control.controller.kubernetes.cached_client import CachedKube, scopes
-from control.controller.kubernetes.client import KubeClient
-from control.controller.kubernetes.cluster import KubernetesCluster
-from control.controller.kubernetes.lease import Lease, keep_renewing
-from control.controller.kubernetes.volume_growth import keep_growing
-from control.controller.kubernetes.watch_metrics import WatchMetrics
-from control.controller.operator import Operator
-from control.controller.parallel_queries import SideBySide
-from control.controller.query_durations import QueryDurations, keep_counting
-from control.controller.reconcile.journal import ControllerMetrics, Journal
-from control.controller.reconcile.service import World
-from control.controller.running import running
-from control.logs import configure_logs
-from control.prometheus import Prometheus
-from control.scaling.vertical import Mode
-from control.telemetry.health_server import serve
+from clickhouse_byoc.clouds.cloud import DEFAULT, VARIABLE, Cloud, find_cloud
+from clickhouse_byoc.common.logs import configure_logs
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.controller.access_interfaces import AccessTools
+from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
+from clickhouse_byoc.controller.autoscaler.instruments import Instruments
+from clickhouse_byoc.controller.autoscaler.loop import keep_ticking
+from clickhouse_byoc.controller.autoscaler.measured import Measured
+from clickhouse_byoc.controller.backup_interfaces import BackupTools
+from clickhouse_byoc.controller.backup_metrics import BackupMetrics
+from clickhouse_byoc.controller.clickhouse.access_users import SqlAccess
+from clickhouse_byoc.controller.clickhouse.backups import SqlBackups
+from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.paced_databases import PacedDatabases
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
+from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
+from clickhouse_byoc.controller.keeper_recovery.replicas import ReplicaRecovery
+from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
+from clickhouse_byoc.controller.kubernetes.access import KubeAccess
+from clickhouse_byoc.controller.kubernetes.backups import KubeBackups
+from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
+from clickhouse_byoc.controller.kubernetes.lease import Lease, keep_renewing
+from clickhouse_byoc.controller.kubernetes.volume_growth import keep_growing
+from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
+from clickhouse_byoc.controller.operator import Operator
+from clickhouse_byoc.controller.parallel_queries import SideBySide
+from clickhouse_byoc.controller.query_durations import QueryDurations, keep_counting
+from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
+from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.running import running
+from clickhouse_byoc.scaling.vertical import Mode
+from clickhouse_byoc.telemetry.health_server import serve
 
 RID_LETTERS = "bcdfghjklmnpqrstvwxz0123456789"
 RID_LENGTH = 6

@@ -5,10 +5,10 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Protocol
 
-from control.access.policy import AccessPolicy
-from control.access.request import AccessRequest, Event, State
-from control.contract.system_tables import SystemTable
-from control.controller.cluster import Login, Peer
+from clickhouse_byoc.access.policy import AccessPolicy
+from clickhouse_byoc.access.request import AccessRequest, Event, State
+from clickhouse_byoc.contract.system_tables import SystemTable
+from clickhouse_byoc.controller.cluster import Login, Peer
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -3,11 +3,11 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from control.controller.backup_interfaces import ObjectStore, StoreError
-from control.warehouses.backups.backup import Place, unapplied
-from control.warehouses.backups.completeness import unmutated
-from control.warehouses.backups.definition import Definition
-from control.warehouses.backups.manifest import (
+from clickhouse_byoc.controller.backup_interfaces import ObjectStore, StoreError
+from clickhouse_byoc.warehouses.backups.backup import Place, unapplied
+from clickhouse_byoc.warehouses.backups.completeness import unmutated
+from clickhouse_byoc.warehouses.backups.definition import Definition
+from clickhouse_byoc.warehouses.backups.manifest import (
     DEFINITIONS,
     MUTATIONS,
     Manifest,
@@ -16,7 +16,7 @@ from control.warehouses.backups.manifest import (
     read_manifest,
     table_of,
 )
-from control.warehouses.backups.table_statistics import PartName, parts_of
+from clickhouse_byoc.warehouses.backups.table_statistics import PartName, parts_of
 
 
 @dataclass(frozen=True, kw_only=True)

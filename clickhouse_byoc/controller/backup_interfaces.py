@@ -5,15 +5,15 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Protocol
 
-from control.contract.model import Warehouse
-from control.controller.backup_metrics import BackupMetrics
-from control.controller.cluster import ClusterError, Login, Peer
-from control.warehouses.backups.backup import Backup, BackupLimits, Place, TableFigures
-from control.warehouses.backups.completeness import LeftOut
-from control.warehouses.backups.decision import Progress, Sleeping
-from control.warehouses.backups.isolation import Isolated
-from control.warehouses.backups.restore import OperationState, Restore
-from control.warehouses.backups.table_statistics import PartName
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.controller.backup_metrics import BackupMetrics
+from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
+from clickhouse_byoc.warehouses.backups.backup import Backup, BackupLimits, Place, TableFigures
+from clickhouse_byoc.warehouses.backups.completeness import LeftOut
+from clickhouse_byoc.warehouses.backups.decision import Progress, Sleeping
+from clickhouse_byoc.warehouses.backups.isolation import Isolated
+from clickhouse_byoc.warehouses.backups.restore import OperationState, Restore
+from clickhouse_byoc.warehouses.backups.table_statistics import PartName
 
 
 class BackupObjects(Protocol):

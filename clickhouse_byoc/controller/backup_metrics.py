@@ -4,8 +4,8 @@ from datetime import datetime, timedelta
 
 from prometheus_client import CollectorRegistry, Counter, Gauge
 
-from control.warehouses.backups.backup import Backup
-from control.warehouses.backups.chain import finished
+from clickhouse_byoc.warehouses.backups.backup import Backup
+from clickhouse_byoc.warehouses.backups.chain import finished
 
 RESULTS = ("done", "failed")
 """Exported as 0 from the start, because Prometheus sees no increase in the first sample."""

@@ -5,14 +5,14 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any, Protocol
 
-from control.contract.model import Deployment, Service, Warehouse
-from control.scaling.copying import Contents, Work
-from control.scaling.database_catalog import Catalog, Names, QueuedStatements
-from control.scaling.replicas import DatabaseChanges, Probe, ReplicaSeen
-from control.warehouses.keeper.members import MemberSeen
-from control.warehouses.lifecycle.status import Reported
-from control.warehouses.server.data_keys import DataKey
-from control.warehouses.server.inventory import Check
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
+from clickhouse_byoc.scaling.copying import Contents, Work
+from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
+from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe, ReplicaSeen
+from clickhouse_byoc.warehouses.keeper.members import MemberSeen
+from clickhouse_byoc.warehouses.lifecycle.status import Reported
+from clickhouse_byoc.warehouses.server.data_keys import DataKey
+from clickhouse_byoc.warehouses.server.inventory import Check
 
 
 class ClusterError(Exception):

@@ -5,8 +5,8 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Protocol
 
-from control.controller.cluster import ClusterError
-from control.warehouses.server.data_keys import DataKey
+from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.warehouses.server.data_keys import DataKey
 
 LOOKED_AT_AFTER = timedelta(minutes=1)
 

@@ -9,20 +9,20 @@ from typing import Any
 
 import structlog
 
-from control.controller.cluster import ClusterError
-from control.controller.kubernetes.watching import (
+from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.controller.kubernetes.watching import (
     ALL_ACCESS,
     PARTS_THAT_MOVE,
     Item,
     Watching,
     WorkKind,
 )
-from control.controller.reconcile.access import reconcile_access
-from control.controller.reconcile.backups import reconcile_backups
-from control.controller.reconcile.service import World, reconcile_service
-from control.controller.reconcile.warehouse import reconcile_warehouse
-from control.controller.work_queue import WorkQueue
-from control.object_cache.object_store import Change
+from clickhouse_byoc.controller.reconcile.access import reconcile_access
+from clickhouse_byoc.controller.reconcile.backups import reconcile_backups
+from clickhouse_byoc.controller.reconcile.service import World, reconcile_service
+from clickhouse_byoc.controller.reconcile.warehouse import reconcile_warehouse
+from clickhouse_byoc.controller.work_queue import WorkQueue
+from clickhouse_byoc.object_cache.object_store import Change
 
 WORKERS = 12
 """Concurrent passes. Most of their time is spent waiting for the API server or a replica."""

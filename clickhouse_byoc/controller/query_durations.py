@@ -18,11 +18,11 @@ import structlog
 from prometheus_client.core import HistogramMetricFamily
 from prometheus_client.registry import Collector
 
-from control.contract.model import Service
-from control.controller.clickhouse.sql_client import Row, Sql
-from control.controller.cluster import Cluster, ClusterError, Key, Login, Peer
-from control.controller.parallel_queries import Ask, one_by_one
-from control.warehouses.server.duration_statements import BOUNDS_MS, KINDS, durations
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql
+from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Key, Login, Peer
+from clickhouse_byoc.controller.parallel_queries import Ask, one_by_one
+from clickhouse_byoc.warehouses.server.duration_statements import BOUNDS_MS, KINDS, durations
 
 EVERY = timedelta(seconds=60)
 WRITTEN_AFTER = timedelta(seconds=15)

@@ -7,9 +7,9 @@ from datetime import timedelta
 
 import structlog
 
-from control.controller.cluster import ClusterError
-from control.controller.kubernetes.cached_client import CachedKube
-from control.controller.operator import Operator
+from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
+from clickhouse_byoc.controller.operator import Operator
 
 SYNCED_WITHIN = timedelta(minutes=2)
 """After this, the process exits and Kubernetes restarts it. Permissions or CRDs may be missing."""

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from control.costs.prices import CloudRates, Rates
+from clickhouse_byoc.costs.prices import CloudRates, Rates
 
 PLATFORM_MEMORY_GIB = 32
 """Nodes of the platform's own programs."""

@@ -9,7 +9,7 @@ import yaml
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 from pydantic.alias_generators import to_camel
 
-from control.operations.errors import InvalidRequestError
+from clickhouse_byoc.errors import InvalidRequestError
 
 OWN_FILE = Path(__file__).with_name("prices.yaml")
 HOURS_PER_MONTH = 730

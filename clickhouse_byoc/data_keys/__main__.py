@@ -6,9 +6,9 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from control.clouds.cloud import DEFAULT, VARIABLE, UnknownCloudError, find_cloud
-from control.data_keys.opener import KeyUnavailableError, opened, write_opened
-from control.warehouses.server.data_keys import KeyringError, keyring_from
+from clickhouse_byoc.clouds.cloud import DEFAULT, VARIABLE, UnknownCloudError, find_cloud
+from clickhouse_byoc.data_keys.opener import KeyUnavailableError, opened, write_opened
+from clickhouse_byoc.warehouses.server.data_keys import KeyringError, keyring_from
 
 
 def main(argv: Sequence[str]) -> int:

@@ -5,7 +5,12 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Protocol
 
-from control.warehouses.server.data_keys import KEY_BYTES, DataKey, KeyringError, opened_section
+from clickhouse_byoc.warehouses.server.data_keys import (
+    KEY_BYTES,
+    DataKey,
+    KeyringError,
+    opened_section,
+)
 
 
 class KeyUnavailableError(Exception):

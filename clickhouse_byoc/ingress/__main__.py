@@ -9,16 +9,16 @@ from pathlib import Path
 
 from prometheus_client import CollectorRegistry
 
-from control.contract.ingress import CERTIFICATE_FOLDER, IngressFiles
-from control.contract.names import NAMESPACE
-from control.contract.ports import INGRESS_METRICS_PORT
-from control.ingress.host_names import host_names_from
-from control.ingress.metrics import Metrics, proxy_metrics
-from control.ingress.runtime_api import RuntimeApi
-from control.ingress.services import Services, api_server
-from control.ingress.updater import Updater
-from control.logs import configure_logs
-from control.telemetry.health_server import serve
+from clickhouse_byoc.common.logs import configure_logs
+from clickhouse_byoc.contract.ingress import CERTIFICATE_FOLDER, IngressFiles
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.ports import INGRESS_METRICS_PORT
+from clickhouse_byoc.ingress.host_names import host_names_from
+from clickhouse_byoc.ingress.metrics import Metrics, proxy_metrics
+from clickhouse_byoc.ingress.runtime_api import RuntimeApi
+from clickhouse_byoc.ingress.services import Services, api_server
+from clickhouse_byoc.ingress.updater import Updater
+from clickhouse_byoc.telemetry.health_server import serve
 
 
 def main() -> None:

@@ -6,7 +6,7 @@ import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from control.contract.ingress import SERVICE
+from clickhouse_byoc.contract.ingress import SERVICE
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -8,11 +8,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from control.contract.ingress import Table, host_name
-from control.contract.model import Access
-from control.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOUSE_LABEL
-from control.ingress.directory import Replica
-from control.ingress.host_names import HostNames
+from clickhouse_byoc.contract.ingress import Table, host_name
+from clickhouse_byoc.contract.model import Access
+from clickhouse_byoc.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.ingress.directory import Replica
+from clickhouse_byoc.ingress.host_names import HostNames
 
 BITS_OF_A_DIGIT = 4
 Document = Mapping[str, Any]

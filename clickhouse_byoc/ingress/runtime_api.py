@@ -10,7 +10,7 @@ import re
 import socket
 from collections.abc import Iterator, Mapping
 
-from control.contract.ingress import IngressFiles, Table
+from clickhouse_byoc.contract.ingress import IngressFiles, Table
 
 TIMEOUT_S = 10.0
 PAYLOAD_BYTES = 12_000

@@ -13,13 +13,13 @@ from typing import Any, TypeVar
 
 import httpx
 
-from control.contract.names import APP_LABEL, GROUP, SERVICE_LABEL, VERSION
-from control.ingress.directory import Replica
-from control.ingress.routes import RoutedService, routed_service, running_replica
-from control.object_cache.informer import Informer, Scope
-from control.object_cache.object_store import Change, ObjectStore
-from control.warehouses.manifests.parts import SERVER_APP
-from control.warehouses.manifests.service import ACTIVATOR_SELECTOR
+from clickhouse_byoc.contract.names import APP_LABEL, GROUP, SERVICE_LABEL, VERSION
+from clickhouse_byoc.ingress.directory import Replica
+from clickhouse_byoc.ingress.routes import RoutedService, routed_service, running_replica
+from clickhouse_byoc.object_cache.informer import Informer, Scope
+from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
+from clickhouse_byoc.warehouses.manifests.parts import SERVER_APP
+from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_SELECTOR
 
 ACCOUNT = Path("/var/run/secrets/kubernetes.io/serviceaccount")
 OURS, KUBERNETES = "our Service", "Service"

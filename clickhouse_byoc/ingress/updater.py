@@ -11,15 +11,15 @@ from pathlib import Path
 
 import structlog
 
-from control.contract.ingress import CERTIFICATE, FILLED, Table
-from control.ingress.certificate import expiry, read_certificate
-from control.ingress.directory import write_directory
-from control.ingress.host_names import HostNames
-from control.ingress.metrics import Metrics
-from control.ingress.routes import Tables, replica_rows, tables
-from control.ingress.runtime_api import ProxyError, RefusedError, RuntimeApi
-from control.ingress.services import Services
-from control.object_cache.informer import SILENT_FOR
+from clickhouse_byoc.contract.ingress import CERTIFICATE, FILLED, Table
+from clickhouse_byoc.ingress.certificate import expiry, read_certificate
+from clickhouse_byoc.ingress.directory import write_directory
+from clickhouse_byoc.ingress.host_names import HostNames
+from clickhouse_byoc.ingress.metrics import Metrics
+from clickhouse_byoc.ingress.routes import Tables, replica_rows, tables
+from clickhouse_byoc.ingress.runtime_api import ProxyError, RefusedError, RuntimeApi
+from clickhouse_byoc.ingress.services import Services
+from clickhouse_byoc.object_cache.informer import SILENT_FOR
 
 GATHERED_FOR = timedelta(milliseconds=50)
 """Changes arrive in bursts."""

@@ -12,7 +12,7 @@ from datetime import UTC, datetime, timedelta
 import structlog
 from prometheus_client import CollectorRegistry, Counter
 
-from control.contract.log_store import (
+from clickhouse_byoc.contract.log_store import (
     ADDRESS,
     AGENT,
     AGENT_SECRET,
@@ -22,15 +22,15 @@ from control.contract.log_store import (
     RETENTION_VARIABLE,
     TABLE,
 )
-from control.contract.moments import moment_from
-from control.contract.names import LOGS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
-from control.controller.clickhouse.sql_client import HttpSql, Sql, SqlError
-from control.controller.cluster import ClusterError, Login
-from control.controller.kubernetes.client import ACCESS_REQUEST, KubeClient
-from control.controller.kubernetes.operator_login import operator_login
-from control.log_store import records, table
-from control.telemetry.program import Cluster, Document, Loop, run_program
-from control.warehouses.server.credentials import random_password, sha256
+from clickhouse_byoc.contract.moments import moment_from
+from clickhouse_byoc.contract.names import LOGS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Sql, SqlError
+from clickhouse_byoc.controller.cluster import ClusterError, Login
+from clickhouse_byoc.controller.kubernetes.client import ACCESS_REQUEST, KubeClient
+from clickhouse_byoc.controller.kubernetes.operator_login import operator_login
+from clickhouse_byoc.log_store import records, table
+from clickhouse_byoc.telemetry.program import Cluster, Document, Loop, run_program
+from clickhouse_byoc.warehouses.server.credentials import random_password, sha256
 
 INTERVAL = timedelta(seconds=15)
 EVERYWHERE = "*"

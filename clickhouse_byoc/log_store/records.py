@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
-from control.contract.log_store import AUDIT, EVENT, TABLE
-from control.contract.moments import moment_from
-from control.redaction import redacted
+from clickhouse_byoc.common.redaction import redacted
+from clickhouse_byoc.contract.log_store import AUDIT, EVENT, TABLE
+from clickhouse_byoc.contract.moments import moment_from
 
 SETTLED = timedelta(seconds=5)
 """Younger events wait for the next pass: others of the same second may still follow."""

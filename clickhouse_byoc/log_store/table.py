@@ -7,9 +7,9 @@ the stored columns take their values from them.
 
 import re
 
-from control.contract.log_levels import NAMED_LEVEL, SHORT
-from control.contract.log_store import AGENT, CONTAINER, TABLE
-from control.warehouses.server.statements import literal
+from clickhouse_byoc.contract.log_levels import NAMED_LEVEL, SHORT
+from clickhouse_byoc.contract.log_store import AGENT, CONTAINER, TABLE
+from clickhouse_byoc.warehouses.server.statements import literal
 
 TEXT_INDEX_SINCE = (26, 2)
 """Older servers do not have text indexes, or only as an experiment."""

@@ -13,7 +13,7 @@ from typing import Any
 import httpx
 import structlog
 
-from control.object_cache.object_store import Change, Document, ObjectStore
+from clickhouse_byoc.object_cache.object_store import Change, Document, ObjectStore
 
 Tell = Callable[[Change], None]
 Url = str

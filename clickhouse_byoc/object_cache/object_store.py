@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from control.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
 
 Document = dict[str, Any]
 Label = tuple[str, str]

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from control.operations.deployments.acting import Acting
-    from control.operations.deployments.audit_log import AuditLog
-    from control.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.deployments.acting import Acting
+    from clickhouse_byoc.operations.deployments.audit_log import AuditLog
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from control.operations.aws import traits as aws
-from control.operations.cloud_traits import CloudTraits
-from control.operations.gcp import traits as gcp
+from clickhouse_byoc.operations.aws import traits as aws
+from clickhouse_byoc.operations.cloud_traits import CloudTraits
+from clickhouse_byoc.operations.gcp import traits as gcp
 
 CLOUDS = (aws.TRAITS, gcp.TRAITS)
 DEFAULT = aws.TRAITS

@@ -25,8 +25,8 @@ from lightkube.generic_resource import (
 )
 from lightkube.types import CascadeType, PatchType
 
-from control.contract.names import GROUP, VERSION
-from control.operations.errors import (
+from clickhouse_byoc.contract.names import GROUP, VERSION
+from clickhouse_byoc.errors import (
     AlreadyExistsError,
     ChangedMeanwhileError,
     ForbiddenError,
@@ -35,7 +35,7 @@ from control.operations.errors import (
     OperationError,
     UnreachableError,
 )
-from control.operations.kube_client import accept_older_certificates, create_client
+from clickhouse_byoc.operations.kube_client import accept_older_certificates, create_client
 
 Document = dict[str, Any]
 Resource = type[GenericNamespacedResource] | type[GenericGlobalResource]

@@ -10,10 +10,10 @@ from typing import Any
 
 from lightkube import KubeConfig
 
-from control.operations.cluster import MANAGER, TIMEOUT, Cluster, translated
-from control.operations.errors import OperationError
-from control.operations.kube_client import create_client
-from control.operations.token_command import isolate_exec, prepare_exec
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import MANAGER, TIMEOUT, Cluster, translated
+from clickhouse_byoc.operations.kube_client import create_client
+from clickhouse_byoc.operations.token_command import isolate_exec, prepare_exec
 
 
 def cluster_in(

@@ -7,14 +7,14 @@ import re
 from collections.abc import Mapping
 from contextlib import closing
 
-from control.contract.log_store import CONTAINER, TABLE
-from control.contract.names import LOG_STORE
-from control.operations.cluster import Cluster
-from control.operations.pod_logs import LogLine, LogQuery
-from control.operations.service_view import ServiceView
-from control.operations.services import Services
-from control.operations.sql.console import Console, ConsoleRole, find_console
-from control.operations.sql.reading import connection_errors, read_rows
+from clickhouse_byoc.contract.log_store import CONTAINER, TABLE
+from clickhouse_byoc.contract.names import LOG_STORE
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.pod_logs import LogLine, LogQuery
+from clickhouse_byoc.operations.services.services import Services
+from clickhouse_byoc.operations.services.view import ServiceView
+from clickhouse_byoc.operations.sql.console import Console, ConsoleRole, find_console
+from clickhouse_byoc.operations.sql.reading import connection_errors, read_rows
 
 SERVER = "clickhouse"
 """The container with the server."""

@@ -6,12 +6,12 @@ import ipaddress
 
 import httpx
 
-from control.contract.names import APP_LABEL
-from control.contract.ports import MONITORING_PORTS
-from control.operations.cluster import POD, Cluster, Document
-from control.operations.errors import UnreachableError
-from control.operations.sql.tunnel import PodPort, client_through
-from control.prometheus import TIMEOUT_S, Prometheus
+from clickhouse_byoc.common.prometheus import TIMEOUT_S, Prometheus
+from clickhouse_byoc.contract.names import APP_LABEL
+from clickhouse_byoc.contract.ports import MONITORING_PORTS
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.operations.cluster import POD, Cluster, Document
+from clickhouse_byoc.operations.sql.tunnel import PodPort, client_through
 
 NAMESPACE = "byoc-monitoring"
 PROMETHEUS, PORT = "prometheus", MONITORING_PORTS["prometheus"]

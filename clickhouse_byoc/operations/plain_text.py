@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 
-from control.operations.errors import InvalidRequestError
+from clickhouse_byoc.errors import InvalidRequestError
 
 CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
 """Includes Unicode's separators of lines and paragraphs."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from control.operations.clouds import CLOUDS
+from clickhouse_byoc.operations.clouds import CLOUDS
 
 MASK = "[secret]"
 SECRET_VARIABLES = (

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from control.operations.backup_view import sized
+from clickhouse_byoc.operations.backups.view import sized
 
 
 def amount(value: float, unit: str) -> str:

@@ -7,9 +7,9 @@ from collections.abc import Callable
 from datetime import timedelta
 from typing import TypeVar
 
-from control.operations.cluster import Cluster, Document, Kind
-from control.operations.durations import duration
-from control.operations.errors import InterruptedWaitError, OperationError, UnreachableError
+from clickhouse_byoc.errors import InterruptedWaitError, OperationError, UnreachableError
+from clickhouse_byoc.operations.cluster import Cluster, Document, Kind
+from clickhouse_byoc.operations.durations import duration
 
 LOOK_EVERY_S = 0.5
 SILENCE_ALLOWED_S = 60.0

@@ -1,7 +1,7 @@
 """All boards."""
 
-from control.panels.deployment import DEPLOYMENT, NODES
-from control.panels.service import SERVICE
-from control.panels.warehouse import KEEPERS, WAREHOUSE
+from clickhouse_byoc.panels.deployment import DEPLOYMENT, NODES
+from clickhouse_byoc.panels.service import SERVICE
+from clickhouse_byoc.panels.warehouse import KEEPERS, WAREHOUSE
 
 BOARDS = (SERVICE, WAREHOUSE, KEEPERS, NODES, DEPLOYMENT)

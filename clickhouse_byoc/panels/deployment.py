@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from control.panels.limits import (
+from clickhouse_byoc.panels.limits import (
     FULL_VOLUME,
     LEAST_CERTIFICATE_DAYS,
     LEAST_NODE_MEMORY,
 )
-from control.panels.panel import Board, Limit, Line, Panel, Topic
+from clickhouse_byoc.panels.panel import Board, Limit, Line, Panel, Topic
 
 MINUTE = timedelta(minutes=1)
 CONTAINERS = 'container!="",container!="POD"'

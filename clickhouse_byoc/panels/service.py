@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from control.panels.limits import LONG_LAG_S
-from control.panels.panel import Board, Limit, Line, Panel, Topic
+from clickhouse_byoc.panels.limits import LONG_LAG_S
+from clickhouse_byoc.panels.panel import Board, Limit, Line, Panel, Topic
 
 ONE = "warehouse, service"
 MINUTE = timedelta(minutes=1)

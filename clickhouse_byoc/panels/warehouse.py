@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from control.panels.limits import BACKUP_MAY_TAKE_S, LONG_QUEUE, SLOW_KEEPER_MS
-from control.panels.panel import Board, Limit, Line, Panel, Topic
+from clickhouse_byoc.panels.limits import BACKUP_MAY_TAKE_S, LONG_QUEUE, SLOW_KEEPER_MS
+from clickhouse_byoc.panels.panel import Board, Limit, Line, Panel, Topic
 
 KEEPER = 'app="clickhouse-keeper",@scope'
 MINUTE = timedelta(minutes=1)

@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
-from control.scaling.time_limits import Limits
+from clickhouse_byoc.scaling.time_limits import Limits
 
 ZERO = timedelta(0)
 MAX_GAP = timedelta(minutes=5)

@@ -4,11 +4,17 @@ from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from control.scaling.copying import Progress
-from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen, Trouble, describe_lag
-from control.scaling.selection import keepers, matching, rids, stale, surplus
-from control.scaling.steps import Action, Reason, State, Step
-from control.scaling.time_limits import Limits
+from clickhouse_byoc.scaling.copying import Progress
+from clickhouse_byoc.scaling.replicas import (
+    ObservedReplicas,
+    PodPhase,
+    ReplicaSeen,
+    Trouble,
+    describe_lag,
+)
+from clickhouse_byoc.scaling.selection import keepers, matching, rids, stale, surplus
+from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.time_limits import Limits
 
 
 def discard(seen: ObservedReplicas, now: datetime) -> Step | None:

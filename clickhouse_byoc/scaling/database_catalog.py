@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from control.scaling.replicas import DatabaseChanges, ReplicaSeen
+from clickhouse_byoc.scaling.replicas import DatabaseChanges, ReplicaSeen
 
 MAX_CHANGES = 3000
 """Older ones are forgotten, so that the record fits into a ConfigMap."""

@@ -8,8 +8,8 @@ from enum import StrEnum
 from fractions import Fraction
 from math import ceil
 
-from control.scaling.sizing import UNIT_BYTES, UNIT_MILLICORES, WindowSummary
-from control.scaling.vertical import COVERAGE_FOR_SHRINKING_PERCENT, Mode
+from clickhouse_byoc.scaling.sizing import UNIT_BYTES, UNIT_MILLICORES, WindowSummary
+from clickhouse_byoc.scaling.vertical import COVERAGE_FOR_SHRINKING_PERCENT, Mode
 
 CADENCE = timedelta(minutes=10)
 """Interval between decisions, and the window that decides on scaling up."""

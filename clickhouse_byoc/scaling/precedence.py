@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from control.scaling.schedule import Entry, Occurrence, latest_begun
+from clickhouse_byoc.scaling.schedule import Entry, Occurrence, latest_begun
 
 PROTECTION = timedelta(hours=3)
 """Metrics do not undo a requested size for this long. We chose this value."""

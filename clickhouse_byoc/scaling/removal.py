@@ -3,11 +3,11 @@
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from control.scaling.creation import wait_for
-from control.scaling.database_changes import can_share
-from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
-from control.scaling.selection import capacity, keepers, matching, rids, stale, surplus
-from control.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.creation import wait_for
+from clickhouse_byoc.scaling.database_changes import can_share
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.selection import capacity, keepers, matching, rids, stale, surplus
+from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
 
 
 def fence(seen: ObservedReplicas, now: datetime) -> Step | None:

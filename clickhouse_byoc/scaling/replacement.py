@@ -9,14 +9,14 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from control.scaling import creation as making
-from control.scaling import database_changes
-from control.scaling import removal as breaking
-from control.scaling.renewal import deferred, renews
-from control.scaling.replicas import ObservedReplicas
-from control.scaling.selection import matching
-from control.scaling.steps import Action, Operation, Reason, State, Step
-from control.scaling.time_limits import Limits
+from clickhouse_byoc.scaling import creation as making
+from clickhouse_byoc.scaling import database_changes
+from clickhouse_byoc.scaling import removal as breaking
+from clickhouse_byoc.scaling.renewal import deferred, renews
+from clickhouse_byoc.scaling.replicas import ObservedReplicas
+from clickhouse_byoc.scaling.selection import matching
+from clickhouse_byoc.scaling.steps import Action, Operation, Reason, State, Step
+from clickhouse_byoc.scaling.time_limits import Limits
 
 Rule = Callable[[ObservedReplicas, datetime], Step | None]
 

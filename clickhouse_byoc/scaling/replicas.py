@@ -4,9 +4,9 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from control.scaling.copying import Progress
-from control.scaling.steps import Operation, WantedReplicas
-from control.scaling.time_limits import Limits
+from clickhouse_byoc.scaling.copying import Progress
+from clickhouse_byoc.scaling.steps import Operation, WantedReplicas
+from clickhouse_byoc.scaling.time_limits import Limits
 
 
 class PodPhase(StrEnum):

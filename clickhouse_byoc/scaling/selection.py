@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable
 
-from control.scaling.replicas import ObservedReplicas, ReplicaSeen
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, ReplicaSeen
 
 MIN_REDUNDANT = 2
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
-from control.scaling.thresholds import (
+from clickhouse_byoc.scaling.thresholds import (
     CLASSIC_THRESHOLD_ABOVE,
     CLASSIC_THRESHOLDS,
     OOM_HEADROOM,

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, time, timedelta
 from enum import StrEnum
 
-from control.scaling.schedule import Weekday
+from clickhouse_byoc.scaling.schedule import Weekday
 
 WINDOW_LENGTH = timedelta(hours=6)
 WINDOW_HOURS = (0, 6, 12, 18)

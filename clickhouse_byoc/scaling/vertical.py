@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from control.scaling.sizing import (
+from clickhouse_byoc.scaling.sizing import (
     Policy,
     Recommendation,
     WindowSummary,

@@ -14,22 +14,22 @@ from sqlalchemy import select
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
-from control.operations.errors import (
+from clickhouse_byoc.errors import (
     AlreadyExistsError,
     InvalidRequestError,
     NotFoundError,
     OperationError,
 )
-from control.operations.plain_text import refuse_control_characters
-from control.server.database.database import Database
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.database.tables.organization import Organization, Person
-from control.server.database.upgrade import upgrade
-from control.server.identity.founding import Founded, NewKey, add_key, found_organization
-from control.server.identity.passwords import check_password, new_password_hash
-from control.server.identity.sessions import end_sessions
-from control.server.provisioning.infrastructures import register, unregister
-from control.server.settings import Settings
+from clickhouse_byoc.operations.plain_text import refuse_control_characters
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.database.tables.organization import Organization, Person
+from clickhouse_byoc.server.database.upgrade import upgrade
+from clickhouse_byoc.server.identity.founding import Founded, NewKey, add_key, found_organization
+from clickhouse_byoc.server.identity.passwords import check_password, new_password_hash
+from clickhouse_byoc.server.identity.sessions import end_sessions
+from clickhouse_byoc.server.provisioning.infrastructures import register, unregister
+from clickhouse_byoc.server.settings import Settings
 
 
 @contextmanager

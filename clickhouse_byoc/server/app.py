@@ -11,8 +11,8 @@ from fastapi import FastAPI, Request, Response
 from fastapi.exceptions import RequestValidationError
 from starlette.exceptions import HTTPException
 
-from control.operations.errors import OperationError
-from control.server.api import (
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.server.api import (
     access_requests,
     activities,
     backups,
@@ -28,23 +28,23 @@ from control.server.api import (
     queries,
     quotas,
     roles,
-    service_access,
-    service_queries,
-    service_scaling,
-    service_settings,
-    services,
     sign_in,
     unavailable,
 )
-from control.server.api.bodies import described
-from control.server.api.problems import ApiError, Problem, translated
-from control.server.api.rate_limit import RateLimiter
-from control.server.api.responses import failure
-from control.server.body_limit import BodyLimit
-from control.server.console.console import create_console
-from control.server.control_plane import ControlPlane
-from control.server.request_log import RequestLog
-from control.server.standard_headers import StandardHeaders
+from clickhouse_byoc.server.api.bodies import described
+from clickhouse_byoc.server.api.problems import ApiError, Problem, translated
+from clickhouse_byoc.server.api.rate_limit import RateLimiter
+from clickhouse_byoc.server.api.responses import failure
+from clickhouse_byoc.server.api.services import access as service_access
+from clickhouse_byoc.server.api.services import lifecycle as services
+from clickhouse_byoc.server.api.services import queries as service_queries
+from clickhouse_byoc.server.api.services import scaling as service_scaling
+from clickhouse_byoc.server.api.services import settings as service_settings
+from clickhouse_byoc.server.body_limit import BodyLimit
+from clickhouse_byoc.server.console.console import create_console
+from clickhouse_byoc.server.control_plane import ControlPlane
+from clickhouse_byoc.server.request_log import RequestLog
+from clickhouse_byoc.server.standard_headers import StandardHeaders
 
 ROUTERS = (
     services.router,  # first, because clients ask it most

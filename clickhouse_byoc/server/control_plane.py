@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from control.costs.prices import Prices, read_prices
-from control.server.clusters.clusters import Clusters
-from control.server.database.database import Database
-from control.server.metrics.connections import MetricsConnections
-from control.server.provisioning.infrastructures import Infrastructures
-from control.server.provisioning.projects import Projects
-from control.server.provisioning.workers import Workers
-from control.server.services.rendered_services import RenderedServices
-from control.server.settings import Settings
-from control.server.usage.collector import UsageCollector
+from clickhouse_byoc.costs.prices import Prices, read_prices
+from clickhouse_byoc.server.clusters.clusters import Clusters
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.metrics.connections import MetricsConnections
+from clickhouse_byoc.server.provisioning.infrastructures import Infrastructures
+from clickhouse_byoc.server.provisioning.projects import Projects
+from clickhouse_byoc.server.provisioning.workers import Workers
+from clickhouse_byoc.server.services.rendered_services import RenderedServices
+from clickhouse_byoc.server.settings import Settings
+from clickhouse_byoc.server.usage.collector import UsageCollector
 
 
 @dataclass(frozen=True, kw_only=True)

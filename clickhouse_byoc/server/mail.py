@@ -7,8 +7,8 @@ import ssl
 from datetime import timedelta
 from email.message import EmailMessage
 
-from control.operations.errors import UnreachableError
-from control.server.settings import Mail
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.server.settings import Mail
 
 PATIENCE = timedelta(seconds=10)
 

@@ -12,12 +12,12 @@ from uuid import UUID
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from control.server.api.problems import ApiError, Problem
-from control.server.clusters.clusters import KnownService
-from control.server.control_plane import ControlPlane
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.database.tables.organization import Key
-from control.server.settings import Settings
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.clusters.clusters import KnownService
+from clickhouse_byoc.server.control_plane import ControlPlane
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.database.tables.organization import Key
+from clickhouse_byoc.server.settings import Settings
 
 
 class QuotaCode(StrEnum):

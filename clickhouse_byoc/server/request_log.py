@@ -7,7 +7,7 @@ import time
 import structlog
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from control.server.api.health import PATH as HEALTH
+from clickhouse_byoc.server.api.health import PATH as HEALTH
 
 log = structlog.get_logger("server")
 

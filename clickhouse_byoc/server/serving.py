@@ -13,12 +13,12 @@ import uvicorn
 from fastapi import FastAPI
 from uvicorn.supervisors import Multiprocess
 
-from control.logs import configure_logs
-from control.operations.errors import OperationError
-from control.server.administration import opened_database
-from control.server.app import create_app
-from control.server.control_plane import open_control_plane
-from control.server.settings import Settings
+from clickhouse_byoc.common.logs import configure_logs
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.server.administration import opened_database
+from clickhouse_byoc.server.app import create_app
+from clickhouse_byoc.server.control_plane import open_control_plane
+from clickhouse_byoc.server.settings import Settings
 
 LAST_ANSWERS = timedelta(seconds=25)
 """Time for running requests at the end. Kubernetes kills a container after 30 seconds."""

@@ -11,8 +11,8 @@ from urllib.parse import urlsplit
 from pydantic import BaseModel, ConfigDict, Field, ValidationError, field_validator
 from pydantic.alias_generators import to_camel
 
-from control.operations.deployments.program import supported_clouds
-from control.operations.errors import InvalidRequestError
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.operations.deployments.program import supported_clouds
 
 
 class Section(BaseModel):

@@ -8,9 +8,9 @@ from typing import Any
 
 import numpy as np
 
-from control.simulate.load import Load
-from control.simulate.replay import Outcome
-from control.simulate.setting import Policy
+from clickhouse_byoc.simulate.load import Load
+from clickhouse_byoc.simulate.replay import Outcome
+from clickhouse_byoc.simulate.setting import Policy
 
 FORMATS = ("png", "svg")
 UNIT_GIB = 4

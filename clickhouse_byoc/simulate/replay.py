@@ -8,9 +8,9 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from control.simulate.load import Load
-from control.simulate.service_timeline import Course, beginnings
-from control.simulate.setting import Policy, Setting
+from clickhouse_byoc.simulate.load import Load
+from clickhouse_byoc.simulate.service_timeline import Course, beginnings
+from clickhouse_byoc.simulate.setting import Policy, Setting
 
 Ints = NDArray[np.int64]
 

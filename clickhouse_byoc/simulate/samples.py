@@ -12,9 +12,9 @@ from itertools import islice
 
 import numpy as np
 
-from control.file_limits import MOST_ROWS
-from control.simulate.load import START, Floats
-from control.text_files import FileError
+from clickhouse_byoc.common.file_limits import MOST_ROWS
+from clickhouse_byoc.common.text_files import FileError
+from clickhouse_byoc.simulate.load import START, Floats
 
 COLUMNS = ("cpu_cores", "memory_gib")
 TIMES = ("time", "timestamp", "datetime", "date")

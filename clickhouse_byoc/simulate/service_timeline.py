@@ -11,14 +11,14 @@ from datetime import datetime, timedelta
 import numpy as np
 from numpy.typing import NDArray
 
-from control.controller.autoscaler.window_store import KIB
-from control.scaling import horizontal, vertical
-from control.scaling.schedule import Entry, all_occurrences, first_day, last_day
-from control.scaling.sizing import GIB, UNIT_BYTES, UNIT_MILLICORES
-from control.simulate.load import Load
-from control.simulate.setting import Policy, Setting
-from control.simulate.sizing_decisions import MINUTE, Known, Played, Size
-from control.simulate.windows import Crashes, Used, Windows, news
+from clickhouse_byoc.controller.autoscaler.window_store import KIB
+from clickhouse_byoc.scaling import horizontal, vertical
+from clickhouse_byoc.scaling.schedule import Entry, all_occurrences, first_day, last_day
+from clickhouse_byoc.scaling.sizing import GIB, UNIT_BYTES, UNIT_MILLICORES
+from clickhouse_byoc.simulate.load import Load
+from clickhouse_byoc.simulate.setting import Policy, Setting
+from clickhouse_byoc.simulate.sizing_decisions import MINUTE, Known, Played, Size
+from clickhouse_byoc.simulate.windows import Crashes, Used, Windows, news
 
 LONG_AGO = -(10**9)
 SAME_CRASH_MINUTES = 10

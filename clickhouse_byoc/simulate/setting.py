@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
 
-from control.scaling.schedule import Entry
+from clickhouse_byoc.scaling.schedule import Entry
 
 
 class Policy(StrEnum):

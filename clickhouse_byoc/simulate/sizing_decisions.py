@@ -6,11 +6,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
-from control.scaling import horizontal, sizing, vertical
-from control.scaling.precedence import Memory, Present, follow_schedule
-from control.scaling.schedule import Entry
-from control.scaling.sizing import WindowSummary
-from control.simulate.setting import Policy, Setting
+from clickhouse_byoc.scaling import horizontal, sizing, vertical
+from clickhouse_byoc.scaling.precedence import Memory, Present, follow_schedule
+from clickhouse_byoc.scaling.schedule import Entry
+from clickhouse_byoc.scaling.sizing import WindowSummary
+from clickhouse_byoc.simulate.setting import Policy, Setting
 
 MINUTE = timedelta(minutes=1)
 

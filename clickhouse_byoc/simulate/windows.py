@@ -9,8 +9,8 @@ import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
 from numpy.typing import NDArray
 
-from control.controller.autoscaler.window_store import GAP, KIB, KIB_IN_MIB
-from control.scaling.sizing import MemorySpread, WindowSummary
+from clickhouse_byoc.controller.autoscaler.window_store import GAP, KIB, KIB_IN_MIB
+from clickhouse_byoc.scaling.sizing import MemorySpread, WindowSummary
 
 Ints = NDArray[np.int32]
 Longs = NDArray[np.int64]

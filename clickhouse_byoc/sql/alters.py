@@ -5,8 +5,8 @@ A Replicated database refuses to do both in one statement. One server does one a
 
 from __future__ import annotations
 
-from control.sql.mutations import commands_of
-from control.sql.statement import Statement
+from clickhouse_byoc.sql.mutations import commands_of
+from clickhouse_byoc.sql.statement import Statement
 
 MATERIALIZED = (b"INDEX", b"COLUMN", b"PROJECTION", b"TTL")
 

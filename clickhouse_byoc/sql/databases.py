@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from control.sql.statement import Statement, first_word
+from clickhouse_byoc.sql.statement import Statement, first_word
 
 EVERYWHERE = b" ON CLUSTER 'all_groups.default'"
 REPLICATED = b" ENGINE = Replicated"

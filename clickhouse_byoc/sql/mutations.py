@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from control.sql.lexer import TokenKind
-from control.sql.statement import Statement, unquoted
+from clickhouse_byoc.sql.lexer import TokenKind
+from clickhouse_byoc.sql.statement import Statement, unquoted
 
 SYNC_SETTINGS = ("alter_sync", "mutations_sync", "lightweight_deletes_sync")
 EVERY_REPLICA = (b"2", b"3")

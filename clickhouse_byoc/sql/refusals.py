@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
-from control.sql.databases import database_statement
-from control.sql.mutations import ends_clause
-from control.sql.statement import Statement, first_word
+from clickhouse_byoc.sql.databases import database_statement
+from clickhouse_byoc.sql.mutations import ends_clause
+from clickhouse_byoc.sql.statement import Statement, first_word
 
 EXCEPTION_CODE = "X-ClickHouse-Exception-Code"
 BAD_ARGUMENTS, UNKNOWN_STORAGE, INCORRECT_QUERY = "36", "56", "80"

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from control.sql.lexer import Token, TokenKind, tokens
+from clickhouse_byoc.sql.lexer import Token, TokenKind, tokens
 
 DEPTH = {b"(": 1, b"[": 1, b"{": 1, b")": -1, b"]": -1, b"}": -1}
 ESCAPE = re.compile(rb"\\(.)|([`\"'])\2", re.DOTALL)

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
-from control.contract.objects import moment_text
+from clickhouse_byoc.contract.objects import moment_text
 
 Document = Mapping[str, Any]
 SCHEMA = 1

@@ -6,8 +6,8 @@ from datetime import datetime, timedelta
 from decimal import Decimal
 from typing import Any
 
-from control.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
-from control.contract.objects import moment_from, moment_text
+from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.objects import moment_from, moment_text
 
 Document = Mapping[str, Any]
 SCHEMA = 1

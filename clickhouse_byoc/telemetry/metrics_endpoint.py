@@ -20,12 +20,12 @@ import httpx
 import structlog
 from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, Counter
 
-from control.contract.ports import METRICS_ENDPOINT_PORT
-from control.logs import configure_logs
-from control.prometheus import MetricsError, Prometheus
-from control.telemetry.health_server import serve
-from control.telemetry.program import HEALTH_PORT, METRICS_PORT
-from control.telemetry.service_samples import ServiceSamples, labels, selector
+from clickhouse_byoc.common.logs import configure_logs
+from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
+from clickhouse_byoc.contract.ports import METRICS_ENDPOINT_PORT
+from clickhouse_byoc.telemetry.health_server import serve
+from clickhouse_byoc.telemetry.program import HEALTH_PORT, METRICS_PORT
+from clickhouse_byoc.telemetry.service_samples import ServiceSamples, labels, selector
 
 KEPT_S = 10.0
 """However many scrapers there are, Prometheus is asked once in this time."""

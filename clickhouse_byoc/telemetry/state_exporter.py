@@ -11,9 +11,9 @@ from typing import Any
 import structlog
 from prometheus_client import CollectorRegistry, Counter, Gauge
 
-from control.telemetry.deployment_state import deployment_state, stamped
-from control.telemetry.destination import Destination, Send
-from control.telemetry.program import Cluster, Loop, cloud_of_pod, run_program
+from clickhouse_byoc.telemetry.deployment_state import deployment_state, stamped
+from clickhouse_byoc.telemetry.destination import Destination, Send
+from clickhouse_byoc.telemetry.program import Cluster, Loop, cloud_of_pod, run_program
 
 LOOK, REPEAT = timedelta(seconds=10), timedelta(minutes=5)
 log = structlog.get_logger("state_exporter")

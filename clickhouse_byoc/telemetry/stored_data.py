@@ -9,9 +9,9 @@ from typing import Any
 
 import structlog
 
-from control.prometheus import MetricsError, Prometheus
-from control.telemetry.hourly_usage import ServiceName, StoredBytes
-from control.telemetry.program import Cluster
+from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
+from clickhouse_byoc.telemetry.hourly_usage import ServiceName, StoredBytes
+from clickhouse_byoc.telemetry.program import Cluster
 
 Document = Mapping[str, Any]
 SIZE = 'ClickHouseAsyncMetrics_TotalBytesOfMergeTreeTables{app="clickhouse-server"}'

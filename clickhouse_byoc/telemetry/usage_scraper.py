@@ -9,9 +9,9 @@ from datetime import datetime, timedelta
 import structlog
 from prometheus_client import CollectorRegistry, Counter, Gauge
 
-from control.prometheus import Prometheus
-from control.telemetry.destination import Destination, UsageStore
-from control.telemetry.hourly_usage import (
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.telemetry.destination import Destination, UsageStore
+from clickhouse_byoc.telemetry.hourly_usage import (
     Allocation,
     HourlyUsage,
     ServiceName,
@@ -21,8 +21,8 @@ from control.telemetry.hourly_usage import (
     usage_document,
     usage_from,
 )
-from control.telemetry.program import Cluster, Loop, cloud_of_pod, run_program
-from control.telemetry.stored_data import StoredData
+from clickhouse_byoc.telemetry.program import Cluster, Loop, cloud_of_pod, run_program
+from clickhouse_byoc.telemetry.stored_data import StoredData
 
 SAMPLE, WRITE = timedelta(seconds=60), timedelta(minutes=5)
 LONGEST_SAMPLE = 2 * SAMPLE

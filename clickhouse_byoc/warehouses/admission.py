@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
-from control.contract.model import Deployment, Desired, Disk, Service, Warehouse
-from control.warehouses.backups.storage import places
-from control.warehouses.server.storage_profiles import PROFILES, missing_engine
+from clickhouse_byoc.contract.model import Deployment, Desired, Disk, Service, Warehouse
+from clickhouse_byoc.warehouses.backups.storage import places
+from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES, missing_engine
 
 MOST_SERVICES = 5
 

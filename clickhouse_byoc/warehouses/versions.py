@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from control.contract.model import (
+from clickhouse_byoc.contract.model import (
     Deployment,
     Warehouse,
     image_of,
@@ -12,9 +12,9 @@ from control.contract.model import (
     server_base,
     tag_of,
 )
-from control.contract.moments import moment_text
-from control.scaling.upgrading import Currency, Images, Upgrade, decide, offered
-from control.warehouses.lifecycle.status import Condition
+from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.scaling.upgrading import Currency, Images, Upgrade, decide, offered
+from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
 
 def next_images(deployment: Deployment, warehouse: Warehouse, now: datetime) -> Upgrade:

@@ -6,19 +6,19 @@ from datetime import timedelta
 
 import pulumi
 
-from components.aws.access_role import AccessRoles, AccessRolesArgs
-from components.aws.boundary import Boundary, BoundaryArgs, BoundaryKind
-from components.aws.ci_roles import CiRoles, CiRolesArgs
-from components.aws.deployment_roles import DeploymentRoles, DeploymentRolesArgs
-from components.aws.reading_role import ReadingRole, ReadingRoleArgs
-from components.aws.tags import Tags
-from permissions.aws.ci.pipelines import Pipelines
-from permissions.aws.ci.roles import CiRole, reading_trust
-from permissions.aws.deployment.roles import RoleFeature, needed_roles
-from permissions.aws.names import Scope
-from permissions.aws.rows import Feature
-from permissions.aws.trust import Operator
-from permissions.phases import Phase
+from clickhouse_byoc.components.aws.access_role import AccessRoles, AccessRolesArgs
+from clickhouse_byoc.components.aws.boundary import Boundary, BoundaryArgs, BoundaryKind
+from clickhouse_byoc.components.aws.ci_roles import CiRoles, CiRolesArgs
+from clickhouse_byoc.components.aws.deployment_roles import DeploymentRoles, DeploymentRolesArgs
+from clickhouse_byoc.components.aws.reading_role import ReadingRole, ReadingRoleArgs
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
+from clickhouse_byoc.permissions.aws.ci.roles import CiRole, reading_trust
+from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature, needed_roles
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.rows import Feature
+from clickhouse_byoc.permissions.aws.trust import Operator
+from clickhouse_byoc.permissions.phases import Phase
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,16 +7,16 @@ from datetime import timedelta
 import pulumi
 from pulumi_aws import iam
 
-from components.aws.tags import Tags
-from components.aws.waiting import once
-from permissions.aws.ci.pipelines import Pipelines
-from permissions.aws.ci.roles import access_trust
-from permissions.aws.documents import to_json
-from permissions.aws.names import Scope
-from permissions.aws.operator.access_roles import PhaseRole, phase_roles
-from permissions.aws.rows import Feature
-from permissions.aws.trust import Operator
-from permissions.phases import Phase
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
+from clickhouse_byoc.permissions.aws.ci.roles import access_trust
+from clickhouse_byoc.permissions.aws.documents import to_json
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator.access_roles import PhaseRole, phase_roles
+from clickhouse_byoc.permissions.aws.rows import Feature
+from clickhouse_byoc.permissions.aws.trust import Operator
+from clickhouse_byoc.permissions.phases import Phase
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from components.aws.eks_releases import Addon, minor, tested_addons
+from clickhouse_byoc.components.aws.eks_releases import Addon, minor, tested_addons
 
 Version = tuple[int, int, int]
 

@@ -8,9 +8,9 @@ from typing import Any
 import pulumi
 from pulumi_aws import eks
 
-from components.aws.eks_releases import Addon, tested_addons
-from components.aws.tags import Tags
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.eks_releases import Addon, tested_addons
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.permissions.aws.names import Scope
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_aws import s3
 
-from components.aws.bucket import Bucket, BucketArgs
+from clickhouse_byoc.components.aws.bucket import Bucket, BucketArgs
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,15 +7,15 @@ from typing import Any
 import pulumi
 from pulumi_aws import iam
 
-from components.aws.tags import Tags
-from permissions.aws.boundary import boundary_document
-from permissions.aws.ci.boundary import ci_boundary
-from permissions.aws.ci.pipelines import Pipelines
-from permissions.aws.documents import to_json
-from permissions.aws.names import Scope
-from permissions.aws.operator.boundary import operator_boundary
-from permissions.aws.reading import reading_boundary
-from permissions.aws.rows import Feature
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.permissions.aws.boundary import boundary_document
+from clickhouse_byoc.permissions.aws.ci.boundary import ci_boundary
+from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
+from clickhouse_byoc.permissions.aws.documents import to_json
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator.boundary import operator_boundary
+from clickhouse_byoc.permissions.aws.reading import reading_boundary
+from clickhouse_byoc.permissions.aws.rows import Feature
 
 
 class BoundaryKind(StrEnum):

@@ -7,12 +7,12 @@ from typing import Any
 import pulumi
 from pulumi_aws import s3
 
-from components.aws.bucket_policy import Closed, bucket_policy
-from components.aws.tags import Tags
-from components.aws.waiting import once
-from permissions.aws.documents import to_json
-from permissions.aws.names import Scope
-from permissions.names import BucketPurpose
+from clickhouse_byoc.components.aws.bucket_policy import Closed, bucket_policy
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.permissions.aws.documents import to_json
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 
 class Removal(StrEnum):

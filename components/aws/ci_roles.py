@@ -6,14 +6,14 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_aws import iam
 
-from components.aws.boundary import Boundary, BoundaryArgs
-from components.aws.tags import Tags
-from components.aws.waiting import once
-from permissions.aws.ci.pipelines import Pipelines
-from permissions.aws.ci.roles import PURPOSES, CiRole, role_name, rows_of, trust_of
-from permissions.aws.documents import document, to_json
-from permissions.aws.names import Scope
-from permissions.aws.trust import AUDIENCE
+from clickhouse_byoc.components.aws.boundary import Boundary, BoundaryArgs
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
+from clickhouse_byoc.permissions.aws.ci.roles import PURPOSES, CiRole, role_name, rows_of, trust_of
+from clickhouse_byoc.permissions.aws.documents import document, to_json
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.trust import AUDIENCE
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -1,11 +1,11 @@
-"""AWS values for the Kubernetes components in `components.kubernetes`."""
+"""AWS values for the Kubernetes components."""
 
 from urllib.parse import urlsplit
 
 import pulumi
 
-from components.aws.load_balancers import LoadBalancerController, load_balancers
-from components.kubernetes.cloud import (
+from clickhouse_byoc.components.aws.load_balancers import LoadBalancerController, load_balancers
+from clickhouse_byoc.components.kubernetes.cloud import (
     Cloud,
     DnsSolver,
     NodeGroups,

@@ -9,16 +9,22 @@ from typing import Any
 import pulumi
 from pulumi_aws import cloudwatch, eks
 
-from components.aws.addons import Addons, AddonsArgs
-from components.aws.api_access import ApiAccess, ApiAccessArgs
-from components.aws.cluster_access import ClusterAccess, ClusterAccessArgs
-from components.aws.eks_releases import Addon, Support
-from components.aws.kubeconfig import kubeconfig
-from components.aws.node_pool import NodeGroup, NodeGroupArgs, NodePool, PoolPurpose, Sizing
-from components.aws.pod_identities import PodIdentities, PodIdentitiesArgs
-from components.aws.tags import Tags
-from permissions.aws.deployment.roles import RoleFeature
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.addons import Addons, AddonsArgs
+from clickhouse_byoc.components.aws.api_access import ApiAccess, ApiAccessArgs
+from clickhouse_byoc.components.aws.cluster_access import ClusterAccess, ClusterAccessArgs
+from clickhouse_byoc.components.aws.eks_releases import Addon, Support
+from clickhouse_byoc.components.aws.kubeconfig import kubeconfig
+from clickhouse_byoc.components.aws.node_pool import (
+    NodeGroup,
+    NodeGroupArgs,
+    NodePool,
+    PoolPurpose,
+    Sizing,
+)
+from clickhouse_byoc.components.aws.pod_identities import PodIdentities, PodIdentitiesArgs
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature
+from clickhouse_byoc.permissions.aws.names import Scope
 
 ASKED_AT_CREATION = "accessConfig.bootstrapClusterCreatorAdminPermissions"
 """Changing this would replace the cluster, so a deployment that is handed over keeps its value."""

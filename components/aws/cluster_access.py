@@ -5,10 +5,10 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_aws import eks
 
-from components.aws.tags import Tags
-from permissions.aws.names import Scope
-from permissions.aws.operator.cluster import ADMIN_POLICY
-from permissions.aws.reading import READERS
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator.cluster import ADMIN_POLICY
+from clickhouse_byoc.permissions.aws.reading import READERS
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -6,12 +6,17 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_aws import iam
 
-from components.aws.tags import Tags
-from components.aws.waiting import once
-from permissions.aws.deployment.roles import DeploymentRole, RoleFeature, needed_roles, trust_policy
-from permissions.aws.documents import document, to_json
-from permissions.aws.names import Scope
-from permissions.aws.trust import Operator
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.permissions.aws.deployment.roles import (
+    DeploymentRole,
+    RoleFeature,
+    needed_roles,
+    trust_policy,
+)
+from clickhouse_byoc.permissions.aws.documents import document, to_json
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.trust import Operator
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,17 +7,23 @@ from typing import TYPE_CHECKING
 
 import pulumi
 
-from components.aws.cloud import auto_scaling_groups, aws_cloud, route53, s3, storage_class
-from components.aws.load_balancers import (
+from clickhouse_byoc.components.aws.cloud import (
+    auto_scaling_groups,
+    aws_cloud,
+    route53,
+    s3,
+    storage_class,
+)
+from clickhouse_byoc.components.aws.load_balancers import (
     LoadBalancerController,
     load_balancers,
     private_load_balancer_tags,
 )
-from components.earlier_arguments import OfDeployment
-from components.kubernetes.cloud import Cloud, KeyService, StorageClass
+from clickhouse_byoc.components.earlier_arguments import OfDeployment
+from clickhouse_byoc.components.kubernetes.cloud import Cloud, KeyService, StorageClass
 
 if TYPE_CHECKING:
-    from components.kubernetes.deployment import Deployment
+    from clickhouse_byoc.components.kubernetes.deployment import Deployment
 
 __all__ = ["LoadBalancerController", "private_load_balancer_tags"]
 

@@ -6,10 +6,10 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_aws import ec2
 
-from components.aws.hub import HubAttachment, HubAttachmentArgs, HubTarget
-from components.aws.tags import Tags
-from components.aws.waiting import once
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.hub import HubAttachment, HubAttachmentArgs, HubTarget
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.permissions.aws.names import Scope
 
 ANYWHERE = "0.0.0.0/0"
 

@@ -7,10 +7,10 @@ from datetime import timedelta
 import pulumi
 from pulumi_aws import kms
 
-from components.aws.key_policies import KEYS, KeyPurpose, KeySpec, key_policy
-from components.aws.tags import Tags
-from permissions.aws.documents import to_json
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.key_policies import KEYS, KeyPurpose, KeySpec, key_policy
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.permissions.aws.documents import to_json
+from clickhouse_byoc.permissions.aws.names import Scope
 
 
 @dataclass(frozen=True, kw_only=True)

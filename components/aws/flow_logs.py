@@ -6,8 +6,8 @@ from datetime import timedelta
 import pulumi
 from pulumi_aws import cloudwatch, ec2
 
-from components.aws.tags import Tags
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.permissions.aws.names import Scope
 
 AGGREGATION_SECONDS = 60
 

@@ -5,8 +5,8 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any
 
-from permissions.aws.deployment.data_keys import DEPLOYMENT_CONTEXT
-from permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.deployment.data_keys import DEPLOYMENT_CONTEXT
+from clickhouse_byoc.permissions.aws.names import Scope
 
 Statement = dict[str, Any]
 

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from components.kubernetes.cloud import LoadBalancers
+from clickhouse_byoc.components.kubernetes.cloud import LoadBalancers
 
 ANNOTATION = "service.beta.kubernetes.io/aws-load-balancer"
 

@@ -8,15 +8,15 @@ from ipaddress import IPv4Network
 import pulumi
 from pulumi_aws import ec2
 
-from components.aws.egress import EgressRoutes, EgressRoutesArgs, SubnetIds
-from components.aws.flow_logs import FlowLogs, FlowLogsArgs, FlowLogTarget
-from components.aws.hub import HubTarget
-from components.aws.peering import Peering, PeeringArgs, PeerVpc
-from components.aws.subnet_layout import SubnetLayout, lay_out
-from components.aws.tags import Tags
-from components.aws.vpc_endpoints import VpcEndpoints, VpcEndpointsArgs
-from components.aws.zone import is_zone_id
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.egress import EgressRoutes, EgressRoutesArgs, SubnetIds
+from clickhouse_byoc.components.aws.flow_logs import FlowLogs, FlowLogsArgs, FlowLogTarget
+from clickhouse_byoc.components.aws.hub import HubTarget
+from clickhouse_byoc.components.aws.peering import Peering, PeeringArgs, PeerVpc
+from clickhouse_byoc.components.aws.subnet_layout import SubnetLayout, lay_out
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.aws.vpc_endpoints import VpcEndpoints, VpcEndpointsArgs
+from clickhouse_byoc.components.aws.zone import is_zone_id
+from clickhouse_byoc.permissions.aws.names import Scope
 
 PRIVATE_ROLE = {"kubernetes.io/role/internal-elb": "1"}
 PUBLIC_ROLE = {"kubernetes.io/role/elb": "1"}

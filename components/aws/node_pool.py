@@ -7,9 +7,9 @@ from enum import StrEnum
 import pulumi
 from pulumi_aws import ec2, eks
 
-from components.aws.tags import Tags
-from components.aws.zonal_groups import group_name, shares, zonal_groups
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.aws.zonal_groups import group_name, shares, zonal_groups
+from clickhouse_byoc.permissions.aws.names import Scope
 
 POOL_LABEL = "byoc.clickhouse.dev/pool"
 ROOT_DEVICE = "/dev/xvda"

@@ -7,8 +7,8 @@ from ipaddress import IPv4Network
 import pulumi
 from pulumi_aws import ec2, vpc
 
-from components.aws.tags import Tags
-from components.aws.waiting import once
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.aws.waiting import once
 
 SERVICE_PORTS = (8443, 9440)
 """HTTPS and the native protocol with TLS, which clients of the services use."""

@@ -6,9 +6,13 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_aws import eks
 
-from components.aws.tags import Tags
-from permissions.aws.deployment.roles import RoleFeature, ServiceAccount, needed_roles
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.permissions.aws.deployment.roles import (
+    RoleFeature,
+    ServiceAccount,
+    needed_roles,
+)
+from clickhouse_byoc.permissions.aws.names import Scope
 
 
 @dataclass(frozen=True, kw_only=True)

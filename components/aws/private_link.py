@@ -7,9 +7,9 @@ from typing import Any
 import pulumi
 from pulumi_aws import ec2, vpc
 
-from components.aws.tags import Tags
-from components.aws.waiting import once
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.permissions.aws.names import Scope
 
 
 @dataclass(frozen=True, kw_only=True)

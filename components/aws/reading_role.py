@@ -6,12 +6,12 @@ from datetime import timedelta
 import pulumi
 from pulumi_aws import iam
 
-from components.aws.boundary import Boundary, BoundaryArgs, BoundaryKind
-from components.aws.tags import Tags
-from components.aws.waiting import once
-from permissions.aws.documents import Document, document, to_json
-from permissions.aws.names import Scope
-from permissions.aws.reading import PURPOSE, READING_ROWS, reading_role_name
+from clickhouse_byoc.components.aws.boundary import Boundary, BoundaryArgs, BoundaryKind
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.permissions.aws.documents import Document, document, to_json
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.reading import PURPOSE, READING_ROWS, reading_role_name
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -5,11 +5,18 @@ from dataclasses import dataclass, replace
 
 import pulumi
 
-from components.aws.backup_replica import BackupReplica, BackupReplicaArgs
-from components.aws.bucket import AccessLogs, Bucket, BucketArgs, Lifecycle, OnlyFromVpc, Removal
-from components.aws.tags import Tags
-from permissions.aws.names import Scope
-from permissions.names import BucketPurpose
+from clickhouse_byoc.components.aws.backup_replica import BackupReplica, BackupReplicaArgs
+from clickhouse_byoc.components.aws.bucket import (
+    AccessLogs,
+    Bucket,
+    BucketArgs,
+    Lifecycle,
+    OnlyFromVpc,
+    Removal,
+)
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 OWN = (BucketPurpose.DATA, BucketPurpose.BACKUP, BucketPurpose.MONITORING)
 

@@ -7,8 +7,8 @@ from ipaddress import IPv4Network
 import pulumi
 from pulumi_aws import ec2, vpc
 
-from components.aws.tags import Tags
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.permissions.aws.names import Scope
 
 HTTPS_PORT = 443
 

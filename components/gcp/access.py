@@ -6,8 +6,13 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import projects, serviceaccount
 
-from permissions.gcp.names import Scope
-from permissions.gcp.onboarding.plan import APIS, IMPERSONATION, AccessAccount, AccessRole
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.gcp.onboarding.plan import (
+    APIS,
+    IMPERSONATION,
+    AccessAccount,
+    AccessRole,
+)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 import pulumi
 from pulumi_gcp import dns, projects, serviceaccount, storage
 
-from permissions.gcp.deployment import (
+from clickhouse_byoc.permissions.gcp.deployment import (
     BUCKET_ROLES,
     IDENTITY_ROLE,
     NODE,
@@ -18,8 +18,8 @@ from permissions.gcp.deployment import (
     created_accounts,
     needed_accounts,
 )
-from permissions.gcp.names import Scope
-from permissions.names import BucketPurpose
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 
 @dataclass(frozen=True, kw_only=True)

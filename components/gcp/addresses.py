@@ -5,8 +5,8 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import compute, dns
 
-from components.gcp.labels import Labels
-from permissions.gcp.names import Scope
+from clickhouse_byoc.components.gcp.labels import Labels
+from clickhouse_byoc.permissions.gcp.names import Scope
 
 TTL_S = 300
 

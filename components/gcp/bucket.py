@@ -7,9 +7,9 @@ from typing import Any
 import pulumi
 from pulumi_gcp import storage
 
-from components.gcp.labels import Labels
-from permissions.gcp.names import Scope
-from permissions.names import BucketPurpose
+from clickhouse_byoc.components.gcp.labels import Labels
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 DAY_S = 24 * 60 * 60
 DELETE_NONCURRENT = {"action": {"type": "Delete"}, "condition": {"days_since_noncurrent_time": 1}}

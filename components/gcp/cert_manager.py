@@ -5,7 +5,7 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_kubernetes.helm.v3 import Release
 
-from components.gcp.cloud import IDENTITY_ANNOTATION
+from clickhouse_byoc.components.gcp.cloud import IDENTITY_ANNOTATION
 
 NAMESPACE = "cert-manager"
 VERSION = "v1.21.3"

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import iam, kms, organizations, projects, serviceaccount, storage
 
-from components.gcp.accounts import short
-from permissions.gcp.ci import (
+from clickhouse_byoc.components.gcp.accounts import short
+from clickhouse_byoc.permissions.gcp.ci import (
     DECRYPTION,
     FEDERATION,
     TOKEN_SERVICE,
@@ -17,7 +17,7 @@ from permissions.gcp.ci import (
     federation,
     principals,
 )
-from permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.gcp.names import Scope
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -1,9 +1,9 @@
-"""Google Cloud's values for the Kubernetes components in `components.kubernetes`."""
+"""Google Cloud's values for the Kubernetes components."""
 
 import pulumi
 
-from components.gcp.addresses import address_name
-from components.kubernetes.cloud import (
+from clickhouse_byoc.components.gcp.addresses import address_name
+from clickhouse_byoc.components.kubernetes.cloud import (
     Cloud,
     DnsSolver,
     LoadBalancers,
@@ -12,9 +12,9 @@ from components.kubernetes.cloud import (
     PodNetwork,
     StorageClass,
 )
-from components.kubernetes.names import ServiceAccount
-from permissions.gcp.deployment import IdentityKind, Needs, created_accounts
-from permissions.gcp.names import Scope
+from clickhouse_byoc.components.kubernetes.names import ServiceAccount
+from clickhouse_byoc.permissions.gcp.deployment import IdentityKind, Needs, created_accounts
+from clickhouse_byoc.permissions.gcp.names import Scope
 
 NAME = "gcp"
 CLOUD_VARIABLE = "CLOUD"

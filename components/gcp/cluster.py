@@ -5,13 +5,13 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import container
 
-from components.gcp.kubeconfig import kubeconfig
-from components.gcp.labels import Labels
-from components.gcp.maintenance import Exclusion, Window, maintenance_policy
-from components.gcp.network import Subnet
-from components.gcp.node_pool import EVERYTHING, NodeGroup, NodeGroupArgs, NodePool
-from components.kubernetes.names import Pool
-from permissions.gcp.names import Scope
+from clickhouse_byoc.components.gcp.kubeconfig import kubeconfig
+from clickhouse_byoc.components.gcp.labels import Labels
+from clickhouse_byoc.components.gcp.maintenance import Exclusion, Window, maintenance_policy
+from clickhouse_byoc.components.gcp.network import Subnet
+from clickhouse_byoc.components.gcp.node_pool import EVERYTHING, NodeGroup, NodeGroupArgs, NodePool
+from clickhouse_byoc.components.kubernetes.names import Pool
+from clickhouse_byoc.permissions.gcp.names import Scope
 
 CONTROL_PLANE_LOGS = ("SYSTEM_COMPONENTS", "APISERVER", "CONTROLLER_MANAGER", "SCHEDULER")
 

@@ -6,8 +6,12 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import kms, serviceaccount
 
-from components.gcp.accounts import short
-from permissions.gcp.deployment import DATA_KEY_MAKER_ROLES, DATA_KEY_OPENER_ROLE, IDENTITY_ROLE
+from clickhouse_byoc.components.gcp.accounts import short
+from clickhouse_byoc.permissions.gcp.deployment import (
+    DATA_KEY_MAKER_ROLES,
+    DATA_KEY_OPENER_ROLE,
+    IDENTITY_ROLE,
+)
 
 
 @dataclass(frozen=True, kw_only=True)

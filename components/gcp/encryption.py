@@ -7,10 +7,10 @@ from datetime import timedelta
 import pulumi
 from pulumi_gcp import kms
 
-from components.gcp.labels import Labels
-from components.gcp.service_agents import KeyPurpose
-from permissions.gcp.deployment import KEY_ROLE
-from permissions.gcp.names import Scope
+from clickhouse_byoc.components.gcp.labels import Labels
+from clickhouse_byoc.components.gcp.service_agents import KeyPurpose
+from clickhouse_byoc.permissions.gcp.deployment import KEY_ROLE
+from clickhouse_byoc.permissions.gcp.names import Scope
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from permissions.names import DEPLOYMENT_TAG, PROVENANCE_TAG
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG, PROVENANCE_TAG
 
 
 @dataclass(frozen=True, kw_only=True)

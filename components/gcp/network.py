@@ -6,8 +6,8 @@ from ipaddress import IPv4Network
 import pulumi
 from pulumi_gcp import compute
 
-from components.gcp.labels import Labels
-from permissions.gcp.names import Scope
+from clickhouse_byoc.components.gcp.labels import Labels
+from clickhouse_byoc.permissions.gcp.names import Scope
 
 PODS_RANGE, SERVICES_RANGE = "pods", "services"
 FEWEST_PORTS, MOST_PORTS = 64, 4096

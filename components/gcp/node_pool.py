@@ -6,9 +6,9 @@ from dataclasses import asdict, dataclass, field
 import pulumi
 from pulumi_gcp import container
 
-from components.gcp.labels import Labels
-from components.kubernetes.names import POOL_LABEL, Pool
-from permissions.gcp.names import Scope
+from clickhouse_byoc.components.gcp.labels import Labels
+from clickhouse_byoc.components.kubernetes.names import POOL_LABEL, Pool
+from clickhouse_byoc.permissions.gcp.names import Scope
 
 EVERYTHING = "https://www.googleapis.com/auth/cloud-platform"
 """The roles of the account decide what nodes may do, not these older scopes."""

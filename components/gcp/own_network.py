@@ -4,8 +4,8 @@ from dataclasses import dataclass
 
 import pulumi
 
-from components.gcp.network import Subnet
-from permissions.gcp.names import Scope
+from clickhouse_byoc.components.gcp.network import Subnet
+from clickhouse_byoc.permissions.gcp.names import Scope
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import compute
 
-from permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.gcp.names import Scope
 
 
 @dataclass(frozen=True, kw_only=True)

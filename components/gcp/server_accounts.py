@@ -6,11 +6,11 @@ from dataclasses import dataclass, field
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.gcp.cloud import IDENTITY_ANNOTATION
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.labels import metadata
-from components.kubernetes.names import Namespace
-from permissions.gcp.deployment import KubernetesAccount
+from clickhouse_byoc.components.gcp.cloud import IDENTITY_ANNOTATION
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.names import Namespace
+from clickhouse_byoc.permissions.gcp.deployment import KubernetesAccount
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -6,7 +6,7 @@ from enum import StrEnum
 import pulumi
 from pulumi_gcp import organizations, storage
 
-from permissions.gcp.agents import KEY_AGENTS
+from clickhouse_byoc.permissions.gcp.agents import KEY_AGENTS
 
 
 class KeyPurpose(StrEnum):

@@ -5,10 +5,10 @@ from dataclasses import dataclass, replace
 
 import pulumi
 
-from components.gcp.bucket import Bucket, BucketArgs, Lifecycle, Removal
-from components.gcp.labels import Labels
-from permissions.gcp.names import Scope
-from permissions.names import BucketPurpose
+from clickhouse_byoc.components.gcp.bucket import Bucket, BucketArgs, Lifecycle, Removal
+from clickhouse_byoc.components.gcp.labels import Labels
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 
 @dataclass(frozen=True, kw_only=True)

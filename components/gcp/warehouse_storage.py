@@ -7,11 +7,16 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import serviceaccount, storage
 
-from components.gcp.accounts import pod, principal, short
-from components.gcp.bucket import Bucket
-from components.gcp.storage import StorageArgs, bucket
-from permissions.gcp.deployment import BUCKET_ROLES, IDENTITY_ROLE, IdentityKind, KubernetesAccount
-from permissions.names import BucketPurpose
+from clickhouse_byoc.components.gcp.accounts import pod, principal, short
+from clickhouse_byoc.components.gcp.bucket import Bucket
+from clickhouse_byoc.components.gcp.storage import StorageArgs, bucket
+from clickhouse_byoc.permissions.gcp.deployment import (
+    BUCKET_ROLES,
+    IDENTITY_ROLE,
+    IdentityKind,
+    KubernetesAccount,
+)
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 PURPOSES = (BucketPurpose.DATA, BucketPurpose.BACKUP)
 

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from components.kubernetes.names import ServiceAccount
+from clickhouse_byoc.components.kubernetes.names import ServiceAccount
 
 if (
     TYPE_CHECKING

@@ -4,12 +4,18 @@ from collections.abc import Mapping
 
 import pulumi
 
-from components.kubernetes.containers import LISTEN_ADDRESS, Compute, Container, Mount, Probe
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.images import image
-from components.kubernetes.names import ImageName
-from components.kubernetes.volumes import scratch_volume
-from components.kubernetes.workload import Metrics
+from clickhouse_byoc.components.kubernetes.containers import (
+    LISTEN_ADDRESS,
+    Compute,
+    Container,
+    Mount,
+    Probe,
+)
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.images import image
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.components.kubernetes.volumes import scratch_volume
+from clickhouse_byoc.components.kubernetes.workload import Metrics
 
 CONTROL_UID = 10001
 METRICS = Metrics(port=9100)

@@ -4,10 +4,10 @@ import ipaddress
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from components.earlier_arguments import earlier_name
-from components.errors import ConfigError
-from components.kubernetes.cloud import Cloud
-from components.kubernetes.names import Feature, ImageName, ServiceAccount
+from clickhouse_byoc.components.earlier_arguments import earlier_name
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.cloud import Cloud
+from clickhouse_byoc.components.kubernetes.names import Feature, ImageName, ServiceAccount
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Literal
 
-from components.kubernetes.names import WITH_PODS, Feature, Namespace
-from control.contract import names
-from control.contract.ports import (
+from clickhouse_byoc.components.kubernetes.names import WITH_PODS, Feature, Namespace
+from clickhouse_byoc.contract import names
+from clickhouse_byoc.contract.ports import (
     FIRST_ACTIVATOR_PORT,
     HTTP_PORT,
     HTTPS_PORT,

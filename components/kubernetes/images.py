@@ -6,11 +6,11 @@ The ClickHouse images are defaults that warehouses can override.
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
-from components.errors import ConfigError
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.names import ImageName
-from components.kubernetes.release import CONTROL_IMAGE, VERSION
-from control.scaling.upgrading import version_key
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.components.kubernetes.release import CONTROL_IMAGE, VERSION
+from clickhouse_byoc.scaling.upgrading import version_key
 
 
 @dataclass(frozen=True, kw_only=True)

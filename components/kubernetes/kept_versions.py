@@ -11,9 +11,14 @@ from typing import Any
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.images import CLICKHOUSE_VERSION, VERSION_LABEL, image, kept_tags
-from components.kubernetes.names import ImageName, Namespace
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.images import (
+    CLICKHOUSE_VERSION,
+    VERSION_LABEL,
+    image,
+    kept_tags,
+)
+from clickhouse_byoc.components.kubernetes.names import ImageName, Namespace
 
 LABELS = {VERSION_LABEL: CLICKHOUSE_VERSION}
 IGNORED = f"metadata.labels.{VERSION_LABEL}"

@@ -5,9 +5,9 @@ from typing import Any
 
 import pulumi
 
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.names import API_GROUP, PART_OF
-from control.contract.names import APP_LABEL
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.names import API_GROUP, PART_OF
+from clickhouse_byoc.contract.names import APP_LABEL
 
 COMPONENT_LABEL = "app.kubernetes.io/component"
 PART_OF_LABEL = "app.kubernetes.io/part-of"

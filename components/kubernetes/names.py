@@ -2,8 +2,8 @@
 
 from enum import StrEnum
 
-from control.contract import names
-from control.contract.names import POOL_LABEL as POOL_LABEL
+from clickhouse_byoc.contract import names
+from clickhouse_byoc.contract.names import POOL_LABEL as POOL_LABEL
 
 API_GROUP = names.GROUP
 PART_OF = "clickhouse-byoc"

@@ -6,13 +6,13 @@ from typing import Any
 
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.flows import Flow, Network, Pods, Port, tcp
-from components.kubernetes.labels import NAMESPACE_NAME_LABEL, metadata, selector
-from components.kubernetes.names import PERMANENT, Namespace
-from components.kubernetes.workload import Children
-from control.contract.names import WAREHOUSE_LABEL
-from control.contract.pod_range import includes_all_pods
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.flows import Flow, Network, Pods, Port, tcp
+from clickhouse_byoc.components.kubernetes.labels import NAMESPACE_NAME_LABEL, metadata, selector
+from clickhouse_byoc.components.kubernetes.names import PERMANENT, Namespace
+from clickhouse_byoc.components.kubernetes.workload import Children
+from clickhouse_byoc.contract.names import WAREHOUSE_LABEL
+from clickhouse_byoc.contract.pod_range import includes_all_pods
 
 COMPONENT = "network"
 EVERYWHERE = "0.0.0.0/0"

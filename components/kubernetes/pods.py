@@ -5,9 +5,9 @@ from typing import Any
 
 import pulumi
 
-from components.kubernetes.labels import labels, selector
-from components.kubernetes.names import CONFIG_HASH_ANNOTATION, POOL_LABEL, Pool
-from components.kubernetes.workload import Workload
+from clickhouse_byoc.components.kubernetes.labels import labels, selector
+from clickhouse_byoc.components.kubernetes.names import CONFIG_HASH_ANNOTATION, POOL_LABEL, Pool
+from clickhouse_byoc.components.kubernetes.workload import Workload
 
 LOCAL_VOLUMES_ANNOTATION = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
 

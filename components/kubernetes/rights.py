@@ -7,10 +7,10 @@ from typing import Any
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.labels import metadata
-from components.kubernetes.names import Feature, Namespace
-from components.kubernetes.workload import Children, Workload
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.names import Feature, Namespace
+from clickhouse_byoc.components.kubernetes.workload import Children, Workload
 
 RBAC = "rbac.authorization.k8s.io"
 

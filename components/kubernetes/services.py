@@ -5,9 +5,9 @@ from collections.abc import Mapping
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.labels import selector
-from components.kubernetes.workload import Children, Workload
-from components.kubernetes.workloads import workload_metadata
+from clickhouse_byoc.components.kubernetes.labels import selector
+from clickhouse_byoc.components.kubernetes.workload import Children, Workload
+from clickhouse_byoc.components.kubernetes.workloads import workload_metadata
 
 
 def create_service(

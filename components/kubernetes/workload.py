@@ -7,9 +7,9 @@ from typing import Any
 
 import pulumi
 
-from components.kubernetes.containers import Container
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.names import Namespace, Priority, ServiceAccount
+from clickhouse_byoc.components.kubernetes.containers import Container
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.names import Namespace, Priority, ServiceAccount
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,9 +7,9 @@ from typing import Any
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.labels import VOLUME_ANNOTATION, metadata, selector
-from components.kubernetes.pods import pod_template
-from components.kubernetes.workload import Children, Workload
+from clickhouse_byoc.components.kubernetes.labels import VOLUME_ANNOTATION, metadata, selector
+from clickhouse_byoc.components.kubernetes.pods import pod_template
+from clickhouse_byoc.components.kubernetes.workload import Children, Workload
 
 FIXED = (
     "podManagementPolicy",

@@ -3,10 +3,10 @@
 from pathlib import Path
 from typing import Any
 
-from control.operations.deployments.operator_access import Level, OperatorAccess, Step
-from control.operations.deployments.program import Environment
-from infra.clouds import support_of
-from infra.config.valid import load_valid
+from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.config.valid import load_valid
+from clickhouse_byoc.operations.deployments.operator_access import Level, OperatorAccess, Step
+from clickhouse_byoc.operations.deployments.program import Environment
 
 
 def operator_access(file: Path) -> OperatorAccess:

@@ -6,8 +6,8 @@ from typing import Any
 
 def profile(file: Path) -> dict[str, Any] | None:
     """None if the program needs no profile, or if its configuration is invalid."""
-    from infra.clouds import support_of
-    from infra.config import ConfigError, load_file
+    from clickhouse_byoc.infra.clouds import support_of
+    from clickhouse_byoc.infra.config import ConfigError, load_file
 
     try:
         config = load_file(file)

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from control.operations.deployments.operator_access import OperatorAccess, Permission
-from permissions.phases import Phase
+from clickhouse_byoc.operations.deployments.operator_access import OperatorAccess, Permission
+from clickhouse_byoc.permissions.phases import Phase
 
 LETTERS = {Phase.PROVISION: "P", Phase.OPERATE: "O", Phase.DEPROVISION: "D"}
 

@@ -10,13 +10,13 @@ from io import BytesIO
 from pathlib import Path
 from typing import Any
 
-from control.operations.deployments.operator_access import Difference
-from control.operations.errors import InvalidRequestError
-from control.text_files import FileError, read_json
-from infra.clouds import support_of
-from infra.config.stack import Cloud
+from clickhouse_byoc.common.folders import CODE
+from clickhouse_byoc.common.text_files import FileError, read_json
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.config.stack import Cloud
+from clickhouse_byoc.operations.deployments.operator_access import Difference
 
-PROJECT = Path(__file__).parents[2]
 CURRENT = "current"
 
 Row = dict[str, Any]
@@ -28,7 +28,7 @@ class UnknownVersionError(InvalidRequestError):
 
 def compare(before: str, after: str, cloud: str | None = None) -> Difference:
     chosen = cloud_of((before, after), cloud)
-    added, removed = difference(rows_of(before, PROJECT, chosen), rows_of(after, PROJECT, chosen))
+    added, removed = difference(rows_of(before, CODE, chosen), rows_of(after, CODE, chosen))
     return Difference(added=added, removed=removed)
 
 
@@ -98,21 +98,23 @@ def is_list_of_text(value: object) -> bool:
 
 def unpack(revision: str, project: Path, folder: Path) -> None:
     done = subprocess.run(
-        ["git", "archive", revision, "permissions"], cwd=project, capture_output=True, check=False
+        ["git", "archive", revision], cwd=project, capture_output=True, check=False
     )
     if done.returncode != 0:
         raise UnknownVersionError(
             f"{revision!r} is neither a file written by `byoc access show --json` nor a"
-            f" git revision with permissions: {done.stderr.decode().strip()}"
+            f" git revision: {done.stderr.decode().strip()}"
         )
     with tarfile.open(fileobj=BytesIO(done.stdout)) as archive:
         archive.extractall(folder, filter="data")
+    if not (folder / "permissions").is_dir():
+        raise UnknownVersionError(f"The git revision {revision!r} has no folder `permissions`.")
 
 
 def read_rows(folder: Path, cloud: Cloud) -> list[Row]:
     """Runs in a separate process, because Python cannot import two versions of one module."""
     done = subprocess.run(
-        [sys.executable, "-c", support_of(cloud).permission_reader(), str(folder)],
+        [sys.executable, "-c", support_of(cloud).permission_reader()],
         capture_output=True,
         check=True,
         text=True,

@@ -4,7 +4,7 @@ import json
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from control.operations.aws.clients import Environment, clients
+from clickhouse_byoc.infra.aws.clients import Environment, clients
 
 
 def document_reader(

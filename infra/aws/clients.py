@@ -13,8 +13,8 @@ from threading import Lock
 from typing import Any
 from urllib.parse import urlsplit
 
-from control.operations.aws.credentials import credentials_in
-from control.operations.this_machine import in_home, is_on_this_machine
+from clickhouse_byoc.common.this_machine import in_home, is_on_this_machine
+from clickhouse_byoc.infra.aws.credentials import credentials_in
 
 Environment = Mapping[str, str]
 ClientOf = Callable[[str], Any]

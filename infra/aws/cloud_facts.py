@@ -5,23 +5,23 @@ from collections.abc import Mapping
 
 import pulumi
 
-from components.aws.cloud import auto_scaling_groups, aws_cloud, route53, s3
-from components.aws.key_policies import KeyPurpose
-from components.aws.load_balancers import LoadBalancerController
-from components.kubernetes.cloud import DnsSolver, KeyService, NodeGroups
-from components.kubernetes.deployment import Addresses
-from components.kubernetes.monitoring import TelemetryArgs
-from components.kubernetes.platform import Buckets
-from infra.aws import scope
-from infra.aws.layers import Layers
-from infra.cloud_facts import CloudFacts, PrivateService
-from infra.config.aws.node_fit import largest_replica_gib
-from infra.config.aws.private_link import private_dns_name
-from infra.config.node_autoscaler import NodeAutoscaler
-from infra.config.platform import LoadBalancers
-from infra.config.stack import StackConfig
-from permissions.aws.reading import READERS
-from permissions.names import BucketPurpose
+from clickhouse_byoc.components.aws.cloud import auto_scaling_groups, aws_cloud, route53, s3
+from clickhouse_byoc.components.aws.key_policies import KeyPurpose
+from clickhouse_byoc.components.aws.load_balancers import LoadBalancerController
+from clickhouse_byoc.components.kubernetes.cloud import DnsSolver, KeyService, NodeGroups
+from clickhouse_byoc.components.kubernetes.deployment import Addresses
+from clickhouse_byoc.components.kubernetes.monitoring import TelemetryArgs
+from clickhouse_byoc.components.kubernetes.platform import Buckets
+from clickhouse_byoc.infra.aws import scope
+from clickhouse_byoc.infra.aws.layers import Layers
+from clickhouse_byoc.infra.cloud_facts import CloudFacts, PrivateService
+from clickhouse_byoc.infra.config.aws.node_fit import largest_replica_gib
+from clickhouse_byoc.infra.config.aws.private_link import private_dns_name
+from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
+from clickhouse_byoc.infra.config.platform import LoadBalancers
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.permissions.aws.reading import READERS
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 CONTROLLERS = {
     LoadBalancers.CLOUD_PROVIDER: LoadBalancerController.CLOUD_PROVIDER,

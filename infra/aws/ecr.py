@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from control.operations.aws.clients import Environment, clients
-from infra.images.manifest import ImageError
-from infra.images.reference import Reference
+from clickhouse_byoc.infra.aws.clients import Environment, clients
+from clickhouse_byoc.infra.images.manifest import ImageError
+from clickhouse_byoc.infra.images.reference import Reference
 
 HOST = re.compile(r"(\d{12})\.dkr[.-]ecr(?:-fips)?\.([a-z0-9-]+)\.(amazonaws\.com(\.cn)?|on\.aws)")
 

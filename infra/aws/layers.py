@@ -5,22 +5,34 @@ from typing import NamedTuple
 
 import pulumi
 
-from components.aws.access import Access, AccessArgs
-from components.aws.bucket import Lifecycle, OnlyFromVpc, Removal
-from components.aws.cluster import Assumed, Cluster, ClusterArgs
-from components.aws.eks_releases import Addon, Support, support_of, today
-from components.aws.encryption import Encryption, EncryptionArgs
-from components.aws.key_policies import KeyPurpose
-from components.aws.network import Network
-from components.aws.node_pool import AmiType, NodePool, PoolPurpose, Sizing, Taint, UpdateStrategy
-from components.aws.own_network import OwnNetwork
-from components.aws.storage import Replica, Storage, StorageArgs
-from infra.aws import scope
-from infra.aws.network_layer import create_network, flow_log_target
-from infra.config.aws.node_pools import Architecture, NodePoolConfig, Replacement, TaintEffect
-from infra.config.node_autoscaler import NodeAutoscaler
-from infra.config.stack import StackConfig
-from infra.operation import is_destroy
+from clickhouse_byoc.components.aws.access import Access, AccessArgs
+from clickhouse_byoc.components.aws.bucket import Lifecycle, OnlyFromVpc, Removal
+from clickhouse_byoc.components.aws.cluster import Assumed, Cluster, ClusterArgs
+from clickhouse_byoc.components.aws.eks_releases import Addon, Support, support_of, today
+from clickhouse_byoc.components.aws.encryption import Encryption, EncryptionArgs
+from clickhouse_byoc.components.aws.key_policies import KeyPurpose
+from clickhouse_byoc.components.aws.network import Network
+from clickhouse_byoc.components.aws.node_pool import (
+    AmiType,
+    NodePool,
+    PoolPurpose,
+    Sizing,
+    Taint,
+    UpdateStrategy,
+)
+from clickhouse_byoc.components.aws.own_network import OwnNetwork
+from clickhouse_byoc.components.aws.storage import Replica, Storage, StorageArgs
+from clickhouse_byoc.infra.aws import scope
+from clickhouse_byoc.infra.aws.network_layer import create_network, flow_log_target
+from clickhouse_byoc.infra.config.aws.node_pools import (
+    Architecture,
+    NodePoolConfig,
+    Replacement,
+    TaintEffect,
+)
+from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.operation import is_destroy
 
 AMI_TYPES = {Architecture.X86: AmiType.X86, Architecture.ARM: AmiType.ARM}
 UPDATE_STRATEGIES = {

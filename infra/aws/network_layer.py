@@ -5,20 +5,20 @@ from datetime import timedelta
 import pulumi
 import pulumi_aws
 
-from components.aws.access import Access
-from components.aws.encryption import Encryption
-from components.aws.flow_logs import FlowLogTarget
-from components.aws.hub import HubTarget
-from components.aws.key_policies import KeyPurpose
-from components.aws.network import Network, NetworkArgs
-from components.aws.own_network import OwnNetwork, OwnNetworkArgs
-from components.aws.peering import PeerSide, PeerVpc
-from control.operations.aws.clients import SESSION_NAME
-from infra.aws import scope
-from infra.config.aws.egress import Egress, HubSubnets, needs_public_subnets
-from infra.config.aws.network import FlowLogTraffic
-from infra.config.aws.peering import AccepterConfig, PeeringConfig
-from infra.config.stack import StackConfig
+from clickhouse_byoc.components.aws.access import Access
+from clickhouse_byoc.components.aws.encryption import Encryption
+from clickhouse_byoc.components.aws.flow_logs import FlowLogTarget
+from clickhouse_byoc.components.aws.hub import HubTarget
+from clickhouse_byoc.components.aws.key_policies import KeyPurpose
+from clickhouse_byoc.components.aws.network import Network, NetworkArgs
+from clickhouse_byoc.components.aws.own_network import OwnNetwork, OwnNetworkArgs
+from clickhouse_byoc.components.aws.peering import PeerSide, PeerVpc
+from clickhouse_byoc.infra.aws import scope
+from clickhouse_byoc.infra.aws.clients import SESSION_NAME
+from clickhouse_byoc.infra.config.aws.egress import Egress, HubSubnets, needs_public_subnets
+from clickhouse_byoc.infra.config.aws.network import FlowLogTraffic
+from clickhouse_byoc.infra.config.aws.peering import AccepterConfig, PeeringConfig
+from clickhouse_byoc.infra.config.stack import StackConfig
 
 
 def create_network(

@@ -3,11 +3,11 @@
 import pulumi
 from pulumi_aws import lb
 
-from components.aws.load_balancers import private_load_balancer_tags
-from components.aws.private_link import PrivateLink, PrivateLinkArgs
-from infra.aws import scope
-from infra.config.aws.private_link import private_dns_name
-from infra.config.stack import StackConfig
+from clickhouse_byoc.components.aws.load_balancers import private_load_balancer_tags
+from clickhouse_byoc.components.aws.private_link import PrivateLink, PrivateLinkArgs
+from clickhouse_byoc.infra.aws import scope
+from clickhouse_byoc.infra.config.aws.private_link import private_dns_name
+from clickhouse_byoc.infra.config.stack import StackConfig
 
 
 def create_private_link(

@@ -3,12 +3,12 @@
 import pulumi
 import pulumi_aws
 
-from components.aws.access import Access
-from infra.aws import scope
-from infra.aws.layers import Layers, create_access, create_layers
-from infra.aws.provider import aws_provider
-from infra.config.stack import StackConfig
-from infra.kubernetes_provider import kubernetes_provider
+from clickhouse_byoc.components.aws.access import Access
+from clickhouse_byoc.infra.aws import scope
+from clickhouse_byoc.infra.aws.layers import Layers, create_access, create_layers
+from clickhouse_byoc.infra.aws.provider import aws_provider
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.kubernetes_provider import kubernetes_provider
 
 
 def deploy(
@@ -16,11 +16,11 @@ def deploy(
 ) -> None:
     """Access, encryption, network, storage and cluster, followed by the layers inside the
     cluster."""
-    from infra.aws.cloud_facts import cloud_facts
-    from infra.aws.private_link_layer import create_private_link
-    from infra.cluster_layers import create_cluster_layers
-    from infra.log_store import all_warehouses
-    from infra.warehouses import create_warehouses
+    from clickhouse_byoc.infra.aws.cloud_facts import cloud_facts
+    from clickhouse_byoc.infra.aws.private_link_layer import create_private_link
+    from clickhouse_byoc.infra.cluster_layers import create_cluster_layers
+    from clickhouse_byoc.infra.log_store import all_warehouses
+    from clickhouse_byoc.infra.warehouses import create_warehouses
 
     layers = create_layers(config, pulumi.ResourceOptions(providers=[provider]))
     kubernetes = kubernetes_provider(layers.cluster.kubeconfig, [layers.cluster])

@@ -2,9 +2,9 @@
 
 import pulumi_aws
 
-from control.operations.aws.clients import SESSION_NAME
-from infra.aws import scope
-from infra.config.stack import StackConfig
+from clickhouse_byoc.infra.aws import scope
+from clickhouse_byoc.infra.aws.clients import SESSION_NAME
+from clickhouse_byoc.infra.config.stack import StackConfig
 
 
 def aws_provider(config: StackConfig) -> pulumi_aws.Provider:

@@ -2,21 +2,21 @@
 
 from ipaddress import IPv4Network
 
-from components.aws.tags import Tags
-from infra.config.aws.access import Granted, RolesMadeBy
-from infra.config.aws.network import FlowLogTraffic
-from infra.config.aws.pipelines import IdentityProvider
-from infra.config.node_autoscaler import NodeAutoscaler
-from infra.config.platform import LoadBalancers
-from infra.config.stack import StackConfig
-from permissions.aws.ci.pipelines import Pipelines
-from permissions.aws.deployment.roles import RoleFeature
-from permissions.aws.names import Scope, partition_of
-from permissions.aws.operator.access_roles import phase_roles
-from permissions.aws.reading import reading_role_arn
-from permissions.aws.rows import Feature
-from permissions.aws.trust import Operator
-from permissions.phases import Phase
+from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.infra.config.aws.access import Granted, RolesMadeBy
+from clickhouse_byoc.infra.config.aws.network import FlowLogTraffic
+from clickhouse_byoc.infra.config.aws.pipelines import IdentityProvider
+from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
+from clickhouse_byoc.infra.config.platform import LoadBalancers
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
+from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature
+from clickhouse_byoc.permissions.aws.names import Scope, partition_of
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_roles
+from clickhouse_byoc.permissions.aws.reading import reading_role_arn
+from clickhouse_byoc.permissions.aws.rows import Feature
+from clickhouse_byoc.permissions.aws.trust import Operator
+from clickhouse_byoc.permissions.phases import Phase
 
 
 def scope(config: StackConfig) -> Scope:

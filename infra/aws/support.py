@@ -1,67 +1,67 @@
-"""Implements `infra.clouds` for AWS. Each function imports what it needs, so that commands that
+"""Implements `CloudSupport` for AWS. Each function imports what it needs, so that commands that
 only read an account do not load the provider's SDK."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from control.operations.aws.clients import Environment
-from control.operations.deployments.account_check import AccountCheck, CheckResult
-from control.operations.deployments.operator_access import Level, OperatorAccess
-from control.operations.deployments.operator_access import Step as AccessStep
-from control.operations.deployments.pending_plan import Pending, Sight
-from control.operations.deployments.site import Site
-from control.operations.deployments.stack_form import StackForm
-from infra.clouds import Program, Resource
-from infra.config.problem import Problem
-from infra.config.stack import StackConfig
-from infra.orphans.scan import Scan
-from infra.upgrade.step import Step
+from clickhouse_byoc.infra.aws.clients import Environment
+from clickhouse_byoc.infra.clouds import Program, Resource
+from clickhouse_byoc.infra.config.problem import Problem
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.orphans.scan import Scan
+from clickhouse_byoc.infra.pending.plan import Pending, Sight
+from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
+from clickhouse_byoc.infra.site import Site
+from clickhouse_byoc.infra.stack_form import StackForm
+from clickhouse_byoc.infra.upgrade.step import Step
+from clickhouse_byoc.operations.deployments.operator_access import Level, OperatorAccess
+from clickhouse_byoc.operations.deployments.operator_access import Step as AccessStep
 
 
 def provider(config: StackConfig) -> Any:
-    from infra.aws.provider import aws_provider
+    from clickhouse_byoc.infra.aws.provider import aws_provider
 
     return aws_provider(config)
 
 
 def program() -> Program[StackConfig]:
-    from infra.aws.program import deploy
+    from clickhouse_byoc.infra.aws.program import deploy
 
     return deploy
 
 
 def onboard(config: StackConfig) -> None:
-    from infra.aws.program import onboard
+    from clickhouse_byoc.infra.aws.program import onboard
 
     onboard(config)
 
 
 def taking_down(config: StackConfig) -> StackConfig:
-    from infra.aws.scope import taking_down
+    from clickhouse_byoc.infra.aws.scope import taking_down
 
     return taking_down(config)
 
 
 def profile(config: StackConfig) -> dict[str, Any] | None:
-    from infra.aws.access.profile import profile
+    from clickhouse_byoc.infra.aws.access.profile import profile
 
     return profile(config)
 
 
 def operator_access(config: StackConfig) -> OperatorAccess:
-    from infra.aws.access.listing import operator_access
+    from clickhouse_byoc.infra.aws.access.listing import operator_access
 
     return operator_access(config)
 
 
 def permission_reader() -> str:
-    from infra.aws.access.rows import READER
+    from clickhouse_byoc.infra.aws.access.rows import READER
 
     return READER
 
 
 def onboarding_template(config: StackConfig, tool: str) -> dict[str, Any]:
-    from infra.aws.access.templates import onboarding_template
+    from clickhouse_byoc.infra.aws.access.templates import onboarding_template
 
     return onboarding_template(config, tool)
 
@@ -69,49 +69,49 @@ def onboarding_template(config: StackConfig, tool: str) -> dict[str, Any]:
 def access_steps(
     config: StackConfig, level: Level, environment: Environment
 ) -> tuple[AccessStep, ...]:
-    from infra.aws.access.steps import access_steps
+    from clickhouse_byoc.infra.aws.access.steps import access_steps
 
     return access_steps(config, level, environment)
 
 
 def preflight(config: StackConfig, environment: Environment) -> list[AccountCheck]:
-    from infra.aws.preflight.run import look_at_account
+    from clickhouse_byoc.infra.aws.preflight.run import look_at_account
 
     return look_at_account(config, environment)
 
 
 def stack_form() -> StackForm:
-    from infra.aws.stack_form import FORM
+    from clickhouse_byoc.infra.aws.stack_form import FORM
 
     return FORM
 
 
 def onboarding_keys(site: Site, usual: Mapping[str, Any]) -> dict[str, Any]:
-    from infra.aws.stack_form import onboarding_keys
+    from clickhouse_byoc.infra.aws.stack_form import onboarding_keys
 
     return onboarding_keys(site, usual)
 
 
 def configuration(site: Site, environment: Environment) -> dict[str, Any]:
-    from infra.aws.preflight.site import configuration
+    from clickhouse_byoc.infra.aws.preflight.site import configuration
 
     return configuration(site, environment)
 
 
 def problems_before_up(config: StackConfig, environment: Environment) -> list[CheckResult]:
-    from infra.aws.preflight.run import problems_before_up
+    from clickhouse_byoc.infra.aws.preflight.run import problems_before_up
 
     return problems_before_up(config, environment)
 
 
 def leftovers(config: StackConfig, environment: Environment, standing: Sequence[Resource]) -> Scan:
-    from infra.aws.orphans.account import scan
+    from clickhouse_byoc.infra.aws.orphans.account import scan
 
     return scan(config, environment, standing)
 
 
 def rights_for_leftovers(config: StackConfig) -> dict[str, Any]:
-    from infra.aws.orphans.account import policy
+    from clickhouse_byoc.infra.aws.orphans.account import policy
 
     return policy(config)
 
@@ -119,22 +119,22 @@ def rights_for_leftovers(config: StackConfig) -> dict[str, Any]:
 def pending(
     creates: Sequence[Pending], config: StackConfig, environment: Environment, *, leaving: bool
 ) -> dict[str, Sight]:
-    from infra.aws.pending.find import found
-    from infra.aws.scope import taking_down
+    from clickhouse_byoc.infra.aws.pending.find import found
+    from clickhouse_byoc.infra.aws.scope import taking_down
 
     return found(creates, config, taking_down(config) if leaving else config, environment)
 
 
 def fixed_changes(standing: Iterable[Resource], config: StackConfig) -> tuple[Problem, ...]:
-    from infra.aws.fixed.fields import changed
-    from infra.aws.fixed.recorded import recorded
+    from clickhouse_byoc.infra.aws.fixed.fields import changed
+    from clickhouse_byoc.infra.aws.fixed.recorded import recorded
 
     was = recorded(standing)
     return () if was is None else tuple(changed(was, config))
 
 
 def upgrade_steps(config: StackConfig, environment: Environment, version: str) -> tuple[Step, ...]:
-    from infra.aws.upgrade.running import upgrade_steps
+    from clickhouse_byoc.infra.aws.upgrade.running import upgrade_steps
 
     return upgrade_steps(config, environment, version)
 
@@ -142,12 +142,12 @@ def upgrade_steps(config: StackConfig, environment: Environment, version: str) -
 def document_reader(
     bucket: str, region: str, environment: Environment
 ) -> Callable[[str], Iterable[Any]]:
-    from infra.aws.bucket_documents import document_reader
+    from clickhouse_byoc.infra.aws.bucket_documents import document_reader
 
     return document_reader(bucket, region, environment)
 
 
 def is_emulated(environment: Environment) -> bool:
-    from control.operations.aws.clients import is_emulated
+    from clickhouse_byoc.infra.aws.clients import is_emulated
 
     return is_emulated("ECR", environment)

@@ -1,10 +1,10 @@
 """Typed configuration of a stack: the keys of the byoc: namespace."""
 
-from infra.config.clouds import AnyConfig
-from infra.config.document import load, load_file
-from infra.config.parsing import parse
-from infra.config.problem import ConfigError, Problem
-from infra.config.stack import StackConfig, StackKind
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.document import load, load_file
+from clickhouse_byoc.infra.config.parsing import parse
+from clickhouse_byoc.infra.config.problem import ConfigError, Problem
+from clickhouse_byoc.infra.config.stack import StackConfig, StackKind
 
 __all__ = [
     "AnyConfig",

@@ -5,7 +5,7 @@ from typing import Annotated, Any
 
 from pydantic import BeforeValidator, PlainSerializer, WithJsonSchema
 
-from infra.config.section import wrong
+from clickhouse_byoc.infra.config.section import wrong
 
 WIDEST_LIKELY = 16
 PRIVATE_RANGES = tuple(

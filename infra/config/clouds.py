@@ -3,10 +3,10 @@
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple, TypeAlias
 
-from infra.config.gcp.stack import GcpStackConfig
-from infra.config.model_fields import Path, field_at
-from infra.config.section import Finding, Section
-from infra.config.stack import Cloud, StackConfig
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.model_fields import Path, field_at
+from clickhouse_byoc.infra.config.section import Finding, Section
+from clickhouse_byoc.infra.config.stack import Cloud, StackConfig
 
 AnyConfig: TypeAlias = StackConfig | GcpStackConfig
 Check = Callable[[Any], Iterator[Finding]]
@@ -35,11 +35,11 @@ def checks_of(config: AnyConfig) -> tuple[Check, ...]:
     """Checks that compare fields."""
     match config.cloud:
         case Cloud.AWS:
-            from infra.config.aws.checks import CHECKS as AWS
+            from clickhouse_byoc.infra.config.aws.checks import CHECKS as AWS
 
             return AWS
         case Cloud.GCP:
-            from infra.config.gcp.checks import CHECKS as GCP
+            from clickhouse_byoc.infra.config.gcp.checks import CHECKS as GCP
 
             return GCP
 

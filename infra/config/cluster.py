@@ -7,12 +7,12 @@ from typing import Annotated
 
 from pydantic import AfterValidator, Field
 
-from components.aws.eks_releases import Addon
-from infra.config.aws.identifiers import RoleArn
-from infra.config.aws.node_pools import DEFAULT_POOLS, NodePoolConfig
-from infra.config.cidr import Cidr, is_private, private_network
-from infra.config.node_autoscaler import ChosenAutoscaler, NodeAutoscaler
-from infra.config.section import Section, rewritten, wrong
+from clickhouse_byoc.components.aws.eks_releases import Addon
+from clickhouse_byoc.infra.config.aws.identifiers import RoleArn
+from clickhouse_byoc.infra.config.aws.node_pools import DEFAULT_POOLS, NodePoolConfig
+from clickhouse_byoc.infra.config.cidr import Cidr, is_private, private_network
+from clickhouse_byoc.infra.config.node_autoscaler import ChosenAutoscaler, NodeAutoscaler
+from clickhouse_byoc.infra.config.section import Section, rewritten, wrong
 
 ANYWHERE = IPv4Network("0.0.0.0/0")
 

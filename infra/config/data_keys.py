@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 
-from infra.config.section import Finding
-from infra.config.warehouses import StorageProfile, WarehouseConfig
+from clickhouse_byoc.infra.config.section import Finding
+from clickhouse_byoc.infra.config.warehouses import StorageProfile, WarehouseConfig
 
 
 def check_encrypted_warehouses(

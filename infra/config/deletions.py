@@ -4,7 +4,7 @@ from typing import Annotated
 
 from pydantic import AfterValidator
 
-from infra.config.section import AnyCase, matching
+from clickhouse_byoc.infra.config.section import AnyCase, matching
 
 DESCRIPTION = (
     "Buckets, volumes, warehouses and services that a change of this file may delete with their"

@@ -5,17 +5,17 @@ from math import isfinite
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from control.file_limits import MOST_YAML_ENTRIES
-from control.text_files import FileError, json_of
-from control.yaml_files import Branch, Node, Scalar, go_text, merged, read_nodes
-from infra.config.clouds import AnyConfig
-from infra.config.model_fields import value_at
-from infra.config.node_autoscaler import older_words
-from infra.config.parsing import parse
-from infra.config.problem import ConfigError, Problem
-from infra.config.section import Secret
-from infra.config.spelling import NOTHING_TYPED, Typed
-from infra.config.spelling import Path as FieldPath
+from clickhouse_byoc.common.file_limits import MOST_YAML_ENTRIES
+from clickhouse_byoc.common.text_files import FileError, json_of
+from clickhouse_byoc.common.yaml_files import Branch, Node, Scalar, go_text, merged, read_nodes
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.model_fields import value_at
+from clickhouse_byoc.infra.config.node_autoscaler import older_words
+from clickhouse_byoc.infra.config.parsing import parse
+from clickhouse_byoc.infra.config.problem import ConfigError, Problem
+from clickhouse_byoc.infra.config.section import Secret
+from clickhouse_byoc.infra.config.spelling import NOTHING_TYPED, Typed
+from clickhouse_byoc.infra.config.spelling import Path as FieldPath
 
 NAMESPACE = "byoc:"
 SECRET_FIELDS = (

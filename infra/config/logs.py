@@ -5,14 +5,14 @@ from typing import TYPE_CHECKING
 
 from pydantic import Field
 
-from components.kubernetes.names import LogScope
-from control.contract.names import LOG_STORE
-from control.contract.scaling_schema import SMALLEST_GIB
-from infra.config.section import Finding, Section
-from infra.config.warehouses import ReplicaMemory
+from clickhouse_byoc.components.kubernetes.names import LogScope
+from clickhouse_byoc.contract.names import LOG_STORE
+from clickhouse_byoc.contract.scaling_schema import SMALLEST_GIB
+from clickhouse_byoc.infra.config.section import Finding, Section
+from clickhouse_byoc.infra.config.warehouses import ReplicaMemory
 
 if TYPE_CHECKING:
-    from infra.config.clouds import AnyConfig
+    from clickhouse_byoc.infra.config.clouds import AnyConfig
 
 OTHER_NAME = "Use another name, or set monitoring.logs.enabled: false"
 

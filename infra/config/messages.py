@@ -11,10 +11,10 @@ from typing import Any, get_args
 from pydantic.fields import FieldInfo
 from pydantic_core import ErrorDetails
 
-from infra.config.clouds import clouds_with, counterpart
-from infra.config.model_fields import Path, field_at, fields_in, value_at
-from infra.config.problem import Problem
-from infra.config.section import AsTyped, Finding, Secret, Section
+from clickhouse_byoc.infra.config.clouds import clouds_with, counterpart
+from clickhouse_byoc.infra.config.model_fields import Path, field_at, fields_in, value_at
+from clickhouse_byoc.infra.config.problem import Problem
+from clickhouse_byoc.infra.config.section import AsTyped, Finding, Secret, Section
 
 LONGEST_SHOWN = 100
 SMELLS_OF_SECRET = re.compile(r"key|secret|password|token|credential", re.IGNORECASE)

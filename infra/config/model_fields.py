@@ -6,7 +6,7 @@ from typing import Any, get_args
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
-from infra.config.section import Section
+from clickhouse_byoc.infra.config.section import Section
 
 Path = tuple[str | int, ...]
 

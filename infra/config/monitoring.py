@@ -5,14 +5,14 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.alert_email import AlertEmailConfig
-from infra.config.aws.identifiers import RoleArn
-from infra.config.logs import LogsConfig
-from infra.config.section import Finding, Secret, SecretText, Section, wrong
+from clickhouse_byoc.infra.config.alert_email import AlertEmailConfig
+from clickhouse_byoc.infra.config.aws.identifiers import RoleArn
+from clickhouse_byoc.infra.config.logs import LogsConfig
+from clickhouse_byoc.infra.config.section import Finding, Secret, SecretText, Section, wrong
 
 if TYPE_CHECKING:
-    from infra.config.clouds import AnyConfig
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.clouds import AnyConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 
 def _webhook(value: Secret) -> Secret:

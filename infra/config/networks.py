@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator, Sequence
 from ipaddress import IPv4Network
 
-from infra.config.section import Finding
+from clickhouse_byoc.infra.config.section import Finding
 
 TAILNET = IPv4Network("100.64.0.0/10")
 Taken = tuple[IPv4Network, tuple[str | int, ...], str]

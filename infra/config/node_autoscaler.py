@@ -6,7 +6,7 @@ from typing import Annotated, Any
 
 from pydantic import BeforeValidator
 
-from infra.config.section import wrong
+from clickhouse_byoc.infra.config.section import wrong
 
 
 class NodeAutoscaler(StrEnum):

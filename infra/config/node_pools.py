@@ -6,7 +6,7 @@ from typing import Annotated, Protocol
 
 from pydantic import AfterValidator
 
-from infra.config.section import Finding, matching, wrong
+from clickhouse_byoc.infra.config.section import Finding, matching, wrong
 
 
 class PoolPurpose(StrEnum):

@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 from datetime import date
 
-from components.aws.eks_releases import Support, release_of, support_of
-from components.kubernetes.names import ImageName
-from infra.config.clouds import AnyConfig
-from infra.config.cluster import NEW_CLUSTERS
-from infra.config.stack import StackConfig
-from infra.config.warehouses import StorageProfile
-from infra.end_of_support.dates import NOTICE
+from clickhouse_byoc.components.aws.eks_releases import Support, release_of, support_of
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.cluster import NEW_CLUSTERS
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.warehouses import StorageProfile
+from clickhouse_byoc.infra.end_of_support.dates import NOTICE
 
 
 def notes(config: AnyConfig, day: date) -> Iterator[str]:

@@ -8,12 +8,12 @@ from typing import Any
 from pydantic import ValidationError
 from pydantic_core import ErrorDetails
 
-from infra.config.clouds import AnyConfig, checks_of, model_of
-from infra.config.messages import Messages, clean
-from infra.config.model_fields import Path, field_at, value_at
-from infra.config.problem import MOST_PROBLEMS, ConfigError
-from infra.config.section import Section
-from infra.config.spelling import NOTHING_TYPED, Typed, spelled
+from clickhouse_byoc.infra.config.clouds import AnyConfig, checks_of, model_of
+from clickhouse_byoc.infra.config.messages import Messages, clean
+from clickhouse_byoc.infra.config.model_fields import Path, field_at, value_at
+from clickhouse_byoc.infra.config.problem import MOST_PROBLEMS, ConfigError
+from clickhouse_byoc.infra.config.section import Section
+from clickhouse_byoc.infra.config.spelling import NOTHING_TYPED, Typed, spelled
 
 Document = dict[str, Any]
 

@@ -5,11 +5,11 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.section import DnsName, Finding, Section, matching
-from permissions.ci import CiSystem
+from clickhouse_byoc.infra.config.section import DnsName, Finding, Section, matching
+from clickhouse_byoc.permissions.ci import CiSystem
 
 if TYPE_CHECKING:
-    from infra.config.clouds import AnyConfig
+    from clickhouse_byoc.infra.config.clouds import AnyConfig
 
 Repository = Annotated[
     str,

@@ -9,17 +9,17 @@ from typing import TYPE_CHECKING, Annotated
 from pydantic import AfterValidator, Field
 from pydantic.alias_generators import to_camel, to_snake
 
-from components.kubernetes.images import is_pinned
-from components.kubernetes.names import LETS_ENCRYPT, Autoscaling, ImageName
-from control.contract.warehouse_schema import VERSION_PATTERN
-from infra.config.aws.private_link import PrivateLinkConfig
-from infra.config.cidr import Cidr
-from infra.config.notations import bare_version
-from infra.config.section import DnsName, Finding, Section, matching, rewritten
+from clickhouse_byoc.components.kubernetes.images import is_pinned
+from clickhouse_byoc.components.kubernetes.names import LETS_ENCRYPT, Autoscaling, ImageName
+from clickhouse_byoc.contract.warehouse_schema import VERSION_PATTERN
+from clickhouse_byoc.infra.config.aws.private_link import PrivateLinkConfig
+from clickhouse_byoc.infra.config.cidr import Cidr
+from clickhouse_byoc.infra.config.notations import bare_version
+from clickhouse_byoc.infra.config.section import DnsName, Finding, Section, matching, rewritten
 
 if TYPE_CHECKING:
-    from infra.config.clouds import AnyConfig
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.clouds import AnyConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 
 ReleasedVersion = Annotated[

@@ -9,10 +9,10 @@ from typing import Any, NamedTuple, get_args
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
-from infra.config.clouds import CLOUDS, COUNTERPARTS
-from infra.config.document import NAMESPACE
-from infra.config.section import Secret, Section
-from infra.config.stack import Cloud
+from clickhouse_byoc.infra.config.clouds import CLOUDS, COUNTERPARTS
+from clickhouse_byoc.infra.config.document import NAMESPACE
+from clickhouse_byoc.infra.config.section import Secret, Section
+from clickhouse_byoc.infra.config.stack import Cloud
 
 TYPE_NAMES = {
     str: "text",

@@ -10,10 +10,16 @@ from typing import Any, NamedTuple, get_args, get_origin
 
 from pydantic_core import ErrorDetails
 
-from control.file_limits import MOST_YAML_ENTRIES
-from control.yaml_files import go_text
-from infra.config.notations import bare_version, full_hour, is_hour, split_list, without_unit
-from infra.config.section import AsTyped, Section
+from clickhouse_byoc.common.file_limits import MOST_YAML_ENTRIES
+from clickhouse_byoc.common.yaml_files import go_text
+from clickhouse_byoc.infra.config.notations import (
+    bare_version,
+    full_hour,
+    is_hour,
+    split_list,
+    without_unit,
+)
+from clickhouse_byoc.infra.config.section import AsTyped, Section
 
 Path = tuple[str | int, ...]
 

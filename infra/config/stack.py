@@ -6,25 +6,25 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config import deletions
-from infra.config.aws.access import AccessConfig
-from infra.config.aws.encryption import EncryptionConfig
-from infra.config.aws.identifiers import AccountId
-from infra.config.aws.network import NetworkConfig
-from infra.config.aws.peering import PeeringConfig
-from infra.config.aws.pipelines import PipelinesConfig
-from infra.config.aws.retention import RetentionConfig
-from infra.config.aws.storage import StorageConfig
-from infra.config.cluster import ClusterConfig
-from infra.config.monitoring import MonitoringConfig
-from infra.config.platform import EndpointsConfig, PlatformConfig
-from infra.config.section import AnyCase, Finding, Section, matching
-from infra.config.tailscale import TailscaleConfig
-from infra.config.warehouses import WarehouseConfig
-from permissions.aws.names import LONGEST_NAME
+from clickhouse_byoc.infra.config import deletions
+from clickhouse_byoc.infra.config.aws.access import AccessConfig
+from clickhouse_byoc.infra.config.aws.encryption import EncryptionConfig
+from clickhouse_byoc.infra.config.aws.identifiers import AccountId
+from clickhouse_byoc.infra.config.aws.network import NetworkConfig
+from clickhouse_byoc.infra.config.aws.peering import PeeringConfig
+from clickhouse_byoc.infra.config.aws.pipelines import PipelinesConfig
+from clickhouse_byoc.infra.config.aws.retention import RetentionConfig
+from clickhouse_byoc.infra.config.aws.storage import StorageConfig
+from clickhouse_byoc.infra.config.cluster import ClusterConfig
+from clickhouse_byoc.infra.config.monitoring import MonitoringConfig
+from clickhouse_byoc.infra.config.platform import EndpointsConfig, PlatformConfig
+from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, matching
+from clickhouse_byoc.infra.config.tailscale import TailscaleConfig
+from clickhouse_byoc.infra.config.warehouses import WarehouseConfig
+from clickhouse_byoc.permissions.aws.names import LONGEST_NAME
 
 if TYPE_CHECKING:
-    from infra.config.clouds import AnyConfig
+    from clickhouse_byoc.infra.config.clouds import AnyConfig
 
 
 class StackKind(StrEnum):

@@ -6,12 +6,19 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from components.kubernetes.names import LOGIN_SERVER
-from infra.config.cidr import Cidr
-from infra.config.section import Finding, Secret, SecretText, Section, matching, wrong
+from clickhouse_byoc.components.kubernetes.names import LOGIN_SERVER
+from clickhouse_byoc.infra.config.cidr import Cidr
+from clickhouse_byoc.infra.config.section import (
+    Finding,
+    Secret,
+    SecretText,
+    Section,
+    matching,
+    wrong,
+)
 
 if TYPE_CHECKING:
-    from infra.config.clouds import AnyConfig
+    from clickhouse_byoc.infra.config.clouds import AnyConfig
 
 KEY_PREFIXES = ("tskey-auth-", "tskey-client-")
 HOW_TO_SET = "pulumi config set --secret --path 'byoc:tailscale.authKey'"

@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from control.operations.errors import InvalidRequestError
-from infra.config.clouds import AnyConfig
-from infra.config.document import load_file
-from infra.config.problem import ConfigError
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.document import load_file
+from clickhouse_byoc.infra.config.problem import ConfigError
 
 
 def load_valid(file: Path) -> AnyConfig:

@@ -6,22 +6,34 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from control.contract.defaults import default_and_limits
-from control.contract.model import Access as Access
-from control.contract.model import Disk as Disk
-from control.contract.model import Role as Role
-from control.contract.names import SERVICE_NAME_MAX, WAREHOUSE_NAME_MAX
-from control.contract.scaling_schema import LARGEST_GIB, MOST_REPLICAS, SMALLEST_GIB, STEP_GIB
-from control.contract.service_schema import HOST_NAME, MOST_HOSTS, OBJECT_NAME
-from control.contract.service_schema import SPEC as SERVICE
-from control.contract.warehouse_schema import SPEC as WAREHOUSE
-from control.scaling.upgrading import Channel
-from control.warehouses.admission import MOST_SERVICES
-from infra.config.cidr import Cidr
-from infra.config.section import AnyCase, FinalDot, Finding, Section, matching, wrong
+from clickhouse_byoc.contract.defaults import default_and_limits
+from clickhouse_byoc.contract.model import Access as Access
+from clickhouse_byoc.contract.model import Disk as Disk
+from clickhouse_byoc.contract.model import Role as Role
+from clickhouse_byoc.contract.names import SERVICE_NAME_MAX, WAREHOUSE_NAME_MAX
+from clickhouse_byoc.contract.scaling_schema import (
+    LARGEST_GIB,
+    MOST_REPLICAS,
+    SMALLEST_GIB,
+    STEP_GIB,
+)
+from clickhouse_byoc.contract.service_schema import HOST_NAME, MOST_HOSTS, OBJECT_NAME
+from clickhouse_byoc.contract.service_schema import SPEC as SERVICE
+from clickhouse_byoc.contract.warehouse_schema import SPEC as WAREHOUSE
+from clickhouse_byoc.infra.config.cidr import Cidr
+from clickhouse_byoc.infra.config.section import (
+    AnyCase,
+    FinalDot,
+    Finding,
+    Section,
+    matching,
+    wrong,
+)
+from clickhouse_byoc.scaling.upgrading import Channel
+from clickhouse_byoc.warehouses.admission import MOST_SERVICES
 
 if TYPE_CHECKING:
-    from infra.config.clouds import AnyConfig
+    from clickhouse_byoc.infra.config.clouds import AnyConfig
 
 FEWEST_PRIMARY_REPLICAS = 2
 

@@ -7,8 +7,8 @@ import re
 from dataclasses import dataclass
 from datetime import date, timedelta
 
-from components.aws.eks_releases import RELEASES
-from components.gcp.gke_releases import STANDARD_SUPPORT_ENDS
+from clickhouse_byoc.components.aws.eks_releases import RELEASES
+from clickhouse_byoc.components.gcp.gke_releases import STANDARD_SUPPORT_ENDS
 
 NOTICE = timedelta(days=90)
 

@@ -1,6 +1,6 @@
 """Checks that the defaults of this release are supported for another 90 days.
 
-    python -m infra.end_of_support.defaults
+    python -m clickhouse_byoc.infra.end_of_support.defaults
 
 A workflow runs it every night. It is the only check that fails because time has passed.
 """
@@ -9,12 +9,17 @@ import sys
 from collections.abc import Iterator
 from datetime import date, timedelta
 
-from components.aws.eks_releases import CHECKED, minor, today
-from components.kubernetes.images import CLICKHOUSE_VERSION, IMAGES
-from components.kubernetes.names import ImageName
-from infra.config.cluster import NEW_CLUSTERS
-from infra.end_of_support import dates
-from infra.end_of_support.dates import SupportEnd, clickhouse_end, image_end, kubernetes_end
+from clickhouse_byoc.components.aws.eks_releases import CHECKED, minor, today
+from clickhouse_byoc.components.kubernetes.images import CLICKHOUSE_VERSION, IMAGES
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.infra.config.cluster import NEW_CLUSTERS
+from clickhouse_byoc.infra.end_of_support import dates
+from clickhouse_byoc.infra.end_of_support.dates import (
+    SupportEnd,
+    clickhouse_end,
+    image_end,
+    kubernetes_end,
+)
 
 MAX_AGE = timedelta(days=180)
 """Of the tables, and so of the images whose publishers announce no dates."""

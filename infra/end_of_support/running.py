@@ -3,9 +3,14 @@
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import date
 
-from components.aws.eks_releases import today
-from control.contract.model import repository_of, tag_of
-from infra.end_of_support.dates import SupportEnd, clickhouse_end, image_end, kubernetes_end
+from clickhouse_byoc.components.aws.eks_releases import today
+from clickhouse_byoc.contract.model import repository_of, tag_of
+from clickhouse_byoc.infra.end_of_support.dates import (
+    SupportEnd,
+    clickhouse_end,
+    image_end,
+    kubernetes_end,
+)
 
 KUBERNETES_ADVICE = {
     "EKS": "After that day, AWS upgrades the control plane or charges more for it."

@@ -5,12 +5,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 
-from control.contract.names import API_VERSION, LOG_STORE
-from infra.config.clouds import AnyConfig
-from infra.config.problem import Problem
-from infra.fixed.refusal import problem
-from infra.fixed.state import Resource, name_of, of_type, text_at, values_of
-from infra.log_store import all_warehouses
+from clickhouse_byoc.contract.names import API_VERSION, LOG_STORE
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.problem import Problem
+from clickhouse_byoc.infra.fixed.refusal import problem
+from clickhouse_byoc.infra.fixed.state import Resource, name_of, of_type, text_at, values_of
+from clickhouse_byoc.infra.log_store import all_warehouses
 
 STATEFUL_SET = "kubernetes:apps/v1:StatefulSet"
 WAREHOUSE, SERVICE = (f"kubernetes:{API_VERSION}:{kind}" for kind in ("Warehouse", "Service"))

@@ -4,12 +4,12 @@ commands check before they start the engine, and the program checks before it re
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from infra.clouds import support_of
-from infra.config import AnyConfig, ConfigError, Problem, load_file
-from infra.config.stack import Cloud
-from infra.fixed.deletions import cluster_holders, unconfirmed
-from infra.fixed.refusal import ANEW, problem
-from infra.fixed.state import Resource, of_type
+from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.config import AnyConfig, ConfigError, Problem, load_file
+from clickhouse_byoc.infra.config.stack import Cloud
+from clickhouse_byoc.infra.fixed.deletions import cluster_holders, unconfirmed
+from clickhouse_byoc.infra.fixed.refusal import ANEW, problem
+from clickhouse_byoc.infra.fixed.state import Resource, of_type
 
 
 def problems(file: Path, resources: Iterable[Resource]) -> str | None:

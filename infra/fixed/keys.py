@@ -4,9 +4,9 @@ deleted nor exchanged for another."""
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
-from infra.config.problem import Problem
-from infra.fixed.refusal import ANEW, problem
-from infra.fixed.state import Resource, name_of
+from clickhouse_byoc.infra.config.problem import Problem
+from clickhouse_byoc.infra.fixed.refusal import ANEW, problem
+from clickhouse_byoc.infra.fixed.state import Resource, name_of
 
 TDE = "tde"
 CREATED = "encryption-"

@@ -6,8 +6,8 @@ import pulumi
 from pulumi.runtime import rpc, settings
 from pulumi.runtime.proto import resource_pb2
 
-from control.operations.deployments.layers import OWN_OBJECTS
-from infra.fixed.state import STORAGE_CLASS, Resource
+from clickhouse_byoc.infra.fixed.state import STORAGE_CLASS, Resource
+from clickhouse_byoc.infra.state_layers import OWN_OBJECTS
 
 READ_STATE = "pulumi:pulumi:readStackResourceOutputs"
 """A function of the engine. Unlike a StackReference it returns the outputs of every resource, so it

@@ -1,6 +1,6 @@
 """The words with which a change is refused."""
 
-from infra.config.problem import Problem
+from clickhouse_byoc.infra.config.problem import Problem
 
 ANEW = "create a new stack and restore the data from a backup with `byoc backup restore`"
 

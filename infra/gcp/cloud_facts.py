@@ -2,20 +2,20 @@
 
 import pulumi
 
-from components.gcp.cloud import cloud_dns, gcp_cloud, gcs
-from components.gcp.service_agents import KeyPurpose
-from components.kubernetes.cloud import KeyService
-from components.kubernetes.deployment import Addresses
-from components.kubernetes.monitoring.args import TelemetryArgs
-from components.kubernetes.platform import Buckets
-from infra.cloud_facts import CloudFacts, PrivateService
-from infra.config.gcp.node_pools import disk_type, largest_replica_gib
-from infra.config.gcp.private_service_connect import private_dns_name
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp import scope
-from infra.gcp.layers import Layers
-from permissions.gcp.deployment import OPENER
-from permissions.names import BucketPurpose
+from clickhouse_byoc.components.gcp.cloud import cloud_dns, gcp_cloud, gcs
+from clickhouse_byoc.components.gcp.service_agents import KeyPurpose
+from clickhouse_byoc.components.kubernetes.cloud import KeyService
+from clickhouse_byoc.components.kubernetes.deployment import Addresses
+from clickhouse_byoc.components.kubernetes.monitoring.args import TelemetryArgs
+from clickhouse_byoc.components.kubernetes.platform import Buckets
+from clickhouse_byoc.infra.cloud_facts import CloudFacts, PrivateService
+from clickhouse_byoc.infra.config.gcp.node_pools import disk_type, largest_replica_gib
+from clickhouse_byoc.infra.config.gcp.private_service_connect import private_dns_name
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp import scope
+from clickhouse_byoc.infra.gcp.layers import Layers
+from clickhouse_byoc.permissions.gcp.deployment import OPENER
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 
 def cloud_facts(

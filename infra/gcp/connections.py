@@ -6,17 +6,17 @@ from typing import Any
 import pulumi
 from pulumi_gcp import compute
 
-from components.errors import ComponentError
-from components.gcp.network import Subnet
-from components.gcp.peering import Peering, PeeringArgs
-from components.gcp.private_service_connect import (
+from clickhouse_byoc.components.errors import ComponentError
+from clickhouse_byoc.components.gcp.network import Subnet
+from clickhouse_byoc.components.gcp.peering import Peering, PeeringArgs
+from clickhouse_byoc.components.gcp.private_service_connect import (
     NatSubnetwork,
     NatSubnetworkArgs,
     PrivateServiceConnect,
     PrivateServiceConnectArgs,
 )
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp import scope
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp import scope
 
 
 def create_peerings(

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from control.operations.deployments.program import Environment
-from control.operations.this_machine import in_home
+from clickhouse_byoc.common.this_machine import in_home
+from clickhouse_byoc.operations.deployments.program import Environment
 
 SCOPES = ["https://www.googleapis.com/auth/cloud-platform"]
 TIMEOUT_S = (3, 10)

@@ -6,28 +6,32 @@ from typing import NamedTuple
 
 import pulumi
 
-from components.gcp.accounts import Accounts, AccountsArgs, Grants, GrantsArgs
-from components.gcp.bucket import Lifecycle, Removal
-from components.gcp.cluster import Cluster, ClusterArgs
-from components.gcp.data_keys import DataKeys, DataKeysArgs
-from components.gcp.encryption import Encryption, EncryptionArgs
-from components.gcp.maintenance import Exclusion, Window
-from components.gcp.network import Network, NetworkArgs
-from components.gcp.node_pool import NodePool, Taint
-from components.gcp.own_network import OwnNetwork, OwnNetworkArgs
-from components.gcp.server_accounts import server_account
-from components.gcp.service_agents import KeyPurpose, find_project_number, find_service_agents
-from components.gcp.storage import Storage, StorageArgs
-from components.gcp.warehouse_storage import WarehouseStorage, WarehouseStorageArgs
-from components.kubernetes.names import Pool
-from infra.config.gcp.cluster import ExclusionScope, MaintenanceWindowConfig
-from infra.config.gcp.network import FlowLogs, zones_of
-from infra.config.gcp.node_pools import NodePoolConfig, disk_type
-from infra.config.gcp.stack import GcpStackConfig
-from infra.config.node_pools import Architecture, TaintEffect
-from infra.gcp import scope
-from infra.operation import is_destroy
-from permissions.gcp.deployment import CONTROLLER, OPENER, SERVER, created_accounts
+from clickhouse_byoc.components.gcp.accounts import Accounts, AccountsArgs, Grants, GrantsArgs
+from clickhouse_byoc.components.gcp.bucket import Lifecycle, Removal
+from clickhouse_byoc.components.gcp.cluster import Cluster, ClusterArgs
+from clickhouse_byoc.components.gcp.data_keys import DataKeys, DataKeysArgs
+from clickhouse_byoc.components.gcp.encryption import Encryption, EncryptionArgs
+from clickhouse_byoc.components.gcp.maintenance import Exclusion, Window
+from clickhouse_byoc.components.gcp.network import Network, NetworkArgs
+from clickhouse_byoc.components.gcp.node_pool import NodePool, Taint
+from clickhouse_byoc.components.gcp.own_network import OwnNetwork, OwnNetworkArgs
+from clickhouse_byoc.components.gcp.server_accounts import server_account
+from clickhouse_byoc.components.gcp.service_agents import (
+    KeyPurpose,
+    find_project_number,
+    find_service_agents,
+)
+from clickhouse_byoc.components.gcp.storage import Storage, StorageArgs
+from clickhouse_byoc.components.gcp.warehouse_storage import WarehouseStorage, WarehouseStorageArgs
+from clickhouse_byoc.components.kubernetes.names import Pool
+from clickhouse_byoc.infra.config.gcp.cluster import ExclusionScope, MaintenanceWindowConfig
+from clickhouse_byoc.infra.config.gcp.network import FlowLogs, zones_of
+from clickhouse_byoc.infra.config.gcp.node_pools import NodePoolConfig, disk_type
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.node_pools import Architecture, TaintEffect
+from clickhouse_byoc.infra.gcp import scope
+from clickhouse_byoc.infra.operation import is_destroy
+from clickhouse_byoc.permissions.gcp.deployment import CONTROLLER, OPENER, SERVER, created_accounts
 
 FLOW_LOG_SHARES = {FlowLogs.ALL: 1.0, FlowLogs.SAMPLED: 0.5, FlowLogs.NONE: 0.0}
 TAINT_EFFECTS = {

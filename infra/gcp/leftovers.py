@@ -5,13 +5,13 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.google import Google, GoogleError
-from infra.gcp.scope import makes_accounts, scope
-from infra.orphans.scan import Orphan, Scan, Unknown
-from permissions.gcp.deployment import DEPLOYMENT_ACCOUNTS
-from permissions.gcp.names import Scope
-from permissions.names import DEPLOYMENT_TAG
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.google import Google, GoogleError
+from clickhouse_byoc.infra.gcp.scope import makes_accounts, scope
+from clickhouse_byoc.infra.orphans.scan import Orphan, Scan, Unknown
+from clickhouse_byoc.permissions.gcp.deployment import DEPLOYMENT_ACCOUNTS
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
 Item = Mapping[str, Any]
 OF_CLUSTER = "goog-k8s-cluster-name"

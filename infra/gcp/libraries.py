@@ -2,8 +2,8 @@
 
 from importlib.util import find_spec
 
-from components.errors import ComponentError
-from control.extras import install_command
+from clickhouse_byoc.common.extras import install_command
+from clickhouse_byoc.components.errors import ComponentError
 
 
 def require_libraries() -> None:

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from control.operations.deployments.pending_plan import Fate, Pending, Sight, is_older
-from infra.gcp.google import Google, GoogleError
-from permissions.names import DEPLOYMENT_TAG
+from clickhouse_byoc.infra.gcp.google import Google, GoogleError
+from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight, is_older
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
 Found = Mapping[str, Any]
 MADE_AT = ("creationTimestamp", "createTime", "timeCreated")

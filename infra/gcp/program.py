@@ -6,31 +6,35 @@ from typing import Any
 import pulumi
 import pulumi_gcp
 
-from components.gcp.access import Access, AccessArgs
-from components.gcp.addresses import Endpoint, EndpointArgs
-from components.gcp.cert_manager import CertManager, CertManagerArgs
-from components.gcp.ci_accounts import CiAccounts, CiAccountsArgs
-from components.gcp.cluster_admins import ClusterAdmins, ClusterAdminsArgs
-from components.gcp.server_accounts import ServerAccounts, ServerAccountsArgs, server_account
-from infra.cloud_facts import CloudFacts
-from infra.cluster_layers import (
+from clickhouse_byoc.components.gcp.access import Access, AccessArgs
+from clickhouse_byoc.components.gcp.addresses import Endpoint, EndpointArgs
+from clickhouse_byoc.components.gcp.cert_manager import CertManager, CertManagerArgs
+from clickhouse_byoc.components.gcp.ci_accounts import CiAccounts, CiAccountsArgs
+from clickhouse_byoc.components.gcp.cluster_admins import ClusterAdmins, ClusterAdminsArgs
+from clickhouse_byoc.components.gcp.server_accounts import (
+    ServerAccounts,
+    ServerAccountsArgs,
+    server_account,
+)
+from clickhouse_byoc.infra.cloud_facts import CloudFacts
+from clickhouse_byoc.infra.cluster_layers import (
     create_cluster_layers,
     deployment,
     private_hosts,
     public_hosts,
 )
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp import scope
-from infra.gcp.access.onboarding_settings import pipelines, planned
-from infra.gcp.cloud_facts import cloud_facts
-from infra.gcp.connections import create_peerings, create_private_service_connect
-from infra.gcp.layers import Layers, create_accounts, create_layers
-from infra.gcp.provider import gcp_provider
-from infra.kubernetes_provider import kubernetes_provider
-from infra.log_store import all_warehouses
-from infra.warehouses import create_warehouses
-from permissions.gcp.onboarding.plan import node_creators
-from permissions.names import BucketPurpose
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp import scope
+from clickhouse_byoc.infra.gcp.access.onboarding_settings import pipelines, planned
+from clickhouse_byoc.infra.gcp.cloud_facts import cloud_facts
+from clickhouse_byoc.infra.gcp.connections import create_peerings, create_private_service_connect
+from clickhouse_byoc.infra.gcp.layers import Layers, create_accounts, create_layers
+from clickhouse_byoc.infra.gcp.provider import gcp_provider
+from clickhouse_byoc.infra.kubernetes_provider import kubernetes_provider
+from clickhouse_byoc.infra.log_store import all_warehouses
+from clickhouse_byoc.infra.warehouses import create_warehouses
+from clickhouse_byoc.permissions.gcp.onboarding.plan import node_creators
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 
 def deploy(

@@ -2,7 +2,7 @@
 
 import pulumi_gcp
 
-from infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 
 def gcp_provider(config: GcpStackConfig) -> pulumi_gcp.Provider:

@@ -2,7 +2,7 @@
 
 import re
 
-from infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 IN_ARTIFACT_REGISTRY = re.compile(
     r"(?:[a-z0-9-]+-docker\.pkg\.dev|(?:(?:us|eu|asia)\.)?gcr\.io)/(?P<project>[^/]+)/"

@@ -1,14 +1,14 @@
 """Names, labels and features that follow from the configuration, shared by all layers."""
 
-from components.gcp.labels import Labels
-from infra.config.gcp.access import AccountsMadeBy
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.registries import registry_projects
-from permissions.gcp.ci import CiAccount
-from permissions.gcp.deployment import Needs
-from permissions.gcp.names import Scope
-from permissions.gcp.onboarding.plan import READ
-from permissions.phases import Phase
+from clickhouse_byoc.components.gcp.labels import Labels
+from clickhouse_byoc.infra.config.gcp.access import AccountsMadeBy
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.registries import registry_projects
+from clickhouse_byoc.permissions.gcp.ci import CiAccount
+from clickhouse_byoc.permissions.gcp.deployment import Needs
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.gcp.onboarding.plan import READ
+from clickhouse_byoc.permissions.phases import Phase
 
 
 def scope(config: GcpStackConfig) -> Scope:

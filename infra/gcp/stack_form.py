@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from typing import Any
 
-from control.operations.deployments.site import Site
-from control.operations.deployments.stack_form import StackForm
-from infra.config.stack import Cloud, StackKind
+from clickhouse_byoc.infra.config.stack import Cloud, StackKind
+from clickhouse_byoc.infra.site import Site
+from clickhouse_byoc.infra.stack_form import StackForm
 
 FORM = StackForm(
     account="project",

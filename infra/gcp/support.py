@@ -1,49 +1,49 @@
-"""Implements `infra.clouds` for Google Cloud. Each function imports what it needs, so that commands
+"""Implements `CloudSupport` for Google Cloud. Each function imports what it needs, so that commands
 that only read a project do not load the provider's SDK."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from control.operations.deployments.account_check import AccountCheck, CheckResult
-from control.operations.deployments.operator_access import Level, OperatorAccess
-from control.operations.deployments.operator_access import Step as AccessStep
-from control.operations.deployments.pending_plan import Pending, Sight
-from control.operations.deployments.program import Environment
-from control.operations.deployments.site import Site
-from control.operations.deployments.stack_form import StackForm
-from infra.clouds import Program, Resource
-from infra.config.gcp.stack import GcpStackConfig
-from infra.config.problem import Problem
-from infra.orphans.scan import Scan
-from infra.upgrade.step import Step
+from clickhouse_byoc.infra.clouds import Program, Resource
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.problem import Problem
+from clickhouse_byoc.infra.orphans.scan import Scan
+from clickhouse_byoc.infra.pending.plan import Pending, Sight
+from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
+from clickhouse_byoc.infra.site import Site
+from clickhouse_byoc.infra.stack_form import StackForm
+from clickhouse_byoc.infra.upgrade.step import Step
+from clickhouse_byoc.operations.deployments.operator_access import Level, OperatorAccess
+from clickhouse_byoc.operations.deployments.operator_access import Step as AccessStep
+from clickhouse_byoc.operations.deployments.program import Environment
 
 
 def provider(config: GcpStackConfig) -> Any:
-    from infra.gcp.libraries import require_libraries
+    from clickhouse_byoc.infra.gcp.libraries import require_libraries
 
     require_libraries()
-    from infra.gcp.provider import gcp_provider
+    from clickhouse_byoc.infra.gcp.provider import gcp_provider
 
     return gcp_provider(config)
 
 
 def program() -> Program[GcpStackConfig]:
-    from infra.gcp.program import deploy
+    from clickhouse_byoc.infra.gcp.program import deploy
 
     return deploy
 
 
 def onboard(config: GcpStackConfig) -> None:
-    from infra.gcp.libraries import require_libraries
+    from clickhouse_byoc.infra.gcp.libraries import require_libraries
 
     require_libraries()
-    from infra.gcp.program import onboard
+    from clickhouse_byoc.infra.gcp.program import onboard
 
     onboard(config)
 
 
 def taking_down(config: GcpStackConfig) -> GcpStackConfig:
-    from infra.gcp.taking_down import taking_down
+    from clickhouse_byoc.infra.gcp.taking_down import taking_down
 
     return taking_down(config)
 
@@ -54,19 +54,19 @@ def profile(config: GcpStackConfig) -> dict[str, Any] | None:
 
 
 def operator_access(config: GcpStackConfig) -> OperatorAccess:
-    from infra.gcp.access.listing import operator_access
+    from clickhouse_byoc.infra.gcp.access.listing import operator_access
 
     return operator_access(config)
 
 
 def permission_reader() -> str:
-    from infra.gcp.access.rows import READER
+    from clickhouse_byoc.infra.gcp.access.rows import READER
 
     return READER
 
 
 def onboarding_template(config: GcpStackConfig, tool: str) -> dict[str, Any]:
-    from infra.gcp.access.listing import onboarding_template
+    from clickhouse_byoc.infra.gcp.access.listing import onboarding_template
 
     return onboarding_template(config, tool)
 
@@ -74,37 +74,37 @@ def onboarding_template(config: GcpStackConfig, tool: str) -> dict[str, Any]:
 def access_steps(
     config: GcpStackConfig, level: Level, environment: Environment
 ) -> tuple[AccessStep, ...]:
-    from infra.gcp.access.steps import access_steps
+    from clickhouse_byoc.infra.gcp.access.steps import access_steps
 
     return access_steps(config, level, environment)
 
 
 def preflight(config: GcpStackConfig, environment: Environment) -> list[AccountCheck]:
-    from infra.gcp.preflight.run import look_at_project
+    from clickhouse_byoc.infra.gcp.preflight.run import look_at_project
 
     return look_at_project(config, environment)
 
 
 def stack_form() -> StackForm:
-    from infra.gcp.stack_form import FORM
+    from clickhouse_byoc.infra.gcp.stack_form import FORM
 
     return FORM
 
 
 def onboarding_keys(site: Site, usual: Mapping[str, Any]) -> dict[str, Any]:
-    from infra.gcp.stack_form import onboarding_keys
+    from clickhouse_byoc.infra.gcp.stack_form import onboarding_keys
 
     return onboarding_keys(site, usual)
 
 
 def configuration(site: Site, environment: Environment) -> dict[str, Any]:
-    from infra.gcp.preflight.site import configuration
+    from clickhouse_byoc.infra.gcp.preflight.site import configuration
 
     return configuration(site, environment)
 
 
 def problems_before_up(config: GcpStackConfig, environment: Environment) -> list[CheckResult]:
-    from infra.gcp.preflight.run import problems_before_up
+    from clickhouse_byoc.infra.gcp.preflight.run import problems_before_up
 
     return problems_before_up(config, environment)
 
@@ -112,9 +112,9 @@ def problems_before_up(config: GcpStackConfig, environment: Environment) -> list
 def leftovers(
     config: GcpStackConfig, environment: Environment, standing: Sequence[Resource]
 ) -> Scan:
-    from infra.gcp.google import GoogleError, google_in
-    from infra.gcp.leftovers import scan
-    from infra.orphans.scan import Unknown
+    from clickhouse_byoc.infra.gcp.google import GoogleError, google_in
+    from clickhouse_byoc.infra.gcp.leftovers import scan
+    from clickhouse_byoc.infra.orphans.scan import Unknown
 
     try:
         google = google_in(environment)
@@ -124,7 +124,7 @@ def leftovers(
 
 
 def rights_for_leftovers(config: GcpStackConfig) -> dict[str, Any]:
-    from infra.gcp.leftovers import rights
+    from clickhouse_byoc.infra.gcp.leftovers import rights
 
     return rights()
 
@@ -132,10 +132,10 @@ def rights_for_leftovers(config: GcpStackConfig) -> dict[str, Any]:
 def pending(
     creates: Sequence[Pending], config: GcpStackConfig, environment: Environment, *, leaving: bool
 ) -> dict[str, Sight]:
-    from control.operations.deployments.pending_plan import Fate
-    from infra.gcp.google import GoogleError, google_in
-    from infra.gcp.pending import found
-    from infra.gcp.taking_down import with_account
+    from clickhouse_byoc.infra.gcp.google import GoogleError, google_in
+    from clickhouse_byoc.infra.gcp.pending import found
+    from clickhouse_byoc.infra.gcp.taking_down import with_account
+    from clickhouse_byoc.infra.pending.plan import Fate
 
     acting = with_account(config) if leaving else config
     try:
@@ -146,8 +146,8 @@ def pending(
 
 
 def fixed_changes(standing: Iterable[Resource], config: GcpStackConfig) -> tuple[Problem, ...]:
-    from infra.gcp.fixed.fields import changed
-    from infra.gcp.fixed.recorded import recorded
+    from clickhouse_byoc.infra.gcp.fixed.fields import changed
+    from clickhouse_byoc.infra.gcp.fixed.recorded import recorded
 
     was = recorded(standing)
     return () if was is None else tuple(changed(was, config))
@@ -156,7 +156,7 @@ def fixed_changes(standing: Iterable[Resource], config: GcpStackConfig) -> tuple
 def upgrade_steps(
     config: GcpStackConfig, environment: Environment, version: str
 ) -> tuple[Step, ...]:
-    from infra.upgrade.step import UpgradeError
+    from clickhouse_byoc.infra.upgrade.step import UpgradeError
 
     raise UpgradeError(
         "GKE upgrades the cluster itself, with the versions of its release channel. Choose when"
@@ -167,12 +167,12 @@ def upgrade_steps(
 def document_reader(
     bucket: str, region: str, environment: Environment
 ) -> Callable[[str], Iterable[Any]]:
-    from infra.gcp.bucket_documents import document_reader
+    from clickhouse_byoc.infra.gcp.bucket_documents import document_reader
 
     return document_reader(bucket, environment)
 
 
 def is_emulated(environment: Environment) -> bool:
-    from infra.gcp.emulated import is_emulated
+    from clickhouse_byoc.infra.gcp.emulated import is_emulated
 
     return is_emulated(environment)

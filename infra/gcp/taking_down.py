@@ -1,9 +1,9 @@
 """What must be true before a deployment can be deleted."""
 
-from infra.config.gcp.stack import GcpStackConfig
-from infra.config.problem import ConfigError, Problem
-from infra.gcp.scope import scope
-from permissions.phases import Phase
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.problem import ConfigError, Problem
+from clickhouse_byoc.infra.gcp.scope import scope
+from clickhouse_byoc.permissions.phases import Phase
 
 
 def taking_down(config: GcpStackConfig) -> GcpStackConfig:

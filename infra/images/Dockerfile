@@ -9,10 +9,11 @@ FROM --platform=$BUILDPLATFORM ${BASE} AS contents
 ARG TARGETARCH
 ARG CLOUD=aws
 WORKDIR /source
+COPY clickhouse_byoc clickhouse_byoc
 COPY infra/__init__.py infra/
 COPY infra/images infra/images
 COPY control control
-RUN python -m infra.images.contents /app --cloud ${CLOUD} --architecture ${TARGETARCH} --shown-at /app
+RUN python -m clickhouse_byoc.infra.images.contents /app --cloud ${CLOUD} --architecture ${TARGETARCH} --shown-at /app
 
 FROM ${BASE}
 ARG VERSION=0.2.0

@@ -7,7 +7,7 @@ import tempfile
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from infra.images.manifest import Json, Manifest, NotThereError, Store, manifest_of
+from clickhouse_byoc.infra.images.manifest import Json, Manifest, NotThereError, Store, manifest_of
 
 PROVENANCE_OF = "vnd.docker.reference.digest"
 """An index uses this annotation for attestations about its other images."""

@@ -1,5 +1,5 @@
 """Builds the folder that the control image adds to its base: the dependencies in `control.lock`
-and the package `control`. The Dockerfile runs this file as a program."""
+and the parts of this package that run in a cluster. The Dockerfile runs this file as a program."""
 
 from __future__ import annotations
 
@@ -11,15 +11,19 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from infra.images.manifest import ImageError
-from infra.images.sbom import write_sbom
+from clickhouse_byoc.common.folders import PACKAGE
+from clickhouse_byoc.infra.images.manifest import ImageError
+from clickhouse_byoc.infra.images.sbom import write_sbom
 
 LOCK = Path(__file__).with_name("control.lock")
 LOCKS = {"aws": LOCK, "gcp": Path(__file__).with_name("control-gcp.lock")}
 """Dependencies of the programs in a cluster of each cloud."""
-PROGRAMS = Path(__file__).resolve().parent.parent.parent / "control"
-LEFT_OUT = ("cli", "costs", "operations", "server", "simulate")
-"""Parts of `control` that no program in a cluster uses."""
+PARTS = (
+    *("__init__.py", "access", "clouds", "common", "contract", "controller", "data_keys"),
+    *("earlier_names.py", "ingress", "log_store", "object_cache", "scaling", "sql", "telemetry"),
+    "warehouses",
+)
+"""What the programs in a cluster import."""
 MACHINES = {"amd64": "x86_64", "arm64": "aarch64"}
 GLIBC = ("2_28", "2_17")
 """Minimum glibc of wheels; every base image since Debian 11 has a newer one."""
@@ -52,21 +56,18 @@ def add_dependencies(folder: Path, *, architecture: str, python: str, lock: Path
 
 
 def add_programs(folder: Path) -> None:
-    for part in program_parts():
-        target = folder / "control" / part.name
+    (folder / PACKAGE.name).mkdir()
+    for place, part in program_parts().items():
         if part.is_dir():
-            shutil.copytree(part, target, ignore=shutil.ignore_patterns("__pycache__"))
+            shutil.copytree(part, folder / place, ignore=shutil.ignore_patterns("__pycache__"))
         else:
-            target.parent.mkdir(exist_ok=True)
-            shutil.copyfile(part, target)
+            shutil.copyfile(part, folder / place)
 
 
-def program_parts() -> list[Path]:
-    return [
-        part
-        for part in sorted(PROGRAMS.iterdir())
-        if part.name not in LEFT_OUT and (part.suffix == ".py" or (part / "__init__.py").exists())
-    ]
+def program_parts() -> dict[str, Path]:
+    """By their place in the image's folder. Pods start programs as `python -m control.NAME`."""
+    parts = {f"{PACKAGE.name}/{name}": PACKAGE / name for name in PARTS}
+    return parts | {"control": (PACKAGE / "control").resolve()}
 
 
 def install(folder: Path, *, architecture: str, python: str, lock: Path) -> None:
@@ -113,7 +114,7 @@ def compile_all(folder: Path, shown_at: str) -> None:
 
 
 def main(argv: Sequence[str]) -> None:
-    parser = argparse.ArgumentParser(prog="python -m infra.images.contents")
+    parser = argparse.ArgumentParser(prog="python -m clickhouse_byoc.infra.images.contents")
     parser.add_argument("folder", type=Path)
     parser.add_argument("--cloud", choices=sorted(LOCKS), default="aws")
     parser.add_argument("--architecture", choices=sorted(MACHINES), required=True)

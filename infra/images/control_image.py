@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from infra.images.contents import (
+from clickhouse_byoc.infra.images.contents import (
     LOCKS,
     SBOM,
     add_dependencies,
@@ -19,12 +19,12 @@ from infra.images.contents import (
     can_compile,
     compile_all,
 )
-from infra.images.copying import copy
-from infra.images.image import Base, Settings, made_image
-from infra.images.layout import Layout
-from infra.images.manifest import INDEX, ImageError, Manifest, Store, manifest_of
-from infra.images.reference import parse
-from infra.images.registry import Repository
+from clickhouse_byoc.infra.images.copying import copy
+from clickhouse_byoc.infra.images.image import Base, Settings, made_image
+from clickhouse_byoc.infra.images.layout import Layout
+from clickhouse_byoc.infra.images.manifest import INDEX, ImageError, Manifest, Store, manifest_of
+from clickhouse_byoc.infra.images.reference import parse
+from clickhouse_byoc.infra.images.registry import Repository
 
 DOCKERFILE = Path(__file__).with_name("Dockerfile")
 NAME = "clickhouse-byoc/control"

@@ -9,8 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
-from infra.images.architectures import for_processors
-from infra.images.manifest import BrokenOffError, Manifest, NotThereError, Store
+from clickhouse_byoc.infra.images.architectures import for_processors
+from clickhouse_byoc.infra.images.manifest import BrokenOffError, Manifest, NotThereError, Store
 
 AT_ONCE = 4
 PAUSES_S = (0, 2, 4, 8)

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 
-from components.gcp.images import GCP_IMAGES
-from components.kubernetes.images import (
+from clickhouse_byoc.components.gcp.images import GCP_IMAGES
+from clickhouse_byoc.components.kubernetes.images import (
     AUTOSCALER_RELEASES,
     is_unpublished,
     pinned,
     prometheus_after,
     reference,
 )
-from components.kubernetes.names import ImageName
-from control.contract.model import tag_of
-from infra.config.clouds import AnyConfig
-from infra.config.node_pools import Architecture
-from infra.config.stack import Cloud
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.contract.model import tag_of
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.node_pools import Architecture
+from clickhouse_byoc.infra.config.stack import Cloud
 
 WANTED_IF: dict[ImageName, Callable[[AnyConfig], bool]] = {
     ImageName.PROMETHEUS: lambda config: config.monitoring.enabled,

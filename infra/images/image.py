@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from infra.images.layer import Layer
-from infra.images.layout import Layout
-from infra.images.manifest import MANIFEST, Json, Manifest, manifest_of
+from clickhouse_byoc.infra.images.layer import Layer
+from clickhouse_byoc.infra.images.layout import Layout
+from clickhouse_byoc.infra.images.manifest import MANIFEST, Json, Manifest, manifest_of
 
 CONFIG = "application/vnd.oci.image.config.v1+json"
 LAYER = "application/vnd.oci.image.layer.v1.tar+gzip"

@@ -6,11 +6,11 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from components.kubernetes.images import autoscaler_release, kept_tags, reference
-from components.kubernetes.names import ImageName, Namespace
-from control.operations.deployments import pulumi_cli
-from control.operations.errors import OperationError
-from infra.config.clouds import AnyConfig
+from clickhouse_byoc.components.kubernetes.images import autoscaler_release, kept_tags, reference
+from clickhouse_byoc.components.kubernetes.names import ImageName, Namespace
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.infra import pulumi_cli
+from clickhouse_byoc.infra.config.clouds import AnyConfig
 
 NAMESPACE, EKS_CLUSTER = "kubernetes:core/v1:Namespace", "aws:eks/cluster:Cluster"
 Resource = Mapping[str, Any]
@@ -18,7 +18,7 @@ Resource = Mapping[str, Any]
 
 def find_resources(file: Path, environment: Mapping[str, str]) -> Sequence[Resource]:
     """Those of the stack's state. None without a stack, or without a login to its backend."""
-    from control.operations.deployments.deployment import state_in
+    from clickhouse_byoc.operations.deployments.deployment import state_in
 
     if not file.with_name("Pulumi.yaml").is_file():
         return ()

@@ -6,8 +6,15 @@ import json
 import shutil
 from pathlib import Path
 
-from infra.images.layer import Layer, write_layer
-from infra.images.manifest import INDEX, MANIFEST, Json, Manifest, NotThereError, manifest_of
+from clickhouse_byoc.infra.images.layer import Layer, write_layer
+from clickhouse_byoc.infra.images.manifest import (
+    INDEX,
+    MANIFEST,
+    Json,
+    Manifest,
+    NotThereError,
+    manifest_of,
+)
 
 REF_NAME = "org.opencontainers.image.ref.name"
 CONTAINERD_NAME = "io.containerd.image.name"

@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from infra.aws import ecr
-from infra.images.reference import DOCKER_HUB
+from clickhouse_byoc.infra.aws import ecr
+from clickhouse_byoc.infra.images.reference import DOCKER_HUB
 
 HUB_KEY = "https://index.docker.io/v1/"
 """Docker's files use this old address for Docker Hub."""

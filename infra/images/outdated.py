@@ -5,12 +5,12 @@ from __future__ import annotations
 
 import re
 
-from components.errors import ComponentError
-from components.kubernetes.images import build_option, is_unpublished
-from components.kubernetes.names import ImageName
-from components.kubernetes.release import VERSION
-from infra.config.clouds import AnyConfig
-from infra.images.deployed import images_of
+from clickhouse_byoc.components.errors import ComponentError
+from clickhouse_byoc.components.kubernetes.images import build_option, is_unpublished
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.components.kubernetes.release import VERSION
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.images.deployed import images_of
 
 LABEL = "org.opencontainers.image.version"
 NUMBERS = r"\d+\.\d+\.\d+"

@@ -6,13 +6,13 @@ import os
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
-from components.kubernetes.names import ImageName
-from infra.aws.ecr import ensure_repository
-from infra.images.copying import copy
-from infra.images.layout import Layout, name_of
-from infra.images.manifest import ImageError, NotThereError, Store
-from infra.images.reference import Reference, parse
-from infra.images.registry import Repository
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.infra.aws.ecr import ensure_repository
+from clickhouse_byoc.infra.images.copying import copy
+from clickhouse_byoc.infra.images.layout import Layout, name_of
+from clickhouse_byoc.infra.images.manifest import ImageError, NotThereError, Store
+from clickhouse_byoc.infra.images.reference import Reference, parse
+from clickhouse_byoc.infra.images.registry import Repository
 
 Say = Callable[[str], None]
 PREFIX = "clickhouse-byoc"

@@ -16,9 +16,15 @@ from dxf.exceptions import DXFError, DXFUnauthorizedError
 from requests.adapters import HTTPAdapter
 from urllib3.util.retry import Retry
 
-from infra.images.login import login
-from infra.images.manifest import KINDS, BrokenOffError, ImageError, Manifest, NotThereError
-from infra.images.reference import DOCKER_HUB, Reference
+from clickhouse_byoc.infra.images.login import login
+from clickhouse_byoc.infra.images.manifest import (
+    KINDS,
+    BrokenOffError,
+    ImageError,
+    Manifest,
+    NotThereError,
+)
+from clickhouse_byoc.infra.images.reference import DOCKER_HUB, Reference
 
 HUB_HOST = "registry-1.docker.io"
 TIMEOUT_S, SHORT_TIMEOUT_S = 60, 10

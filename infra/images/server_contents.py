@@ -10,14 +10,13 @@ from contextlib import suppress
 from importlib.metadata import PackageNotFoundError, distribution, version
 from pathlib import Path
 
-from clickhouse_byoc.folders import CODE, PACKAGE
-from clickhouse_byoc.new_project import DISTRIBUTION, GITLAB, SHARED
-from infra.images.contents import MACHINES, add_dependencies
-from infra.images.manifest import ImageError
+from clickhouse_byoc.common.folders import CODE, PACKAGE
+from clickhouse_byoc.infra.images.contents import MACHINES, add_dependencies
+from clickhouse_byoc.infra.images.manifest import ImageError
+from clickhouse_byoc.operations.projects.files import DISTRIBUTION, GITLAB, SHARED
 
 LOCK = Path(__file__).with_name("server.lock")
 APP, PROGRAMS = Path("app"), Path("opt", "byoc", "bin")
-FOLDERS = ("components", "control", "infra", "permissions", "policies")
 CLI = "pulumi"
 HOSTS = ("pulumi-language-python",)
 """It also runs policy packs."""
@@ -27,7 +26,7 @@ PLUGINS = {"aws": "pulumi-aws", "kubernetes": "pulumi-kubernetes"}
 """By the distribution of the SDK, which has the same version."""
 OPTIONAL_PLUGINS = {"gcp": "pulumi-gcp"}
 """Included if they are installed. Otherwise Pulumi downloads them when it needs them."""
-COMMAND = "#!/bin/sh\nexec python -c 'from clickhouse_byoc.entry import main; main()' \"$@\"\n"
+COMMAND = "#!/bin/sh\nexec python -c 'from clickhouse_byoc.cli.main import main; main()' \"$@\"\n"
 
 
 def fill(root: Path, architecture: str, python: str) -> None:
@@ -49,12 +48,10 @@ def fill(root: Path, architecture: str, python: str) -> None:
 
 
 def add_product(app: Path) -> None:
-    """As in a checkout, also from an installed package."""
+    """As an installation has it, also from a checkout."""
     shutil.copytree(PACKAGE, app / PACKAGE.name, ignore=left_out)
-    for name in FOLDERS:
-        shutil.copytree(CODE / name, app / name, ignore=left_out)
     for file in (*SHARED, GITLAB):
-        target = app / file
+        target = app / PACKAGE.name / file
         target.parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(CODE / file, target)
     about = app / f"clickhouse_byoc-{version(DISTRIBUTION)}.dist-info"
@@ -63,8 +60,7 @@ def add_product(app: Path) -> None:
 
 
 def left_out(folder: str, _: list[str]) -> set[str]:
-    """An installed package holds the other folders."""
-    return {"__pycache__", *((*FOLDERS, "local") if Path(folder) == CODE else ())}
+    return {"__pycache__", "local"} if Path(folder) == PACKAGE else {"__pycache__"}
 
 
 def pulumi_programs() -> list[Path]:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import platform
 
-from infra.images.contents import MACHINES
-from infra.images.control_image import PLACE, Recipe
-from infra.images.image import Settings
-from infra.images.server_contents import PROGRAMS, fill
+from clickhouse_byoc.infra.images.contents import MACHINES
+from clickhouse_byoc.infra.images.control_image import PLACE, Recipe
+from clickhouse_byoc.infra.images.image import Settings
+from clickhouse_byoc.infra.images.server_contents import PROGRAMS, fill
 
 NAME = "clickhouse-byoc/server"
 PATH = f"/{PROGRAMS}:/usr/local/bin:/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin"

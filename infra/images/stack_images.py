@@ -6,9 +6,9 @@ import os
 from collections.abc import Mapping
 from pathlib import Path
 
-from control.operations.deployments import pulumi_cli
-from control.operations.errors import OperationError
-from infra.images.manifest import ImageError
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.infra import pulumi_cli
+from clickhouse_byoc.infra.images.manifest import ImageError
 
 
 def write_images(file: Path, images: Mapping[str, str]) -> None:

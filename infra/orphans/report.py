@@ -5,7 +5,7 @@ from typing import Any
 
 import typer
 
-from infra.orphans.scan import Scan
+from clickhouse_byoc.infra.orphans.scan import Scan
 
 
 def as_document(found: Scan) -> dict[str, Any]:

@@ -3,17 +3,17 @@
 from collections.abc import Sequence
 from pathlib import Path
 
-from control.operations.deployments.pending_plan import Fate, Pending, Sight
-from control.operations.deployments.program import Environment
+from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight
+from clickhouse_byoc.operations.deployments.program import Environment
 
 
 def sights(
     file: Path, creates: Sequence[Pending], environment: Environment, *, leaving: bool
 ) -> dict[str, Sight]:
     """Only creations in a cloud: a resource type starts with its provider's name."""
-    from infra.clouds import support_of
-    from infra.config import ConfigError, load_file
-    from infra.config.stack import Cloud
+    from clickhouse_byoc.infra.clouds import support_of
+    from clickhouse_byoc.infra.config import ConfigError, load_file
+    from clickhouse_byoc.infra.config.stack import Cloud
 
     ours = [each for each in creates if each.type.partition(":")[0] in set(Cloud)]
     if not ours:

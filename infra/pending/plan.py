@@ -13,7 +13,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
-from control.operations.deployments.layers import Resource, resource_of
+from clickhouse_byoc.infra.state_layers import Resource, resource_of
 
 CREATING = "creating"
 CLOCKS_DIFFER_BY = timedelta(minutes=5)

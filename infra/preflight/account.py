@@ -3,16 +3,16 @@
 from pathlib import Path
 from typing import Any
 
-from control.operations.deployments.account_check import AccountCheck, Group
-from control.operations.deployments.program import Environment
-from control.operations.deployments.site import Site
-from control.operations.errors import InvalidRequestError
-from infra.clouds import support_of
-from infra.config import parse
-from infra.config.stack import Cloud
-from infra.config.valid import explained, load_valid
-from infra.images.kept import find_resources, with_kept_images
-from infra.preflight.passphrase import check_passphrase
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.config.stack import Cloud
+from clickhouse_byoc.infra.config.valid import explained, load_valid
+from clickhouse_byoc.infra.images.kept import find_resources, with_kept_images
+from clickhouse_byoc.infra.preflight.account_check import AccountCheck, Group
+from clickhouse_byoc.infra.preflight.passphrase import check_passphrase
+from clickhouse_byoc.infra.site import Site
+from clickhouse_byoc.operations.deployments.program import Environment
 
 
 def checks_of_stack(file: Path, environment: Environment) -> list[AccountCheck]:

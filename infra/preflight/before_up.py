@@ -2,13 +2,13 @@
 
 from pathlib import Path
 
-from control.operations.deployments.program import Environment
+from clickhouse_byoc.operations.deployments.program import Environment
 
 
 def problems(file: Path, environment: Environment) -> str | None:
     """All problems as one text. `up` itself reports what could not be checked."""
-    from infra.clouds import support_of
-    from infra.config import ConfigError, load_file
+    from clickhouse_byoc.infra.clouds import support_of
+    from clickhouse_byoc.infra.config import ConfigError, load_file
 
     try:
         config = load_file(file)

@@ -1,6 +1,6 @@
 """Makes the results of checks."""
 
-from control.operations.deployments.account_check import CheckResult, Outcome
+from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
 
 
 def ok(area: str, subject: str, found: str) -> CheckResult:

@@ -5,14 +5,12 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from components.kubernetes.images import is_unpublished
-from components.kubernetes.names import ImageName
-from control.operations.deployments.account_check import CheckResult
-from control.operations.deployments.program import Environment
-from infra.clouds import support_of
-from infra.config.clouds import AnyConfig
-from infra.images.deployed import architectures_of, images_of
-from infra.images.outdated import (
+from clickhouse_byoc.components.kubernetes.images import is_unpublished
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.images.deployed import architectures_of, images_of
+from clickhouse_byoc.infra.images.outdated import (
     LABEL,
     how_to_build,
     how_to_update,
@@ -20,10 +18,12 @@ from infra.images.outdated import (
     outdated,
     release_in_tag,
 )
-from infra.preflight.finding import ok, problem, unknown
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
+from clickhouse_byoc.operations.deployments.program import Environment
 
 if TYPE_CHECKING:
-    from infra.images.manifest import ImageError
+    from clickhouse_byoc.infra.images.manifest import ImageError
 
 AREA = "images"
 AT_ONCE = 8
@@ -61,10 +61,10 @@ def check_release(config: AnyConfig, environment: Environment) -> CheckResult | 
 
 def find_release(reference: str, environment: Environment) -> str:
     """From the image's label. Empty if the registry does not answer this machine."""
-    from infra.images.architectures import configuration, runs_on
-    from infra.images.manifest import ImageError
-    from infra.images.reference import parse
-    from infra.images.registry import Repository
+    from clickhouse_byoc.infra.images.architectures import configuration, runs_on
+    from clickhouse_byoc.infra.images.manifest import ImageError
+    from clickhouse_byoc.infra.images.reference import parse
+    from clickhouse_byoc.infra.images.registry import Repository
 
     where = parse(reference)
     repository = Repository(where, environment, patient=False)
@@ -84,10 +84,10 @@ def find_release(reference: str, environment: Environment) -> str:
 def check(
     name: ImageName, reference: str, architectures: tuple[str, ...], environment: Environment
 ) -> CheckResult:
-    from infra.images.architectures import for_processors
-    from infra.images.manifest import ImageError, NotThereError
-    from infra.images.reference import parse
-    from infra.images.registry import Repository
+    from clickhouse_byoc.infra.images.architectures import for_processors
+    from clickhouse_byoc.infra.images.manifest import ImageError, NotThereError
+    from clickhouse_byoc.infra.images.reference import parse
+    from clickhouse_byoc.infra.images.registry import Repository
 
     if is_unpublished(reference):
         return problem(AREA, name, UNPUBLISHED, how_to_build(reference))
@@ -112,8 +112,8 @@ def unanswered(name: ImageName, error: "ImageError") -> CheckResult:
 def problem_before_up(file: Path, environment: Environment) -> str | None:
     """Checked by `byoc up` before planning. Without its image the controller would never start,
     and the deployment would wait for it."""
-    from infra.admission import image_refusal
-    from infra.config import ConfigError, load_file
+    from clickhouse_byoc.infra.admission import image_refusal
+    from clickhouse_byoc.infra.config import ConfigError, load_file
 
     try:
         config = load_file(file)

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import yaml
 
-from control.operations.deployments.account_check import CheckResult
-from control.operations.deployments.program import Environment
-from control.yaml_files import read_yaml_text
-from infra.preflight.finding import ok, problem
+from clickhouse_byoc.common.yaml_files import read_yaml_text
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem
+from clickhouse_byoc.operations.deployments.program import Environment
 
 AREA, SUBJECT = "state", "passphrase"
 VARIABLE = "PULUMI_CONFIG_PASSPHRASE"

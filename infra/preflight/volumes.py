@@ -1,7 +1,7 @@
 """The volumes that the pods of a new deployment claim, on any cloud."""
 
-from infra.config.clouds import AnyConfig
-from infra.log_store import all_warehouses
+from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.log_store import all_warehouses
 
 ALERTMANAGER_GIB, STORE_GATEWAY_GIB = 5, 10
 """As in the components, whose import would load the SDK for Kubernetes."""

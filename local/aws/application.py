@@ -14,12 +14,12 @@ from urllib.parse import parse_qs
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication, create_backend_app
 from werkzeug.wrappers import Request, Response
 
-from local.aws.extensions import extend_moto
-from local.aws.failures import failure, is_unknown_path, request_name
-from local.aws.iam.enforcement import Enforcement
-from local.aws.outages import Outages
-from local.aws.role_propagation import RolePropagation
-from local.aws.settings import EksSettings
+from clickhouse_byoc.local.aws.extensions import extend_moto
+from clickhouse_byoc.local.aws.failures import failure, is_unknown_path, request_name
+from clickhouse_byoc.local.aws.iam.enforcement import Enforcement
+from clickhouse_byoc.local.aws.outages import Outages
+from clickhouse_byoc.local.aws.role_propagation import RolePropagation
+from clickhouse_byoc.local.aws.settings import EksSettings
 
 log = logging.getLogger(__name__)
 

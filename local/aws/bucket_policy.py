@@ -10,7 +10,7 @@ from typing import Any
 from moto.iam.access_control import IAMPolicy, PermissionResult
 from moto.s3.models import FakeBucket
 
-from local.aws.iam.conditions import Context, conditions_hold
+from clickhouse_byoc.local.aws.iam.conditions import Context, conditions_hold
 
 CONTEXT: Context = {"aws:SecureTransport": "true", "s3:TlsVersion": "1.3"}
 """The local endpoint speaks plain HTTP on loopback in the place of HTTPS, and counts as such."""

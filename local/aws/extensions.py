@@ -16,7 +16,7 @@ from moto.ram import urls as ram_urls
 from moto.sts import urls as sts_urls
 from werkzeug.wrappers import Request, Response
 
-from local.aws import (
+from clickhouse_byoc.local.aws import (
     bucket_names,
     bucket_tags,
     load_balancers,
@@ -26,21 +26,21 @@ from local.aws import (
     service_models,
     sqs,
 )
-from local.aws.bucket_policy import extend_bucket_policies
-from local.aws.delete_markers import extend_delete_markers
-from local.aws.ec2 import addresses, endpoint_services, group_rules
-from local.aws.ec2.responses import LocalEc2Response
-from local.aws.eks.backend import LocalEksBackend
-from local.aws.eks.pod_credentials import EksAuthResponse
-from local.aws.eks.responses import LocalEksResponse
-from local.aws.eks.token_review import token_review
-from local.aws.iam.responses import LocalIamResponse
-from local.aws.iam.trust import LocalTokenResponse
-from local.aws.kms import LocalKmsResponse
-from local.aws.logs import LocalLogsResponse
-from local.aws.ram import PATHS as RAM_PATHS
-from local.aws.ram import LocalRamResponse
-from local.aws.settings import EksSettings
+from clickhouse_byoc.local.aws.bucket_policy import extend_bucket_policies
+from clickhouse_byoc.local.aws.delete_markers import extend_delete_markers
+from clickhouse_byoc.local.aws.ec2 import addresses, endpoint_services, group_rules
+from clickhouse_byoc.local.aws.ec2.responses import LocalEc2Response
+from clickhouse_byoc.local.aws.eks.backend import LocalEksBackend
+from clickhouse_byoc.local.aws.eks.pod_credentials import EksAuthResponse
+from clickhouse_byoc.local.aws.eks.responses import LocalEksResponse
+from clickhouse_byoc.local.aws.eks.token_review import token_review
+from clickhouse_byoc.local.aws.iam.responses import LocalIamResponse
+from clickhouse_byoc.local.aws.iam.trust import LocalTokenResponse
+from clickhouse_byoc.local.aws.kms import LocalKmsResponse
+from clickhouse_byoc.local.aws.logs import LocalLogsResponse
+from clickhouse_byoc.local.aws.ram import PATHS as RAM_PATHS
+from clickhouse_byoc.local.aws.ram import LocalRamResponse
+from clickhouse_byoc.local.aws.settings import EksSettings
 
 EKS_PATHS = (
     "{0}/clusters$",

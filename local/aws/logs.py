@@ -7,7 +7,7 @@ from typing import Any
 from moto.core.responses import ActionResult, EmptyResult
 from moto.logs.responses import LogsResponse
 
-from local.aws.refusal import AwsRefusalError
+from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 
 PROTECTED = "deletion_protection_enabled"
 

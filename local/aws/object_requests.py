@@ -19,7 +19,7 @@ from moto.moto_server.werkzeug_app import MotoRequestHandler
 from moto.s3.models import FakeBucket, S3Backend, s3_backends
 from moto.s3.utils import metadata_from_headers
 
-from local.aws.application import SIGNED_FOR
+from clickhouse_byoc.local.aws.application import SIGNED_FOR
 
 PATH = re.compile(r"/([a-z0-9-]+)/((?:[\w-][\w.-]*/)*[\w-][\w.-]*)", re.ASCII)
 RANGE = re.compile(r"bytes=(\d+)-(\d*)")

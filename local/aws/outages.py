@@ -15,7 +15,7 @@ from typing import Any
 
 from werkzeug.wrappers import Request, Response
 
-from local.aws.failures import failure
+from clickhouse_byoc.local.aws.failures import failure
 
 TEXT = "Please reduce your request rate."
 

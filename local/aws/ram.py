@@ -10,7 +10,7 @@ from moto.ec2.models import ec2_backends
 from moto.ram.models import ResourceShare, ram_backends
 from moto.ram.responses import ResourceAccessManagerResponse
 
-from local.aws.refusal import AwsRefusalError
+from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 
 PATHS = (
     "acceptresourceshareinvitation",

@@ -14,7 +14,7 @@ from urllib.parse import parse_qs
 
 from werkzeug.wrappers import Request, Response
 
-from local.aws.failures import failure
+from clickhouse_byoc.local.aws.failures import failure
 
 ROLE = re.compile(r'"(?:roleArn|nodeRole)": *"(arn:[^"]+/([^"/]+))"')
 

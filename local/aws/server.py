@@ -1,4 +1,4 @@
-"""`python -m local.aws.server`: the local AWS as a process."""
+"""`python -m clickhouse_byoc.local.aws.server`: the local AWS as a process."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ import threading
 from dataclasses import replace
 from pathlib import Path
 
-from control.garbage_collection import collect_rarely
-from local.aws.parser_lock import parse_in_one_thread_at_a_time
+from clickhouse_byoc.common.garbage_collection import collect_rarely
+from clickhouse_byoc.local.aws.parser_lock import parse_in_one_thread_at_a_time
 
 MOTO_ENVIRONMENT = {
     "MOTO_IAM_LOAD_MANAGED_POLICIES": "true",
@@ -32,7 +32,9 @@ def main() -> None:
 
 
 def arguments() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(prog="python -m local.aws.server", description=__doc__)
+    parser = argparse.ArgumentParser(
+        prog="python -m clickhouse_byoc.local.aws.server", description=__doc__
+    )
     parser.add_argument("--address", default="127.0.0.1", help="address to listen on")
     parser.add_argument("--port", type=int, default=5000)
     parser.add_argument("--eks-endpoint", default="https://127.0.0.1:6443", metavar="URL")
@@ -50,14 +52,14 @@ def serve(args: argparse.Namespace) -> None:
     # moto reads its environment when it is imported
     from werkzeug.serving import make_server
 
-    from local.aws.application import make_application
-    from local.aws.object_requests import ObjectRequestHandler
-    from local.aws.settings import eks_settings
+    from clickhouse_byoc.local.aws.application import make_application
+    from clickhouse_byoc.local.aws.object_requests import ObjectRequestHandler
+    from clickhouse_byoc.local.aws.settings import eks_settings
 
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
     eks = eks_settings(args.eks_endpoint, args.eks_ca_file, args.eks_issuer)
     if args.eks_kubeconfig:
-        from local.aws.eks.addon_pods import AddonPods
+        from clickhouse_byoc.local.aws.eks.addon_pods import AddonPods
 
         pods = AddonPods(kubeconfig=args.eks_kubeconfig, internet_address=args.internet_address)
         eks = replace(eks, addon_pods=pods)

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from local.aws.eks.addon_pods import AddonPods
+    from clickhouse_byoc.local.aws.eks.addon_pods import AddonPods
 
 
 @dataclass(frozen=True, kw_only=True)

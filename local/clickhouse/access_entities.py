@@ -8,7 +8,7 @@ import struct
 import uuid
 from collections.abc import Callable
 
-from local.clickhouse.library import Library
+from clickhouse_byoc.local.clickhouse.library import Library
 
 TABLE = 0x20C70100 + 16
 FIND_ALL, READ, INSERT, REMOVE, UPDATE = 21, 22, 24, 25, 26

@@ -10,7 +10,7 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Any, Protocol
 
-from local.clickhouse.server_config import ServerConfig
+from clickhouse_byoc.local.clickhouse.server_config import ServerConfig
 
 CONNECT_WITHIN_S = 3.0
 ANSWER_WITHIN_S = 10.0

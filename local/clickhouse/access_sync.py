@@ -12,11 +12,11 @@ import threading
 import uuid
 from collections.abc import Callable
 
-from local.clickhouse.access_entities import AccessEntities
-from local.clickhouse.access_store import AccessStore
-from local.clickhouse.library import Library
-from local.clickhouse.password_files import PasswordFiles, with_hashes
-from local.clickhouse.profile_settings import with_settings
+from clickhouse_byoc.local.clickhouse.access_entities import AccessEntities
+from clickhouse_byoc.local.clickhouse.access_store import AccessStore
+from clickhouse_byoc.local.clickhouse.library import Library
+from clickhouse_byoc.local.clickhouse.password_files import PasswordFiles, with_hashes
+from clickhouse_byoc.local.clickhouse.profile_settings import with_settings
 
 SETTLE_S = 0.05
 LOOK_AGAIN_S = 2.0

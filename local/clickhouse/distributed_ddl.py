@@ -6,9 +6,9 @@ from __future__ import annotations
 import ctypes
 import struct
 
-from local.clickhouse import server_setup
-from local.clickhouse.library import Library, string_object
-from local.clickhouse.server_config import ServerConfig
+from clickhouse_byoc.local.clickhouse import server_setup
+from clickhouse_byoc.local.clickhouse.library import Library, string_object
+from clickhouse_byoc.local.clickhouse.server_config import ServerConfig
 
 SECTION = "distributed_ddl"
 DEFAULT_QUEUE = "/clickhouse/task_queue/ddl/"

@@ -13,19 +13,19 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Any
 
-from local.cache import GIB, building, cache_dir, require_disk_space
-from local.catalog import CLICKHOUSE
-from local.clickhouse import zookeeper
-from local.clickhouse.library import (
+from clickhouse_byoc.local.cache import GIB, building, cache_dir, require_disk_space
+from clickhouse_byoc.local.catalog import CLICKHOUSE
+from clickhouse_byoc.local.clickhouse import zookeeper
+from clickhouse_byoc.local.clickhouse.library import (
     LIBRARY_NAME,
     UnknownLibraryError,
     check_build,
     check_content,
 )
-from local.errors import LocalError
-from local.instance import ClickHouse
-from local.machine import Machine, this_machine
-from local.obtain import Found, find_on_path, obtain
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import ClickHouse
+from clickhouse_byoc.local.machine import Machine, this_machine
+from clickhouse_byoc.local.obtain import Found, find_on_path, obtain
 
 SERVER_IMAGE = "clickhouse/clickhouse-server"
 KEEPER_IMAGE = "clickhouse/clickhouse-keeper"

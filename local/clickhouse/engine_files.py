@@ -8,16 +8,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.clickhouse.listeners import Listeners, Role
-from local.clickhouse.server_config import (
+from clickhouse_byoc.local.clickhouse.listeners import Listeners, Role
+from clickhouse_byoc.local.clickhouse.server_config import (
     ConfigError,
     ServerConfig,
     load,
     merged_files,
     write_copy,
 )
-from local.clickhouse.server_setup import INTERNAL_USER
-from local.clickhouse.startup_checks import merge_tree_defaults
+from clickhouse_byoc.local.clickhouse.server_setup import INTERNAL_USER
+from clickhouse_byoc.local.clickhouse.startup_checks import merge_tree_defaults
 
 DEFAULT_PATH = "/var/lib/clickhouse/"
 FOLDER = "launcher"

@@ -7,7 +7,7 @@ import ctypes
 import socket
 import struct
 
-from local.clickhouse.library import Library
+from clickhouse_byoc.local.clickhouse.library import Library
 
 HOST_NAME_IMPORT = 0x21156808
 NODE_NAME_IMPORT = 0x21155B70

@@ -14,10 +14,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.clickhouse import keeper_metrics, zookeeper
-from local.clickhouse.keeper_membership import Membership, Superuser, members_there
-from local.clickhouse.server_config import ConfigError, ServerConfig, load
-from local.clickhouse.zookeeper import Member
+from clickhouse_byoc.local.clickhouse import keeper_metrics, zookeeper
+from clickhouse_byoc.local.clickhouse.keeper_membership import Membership, Superuser, members_there
+from clickhouse_byoc.local.clickhouse.server_config import ConfigError, ServerConfig, load
+from clickhouse_byoc.local.clickhouse.zookeeper import Member
 
 DEFAULT_CONFIG = "/etc/clickhouse-keeper/keeper_config.xml"
 DEFAULT_PATH = "/var/lib/clickhouse-keeper"

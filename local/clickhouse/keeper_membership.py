@@ -12,10 +12,10 @@ import threading
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from local.clickhouse import keeper_metrics, zookeeper
-from local.clickhouse.server_config import ConfigError
-from local.clickhouse.zookeeper import Member
-from local.clickhouse.zookeeper_client import RefusedError, session
+from clickhouse_byoc.local.clickhouse import keeper_metrics, zookeeper
+from clickhouse_byoc.local.clickhouse.server_config import ConfigError
+from clickhouse_byoc.local.clickhouse.zookeeper import Member
+from clickhouse_byoc.local.clickhouse.zookeeper_client import RefusedError, session
 
 LOOK_EVERY_S = 0.5
 USER = "super"

@@ -15,7 +15,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from local.clickhouse.library import Library, before, string_object
+from clickhouse_byoc.local.clickhouse.library import Library, before, string_object
 
 HANDLER_FACTORY = 0x19097340
 CONFIG_ARGUMENT, METRICS_ARGUMENT = 1, 2

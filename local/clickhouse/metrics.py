@@ -9,7 +9,7 @@ import time
 from ctypes import string_at
 from string import Template
 
-from local.clickhouse.library import Library, UnknownLibraryError
+from clickhouse_byoc.local.clickhouse.library import Library, UnknownLibraryError
 
 TABLE = 0x20CAA490 + 16
 UPDATE = 0xE9F1AC0

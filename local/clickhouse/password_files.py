@@ -11,8 +11,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from local.clickhouse.profile_settings import settings_in
-from local.clickhouse.server_config import ConfigError, ServerConfig, load, merged_files
+from clickhouse_byoc.local.clickhouse.profile_settings import settings_in
+from clickhouse_byoc.local.clickhouse.server_config import (
+    ConfigError,
+    ServerConfig,
+    load,
+    merged_files,
+)
 
 HASH = "password_sha256_hex"
 AUTHENTICATION = re.compile(r"(?<= IDENTIFIED WITH ).*?(?= HOST | SETTINGS | DEFAULT |;|$)", re.M)

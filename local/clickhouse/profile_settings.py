@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from local.clickhouse.server_config import ServerConfig
+from clickhouse_byoc.local.clickhouse.server_config import ServerConfig
 
 PROFILE = "default"
 DEFINITION = re.compile(rf"ATTACH SETTINGS PROFILE `?{PROFILE}`?(?= |;|$)")

@@ -10,25 +10,25 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from local.clickhouse import engine_files, identity, server_setup, tls_front
-from local.clickhouse.access_store import StoreKind, kept_in, open_store
-from local.clickhouse.access_sync import AccessSync
-from local.clickhouse.forwarding import accept_credentials_address
-from local.clickhouse.library import (
+from clickhouse_byoc.local.clickhouse import engine_files, identity, server_setup, tls_front
+from clickhouse_byoc.local.clickhouse.access_store import StoreKind, kept_in, open_store
+from clickhouse_byoc.local.clickhouse.access_sync import AccessSync
+from clickhouse_byoc.local.clickhouse.forwarding import accept_credentials_address
+from clickhouse_byoc.local.clickhouse.library import (
     ENGINE_VERSION,
     LIBRARY_NAME,
     Library,
     UnknownLibraryError,
     check_build,
 )
-from local.clickhouse.listeners import Role
-from local.clickhouse.metrics import MetricsUpdater
-from local.clickhouse.password_files import PasswordFiles
-from local.clickhouse.server_config import ConfigError, ServerConfig, load
-from local.clickhouse.server_life import Server, block_signals, say
-from local.clickhouse.server_setup import Interserver
-from local.clickhouse.startup_checks import check_exclusive
-from local.clickhouse.workloads import Workloads
+from clickhouse_byoc.local.clickhouse.listeners import Role
+from clickhouse_byoc.local.clickhouse.metrics import MetricsUpdater
+from clickhouse_byoc.local.clickhouse.password_files import PasswordFiles
+from clickhouse_byoc.local.clickhouse.server_config import ConfigError, ServerConfig, load
+from clickhouse_byoc.local.clickhouse.server_life import Server, block_signals, say
+from clickhouse_byoc.local.clickhouse.server_setup import Interserver
+from clickhouse_byoc.local.clickhouse.startup_checks import check_exclusive
+from clickhouse_byoc.local.clickhouse.workloads import Workloads
 
 DEFAULT_CONFIG = "/etc/clickhouse-server/config.xml"
 BAD_ARGUMENTS = 36

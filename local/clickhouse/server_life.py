@@ -13,7 +13,7 @@ import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
-from local.clickhouse import (
+from clickhouse_byoc.local.clickhouse import (
     distributed_ddl,
     idle_connections,
     listeners,
@@ -21,13 +21,13 @@ from local.clickhouse import (
     startup_checks,
     tls_front,
 )
-from local.clickhouse.access_sync import AccessSync
-from local.clickhouse.library import Library
-from local.clickhouse.listeners import EngineObjects, Listeners, Role
-from local.clickhouse.metrics import MetricsUpdater, metrics_view
-from local.clickhouse.server_config import ServerConfig
-from local.clickhouse.server_setup import INTERNAL_USER
-from local.clickhouse.workloads import FIND_STORAGE, Workloads
+from clickhouse_byoc.local.clickhouse.access_sync import AccessSync
+from clickhouse_byoc.local.clickhouse.library import Library
+from clickhouse_byoc.local.clickhouse.listeners import EngineObjects, Listeners, Role
+from clickhouse_byoc.local.clickhouse.metrics import MetricsUpdater, metrics_view
+from clickhouse_byoc.local.clickhouse.server_config import ServerConfig
+from clickhouse_byoc.local.clickhouse.server_setup import INTERNAL_USER
+from clickhouse_byoc.local.clickhouse.workloads import FIND_STORAGE, Workloads
 
 STOP_SIGNALS = {signal.SIGTERM, signal.SIGINT, signal.SIGQUIT}
 ENDED = signal.SIGUSR1

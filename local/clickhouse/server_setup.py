@@ -11,7 +11,7 @@ import struct
 import uuid
 from dataclasses import dataclass
 
-from local.clickhouse.library import Library, jump, string_object
+from clickhouse_byoc.local.clickhouse.library import Library, jump, string_object
 
 INTERNAL_USER = "_engine"  # as long as "default", whose place it takes
 ONE_THREAD_POOLS = (0xEA1BC80, 0xEA1C8C0, 0xEA1BE40, 0xEA1CC40, 0xEA1C1C0)

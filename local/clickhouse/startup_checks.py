@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from local.clickhouse.server_config import ConfigError, ServerConfig
+from clickhouse_byoc.local.clickhouse.server_config import ConfigError, ServerConfig
 
 # https://github.com/ClickHouse/ClickHouse/blob/master/src/Storages/MergeTree/MergeTreeSettings.cpp
 MERGE_TREE_DEFAULTS: Mapping[str, int] = {

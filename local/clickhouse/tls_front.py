@@ -9,8 +9,8 @@ import ssl
 import threading
 from collections.abc import Mapping
 
-from local.clickhouse.listeners import Listeners
-from local.clickhouse.server_config import ConfigError, ServerConfig
+from clickhouse_byoc.local.clickhouse.listeners import Listeners
+from clickhouse_byoc.local.clickhouse.server_config import ConfigError, ServerConfig
 
 CERTIFICATE = "openSSL.server.certificateFile"
 KEY = "openSSL.server.privateKeyFile"

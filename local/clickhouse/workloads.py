@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ctypes
 
-from local.clickhouse.library import Library
+from clickhouse_byoc.local.clickhouse.library import Library
 
 KEEPER_STORAGE_TABLE = 0x20CA2FE8
 LIST_SLOT, LIST = 9, 0x147C2300

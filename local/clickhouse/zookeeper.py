@@ -7,8 +7,8 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from local.debian import fetch
-from local.errors import LocalError
+from clickhouse_byoc.local.debian import fetch
+from clickhouse_byoc.local.errors import LocalError
 
 PACKAGES = (
     "libzookeeper-java",

@@ -9,10 +9,10 @@ from dataclasses import asdict
 
 from aiohttp import web
 
-from local.gcp.call import Answer, Request
-from local.gcp.cloud import Cloud
-from local.gcp.container.access_review import access_review
-from local.gcp.container.token_review import token_review
+from clickhouse_byoc.local.gcp.call import Answer, Request
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.container.access_review import access_review
+from clickhouse_byoc.local.gcp.container.token_review import token_review
 
 log = logging.getLogger(__name__)
 

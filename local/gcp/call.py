@@ -6,12 +6,12 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from local.gcp.discovery import Document, Match, Method
-from local.gcp.errors import ApiError
-from local.gcp.store import Entry, Store
+from clickhouse_byoc.local.gcp.discovery import Document, Match, Method
+from clickhouse_byoc.local.gcp.errors import ApiError
+from clickhouse_byoc.local.gcp.store import Entry, Store
 
 if TYPE_CHECKING:
-    from local.gcp.cloud import Cloud
+    from clickhouse_byoc.local.gcp.cloud import Cloud
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -6,8 +6,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from local.gcp.discovery import Document, Method, Service
-from local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.discovery import Document, Method, Service
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
 
 READ_ONLY = {
     "storage": frozenset(

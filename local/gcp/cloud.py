@@ -8,17 +8,17 @@ import time
 from typing import Any
 from urllib.parse import unquote
 
-from local.gcp.access.gate import Gate
-from local.gcp.access.identity import caller_of
-from local.gcp.call import Answer, Call, Request
-from local.gcp.checks import checked
-from local.gcp.discovery import DOCUMENTS, Document, Match, service
-from local.gcp.errors import ApiError
-from local.gcp.iam.service_accounts import is_disabled
-from local.gcp.projects import Projects
-from local.gcp.settings import Settings
-from local.gcp.store import Clock, Store
-from local.gcp.table import HANDLERS
+from clickhouse_byoc.local.gcp.access.gate import Gate
+from clickhouse_byoc.local.gcp.access.identity import caller_of
+from clickhouse_byoc.local.gcp.call import Answer, Call, Request
+from clickhouse_byoc.local.gcp.checks import checked
+from clickhouse_byoc.local.gcp.discovery import DOCUMENTS, Document, Match, service
+from clickhouse_byoc.local.gcp.errors import ApiError
+from clickhouse_byoc.local.gcp.iam.service_accounts import is_disabled
+from clickhouse_byoc.local.gcp.projects import Projects
+from clickhouse_byoc.local.gcp.settings import Settings
+from clickhouse_byoc.local.gcp.store import Clock, Store
+from clickhouse_byoc.local.gcp.table import HANDLERS
 
 log = logging.getLogger(__name__)
 

@@ -6,12 +6,12 @@ import hashlib
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from local.gcp.access.identity import OWNER
-from local.gcp.discovery import Match
-from local.gcp.errors import ApiError
+from clickhouse_byoc.local.gcp.access.identity import OWNER
+from clickhouse_byoc.local.gcp.discovery import Match
+from clickhouse_byoc.local.gcp.errors import ApiError
 
 if TYPE_CHECKING:
-    from local.gcp.cloud import Cloud
+    from clickhouse_byoc.local.gcp.cloud import Cloud
 
 ON_AT_FIRST = (
     *("bigquery", "cloudapis", "cloudresourcemanager", "cloudtrace", "datastore", "logging"),

@@ -6,9 +6,9 @@ import base64
 import binascii
 import re
 
-from local.gcp.call import Call, Handler
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
 
 TOPICS, SUBSCRIPTIONS = "pubsub.projects.topics", "pubsub.projects.subscriptions"
 MESSAGES = "pubsub.messages"

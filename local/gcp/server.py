@@ -1,4 +1,4 @@
-"""`python -m local.gcp.server`: the local Google Cloud as a process."""
+"""`python -m clickhouse_byoc.local.gcp.server`: the local Google Cloud as a process."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from pathlib import Path
 
 from aiohttp import web
 
-from control.garbage_collection import collect_rarely
-from local.gcp.access.identity import member_of
-from local.gcp.application import make_application
-from local.gcp.cloud import Cloud
-from local.gcp.settings import DEFAULT_PROJECT, Settings, gke_settings
+from clickhouse_byoc.common.garbage_collection import collect_rarely
+from clickhouse_byoc.local.gcp.access.identity import member_of
+from clickhouse_byoc.local.gcp.application import make_application
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT, Settings, gke_settings
 
 
 def main() -> None:
@@ -36,9 +36,9 @@ def storage(cloud: Cloud, args: argparse.Namespace) -> AbstractContextManager[ob
     """Cloud Storage with the objects of ClickHouse, which are too many for the other server."""
     if args.storage_port is None:
         return nullcontext()
-    from local.gcp.storage.access import StoredBuckets
-    from local.gcp.storage.door import Door
-    from local.gcp.storage.serving import serving
+    from clickhouse_byoc.local.gcp.storage.access import StoredBuckets
+    from clickhouse_byoc.local.gcp.storage.door import Door
+    from clickhouse_byoc.local.gcp.storage.serving import serving
 
     api_url = f"http://{args.address}:{args.port}"
     door = Door(
@@ -48,7 +48,9 @@ def storage(cloud: Cloud, args: argparse.Namespace) -> AbstractContextManager[ob
 
 
 def arguments() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(prog="python -m local.gcp.server", description=__doc__)
+    parser = argparse.ArgumentParser(
+        prog="python -m clickhouse_byoc.local.gcp.server", description=__doc__
+    )
     parser.add_argument("--address", default="127.0.0.1", help="address to listen on")
     parser.add_argument("--port", type=int, default=5001)
     parser.add_argument("--storage-port", type=int, help="serve objects here, for ClickHouse")

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.discovery import Document
 
 Clock = Callable[[], float]
 

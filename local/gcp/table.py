@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from local.gcp import pubsub
-from local.gcp.access import table as access
-from local.gcp.buckets import buckets, objects
-from local.gcp.call import Handler
-from local.gcp.compute import table as compute
-from local.gcp.container import table as container
-from local.gcp.dns import records, zones
-from local.gcp.iam import roles, service_accounts, workload_identity
-from local.gcp.kms import keys, use
-from local.gcp.project import resource_manager, services
+from clickhouse_byoc.local.gcp import pubsub
+from clickhouse_byoc.local.gcp.access import table as access
+from clickhouse_byoc.local.gcp.buckets import buckets, objects
+from clickhouse_byoc.local.gcp.call import Handler
+from clickhouse_byoc.local.gcp.compute import table as compute
+from clickhouse_byoc.local.gcp.container import table as container
+from clickhouse_byoc.local.gcp.dns import records, zones
+from clickhouse_byoc.local.gcp.iam import roles, service_accounts, workload_identity
+from clickhouse_byoc.local.gcp.kms import keys, use
+from clickhouse_byoc.local.gcp.project import resource_manager, services
 
 HANDLERS: dict[str, Handler] = {
     **access.HANDLERS,

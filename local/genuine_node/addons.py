@@ -5,9 +5,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from local.genuine_node.images import NAME_SERVICE_IMAGE
-from local.genuine_node.plan import NAME_SERVICE
-from local.pki import KUBELET_CLIENT
+from clickhouse_byoc.local.genuine_node.images import NAME_SERVICE_IMAGE
+from clickhouse_byoc.local.genuine_node.plan import NAME_SERVICE
+from clickhouse_byoc.local.pki import KUBELET_CLIENT
 
 NAMESPACE = "kube-system"
 NAME = "coredns"

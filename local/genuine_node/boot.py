@@ -12,10 +12,10 @@ from pathlib import Path
 
 import yaml
 
-from local.genuine_node import settings
-from local.genuine_node.control_plane import BRIDGE
-from local.genuine_node.mounts import arrange
-from local.genuine_node.plan import (
+from clickhouse_byoc.local.genuine_node import settings
+from clickhouse_byoc.local.genuine_node.control_plane import BRIDGE
+from clickhouse_byoc.local.genuine_node.mounts import arrange
+from clickhouse_byoc.local.genuine_node.plan import (
     API_SERVER,
     CONTAINERD_SOCKET,
     HOME,

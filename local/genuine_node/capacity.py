@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from local.genuine_node.plan import Size
+from clickhouse_byoc.local.genuine_node.plan import Size
 
 KIB_PER_GIB = 1024**2
 TOPOLOGY = Path("/sys/devices/system/node")

@@ -12,17 +12,17 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from local.genuine_node.namespaces import Network
-from local.genuine_node.plan import API_SERVER, AWS, NODE_PREFIX
-from local.genuine_node.relay import End, Relay
-from local.genuine_node.upkeep import keep_up
-from local.kubelet.runtime.images import ImageMap
+from clickhouse_byoc.local.genuine_node.namespaces import Network
+from clickhouse_byoc.local.genuine_node.plan import API_SERVER, AWS, NODE_PREFIX
+from clickhouse_byoc.local.genuine_node.relay import End, Relay
+from clickhouse_byoc.local.genuine_node.upkeep import keep_up
+from clickhouse_byoc.local.kubelet.runtime.images import ImageMap
 
 BRIDGE = "nodes"
 
 
 def main(words: Sequence[str]) -> int:
-    parser = argparse.ArgumentParser(prog="local.genuine_node.control_plane")
+    parser = argparse.ArgumentParser(prog="clickhouse_byoc.local.genuine_node.control_plane")
     relay_help = "LISTEN=TARGET, each an address with its port"
     parser.add_argument("--inwards", action="append", default=[], help=relay_help)
     parser.add_argument("--outwards", action="append", default=[], help=relay_help)

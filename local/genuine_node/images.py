@@ -14,9 +14,9 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from infra.images.image import Base, Settings, made_image
-from infra.images.layout import Layout
-from local.genuine_node.settings import PAUSE_IMAGE, shown_at
+from clickhouse_byoc.infra.images.image import Base, Settings, made_image
+from clickhouse_byoc.infra.images.layout import Layout
+from clickhouse_byoc.local.genuine_node.settings import PAUSE_IMAGE, shown_at
 
 NAME_SERVICE_IMAGE = "byoc.local/coredns:1"
 SYSTEM_LINKS = ("bin", "sbin", "lib", "lib32", "lib64", "libx32")

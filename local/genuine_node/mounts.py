@@ -6,9 +6,14 @@ import os
 import subprocess
 from pathlib import Path
 
-from local.genuine_node.capacity import MEMORY, TOPOLOGY, memory_text, write_topology
-from local.genuine_node.control_groups import OWN, ROOT, hierarchies
-from local.genuine_node.plan import HOME, VOLUMES, NodePlan
+from clickhouse_byoc.local.genuine_node.capacity import (
+    MEMORY,
+    TOPOLOGY,
+    memory_text,
+    write_topology,
+)
+from clickhouse_byoc.local.genuine_node.control_groups import OWN, ROOT, hierarchies
+from clickhouse_byoc.local.genuine_node.plan import HOME, VOLUMES, NodePlan
 
 WRITTEN_ANYWAY = (Path("/var/lib"), Path("/var/log"))
 """Kubelet and CNI write here, whatever their flags say."""

@@ -8,11 +8,11 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.cache import building, cache_dir
-from local.catalog import COREDNS, NETWORK_POLICIES, PAUSE
-from local.debian import fetch
-from local.genuine_node.images import node_archives
-from local.obtain import obtain
+from clickhouse_byoc.local.cache import building, cache_dir
+from clickhouse_byoc.local.catalog import COREDNS, NETWORK_POLICIES, PAUSE
+from clickhouse_byoc.local.debian import fetch
+from clickhouse_byoc.local.genuine_node.images import node_archives
+from clickhouse_byoc.local.obtain import obtain
 
 TOOLS = (NETWORK_POLICIES, COREDNS, PAUSE)
 PACKAGES = (

@@ -7,7 +7,7 @@ import contextlib
 import socket
 from dataclasses import dataclass
 
-from local.genuine_node.namespaces import Network
+from clickhouse_byoc.local.genuine_node.namespaces import Network
 
 CHUNK_BYTES = 65536
 

@@ -8,8 +8,8 @@ import shutil
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from local.errors import LocalError
-from local.genuine_node import control_groups
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.genuine_node import control_groups
 
 COMMANDS = {
     "ip": "iproute2",

@@ -8,12 +8,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from components.kubernetes.images import IMAGES
-from local import process
-from local.errors import LocalError
-from local.genuine_node import control_groups, images
-from local.genuine_node.launch import launch_argv
-from local.genuine_node.plan import (
+from clickhouse_byoc.components.kubernetes.images import IMAGES
+from clickhouse_byoc.local import process
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.genuine_node import control_groups, images
+from clickhouse_byoc.local.genuine_node.launch import launch_argv
+from clickhouse_byoc.local.genuine_node.plan import (
     API_SERVER,
     AWS,
     HEALTH_PORT,
@@ -23,10 +23,10 @@ from local.genuine_node.plan import (
     Size,
     node_address,
 )
-from local.genuine_node.programs import NodePrograms
-from local.instance import AWS_PORT, KUBERNETES_PORT, Instance, Nodes
-from local.pki import PROXY, ensure_pki, node_identity
-from local.servers import KUBELET, KUBERNETES, Server, kubernetes_argv
+from clickhouse_byoc.local.genuine_node.programs import NodePrograms
+from clickhouse_byoc.local.instance import AWS_PORT, KUBERNETES_PORT, Instance, Nodes
+from clickhouse_byoc.local.pki import PROXY, ensure_pki, node_identity
+from clickhouse_byoc.local.servers import KUBELET, KUBERNETES, Server, kubernetes_argv
 
 POOL = "byoc.clickhouse.dev/pool"
 ZONE = "us-east-1a"
@@ -69,7 +69,7 @@ def control_plane_argv(instance: Instance) -> list[str]:
         for node in NODES
     ]
     return [
-        *(sys.executable, "-m", "local.genuine_node.control_plane"),
+        *(sys.executable, "-m", "clickhouse_byoc.local.genuine_node.control_plane"),
         *("--kubeconfig", str(instance.admin_kubeconfig)),
         *("--volumes", str(volumes_folder(instance))),
         *("--images", str(instance.images_file)),

@@ -9,7 +9,7 @@ from typing import Any
 
 import yaml
 
-from local.genuine_node.plan import (
+from clickhouse_byoc.local.genuine_node.plan import (
     API_SERVER,
     CONTAINERD_SOCKET,
     HEALTH_PORT,

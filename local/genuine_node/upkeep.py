@@ -7,17 +7,17 @@ import asyncio
 import logging
 from pathlib import Path
 
-from local.genuine_node.addons import Document, documents
-from local.genuine_node.plan import VOLUMES
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.connection import read_kubeconfig
-from local.kubelet.cluster.events import Recorder
-from local.kubelet.cluster.ingress_certificate import IngressCertificate
-from local.kubelet.cluster.objects import Json
-from local.kubelet.cluster.reflector import Change, Reflector
-from local.kubelet.errors import ApiError, ApiUnreachableError
-from local.kubelet.runtime.images import ImageMap
-from local.kubelet.volumes.claims import Claims
+from clickhouse_byoc.local.genuine_node.addons import Document, documents
+from clickhouse_byoc.local.genuine_node.plan import VOLUMES
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.connection import read_kubeconfig
+from clickhouse_byoc.local.kubelet.cluster.events import Recorder
+from clickhouse_byoc.local.kubelet.cluster.ingress_certificate import IngressCertificate
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.cluster.reflector import Change, Reflector
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
+from clickhouse_byoc.local.kubelet.runtime.images import ImageMap
+from clickhouse_byoc.local.kubelet.volumes.claims import Claims
 
 log = logging.getLogger(__name__)
 APPLY = "application/apply-patch+yaml"

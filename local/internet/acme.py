@@ -8,7 +8,7 @@ import urllib.request
 from pathlib import Path
 from typing import Any
 
-from local.instance import Instance, write_atomically
+from clickhouse_byoc.local.instance import Instance, write_atomically
 
 HOST = "acme.test"
 PORT, MANAGEMENT_PORT, NAME_SERVER_PORT = 14000, 15000, 10053

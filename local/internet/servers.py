@@ -6,15 +6,21 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from local import process
-from local.catalog import CERT_MANAGER, TAILSCALE
-from local.gcp.settings import DEFAULT_PROJECT
-from local.instance import CUSTOMER_ACCOUNT, Cloud, Instance, Nodes, write_atomically
-from local.internet import acme, tailnet
-from local.obtain import Tool
-from local.pki import Authority, write_pair
-from local.process import Launch
-from local.programs import Kind
+from clickhouse_byoc.local import process
+from clickhouse_byoc.local.catalog import CERT_MANAGER, TAILSCALE
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.local.instance import (
+    CUSTOMER_ACCOUNT,
+    Cloud,
+    Instance,
+    Nodes,
+    write_atomically,
+)
+from clickhouse_byoc.local.internet import acme, tailnet
+from clickhouse_byoc.local.obtain import Tool
+from clickhouse_byoc.local.pki import Authority, write_pair
+from clickhouse_byoc.local.process import Launch
+from clickhouse_byoc.local.programs import Kind
 
 STOPS_WITHIN_S = 2
 

@@ -7,8 +7,8 @@ import json
 from pathlib import Path
 from typing import Any
 
-from control.contract.ports import HTTP_PORT, MONITORING_PORTS, TCP_PORT
-from local.instance import KUBERNETES_PORT, Instance, write_atomically
+from clickhouse_byoc.contract.ports import HTTP_PORT, MONITORING_PORTS, TCP_PORT
+from clickhouse_byoc.local.instance import KUBERNETES_PORT, Instance, write_atomically
 
 PORT = 8443
 PUBLIC_ADDRESS = "192.0.2.1"

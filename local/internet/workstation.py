@@ -9,11 +9,17 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from local import process
-from local.errors import LocalError
-from local.instance import Instance, port_is_free
-from local.internet.tailnet import ENGINEER, KEY_FILES, PUBLIC_ADDRESS, isolated, node_environment
-from local.process import Launch
+from clickhouse_byoc.local import process
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import Instance, port_is_free
+from clickhouse_byoc.local.internet.tailnet import (
+    ENGINEER,
+    KEY_FILES,
+    PUBLIC_ADDRESS,
+    isolated,
+    node_environment,
+)
+from clickhouse_byoc.local.process import Launch
 
 NAME = "workstation"
 PROXY_PORT = 1055

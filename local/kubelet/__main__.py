@@ -1,4 +1,4 @@
-"""`python -m local.kubelet`: the process kubelet of the local cloud."""
+"""`python -m clickhouse_byoc.local.kubelet`: the process kubelet of the local cloud."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from collections.abc import Sequence
 from ipaddress import IPv4Network
 from pathlib import Path
 
-from control.garbage_collection import collect_rarely
-from local.kubelet.errors import KubeletError
-from local.kubelet.kubelet import run_kubelet
-from local.kubelet.pods.backoff import BackoffLimits
-from local.kubelet.runtime.container_log import Rotation
-from local.kubelet.settings import (
+from clickhouse_byoc.common.garbage_collection import collect_rarely
+from clickhouse_byoc.local.kubelet.errors import KubeletError
+from clickhouse_byoc.local.kubelet.kubelet import run_kubelet
+from clickhouse_byoc.local.kubelet.pods.backoff import BackoffLimits
+from clickhouse_byoc.local.kubelet.runtime.container_log import Rotation
+from clickhouse_byoc.local.kubelet.settings import (
     AwsSettings,
     Endpoint,
     GoogleSettings,
@@ -28,7 +28,9 @@ from local.kubelet.settings import (
 
 
 def parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(prog="python -m local.kubelet", description=__doc__)
+    parser = argparse.ArgumentParser(
+        prog="python -m clickhouse_byoc.local.kubelet", description=__doc__
+    )
     add = parser.add_argument
     add("--kubeconfig", type=Path, required=True)
     add("--address", required=True, help="where the kubelet's HTTPS API listens")

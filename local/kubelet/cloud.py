@@ -7,11 +7,11 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from typing import Any
 
-from local.kubelet.cluster.client import Client
-from local.kubelet.nodes.keeper import NodeKeeper
-from local.kubelet.pods.addresses import Addresses
-from local.kubelet.pods.cloud_identity import CloudIdentity, NoCloud
-from local.kubelet.settings import AwsSettings, GoogleSettings, Settings
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.nodes.keeper import NodeKeeper
+from clickhouse_byoc.local.kubelet.pods.addresses import Addresses
+from clickhouse_byoc.local.kubelet.pods.cloud_identity import CloudIdentity, NoCloud
+from clickhouse_byoc.local.kubelet.settings import AwsSettings, GoogleSettings, Settings
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -37,8 +37,8 @@ async def connect_to_cloud(parts: CloudParts, stack: AsyncExitStack) -> CloudIde
 async def connect_to_aws(
     parts: CloudParts, aws: AwsSettings, stack: AsyncExitStack
 ) -> CloudIdentity:
-    from local.kubelet.credentials import CredentialServer
-    from local.kubelet.nodes.aws_view import AwsView
+    from clickhouse_byoc.local.kubelet.credentials import CredentialServer
+    from clickhouse_byoc.local.kubelet.nodes.aws_view import AwsView
 
     settings = parts.settings
     view = AwsView(aws, settings.credentials)
@@ -55,8 +55,8 @@ async def connect_to_aws(
 def connect_to_google(
     parts: CloudParts, google: GoogleSettings, stack: AsyncExitStack
 ) -> CloudIdentity:
-    from local.gcp.metadata.pods import google_pods
-    from local.kubelet.nodes.gke_view import follow_pools
+    from clickhouse_byoc.local.gcp.metadata.pods import google_pods
+    from clickhouse_byoc.local.kubelet.nodes.gke_view import follow_pools
 
     if not parts.settings.nodes:
         parts.spawn(follow_pools(google, parts.nodes.want))

@@ -11,12 +11,12 @@ from typing import Any
 from aiohttp import web
 from botocore.exceptions import BotoCoreError, ClientError
 
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.objects import Json
-from local.kubelet.errors import ApiError, ApiUnreachableError
-from local.kubelet.nodes.aws_view import CREDENTIALS_PATH, AwsView
-from local.kubelet.pods.cloud_identity import TOKEN_AUDIENCE, Association
-from local.kubelet.settings import Endpoint
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
+from clickhouse_byoc.local.kubelet.nodes.aws_view import CREDENTIALS_PATH, AwsView
+from clickhouse_byoc.local.kubelet.pods.cloud_identity import TOKEN_AUDIENCE, Association
+from clickhouse_byoc.local.kubelet.settings import Endpoint
 
 log = logging.getLogger(__name__)
 RENEW_BEFORE_S = 900

@@ -11,38 +11,38 @@ from collections.abc import Coroutine, Iterator
 from contextlib import AsyncExitStack
 from typing import Any
 
-from local.kubelet.cloud import CloudParts, connect_to_cloud
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.connection import Connection, read_kubeconfig
-from local.kubelet.cluster.events import Recorder
-from local.kubelet.cluster.ingress_certificate import IngressCertificate
-from local.kubelet.cluster.reflector import Change, Reflector
-from local.kubelet.errors import ApiError, ApiUnreachableError, KubeletError
-from local.kubelet.network.directory import Directory
-from local.kubelet.network.dns import DNS_PORT, DnsServer
-from local.kubelet.network.names_service import Names
-from local.kubelet.network.service_proxy import ServiceProxy
-from local.kubelet.network.service_table import Place
-from local.kubelet.nodes.keeper import NodeKeeper, follow_file
-from local.kubelet.nodes.node_spec import NodeFacts, read_nodes
-from local.kubelet.pods.addresses import Addresses
-from local.kubelet.pods.cloud_identity import CloudIdentity
-from local.kubelet.pods.configs import ConfigKind, ConfigStore
-from local.kubelet.pods.manager import PodManager
-from local.kubelet.pods.memory_limits import enforce_memory_limits
-from local.kubelet.pods.shared import Shared
-from local.kubelet.probes.checks import Checker
-from local.kubelet.runtime.bubblewrap import find_bubblewrap
-from local.kubelet.runtime.images import ImageMap
-from local.kubelet.runtime.jail import Isolation
-from local.kubelet.runtime.plain import Plain
-from local.kubelet.server.app import KubeletServer
-from local.kubelet.server.report import Reporter
-from local.kubelet.server.stats import Stats
-from local.kubelet.server.volume_metrics import VolumeMetrics
-from local.kubelet.settings import IsolationChoice, OnExit, Settings
-from local.kubelet.volumes.claims import Claims
-from local.kubelet.volumes.mounter import Mounter
+from clickhouse_byoc.local.kubelet.cloud import CloudParts, connect_to_cloud
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.connection import Connection, read_kubeconfig
+from clickhouse_byoc.local.kubelet.cluster.events import Recorder
+from clickhouse_byoc.local.kubelet.cluster.ingress_certificate import IngressCertificate
+from clickhouse_byoc.local.kubelet.cluster.reflector import Change, Reflector
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError, KubeletError
+from clickhouse_byoc.local.kubelet.network.directory import Directory
+from clickhouse_byoc.local.kubelet.network.dns import DNS_PORT, DnsServer
+from clickhouse_byoc.local.kubelet.network.names_service import Names
+from clickhouse_byoc.local.kubelet.network.service_proxy import ServiceProxy
+from clickhouse_byoc.local.kubelet.network.service_table import Place
+from clickhouse_byoc.local.kubelet.nodes.keeper import NodeKeeper, follow_file
+from clickhouse_byoc.local.kubelet.nodes.node_spec import NodeFacts, read_nodes
+from clickhouse_byoc.local.kubelet.pods.addresses import Addresses
+from clickhouse_byoc.local.kubelet.pods.cloud_identity import CloudIdentity
+from clickhouse_byoc.local.kubelet.pods.configs import ConfigKind, ConfigStore
+from clickhouse_byoc.local.kubelet.pods.manager import PodManager
+from clickhouse_byoc.local.kubelet.pods.memory_limits import enforce_memory_limits
+from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.probes.checks import Checker
+from clickhouse_byoc.local.kubelet.runtime.bubblewrap import find_bubblewrap
+from clickhouse_byoc.local.kubelet.runtime.images import ImageMap
+from clickhouse_byoc.local.kubelet.runtime.jail import Isolation
+from clickhouse_byoc.local.kubelet.runtime.plain import Plain
+from clickhouse_byoc.local.kubelet.server.app import KubeletServer
+from clickhouse_byoc.local.kubelet.server.report import Reporter
+from clickhouse_byoc.local.kubelet.server.stats import Stats
+from clickhouse_byoc.local.kubelet.server.volume_metrics import VolumeMetrics
+from clickhouse_byoc.local.kubelet.settings import IsolationChoice, OnExit, Settings
+from clickhouse_byoc.local.kubelet.volumes.claims import Claims
+from clickhouse_byoc.local.kubelet.volumes.mounter import Mounter
 
 log = logging.getLogger(__name__)
 API_RETRY_S = 0.5

@@ -6,7 +6,7 @@ import json
 from pathlib import Path
 from typing import Any
 
-from local.kubelet.runtime.process_id import ProcessId
+from clickhouse_byoc.local.kubelet.runtime.process_id import ProcessId
 
 
 def end_leftover_pods(root: Path) -> int:

@@ -7,8 +7,8 @@ from enum import StrEnum
 from ipaddress import IPv4Network
 from pathlib import Path
 
-from local.kubelet.pods.backoff import BackoffLimits
-from local.kubelet.runtime.container_log import Rotation
+from clickhouse_byoc.local.kubelet.pods.backoff import BackoffLimits
+from clickhouse_byoc.local.kubelet.runtime.container_log import Rotation
 
 
 class OnExit(StrEnum):

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from local.plugins.values import decode
+from clickhouse_byoc.local.plugins.values import decode
 
 LIST_DISTRIBUTIONS = """
 import importlib.metadata, json

@@ -19,9 +19,9 @@ import grpc  # type: ignore[import-untyped]
 from google.protobuf import empty_pb2  # type: ignore[import-untyped]
 from pulumi.runtime.proto import language_pb2, language_pb2_grpc, plugin_pb2
 
-from local.plugins.engine import listening_server, serve_until_orphaned
-from local.plugins.interpreter import NoInterpreterError, interpreter_of
-from local.plugins.run_program import ALREADY_SHOWN
+from clickhouse_byoc.local.plugins.engine import listening_server, serve_until_orphaned
+from clickhouse_byoc.local.plugins.interpreter import NoInterpreterError, interpreter_of
+from clickhouse_byoc.local.plugins.run_program import ALREADY_SHOWN
 
 HERE = Path(__file__).parent
 PYTHON_FLAGS = ("-u", "-P")

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from local.plugins.schema import Schema
-from local.plugins.values import UNKNOWN
+from clickhouse_byoc.local.plugins.schema import Schema
+from clickhouse_byoc.local.plugins.values import UNKNOWN
 
 
 def with_unknown_fields(schema: Schema, value: Any, old: Any) -> Any:

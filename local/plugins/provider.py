@@ -73,7 +73,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, ClassVar
 
-from local.plugins.resource import (
+from clickhouse_byoc.local.plugins.resource import (
     Call,
     CancelledError,
     Diff,
@@ -83,7 +83,7 @@ from local.plugins.resource import (
     State,
     UnsupportedTypeError,
 )
-from local.plugins.schema import (
+from clickhouse_byoc.local.plugins.schema import (
     AutoName,
     Change,
     Failure,
@@ -94,8 +94,8 @@ from local.plugins.schema import (
     as_json,
     in_any_order,
 )
-from local.plugins.server import run_provider
-from local.plugins.values import UNKNOWN, Asset, Props, Secret, contains_unknown
+from clickhouse_byoc.local.plugins.server import run_provider
+from clickhouse_byoc.local.plugins.values import UNKNOWN, Asset, Props, Secret, contains_unknown
 
 __all__ = [
     "UNKNOWN",

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import ClassVar
 
-from local.plugins.schema import (
+from clickhouse_byoc.local.plugins.schema import (
     Change,
     InvalidInputsError,
     Schema,
@@ -19,7 +19,7 @@ from local.plugins.schema import (
     with_defaults,
     with_names,
 )
-from local.plugins.values import UNKNOWN, Props
+from clickhouse_byoc.local.plugins.values import UNKNOWN, Props
 
 
 class PluginError(Exception):

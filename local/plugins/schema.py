@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
 
-from local.plugins.values import (
+from clickhouse_byoc.local.plugins.values import (
     UNKNOWN,
     Asset,
     PropertyPath,

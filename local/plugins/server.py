@@ -15,10 +15,10 @@ import grpc  # type: ignore[import-untyped]
 from google.protobuf import any_pb2, empty_pb2, struct_pb2  # type: ignore[import-untyped]
 from pulumi.runtime.proto import plugin_pb2, provider_pb2, provider_pb2_grpc, status_pb2
 
-from local.plugins.engine import EngineLog, listening_server, serve_until_orphaned
-from local.plugins.resource import Call, NotReadyError, PluginError, Resource, State
-from local.plugins.schema import Change, Failure, InvalidInputsError, Kind
-from local.plugins.values import (
+from clickhouse_byoc.local.plugins.engine import EngineLog, listening_server, serve_until_orphaned
+from clickhouse_byoc.local.plugins.resource import Call, NotReadyError, PluginError, Resource, State
+from clickhouse_byoc.local.plugins.schema import Change, Failure, InvalidInputsError, Kind
+from clickhouse_byoc.local.plugins.values import (
     PropertyPath,
     Props,
     UnsupportedValueError,
@@ -31,7 +31,7 @@ from local.plugins.values import (
 )
 
 if TYPE_CHECKING:
-    from local.plugins.provider import Provider
+    from clickhouse_byoc.local.plugins.provider import Provider
 
 ENGINE_KEYS = frozenset({"version", "pluginDownloadURL", "pluginChecksums", "__internal"})
 KINDS = {

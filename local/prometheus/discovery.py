@@ -12,8 +12,8 @@ from typing import Any
 
 import httpx
 
-from local.prometheus.targets import node_targets, pod_targets
-from local.prometheus.translation import Search
+from clickhouse_byoc.local.prometheus.targets import node_targets, pod_targets
+from clickhouse_byoc.local.prometheus.translation import Search
 
 ACCOUNT_FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount"
 TIMEOUT_S = 10

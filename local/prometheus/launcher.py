@@ -1,6 +1,6 @@
 """Runs a Prometheus that has no Kubernetes discovery as one that has it.
 
-    python -m local.prometheus.launcher PROGRAM ARGUMENT...
+    python -m clickhouse_byoc.local.prometheus.launcher PROGRAM ARGUMENT...
 
 Debian builds Prometheus without it. The arguments and the configuration are those of the genuine
 one. Of the roles, pods and nodes are known; targets are looked up every few seconds.
@@ -21,8 +21,13 @@ from types import FrameType
 import httpx
 import yaml
 
-from local.prometheus.discovery import Api, api_of_pod, found_targets, write_if_changed
-from local.prometheus.translation import Search, older_flags, searches, translated
+from clickhouse_byoc.local.prometheus.discovery import (
+    Api,
+    api_of_pod,
+    found_targets,
+    write_if_changed,
+)
+from clickhouse_byoc.local.prometheus.translation import Search, older_flags, searches, translated
 
 CONFIG_FLAG = "--config.file="
 PAUSE_S = 5.0

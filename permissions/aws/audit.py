@@ -1,9 +1,9 @@
 """Read-only permissions for the account's owner, to find leftovers and to see who changed what.
 The operator does not have them."""
 
-from permissions.aws.conditions import IN_ACCOUNT, IN_REGION
-from permissions.aws.operator.roles import OWN_ROLES
-from permissions.aws.rows import grants
+from clickhouse_byoc.permissions.aws.conditions import IN_ACCOUNT, IN_REGION
+from clickhouse_byoc.permissions.aws.operator.roles import OWN_ROLES
+from clickhouse_byoc.permissions.aws.rows import grants
 
 WHY_ALL = "This call lists the whole account and does not support resources."
 ORPHANS, DRIFT = "orphans", "drift"

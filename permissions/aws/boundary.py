@@ -10,10 +10,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
-from permissions.aws.conditions import IN_REGION, equals
-from permissions.aws.documents import condition_block
-from permissions.aws.names import Scope
-from permissions.aws.rows import Condition
+from clickhouse_byoc.permissions.aws.conditions import IN_REGION, equals
+from clickhouse_byoc.permissions.aws.documents import condition_block
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.rows import Condition
 
 
 @dataclass(frozen=True, kw_only=True)

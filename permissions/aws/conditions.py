@@ -1,7 +1,7 @@
 """Reusable conditions for permission rows."""
 
-from permissions.aws.rows import Condition
-from permissions.names import PROVENANCE_TAG
+from clickhouse_byoc.permissions.aws.rows import Condition
+from clickhouse_byoc.permissions.names import PROVENANCE_TAG
 
 
 def equals(key: str, *values: str) -> Condition:

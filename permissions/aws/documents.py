@@ -5,9 +5,9 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import Any
 
-from permissions.aws.names import Scope
-from permissions.aws.rows import Condition, Feature, Grant
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.rows import Condition, Feature, Grant
+from clickhouse_byoc.permissions.phases import Phase
 
 MANAGED_POLICY_LIMIT = 6144
 """IAM ignores white space when it measures a managed policy."""

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from functools import cached_property
 
-from permissions.names import BucketPurpose
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 IAM_NAME_LIMIT = 64
 LONGEST_SUFFIX = len("kube-metric-forwarder-asc")

@@ -6,12 +6,12 @@ or decrypt anything.
 
 from dataclasses import replace
 
-from permissions.aws.boundary import Ceiling, ceiling_document
-from permissions.aws.names import Scope
-from permissions.aws.operator import OPERATOR_ROWS
-from permissions.aws.operator.account import PREFLIGHT
-from permissions.aws.rows import Grant
-from permissions.aws.trust import Document
+from clickhouse_byoc.permissions.aws.boundary import Ceiling, ceiling_document
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.aws.operator.account import PREFLIGHT
+from clickhouse_byoc.permissions.aws.rows import Grant
+from clickhouse_byoc.permissions.aws.trust import Document
 
 COMPONENT = "reading"
 PURPOSE = "Reads how the deployment is set, to plan and to look for drift"

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import StrEnum
 
-from permissions.phases import ALWAYS, Phase
+from clickhouse_byoc.permissions.phases import ALWAYS, Phase
 
 
 class Feature(StrEnum):

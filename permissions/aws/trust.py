@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from typing import Any
 
-from permissions.aws.names import Scope
-from permissions.names import BucketPurpose
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 Document = dict[str, Any]
 

@@ -5,10 +5,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 
-from permissions.ci import CiSystem, Jobs
-from permissions.gcp.names import Scope
-from permissions.gcp.rows import Condition
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.ci import CiSystem, Jobs
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.gcp.rows import Condition
+from clickhouse_byoc.permissions.phases import Phase
 
 READ_OBJECTS, WRITE_OBJECTS = "roles/storage.objectViewer", "roles/storage.objectUser"
 DECRYPTION = "roles/cloudkms.cryptoKeyDecrypter"

@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
-from permissions.names import BucketPurpose
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 
 class Needs(StrEnum):

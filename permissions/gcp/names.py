@@ -4,7 +4,7 @@ import base64
 import hashlib
 from dataclasses import dataclass
 
-from permissions.names import BucketPurpose
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 ACCOUNT_ID_LIMIT = 30
 LONGEST_SUFFIX = len("deprovision")

@@ -1,7 +1,7 @@
 """Permissions of the operator in the customer's project: the rows of the access accounts."""
 
-from permissions.gcp.rows import Feature, Grant, Limit, grants
-from permissions.phases import (
+from clickhouse_byoc.permissions.gcp.rows import Feature, Grant, Limit, grants
+from clickhouse_byoc.permissions.phases import (
     ALWAYS,
     CHANGE,
     CHANGE_AND_TAKE_DOWN,

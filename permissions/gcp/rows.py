@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import StrEnum
 
-from permissions.gcp.deployment import (
+from clickhouse_byoc.permissions.gcp.deployment import (
     BUCKET_ROLES,
     DATA_KEY_MAKER_ROLES,
     DATA_KEY_OPENER_ROLE,
@@ -13,7 +13,7 @@ from permissions.gcp.deployment import (
     NODE_ROLE,
     REGISTRY_ROLE,
 )
-from permissions.phases import ALWAYS, Phase
+from clickhouse_byoc.permissions.phases import ALWAYS, Phase
 
 
 class Feature(StrEnum):

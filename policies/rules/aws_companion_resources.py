@@ -2,9 +2,15 @@
 
 from collections.abc import Iterator
 
-from policies import frameworks
-from policies.aws_types import BUCKET, BUCKET_ENCRYPTION, BUCKET_LIFECYCLE, FLOW_LOG, VPC
-from policies.rule import Finding, Severity, Stack, StackCheck, StackRule
+from clickhouse_byoc.policies import frameworks
+from clickhouse_byoc.policies.aws_types import (
+    BUCKET,
+    BUCKET_ENCRYPTION,
+    BUCKET_LIFECYCLE,
+    FLOW_LOG,
+    VPC,
+)
+from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackCheck, StackRule
 
 
 def accompanied(type_: str, key: str, companion: str, says: str) -> StackCheck:

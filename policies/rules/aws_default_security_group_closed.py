@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.rule import Props, Rule, Severity
-from policies.shapes import listed
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import listed
 
 
 def check(props: Props) -> Iterator[str]:

@@ -1,8 +1,8 @@
 """EBS volumes are encrypted."""
 
-from policies.frameworks import AT_REST
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import AT_REST
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="aws-ebs-volume-encrypted",

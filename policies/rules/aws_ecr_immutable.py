@@ -1,8 +1,8 @@
 """Image tags in ECR are immutable."""
 
-from policies.frameworks import SUPPLY_CHAIN
-from policies.rule import Rule, Severity
-from policies.shapes import one_of
+from clickhouse_byoc.policies.frameworks import SUPPLY_CHAIN
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import one_of
 
 RULE = Rule(
     name="aws-ecr-immutable",

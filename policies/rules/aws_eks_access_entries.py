@@ -1,9 +1,9 @@
 """EKS access entries alone control who can access a cluster."""
 
-from policies.aws_types import CLUSTER
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rule import Rule, Severity
-from policies.shapes import one_of
+from clickhouse_byoc.policies.aws_types import CLUSTER
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import one_of
 
 RULE = Rule(
     name="aws-eks-access-entries",

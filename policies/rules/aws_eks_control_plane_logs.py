@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import CLUSTER
-from policies.frameworks import LOGGING
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.aws_types import CLUSTER
+from clickhouse_byoc.policies.frameworks import LOGGING
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, listed
 
 LOGS = ("api", "audit", "authenticator", "controllerManager", "scheduler")
 

@@ -1,9 +1,9 @@
 """Nodes reach the API server inside the VPC."""
 
-from policies.aws_types import CLUSTER
-from policies.frameworks import NETWORK_LAYERS
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.aws_types import CLUSTER
+from clickhouse_byoc.policies.frameworks import NETWORK_LAYERS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="aws-eks-endpoint-private",

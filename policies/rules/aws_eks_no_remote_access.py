@@ -1,9 +1,9 @@
 """Nodes do not accept SSH logins."""
 
-from policies.aws_types import NODE_GROUP
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.rule import Rule, Severity
-from policies.shapes import absent
+from clickhouse_byoc.policies.aws_types import NODE_GROUP
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import absent
 
 RULE = Rule(
     name="aws-eks-no-remote-access",

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import CLUSTER
-from policies.frameworks import AT_REST, KEYS
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.aws_types import CLUSTER
+from clickhouse_byoc.policies.frameworks import AT_REST, KEYS
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, listed
 
 
 def check(props: Props) -> Iterator[str]:

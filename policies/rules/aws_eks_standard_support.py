@@ -1,9 +1,9 @@
 """EKS clusters do not enter paid extended support."""
 
-from policies.aws_types import CLUSTER
-from policies.frameworks import PATCHING
-from policies.rule import Rule, Severity
-from policies.shapes import one_of
+from clickhouse_byoc.policies.aws_types import CLUSTER
+from clickhouse_byoc.policies.frameworks import PATCHING
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import one_of
 
 RULE = Rule(
     name="aws-eks-standard-support",

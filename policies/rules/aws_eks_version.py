@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from components.aws.eks_releases import CHECKED, oldest_supported
-from policies.aws_types import CLUSTER, NODE_GROUP
-from policies.frameworks import PATCHING
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.components.aws.eks_releases import CHECKED, oldest_supported
+from clickhouse_byoc.policies.aws_types import CLUSTER, NODE_GROUP
+from clickhouse_byoc.policies.frameworks import PATCHING
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

@@ -1,9 +1,9 @@
 """Flow logs record rejected connections."""
 
-from policies.aws_types import FLOW_LOG
-from policies.frameworks import LOGGING
-from policies.rule import Rule, Severity
-from policies.shapes import one_of
+from clickhouse_byoc.policies.aws_types import FLOW_LOG
+from clickhouse_byoc.policies.frameworks import LOGGING
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import one_of
 
 RULE = Rule(
     name="aws-flow-log-traffic",

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import CREDENTIALS
-from policies.rule import Finding, Severity, Stack, StackRule
+from clickhouse_byoc.policies.frameworks import CREDENTIALS
+from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackRule
 
 KINDS = (
     "aws:iam/user:User",

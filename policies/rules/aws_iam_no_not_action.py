@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.documents import statements
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rights import GRANTING
-from policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.documents import statements
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rights import GRANTING
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
 def check(props: Props) -> Iterator[str]:

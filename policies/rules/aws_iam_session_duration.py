@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import ROLE
-from policies.frameworks import CREDENTIALS
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import ROLE
+from clickhouse_byoc.policies.frameworks import CREDENTIALS
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

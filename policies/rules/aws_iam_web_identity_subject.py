@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import ROLE
-from policies.documents import statements
-from policies.frameworks import CREDENTIALS, LEAST_PRIVILEGE
-from policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.aws_types import ROLE
+from clickhouse_byoc.policies.documents import statements
+from clickhouse_byoc.policies.frameworks import CREDENTIALS, LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
 def check(props: Props) -> Iterator[str]:

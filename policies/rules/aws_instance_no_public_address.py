@@ -1,8 +1,8 @@
 """Instances have no public IP address."""
 
-from policies.frameworks import NETWORK_LAYERS
-from policies.rule import Rule, Severity
-from policies.shapes import switched_off
+from clickhouse_byoc.policies.frameworks import NETWORK_LAYERS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_off
 
 RULE = Rule(
     name="aws-instance-no-public-address",

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import KMS_KEY
-from policies.documents import statements
-from policies.frameworks import KEYS, PUBLIC_ACCESS
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import KMS_KEY
+from clickhouse_byoc.policies.documents import statements
+from clickhouse_byoc.policies.frameworks import KEYS, PUBLIC_ACCESS
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 NARROW = ("kms:CallerAccount", "aws:PrincipalAccount", "aws:SourceAccount", "aws:PrincipalOrgID")
 

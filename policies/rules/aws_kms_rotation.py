@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import KMS_KEY
-from policies.frameworks import KEYS
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at, is_on
+from clickhouse_byoc.policies.aws_types import KMS_KEY
+from clickhouse_byoc.policies.frameworks import KEYS
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, is_on
 
 
 def check(props: Props) -> Iterator[str]:

@@ -1,9 +1,9 @@
 """Nodes have no SSH key."""
 
-from policies.aws_types import LAUNCH_TEMPLATE
-from policies.frameworks import CREDENTIALS
-from policies.rule import Rule, Severity
-from policies.shapes import absent
+from clickhouse_byoc.policies.aws_types import LAUNCH_TEMPLATE
+from clickhouse_byoc.policies.frameworks import CREDENTIALS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import absent
 
 RULE = Rule(
     name="aws-launch-template-no-key",

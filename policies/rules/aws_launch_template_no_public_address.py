@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from policies.aws_types import LAUNCH_TEMPLATE
-from policies.frameworks import NETWORK_LAYERS
-from policies.rule import Rule, Severity
-from policies.shapes import each, is_on
+from clickhouse_byoc.policies.aws_types import LAUNCH_TEMPLATE
+from clickhouse_byoc.policies.frameworks import NETWORK_LAYERS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import each, is_on
 
 
 def check_interface(interface: Mapping[str, Any]) -> Iterator[str]:

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import LAUNCH_TEMPLATE
-from policies.frameworks import AT_REST
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at, is_on, listed
+from clickhouse_byoc.policies.aws_types import LAUNCH_TEMPLATE
+from clickhouse_byoc.policies.frameworks import AT_REST
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, is_on, listed
 
 
 def check(props: Props) -> Iterator[str]:

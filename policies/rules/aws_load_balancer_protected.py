@@ -1,9 +1,9 @@
 """Load balancers are protected from deletion."""
 
-from policies.aws_types import LOAD_BALANCER
-from policies.frameworks import AVAILABILITY
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.aws_types import LOAD_BALANCER
+from clickhouse_byoc.policies.frameworks import AVAILABILITY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="aws-load-balancer-protected",

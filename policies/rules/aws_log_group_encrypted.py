@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import LOG_GROUP
-from policies.frameworks import AT_REST, KEYS
-from policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.aws_types import LOG_GROUP
+from clickhouse_byoc.policies.frameworks import AT_REST, KEYS
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
 def check(props: Props) -> Iterator[str]:

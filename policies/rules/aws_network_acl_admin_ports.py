@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.cidrs import is_everything
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at, is_on
+from clickhouse_byoc.policies.cidrs import is_everything
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, is_on
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import ROUTE
-from policies.cidrs import is_everything
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import ROUTE
+from clickhouse_byoc.policies.cidrs import is_everything
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(props: Props) -> Iterator[str]:

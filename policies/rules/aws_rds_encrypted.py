@@ -1,9 +1,9 @@
 """RDS databases are encrypted."""
 
-from policies.aws_types import DATABASE
-from policies.frameworks import AT_REST
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.aws_types import DATABASE
+from clickhouse_byoc.policies.frameworks import AT_REST
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="aws-rds-encrypted",

@@ -1,9 +1,9 @@
 """RDS databases are not publicly accessible."""
 
-from policies.aws_types import DATABASE
-from policies.frameworks import PUBLIC_ACCESS
-from policies.rule import Rule, Severity
-from policies.shapes import switched_off
+from clickhouse_byoc.policies.aws_types import DATABASE
+from clickhouse_byoc.policies.frameworks import PUBLIC_ACCESS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_off
 
 RULE = Rule(
     name="aws-rds-private",

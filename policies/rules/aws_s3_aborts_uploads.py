@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import BUCKET_LIFECYCLE
-from policies.frameworks import CAPACITY
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.aws_types import BUCKET_LIFECYCLE
+from clickhouse_byoc.policies.frameworks import CAPACITY
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, listed
 
 
 def check(props: Props) -> Iterator[str]:

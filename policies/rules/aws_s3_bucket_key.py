@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from policies.aws_types import BUCKET_ENCRYPTION
-from policies.frameworks import CAPACITY
-from policies.rule import Rule, Severity
-from policies.shapes import at, each, is_on
+from clickhouse_byoc.policies.aws_types import BUCKET_ENCRYPTION
+from clickhouse_byoc.policies.frameworks import CAPACITY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import at, each, is_on
 
 
 def check_rule(rule: Mapping[str, Any]) -> Iterator[str]:

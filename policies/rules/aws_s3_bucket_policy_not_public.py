@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.documents import statements
-from policies.frameworks import PUBLIC_ACCESS
-from policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.documents import statements
+from clickhouse_byoc.policies.frameworks import PUBLIC_ACCESS
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
 def check(props: Props) -> Iterator[str]:

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import BUCKET
-from policies.documents import Statement, statements
-from policies.frameworks import IN_TRANSIT
-from policies.rule import Finding, Severity, Stack, StackRule
+from clickhouse_byoc.policies.aws_types import BUCKET
+from clickhouse_byoc.policies.documents import Statement, statements
+from clickhouse_byoc.policies.frameworks import IN_TRANSIT
+from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackRule
 
 BUCKET_POLICY = "aws:s3/bucketPolicy:BucketPolicy"
 

@@ -1,9 +1,9 @@
 """No access control list (ACL) makes a bucket or an object public."""
 
-from policies.aws_types import BUCKET
-from policies.frameworks import PUBLIC_ACCESS
-from policies.rule import Rule, Severity
-from policies.shapes import none_of
+from clickhouse_byoc.policies.aws_types import BUCKET
+from clickhouse_byoc.policies.frameworks import PUBLIC_ACCESS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import none_of
 
 OPEN = ("public-read", "public-read-write", "authenticated-read", "aws-exec-read")
 

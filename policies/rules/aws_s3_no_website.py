@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import BUCKET
-from policies.frameworks import IN_TRANSIT, PUBLIC_ACCESS
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import BUCKET
+from clickhouse_byoc.policies.frameworks import IN_TRANSIT, PUBLIC_ACCESS
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 KEYS = ("indexDocument", "redirectAllRequestsTo", "website")
 

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import PUBLIC_ACCESS
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at, is_on
+from clickhouse_byoc.policies.frameworks import PUBLIC_ACCESS
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, is_on
 
 SWITCHES = ("blockPublicAcls", "blockPublicPolicy", "ignorePublicAcls", "restrictPublicBuckets")
 

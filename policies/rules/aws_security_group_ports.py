@@ -1,7 +1,7 @@
 """Ports that no security group opens to the internet."""
 
-from policies.rule import Severity
-from policies.security_groups import closed_port
+from clickhouse_byoc.policies.rule import Severity
+from clickhouse_byoc.policies.security_groups import closed_port
 
 REMOTE_LOGIN = ("CIS AWS 3.0.0 5.2",)
 

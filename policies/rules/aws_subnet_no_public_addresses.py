@@ -1,9 +1,9 @@
 """Subnets do not assign public IP addresses."""
 
-from policies.aws_types import SUBNET
-from policies.frameworks import NETWORK_LAYERS
-from policies.rule import Rule, Severity
-from policies.shapes import switched_off
+from clickhouse_byoc.policies.aws_types import SUBNET
+from clickhouse_byoc.policies.frameworks import NETWORK_LAYERS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_off
 
 RULE = Rule(
     name="aws-subnet-no-public-addresses",

@@ -1,9 +1,9 @@
 """VPCs resolve DNS names, which nodes and endpoints require."""
 
-from policies.aws_types import VPC
-from policies.frameworks import HARDENING
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.aws_types import VPC
+from clickhouse_byoc.policies.frameworks import HARDENING
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="aws-vpc-dns-support",

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import VPC_ENDPOINT
-from policies.documents import statements
-from policies.frameworks import OUTBOUND
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import VPC_ENDPOINT
+from clickhouse_byoc.policies.documents import statements
+from clickhouse_byoc.policies.frameworks import OUTBOUND
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(props: Props) -> Iterator[str]:

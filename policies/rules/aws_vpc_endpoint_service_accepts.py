@@ -1,9 +1,9 @@
 """Connections to an endpoint service require acceptance."""
 
-from policies.aws_types import ENDPOINT_SERVICE
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.aws_types import ENDPOINT_SERVICE
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="aws-vpc-endpoint-service-accepts",

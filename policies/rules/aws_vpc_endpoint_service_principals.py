@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import ENDPOINT_SERVICE
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.aws_types import ENDPOINT_SERVICE
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, listed
 
 
 def check(props: Props) -> Iterator[str]:

@@ -1,8 +1,8 @@
 """AKS enforces network policies."""
 
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.rule import Rule, Severity
-from policies.shapes import one_of
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import one_of
 
 RULE = Rule(
     name="azure-aks-network-policy",

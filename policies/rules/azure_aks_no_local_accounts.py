@@ -1,8 +1,8 @@
 """AKS authenticates users through Microsoft Entra ID, not local accounts."""
 
-from policies.frameworks import CREDENTIALS
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import CREDENTIALS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="azure-aks-no-local-accounts",

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 BROAD = {
     "8e3af657-a8ff-443c-a75c-2fe8c4bcb635": "Owner",

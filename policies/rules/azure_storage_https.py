@@ -1,8 +1,8 @@
 """Storage accounts require HTTPS."""
 
-from policies.frameworks import IN_TRANSIT
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import IN_TRANSIT
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="azure-storage-https",

@@ -1,8 +1,8 @@
 """Storage accounts do not accept shared keys."""
 
-from policies.frameworks import CREDENTIALS
-from policies.rule import Rule, Severity
-from policies.shapes import switched_off
+from clickhouse_byoc.policies.frameworks import CREDENTIALS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_off
 
 RULE = Rule(
     name="azure-storage-no-shared-keys",

@@ -1,8 +1,8 @@
 """Storage containers cannot be made public."""
 
-from policies.frameworks import PUBLIC_ACCESS
-from policies.rule import Rule, Severity
-from policies.shapes import switched_off
+from clickhouse_byoc.policies.frameworks import PUBLIC_ACCESS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_off
 
 RULE = Rule(
     name="azure-storage-not-public",

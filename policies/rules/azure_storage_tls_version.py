@@ -1,8 +1,8 @@
 """Storage accounts require TLS 1.2 or later."""
 
-from policies.frameworks import IN_TRANSIT
-from policies.rule import Rule, Severity
-from policies.shapes import one_of
+from clickhouse_byoc.policies.frameworks import IN_TRANSIT
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import one_of
 
 RULE = Rule(
     name="azure-storage-tls-version",

@@ -1,8 +1,8 @@
 """Deleted keys of a vault can be recovered."""
 
-from policies.frameworks import KEYS, RECOVERY
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import KEYS, RECOVERY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="azure-vault-purge-protection",

@@ -1,8 +1,8 @@
 """Key vaults use role-based access control."""
 
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="azure-vault-roles",

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from functools import cache
 
-from policies.aws_types import ADDON, CLUSTER
-from policies.frameworks import SUPPLY_CHAIN
-from policies.rule import Finding, Parameters, Severity, Stack, StackRule
+from clickhouse_byoc.policies.aws_types import ADDON, CLUSTER
+from clickhouse_byoc.policies.frameworks import SUPPLY_CHAIN
+from clickhouse_byoc.policies.rule import Finding, Parameters, Severity, Stack, StackRule
 
 
 def check(stack: Stack, parameters: Parameters) -> Iterator[Finding]:

@@ -1,9 +1,9 @@
 """EKS add-ons have a fixed version."""
 
-from policies.aws_types import ADDON
-from policies.frameworks import SUPPLY_CHAIN
-from policies.rule import Rule, Severity
-from policies.shapes import given
+from clickhouse_byoc.policies.aws_types import ADDON
+from clickhouse_byoc.policies.frameworks import SUPPLY_CHAIN
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import given
 
 RULE = Rule(
     name="byoc-addons-pinned",

@@ -1,9 +1,9 @@
 """A bucket must be empty before it can be deleted."""
 
-from policies.aws_types import BUCKET, BUCKET_V2
-from policies.frameworks import RECOVERY
-from policies.rule import Rule, Severity
-from policies.shapes import switched_off
+from clickhouse_byoc.policies.aws_types import BUCKET, BUCKET_V2
+from clickhouse_byoc.policies.frameworks import RECOVERY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_off
 
 RULE = Rule(
     name="byoc-bucket-force-destroy",

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import BUCKET, BUCKET_V2
-from policies.frameworks import RECOVERY
-from policies.rule import Finding, Severity, Stack, StackRule
+from clickhouse_byoc.policies.aws_types import BUCKET, BUCKET_V2
+from clickhouse_byoc.policies.frameworks import RECOVERY
+from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackRule
 
 BUCKETS = (BUCKET, BUCKET_V2, "gcp:storage/bucket:Bucket")
 

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import BUCKET, IAM_POLICY, ROLE, ROLE_POLICY
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rights import granted, matching_buckets
-from policies.rule import Finding, Parameters, Severity, Stack, StackRule, places_by
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import BUCKET, IAM_POLICY, ROLE, ROLE_POLICY
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rights import granted, matching_buckets
+from clickhouse_byoc.policies.rule import Finding, Parameters, Severity, Stack, StackRule, places_by
+from clickhouse_byoc.policies.shapes import at
 
 OBJECTS = ("s3:GetObject", "s3:PutObject", "s3:DeleteObject", "s3:GetObjectVersion")
 

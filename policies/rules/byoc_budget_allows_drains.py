@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import PATCHING
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.frameworks import PATCHING
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(props: Props) -> Iterator[str]:

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import CLUSTER
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import CLUSTER
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 PREFIX = "clickhouse-cloud-"
 

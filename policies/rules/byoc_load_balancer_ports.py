@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import IN_TRANSIT
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.frameworks import IN_TRANSIT
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, listed
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

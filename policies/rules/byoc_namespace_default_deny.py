@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.pods import namespace
-from policies.rule import Finding, Severity, Stack, StackRule
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.pods import namespace
+from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackRule
+from clickhouse_byoc.policies.shapes import at, listed
 
 NETWORK_POLICY = "kubernetes:networking.k8s.io/v1:NetworkPolicy"
 

@@ -3,10 +3,10 @@
 import json
 from collections.abc import Iterator
 
-from policies.aws_types import ADDON
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at, is_on
+from clickhouse_byoc.policies.aws_types import ADDON
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, is_on
 
 
 def check(props: Props) -> Iterator[str]:

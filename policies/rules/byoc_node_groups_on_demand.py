@@ -1,9 +1,9 @@
 """Database nodes are not spot instances."""
 
-from policies.aws_types import NODE_GROUP
-from policies.frameworks import AVAILABILITY
-from policies.rule import Rule, Severity
-from policies.shapes import one_of
+from clickhouse_byoc.policies.aws_types import NODE_GROUP
+from clickhouse_byoc.policies.frameworks import AVAILABILITY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import one_of
 
 RULE = Rule(
     name="byoc-node-groups-on-demand",

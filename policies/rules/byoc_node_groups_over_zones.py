@@ -4,11 +4,19 @@ import json
 from collections.abc import Iterator
 from functools import cache
 
-from policies.aws_types import NODE_GROUP, SUBNET
-from policies.frameworks import AVAILABILITY
-from policies.rule import Finding, Parameters, Props, Resource, Severity, Stack, StackRule
-from policies.searching import Groups
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.aws_types import NODE_GROUP, SUBNET
+from clickhouse_byoc.policies.frameworks import AVAILABILITY
+from clickhouse_byoc.policies.rule import (
+    Finding,
+    Parameters,
+    Props,
+    Resource,
+    Severity,
+    Stack,
+    StackRule,
+)
+from clickhouse_byoc.policies.searching import Groups
+from clickhouse_byoc.policies.shapes import at, listed
 
 
 def check(stack: Stack, parameters: Parameters) -> Iterator[Finding]:

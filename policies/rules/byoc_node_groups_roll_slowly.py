@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import NODE_GROUP
-from policies.frameworks import AVAILABILITY
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import NODE_GROUP
+from clickhouse_byoc.policies.frameworks import AVAILABILITY
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import IAM_POLICY, ROLE, ROLE_POLICY
-from policies.frameworks import LEAST_PRIVILEGE, THIRD_PARTY
-from policies.rights import granted
-from policies.rule import Finding, Severity, Stack, StackRule
-from policies.trusts import foreign
+from clickhouse_byoc.policies.aws_types import IAM_POLICY, ROLE, ROLE_POLICY
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE, THIRD_PARTY
+from clickhouse_byoc.policies.rights import granted
+from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackRule
+from clickhouse_byoc.policies.trusts import foreign
 
 READS = ("s3:GetObject", "s3:GetObjectVersion", "kms:Decrypt", "secretsmanager:GetSecretValue")
 

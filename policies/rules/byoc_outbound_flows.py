@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from policies.cidrs import wide
-from policies.frameworks import OUTBOUND
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.cidrs import wide
+from clickhouse_byoc.policies.frameworks import OUTBOUND
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, listed
 
 KUBELET_PORTS = [{"port": 10250, "protocol": "TCP"}]
 

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import ROLE
-from policies.documents import statements
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.aws_types import ROLE
+from clickhouse_byoc.policies.documents import statements
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
 def check(props: Props) -> Iterator[str]:
@@ -26,7 +26,7 @@ RULE = Rule(
     name="byoc-pod-role-bound-to-cluster",
     severity=Severity.HIGH,
     summary="Roles for pods can be assumed only from one cluster in one account.",
-    remedy="Create the trust policy with permissions.aws.trust.pod_trust.",
+    remedy="Create the trust policy with clickhouse_byoc.permissions.aws.trust.pod_trust.",
     resource_types=(ROLE,),
     frameworks=(*LEAST_PRIVILEGE,),
     check=check,

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import ROUTE, SUBNET
-from policies.frameworks import NETWORK_LAYERS
-from policies.rule import Finding, Severity, Stack, StackRule
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import ROUTE, SUBNET
+from clickhouse_byoc.policies.frameworks import NETWORK_LAYERS
+from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackRule
+from clickhouse_byoc.policies.shapes import at
 
 ASSOCIATION = "aws:ec2/routeTableAssociation:RouteTableAssociation"
 TABLE = "aws:ec2/routeTable:RouteTable"

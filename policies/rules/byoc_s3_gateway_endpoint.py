@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import VPC, VPC_ENDPOINT
-from policies.frameworks import OUTBOUND
-from policies.rule import Finding, Props, Severity, Stack, StackRule
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import VPC, VPC_ENDPOINT
+from clickhouse_byoc.policies.frameworks import OUTBOUND
+from clickhouse_byoc.policies.rule import Finding, Props, Severity, Stack, StackRule
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(stack: Stack) -> Iterator[Finding]:

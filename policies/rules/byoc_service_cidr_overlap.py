@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import CLUSTER, ROUTE, VPC
-from policies.cidrs import Ranges
-from policies.frameworks import ADDRESSES
-from policies.rule import Finding, Severity, Stack, StackRule
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import CLUSTER, ROUTE, VPC
+from clickhouse_byoc.policies.cidrs import Ranges
+from clickhouse_byoc.policies.frameworks import ADDRESSES
+from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackRule
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(stack: Stack) -> Iterator[Finding]:

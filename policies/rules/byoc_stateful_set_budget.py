@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from functools import cache
 
-from policies.frameworks import AVAILABILITY
-from policies.pods import STATEFUL_SET, namespace, pod_labels
-from policies.rule import Finding, Severity, Stack, StackRule
-from policies.searching import Groups, Selectors
-from policies.shapes import at
+from clickhouse_byoc.policies.frameworks import AVAILABILITY
+from clickhouse_byoc.policies.pods import STATEFUL_SET, namespace, pod_labels
+from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackRule
+from clickhouse_byoc.policies.searching import Groups, Selectors
+from clickhouse_byoc.policies.shapes import at
 
 BUDGET = "kubernetes:policy/v1:PodDisruptionBudget"
 

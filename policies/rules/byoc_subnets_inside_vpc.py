@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import SUBNET, VPC
-from policies.cidrs import Ranges, inside
-from policies.frameworks import ADDRESSES
-from policies.rule import Finding, Severity, Stack, StackRule
+from clickhouse_byoc.policies.aws_types import SUBNET, VPC
+from clickhouse_byoc.policies.cidrs import Ranges, inside
+from clickhouse_byoc.policies.frameworks import ADDRESSES
+from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackRule
 
 
 def check(stack: Stack) -> Iterator[Finding]:

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import SUBNET
-from policies.frameworks import AVAILABILITY
-from policies.rule import Finding, Parameters, Props, Severity, Stack, StackRule
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import SUBNET
+from clickhouse_byoc.policies.frameworks import AVAILABILITY
+from clickhouse_byoc.policies.rule import Finding, Parameters, Props, Severity, Stack, StackRule
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(stack: Stack, parameters: Parameters) -> Iterator[Finding]:

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import LAUNCH_TEMPLATE
-from policies.frameworks import INVENTORY
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at, listed
-from policies.tagging import carries_tag
+from clickhouse_byoc.policies.aws_types import LAUNCH_TEMPLATE
+from clickhouse_byoc.policies.frameworks import INVENTORY
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.tagging import carries_tag
 
 MADE = ("instance", "volume", "network-interface")
 

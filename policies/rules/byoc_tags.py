@@ -1,7 +1,7 @@
 """Every resource of a deployment has the tag that the operator's permissions depend on."""
 
-from components.aws import inventory
-from policies.aws_types import (
+from clickhouse_byoc.components.aws import inventory
+from clickhouse_byoc.policies.aws_types import (
     ADDON,
     BUCKET,
     BUCKET_V2,
@@ -20,7 +20,7 @@ from policies.aws_types import (
     VPC,
     VPC_ENDPOINT,
 )
-from policies.tagging import tagged
+from clickhouse_byoc.policies.tagging import tagged
 
 RULES = (
     tagged("byoc-tag-bucket", "bucket", BUCKET, BUCKET_V2),

@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from policies.frameworks import SECRETS
-from policies.pods import WORKLOADS
-from policies.rule import Rule, Severity
-from policies.tailscale import per_agent
+from clickhouse_byoc.policies.frameworks import SECRETS
+from clickhouse_byoc.policies.pods import WORKLOADS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.tailscale import per_agent
 
 
 def check_agent(environment: Mapping[str, Any]) -> Iterator[str]:

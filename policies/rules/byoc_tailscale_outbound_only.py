@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.pods import namespace
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.pods import namespace
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, listed
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from policies.cidrs import wide
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.pods import WORKLOADS
-from policies.rule import Rule, Severity
-from policies.tailscale import per_agent
+from clickhouse_byoc.policies.cidrs import wide
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.pods import WORKLOADS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.tailscale import per_agent
 
 
 def check_agent(environment: Mapping[str, Any]) -> Iterator[str]:

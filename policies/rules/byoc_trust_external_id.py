@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import ROLE
-from policies.frameworks import THIRD_PARTY
-from policies.rule import Props, Rule, Severity
-from policies.trusts import foreign
+from clickhouse_byoc.policies.aws_types import ROLE
+from clickhouse_byoc.policies.frameworks import THIRD_PARTY
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.trusts import foreign
 
 
 def check(props: Props) -> Iterator[str]:

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.aws_types import ROLE
-from policies.documents import account_of
-from policies.frameworks import LEAST_PRIVILEGE, THIRD_PARTY
-from policies.rule import Props, Rule, Severity
-from policies.trusts import foreign, is_whole_account
+from clickhouse_byoc.policies.aws_types import ROLE
+from clickhouse_byoc.policies.documents import account_of
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE, THIRD_PARTY
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.trusts import foreign, is_whole_account
 
 
 def check(props: Props) -> Iterator[str]:

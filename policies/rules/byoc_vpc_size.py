@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from ipaddress import ip_network
 
-from policies.aws_types import VPC
-from policies.frameworks import SUBNET_SIZE
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.aws_types import VPC
+from clickhouse_byoc.policies.frameworks import SUBNET_SIZE
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

@@ -1,8 +1,8 @@
 """Deleting a Warehouse object keeps its data."""
 
-from policies.frameworks import RECOVERY
-from policies.rule import Rule, Severity
-from policies.shapes import one_of
+from clickhouse_byoc.policies.frameworks import RECOVERY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import one_of
 
 RULE = Rule(
     name="byoc-warehouse-data-retained",

@@ -1,8 +1,8 @@
 """A Google Cloud Storage bucket must be empty before it can be deleted."""
 
-from policies.frameworks import RECOVERY
-from policies.rule import Rule, Severity
-from policies.shapes import switched_off
+from clickhouse_byoc.policies.frameworks import RECOVERY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_off
 
 RULE = Rule(
     name="gcp-bucket-force-destroy",

@@ -1,8 +1,8 @@
 """Google Cloud Storage buckets cannot be made public."""
 
-from policies.frameworks import PUBLIC_ACCESS
-from policies.rule import Rule, Severity
-from policies.shapes import one_of
+from clickhouse_byoc.policies.frameworks import PUBLIC_ACCESS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import one_of
 
 RULE = Rule(
     name="gcp-bucket-not-public",

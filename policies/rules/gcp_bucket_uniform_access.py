@@ -1,8 +1,8 @@
 """Google Cloud Storage buckets use uniform bucket-level access."""
 
-from policies.frameworks import PUBLIC_ACCESS
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import PUBLIC_ACCESS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="gcp-bucket-uniform-access",

@@ -1,8 +1,8 @@
 """SSH in Google Cloud is closed to the internet."""
 
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.gcp_firewalls import closed_to_world
-from policies.rule import Rule, Severity
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.gcp_firewalls import closed_to_world
+from clickhouse_byoc.policies.rule import Rule, Severity
 
 RULE = Rule(
     name="gcp-firewall-ssh-closed",

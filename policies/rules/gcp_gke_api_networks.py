@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.cidrs import wide
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at, is_on, listed
+from clickhouse_byoc.policies.cidrs import wide
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, is_on, listed
 
 
 def check(props: Props) -> Iterator[str]:

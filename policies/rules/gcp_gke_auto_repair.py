@@ -1,8 +1,8 @@
 """GKE replaces failed nodes."""
 
-from policies.frameworks import AVAILABILITY
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import AVAILABILITY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="gcp-gke-auto-repair",

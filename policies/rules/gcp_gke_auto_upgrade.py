@@ -1,8 +1,8 @@
 """GKE upgrades nodes automatically."""
 
-from policies.frameworks import PATCHING
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import PATCHING
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="gcp-gke-auto-upgrade",

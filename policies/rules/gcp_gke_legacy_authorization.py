@@ -1,8 +1,8 @@
 """GKE uses role-based access control, not legacy authorization."""
 
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rule import Rule, Severity
-from policies.shapes import switched_off
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_off
 
 RULE = Rule(
     name="gcp-gke-legacy-authorization",

@@ -1,8 +1,8 @@
 """GKE nodes have no public IP address."""
 
-from policies.frameworks import NETWORK_LAYERS
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import NETWORK_LAYERS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="gcp-gke-private-nodes",

@@ -1,8 +1,8 @@
 """GKE clusters are protected from deletion."""
 
-from policies.frameworks import RECOVERY
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import RECOVERY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="gcp-gke-protected",

@@ -1,8 +1,8 @@
 """Kubernetes Secrets in GKE are encrypted with a customer-managed key."""
 
-from policies.frameworks import AT_REST, KEYS
-from policies.rule import Rule, Severity
-from policies.shapes import one_of
+from clickhouse_byoc.policies.frameworks import AT_REST, KEYS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import one_of
 
 RULE = Rule(
     name="gcp-gke-secrets-encrypted",

@@ -1,8 +1,8 @@
 """GKE nodes boot only signed software."""
 
-from policies.frameworks import HARDENING
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import HARDENING
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="gcp-gke-secure-boot",

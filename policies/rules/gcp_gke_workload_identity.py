@@ -1,8 +1,8 @@
 """GKE pods have their own identities."""
 
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rule import Rule, Severity
-from policies.shapes import given
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import given
 
 RULE = Rule(
     name="gcp-gke-workload-identity",

@@ -1,8 +1,8 @@
 """Nobody is assigned the role Owner or Editor."""
 
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rule import Rule, Severity
-from policies.shapes import none_of
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import none_of
 
 RULE = Rule(
     name="gcp-iam-no-basic-roles",

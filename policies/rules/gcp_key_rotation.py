@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import KEYS
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.frameworks import KEYS
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

@@ -1,8 +1,8 @@
 """Google Cloud networks contain only subnets that the program creates."""
 
-from policies.frameworks import ADDRESSES, NETWORK_LAYERS
-from policies.rule import Rule, Severity
-from policies.shapes import switched_off
+from clickhouse_byoc.policies.frameworks import ADDRESSES, NETWORK_LAYERS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_off
 
 RULE = Rule(
     name="gcp-network-no-auto-subnets",

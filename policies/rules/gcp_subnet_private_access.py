@@ -1,8 +1,8 @@
 """Google Cloud subnets reach Google services over the private network."""
 
-from policies.frameworks import OUTBOUND
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import OUTBOUND
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="gcp-subnet-private-access",

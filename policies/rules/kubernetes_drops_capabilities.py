@@ -1,10 +1,10 @@
 """Containers drop all Linux capabilities."""
 
-from policies.cel import Cel, Each, field
-from policies.frameworks import ISOLATION
-from policies.pods import WORKLOADS, per_container
-from policies.rule import Rule, Severity
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.cel import Cel, Each, field
+from clickhouse_byoc.policies.frameworks import ISOLATION
+from clickhouse_byoc.policies.pods import WORKLOADS, per_container
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import at, listed
 
 RULE = Rule(
     name="kubernetes-drops-capabilities",

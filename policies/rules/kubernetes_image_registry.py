@@ -3,10 +3,10 @@
 import re
 from collections.abc import Iterator, Sequence
 
-from policies.cel import Cel, Each, quoted
-from policies.frameworks import SUPPLY_CHAIN
-from policies.pods import WORKLOADS, containers
-from policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.cel import Cel, Each, quoted
+from clickhouse_byoc.policies.frameworks import SUPPLY_CHAIN
+from clickhouse_byoc.policies.pods import WORKLOADS, containers
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
 
 DOCKER = "docker.io/library/"
 

@@ -1,9 +1,9 @@
 """Images have a fixed tag or digest."""
 
-from policies.cel import Cel, Each
-from policies.frameworks import SUPPLY_CHAIN
-from policies.pods import WORKLOADS, per_container
-from policies.rule import Rule, Severity
+from clickhouse_byoc.policies.cel import Cel, Each
+from clickhouse_byoc.policies.frameworks import SUPPLY_CHAIN
+from clickhouse_byoc.policies.pods import WORKLOADS, per_container
+from clickhouse_byoc.policies.rule import Rule, Severity
 
 
 def is_floating(image: str) -> bool:

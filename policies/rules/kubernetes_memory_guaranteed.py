@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.cel import Cel, Each, field
-from policies.frameworks import CAPACITY
-from policies.pods import STATEFUL_SET, containers
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.cel import Cel, Each, field
+from clickhouse_byoc.policies.frameworks import CAPACITY
+from clickhouse_byoc.policies.pods import STATEFUL_SET, containers
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 LIMIT = field("c", "resources.limits.memory", "''")
 REQUEST = field("c", "resources.requests.memory", LIMIT)

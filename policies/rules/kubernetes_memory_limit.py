@@ -1,10 +1,10 @@
 """Containers have a memory limit."""
 
-from policies.cel import Cel, Each, field
-from policies.frameworks import CAPACITY
-from policies.pods import WORKLOADS, per_container
-from policies.rule import Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.cel import Cel, Each, field
+from clickhouse_byoc.policies.frameworks import CAPACITY
+from clickhouse_byoc.policies.pods import WORKLOADS, per_container
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 RULE = Rule(
     name="kubernetes-memory-limit",

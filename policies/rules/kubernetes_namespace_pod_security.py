@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import ISOLATION
-from policies.pods import AGENT_NAMESPACES, AGENTS
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.frameworks import ISOLATION
+from clickhouse_byoc.policies.pods import AGENT_NAMESPACES, AGENTS
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 LABEL = "pod-security.kubernetes.io/enforce"
 

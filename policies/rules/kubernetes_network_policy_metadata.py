@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.cidrs import inside
-from policies.frameworks import ISOLATION, OUTBOUND
-from policies.rule import Finding, Props, Severity, Stack, StackRule
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.cidrs import inside
+from clickhouse_byoc.policies.frameworks import ISOLATION, OUTBOUND
+from clickhouse_byoc.policies.rule import Finding, Props, Severity, Stack, StackRule
+from clickhouse_byoc.policies.shapes import at, listed
 
 METADATA = "169.254.169.254/32"
 NETWORK_POLICY = "kubernetes:networking.k8s.io/v1:NetworkPolicy"

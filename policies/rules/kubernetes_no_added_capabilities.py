@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.cel import Cel, Each, field, quoted_list
-from policies.frameworks import ISOLATION
-from policies.pods import WORKLOADS, containers
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at, listed
+from clickhouse_byoc.policies.cel import Cel, Each, field, quoted_list
+from clickhouse_byoc.policies.frameworks import ISOLATION
+from clickhouse_byoc.policies.pods import WORKLOADS, containers
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, listed
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.cel import Cel
-from policies.frameworks import ISOLATION
-from policies.pods import AGENT_NAMESPACES, AGENTS, WORKLOADS, namespace, pod_spec
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import listed
+from clickhouse_byoc.policies.cel import Cel
+from clickhouse_byoc.policies.frameworks import ISOLATION
+from clickhouse_byoc.policies.pods import AGENT_NAMESPACES, AGENTS, WORKLOADS, namespace, pod_spec
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import listed
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.cel import Cel, Each
-from policies.frameworks import NETWORK_BOUNDARY
-from policies.pods import WORKLOADS, containers
-from policies.rule import Props, Rule, Severity
-from policies.shapes import listed
+from clickhouse_byoc.policies.cel import Cel, Each
+from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
+from clickhouse_byoc.policies.pods import WORKLOADS, containers
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import listed
 
 
 def check(props: Props) -> Iterator[str]:

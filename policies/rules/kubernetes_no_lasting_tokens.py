@@ -1,8 +1,8 @@
 """No Secret contains a service account token that never expires."""
 
-from policies.frameworks import CREDENTIALS
-from policies.rule import Rule, Severity
-from policies.shapes import none_of
+from clickhouse_byoc.policies.frameworks import CREDENTIALS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import none_of
 
 RULE = Rule(
     name="kubernetes-no-lasting-tokens",

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import SECRETS
-from policies.rule import Props, Rule, Severity
-from policies.secrets import looks_secret, named_like_secret
-from policies.shapes import at
+from clickhouse_byoc.policies.frameworks import SECRETS
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.secrets import looks_secret, named_like_secret
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(props: Props) -> Iterator[str]:

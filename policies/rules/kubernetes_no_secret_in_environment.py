@@ -3,11 +3,11 @@
 import re
 from collections.abc import Iterator
 
-from policies.cel import Cel, Each, quoted, quoted_list
-from policies.frameworks import SECRETS
-from policies.pods import WORKLOADS, containers
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import listed
+from clickhouse_byoc.policies.cel import Cel, Each, quoted, quoted_list
+from clickhouse_byoc.policies.frameworks import SECRETS
+from clickhouse_byoc.policies.pods import WORKLOADS, containers
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import listed
 
 WORDS = re.compile(r"(PASSWORD|PASSWD|SECRET|TOKEN|API_?KEY|ACCESS_KEY|AUTHKEY|PRIVATE_KEY)$")
 

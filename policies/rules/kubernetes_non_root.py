@@ -1,9 +1,9 @@
 """Containers do not run as root."""
 
-from policies.cel import Cel, Each, inherited_field
-from policies.frameworks import ISOLATION, LEAST_PRIVILEGE
-from policies.pods import AGENTS, WORKLOADS, but_agents, inherited
-from policies.rule import Rule, Severity
+from clickhouse_byoc.policies.cel import Cel, Each, inherited_field
+from clickhouse_byoc.policies.frameworks import ISOLATION, LEAST_PRIVILEGE
+from clickhouse_byoc.policies.pods import AGENTS, WORKLOADS, but_agents, inherited
+from clickhouse_byoc.policies.rule import Rule, Severity
 
 RULE = Rule(
     name="kubernetes-non-root",

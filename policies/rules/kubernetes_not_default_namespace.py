@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import ISOLATION
-from policies.pods import WORKLOADS, namespace
-from policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.frameworks import ISOLATION
+from clickhouse_byoc.policies.pods import WORKLOADS, namespace
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
 def check(props: Props) -> Iterator[str]:

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.cel import Cel, field
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.pods import WORKLOADS, pod_spec
-from policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.cel import Cel, field
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.pods import WORKLOADS, pod_spec
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
 def check(props: Props) -> Iterator[str]:

@@ -1,9 +1,9 @@
 """No user or service account is bound to cluster-admin."""
 
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rbac import BINDINGS
-from policies.rule import Rule, Severity
-from policies.shapes import none_of
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rbac import BINDINGS
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import none_of
 
 RULE = Rule(
     name="kubernetes-rbac-no-cluster-admin",

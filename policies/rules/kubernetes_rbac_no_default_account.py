@@ -1,8 +1,8 @@
 """No permissions are granted to a default service account."""
 
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rbac import BINDINGS, no_subject
-from policies.rule import Rule, Severity
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rbac import BINDINGS, no_subject
+from clickhouse_byoc.policies.rule import Rule, Severity
 
 RULE = Rule(
     name="kubernetes-rbac-no-default-account",

@@ -1,8 +1,8 @@
 """No permissions are granted to all users or to anonymous users."""
 
-from policies.frameworks import LEAST_PRIVILEGE, PUBLIC_ACCESS
-from policies.rbac import BINDINGS, no_subject
-from policies.rule import Rule, Severity
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE, PUBLIC_ACCESS
+from clickhouse_byoc.policies.rbac import BINDINGS, no_subject
+from clickhouse_byoc.policies.rule import Rule, Severity
 
 EVERYONE = (
     "system:anonymous",

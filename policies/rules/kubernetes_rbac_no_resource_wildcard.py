@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rbac import ROLES, grants_of
-from policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rbac import ROLES, grants_of
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
 def check(props: Props) -> Iterator[str]:

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import LEAST_PRIVILEGE
-from policies.rbac import ROLES, grants_of
-from policies.rule import Parameters, Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
+from clickhouse_byoc.policies.rbac import ROLES, grants_of
+from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:

@@ -1,7 +1,7 @@
 """Verbs by which a role could obtain more permissions than it was given."""
 
-from policies.rbac import denied
-from policies.rule import Severity
+from clickhouse_byoc.policies.rbac import denied
+from clickhouse_byoc.policies.rule import Severity
 
 ESCALATION = ("CIS EKS 1.5.0 4.1.8",)
 

@@ -1,9 +1,9 @@
 """Servers have a readiness probe."""
 
-from policies.cel import Cel, Each
-from policies.frameworks import AVAILABILITY
-from policies.pods import SERVICES, main_containers
-from policies.rule import Rule, Severity
+from clickhouse_byoc.policies.cel import Cel, Each
+from clickhouse_byoc.policies.frameworks import AVAILABILITY
+from clickhouse_byoc.policies.pods import SERVICES, main_containers
+from clickhouse_byoc.policies.rule import Rule, Severity
 
 RULE = Rule(
     name="kubernetes-readiness-probe",

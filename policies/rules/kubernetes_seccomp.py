@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.cel import Cel, Each, inherited_field, quoted_list
-from policies.frameworks import ISOLATION
-from policies.pods import WORKLOADS, containers, pod_spec
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.cel import Cel, Each, inherited_field, quoted_list
+from clickhouse_byoc.policies.frameworks import ISOLATION
+from clickhouse_byoc.policies.pods import WORKLOADS, containers, pod_spec
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 FILTERED = ("RuntimeDefault", "Localhost")
 PROFILE = "securityContext.seccompProfile.type"

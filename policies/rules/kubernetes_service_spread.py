@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import AVAILABILITY
-from policies.pods import DEPLOYMENT, pod_spec
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.frameworks import AVAILABILITY
+from clickhouse_byoc.policies.pods import DEPLOYMENT, pod_spec
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 
 def check(props: Props) -> Iterator[str]:

@@ -1,9 +1,9 @@
 """Linux namespaces that pods share neither with their node nor among their containers."""
 
-from policies.cel import Cel, field
-from policies.frameworks import ISOLATION
-from policies.pods import WORKLOADS, pod_field_off
-from policies.rule import Rule, Severity
+from clickhouse_byoc.policies.cel import Cel, field
+from clickhouse_byoc.policies.frameworks import ISOLATION
+from clickhouse_byoc.policies.pods import WORKLOADS, pod_field_off
+from clickhouse_byoc.policies.rule import Rule, Severity
 
 
 def unshared(

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from policies.frameworks import AT_REST
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at, is_on
+from clickhouse_byoc.policies.frameworks import AT_REST
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at, is_on
 
 
 def check(props: Props) -> Iterator[str]:

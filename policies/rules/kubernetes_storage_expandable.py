@@ -1,8 +1,8 @@
 """Storage classes allow volumes to grow."""
 
-from policies.frameworks import CAPACITY
-from policies.rule import Rule, Severity
-from policies.shapes import switched_on
+from clickhouse_byoc.policies.frameworks import CAPACITY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import switched_on
 
 RULE = Rule(
     name="kubernetes-storage-expandable",

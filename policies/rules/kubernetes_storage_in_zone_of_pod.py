@@ -1,8 +1,8 @@
 """Volumes are created in the zone of their pod."""
 
-from policies.frameworks import AVAILABILITY
-from policies.rule import Rule, Severity
-from policies.shapes import one_of
+from clickhouse_byoc.policies.frameworks import AVAILABILITY
+from clickhouse_byoc.policies.rule import Rule, Severity
+from clickhouse_byoc.policies.shapes import one_of
 
 RULE = Rule(
     name="kubernetes-storage-in-zone-of-pod",

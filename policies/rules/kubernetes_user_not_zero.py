@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from policies.cel import Cel, field
-from policies.frameworks import ISOLATION, LEAST_PRIVILEGE
-from policies.pods import AGENTS, WORKLOADS, but_agents, containers, pod_spec
-from policies.rule import Props, Rule, Severity
-from policies.shapes import at
+from clickhouse_byoc.policies.cel import Cel, field
+from clickhouse_byoc.policies.frameworks import ISOLATION, LEAST_PRIVILEGE
+from clickhouse_byoc.policies.pods import AGENTS, WORKLOADS, but_agents, containers, pod_spec
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.shapes import at
 
 USER = "securityContext.runAsUser"
 

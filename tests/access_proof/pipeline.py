@@ -11,10 +11,10 @@ from typing import Any
 
 import yaml
 
-from permissions.aws.ci.roles import CiRole, role_arn
-from permissions.aws.operator.access_roles import phase_role
-from permissions.aws.reading import reading_role_arn
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.aws.ci.roles import CiRole, role_arn
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_role
+from clickhouse_byoc.permissions.aws.reading import reading_role_arn
+from clickhouse_byoc.permissions.phases import Phase
 from tests.access_proof import scenario
 from tests.access_proof.record import PROGRAM
 from tests.gitlab_job import Done, run_job

@@ -5,11 +5,11 @@ from __future__ import annotations
 
 import pulumi
 
-from infra.aws import program as aws
-from infra.aws.layers import Layers, create_layers
-from infra.aws.private_link_layer import create_private_link
-from infra.aws.provider import aws_provider
-from infra.config import StackConfig, load
+from clickhouse_byoc.infra.aws import program as aws
+from clickhouse_byoc.infra.aws.layers import Layers, create_layers
+from clickhouse_byoc.infra.aws.private_link_layer import create_private_link
+from clickhouse_byoc.infra.aws.provider import aws_provider
+from clickhouse_byoc.infra.config import StackConfig, load
 
 HOSTNAME = "private.elb.amazonaws.com"
 """As the ingress in the cluster tells it."""

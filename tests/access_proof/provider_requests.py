@@ -10,14 +10,14 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Any
 
-from local.aws.iam.authorization import Action, action
-from local.aws.iam.calls.s3 import BUCKET_ACTIONS
-from local.aws.iam.calls.table import as_aws_asks
-from local.aws.iam.evaluation import Ask
-from permissions.aws.deployment.managed_policies import CNI
-from permissions.aws.operator.cluster import ADMIN_POLICY
-from permissions.names import BucketPurpose
-from permissions.phases import Phase
+from clickhouse_byoc.local.aws.iam.authorization import Action, action
+from clickhouse_byoc.local.aws.iam.calls.s3 import BUCKET_ACTIONS
+from clickhouse_byoc.local.aws.iam.calls.table import as_aws_asks
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
+from clickhouse_byoc.permissions.aws.deployment.managed_policies import CNI
+from clickhouse_byoc.permissions.aws.operator.cluster import ADMIN_POLICY
+from clickhouse_byoc.permissions.names import BucketPurpose
+from clickhouse_byoc.permissions.phases import Phase
 from tests.access_proof.scenario import NEIGHBOUR, SCOPE
 from tests.access_proof.trace import Recorded
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 import functools
 from collections.abc import Iterable
 
-from local.aws.iam.evaluation import Policies, Principal, decide
-from permissions.aws.documents import document
-from permissions.aws.operator import OPERATOR_ROWS
-from permissions.aws.operator.boundary import operator_boundary
-from permissions.aws.rows import Feature, Grant
-from permissions.phases import Phase
+from clickhouse_byoc.local.aws.iam.evaluation import Policies, Principal, decide
+from clickhouse_byoc.permissions.aws.documents import document
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.aws.operator.boundary import operator_boundary
+from clickhouse_byoc.permissions.aws.rows import Feature, Grant
+from clickhouse_byoc.permissions.phases import Phase
 from tests.access_proof.behind_the_scenes import UNSEEN, Unseen
 from tests.access_proof.provider_requests import provider_asks
 from tests.access_proof.scenario import SCOPE

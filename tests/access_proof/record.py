@@ -14,9 +14,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from permissions.aws.operator.access_roles import phase_roles
-from permissions.names import BucketPurpose
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_roles
+from clickhouse_byoc.permissions.names import BucketPurpose
+from clickhouse_byoc.permissions.phases import Phase
 from tests.access_proof import scenario
 from tests.access_proof.trace import TRACE, Recorded, digest_of_deployment, distinct, write
 from tests.local.aws.cloud import CUSTOMER, OPERATOR, Key, LocalAws, started_local_aws

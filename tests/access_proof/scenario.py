@@ -7,8 +7,8 @@ import json
 from dataclasses import dataclass
 from typing import Any
 
-from permissions.aws.names import Scope
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.phases import Phase
 from tests.infra.config.documents import Document
 from tests.local.aws.cloud import CUSTOMER, OPERATOR, REGION
 
@@ -151,7 +151,7 @@ def taken_down(document: Document) -> Document:
 
 
 def arn(phase: Phase) -> str:
-    from permissions.aws.operator.access_roles import phase_role
+    from clickhouse_byoc.permissions.aws.operator.access_roles import phase_role
 
     return phase_role(phase, SCOPE).arn
 

@@ -7,16 +7,16 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from infra.access.table import LETTERS
-from infra.aws.access.listing import told
-from infra.aws.access.onboarding_settings import wanted
-from infra.config import parse
-from permissions.aws.onboarding.counts import PUBLIC, counts
-from permissions.aws.onboarding.plan import access_plan
-from permissions.aws.operator import OPERATOR_ROWS
-from permissions.aws.operator.access_roles import phase_roles
-from permissions.aws.rows import OPT_IN, Grant
-from permissions.phases import Phase
+from clickhouse_byoc.infra.access.table import LETTERS
+from clickhouse_byoc.infra.aws.access.listing import told
+from clickhouse_byoc.infra.aws.access.onboarding_settings import wanted
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.permissions.aws.onboarding.counts import PUBLIC, counts
+from clickhouse_byoc.permissions.aws.onboarding.plan import access_plan
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_roles
+from clickhouse_byoc.permissions.aws.rows import OPT_IN, Grant
+from clickhouse_byoc.permissions.phases import Phase
 from tests.access_proof.proving import explained, needing, recorded
 from tests.access_proof.scenario import ONBOARDING, SCOPE
 

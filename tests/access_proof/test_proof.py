@@ -8,12 +8,12 @@ from typing import Any
 
 import pytest
 
-from local.aws.iam.evaluation import Ask, Policies, decide
-from permissions.aws.documents import document
-from permissions.aws.operator import OPERATOR_ROWS
-from permissions.aws.operator.access_roles import phase_role
-from permissions.aws.rows import Feature, Grant
-from permissions.phases import Phase
+from clickhouse_byoc.local.aws.iam.evaluation import Ask, Policies, decide
+from clickhouse_byoc.permissions.aws.documents import document
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_role
+from clickhouse_byoc.permissions.aws.rows import Feature, Grant
+from clickhouse_byoc.permissions.phases import Phase
 from tests.access_proof.behind_the_scenes import UNSEEN, Unseen
 from tests.access_proof.proving import CEILING, OPERATOR, explained, needing, recorded, refused
 from tests.access_proof.scenario import SCOPE

@@ -5,12 +5,12 @@ from __future__ import annotations
 
 import pytest
 
-from local.aws.iam.evaluation import Policies, decide
-from permissions.aws.documents import document
-from permissions.aws.operator.access_roles import phase_role
-from permissions.aws.reading import READING_ROWS, reading_boundary
-from permissions.aws.rows import Feature
-from permissions.phases import Phase
+from clickhouse_byoc.local.aws.iam.evaluation import Policies, decide
+from clickhouse_byoc.permissions.aws.documents import document
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_role
+from clickhouse_byoc.permissions.aws.reading import READING_ROWS, reading_boundary
+from clickhouse_byoc.permissions.aws.rows import Feature
+from clickhouse_byoc.permissions.phases import Phase
 from tests.access_proof.provider_requests import (
     ABOUT,
     Change,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
 from tests.access_proof.table import PAGE, page
 
 

@@ -10,9 +10,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from infra.config import parse
-from local.aws.iam.evaluation import Ask
-from permissions.phases import Phase
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
+from clickhouse_byoc.permissions.phases import Phase
 from tests.access_proof import scenario
 from tests.access_proof.program import deploy
 from tests.engine import Registered, run

@@ -5,11 +5,11 @@ from typing import Any
 
 import pytest
 
-from components.kubernetes import monitoring as monitoring_package
-from components.kubernetes import platform as platform_package
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.monitoring import MonitoringArgs, TelemetryArgs
-from components.kubernetes.platform import (
+from clickhouse_byoc.components.kubernetes import monitoring as monitoring_package
+from clickhouse_byoc.components.kubernetes import platform as platform_package
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.monitoring import MonitoringArgs, TelemetryArgs
+from clickhouse_byoc.components.kubernetes.platform import (
     CertificatesArgs,
     ClusterAutoscalerArgs,
     IngressArgs,

@@ -9,8 +9,8 @@ from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import ConfigMap, Namespace
 from lightkube.resources.scheduling_v1 import PriorityClass
 
-from control.contract.crds import crd_documents
-from control.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.contract.crds import crd_documents
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from tests.kube_api import KubeApi
 from tests.waiting import wait_for
 

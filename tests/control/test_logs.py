@@ -1,6 +1,6 @@
 import pytest
 
-from control.logs import HIDDEN, redact
+from clickhouse_byoc.common.logs import HIDDEN, redact
 
 SECRET = "hunter2-Xq9"
 

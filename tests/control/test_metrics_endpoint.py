@@ -7,9 +7,9 @@ import httpx
 import pytest
 from prometheus_client import CollectorRegistry
 
-from control.prometheus import MetricsError, Prometheus
-from control.telemetry import metrics_endpoint
-from control.telemetry.metrics_endpoint import Page, Server, Tokens
+from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
+from clickhouse_byoc.telemetry import metrics_endpoint
+from clickhouse_byoc.telemetry.metrics_endpoint import Page, Server, Tokens
 
 FEDERATED = """# TYPE ClickHouseMetrics_Query untyped
 ClickHouseMetrics_Query{app="clickhouse-server",node="ip-10-0-1-7",pod="a-0",service="bi",\

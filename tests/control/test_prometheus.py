@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from control.prometheus import Prometheus
+from clickhouse_byoc.common.prometheus import Prometheus
 
 SERIES = {"metric": {}, "values": [[60, "1"]]}
 

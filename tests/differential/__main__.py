@@ -12,8 +12,8 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
-from local.clickhouse.engine import provision
-from local.instance import ClickHouse
+from clickhouse_byoc.local.clickhouse.engine import provision
+from clickhouse_byoc.local.instance import ClickHouse
 from tests.differential.generator import MODES, script_of
 from tests.differential.plain_server import plain_server, spare_address
 from tests.differential.report import format_report

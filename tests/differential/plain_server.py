@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.engine import Engine
 from tests.differential.connection import Connection
 from tests.local.clickhouse.documents import SECRETS, users_in_folder, write_server
 from tests.local.clickhouse.processes import DEFAULT_PASSWORD, Server, ended_afterwards

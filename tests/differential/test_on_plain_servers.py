@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.engine import Engine
 from tests.differential.comparison import Ask, differences, read_snapshot
 from tests.differential.generator import script_of
 from tests.differential.leftovers import drop_objects

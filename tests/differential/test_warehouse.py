@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.engine import Engine
 from tests.differential.generator import SUITE_SEED, script_of
 from tests.differential.plain_server import plain_server, spare_address
 from tests.differential.report import format_report

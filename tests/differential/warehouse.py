@@ -15,7 +15,7 @@ from typing import Any
 from lightkube import ApiError
 from lightkube.types import PatchType
 
-from control.contract.names import SLEEP, WAKE
+from clickhouse_byoc.contract.names import SLEEP, WAKE
 from tests.differential.connection import Connection
 from tests.differential.script import Address
 from tests.stack.checkout import Checkout

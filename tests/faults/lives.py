@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 
 import psutil
 
-from infra.orphans.scan import Scan
+from clickhouse_byoc.infra.orphans.scan import Scan
 from tests.faults.faults import Fault, Plan, Rates
 from tests.faults.proxy import Weather, faulty
 from tests.local.plugins.project import STACK, WITHIN_S, Outcome, Project
@@ -100,7 +100,7 @@ def session_of(pid: int) -> int | None:
 
 def byoc(project: Project, *args: str) -> Outcome:
     """As a customer runs it."""
-    code = "from control.cli.main import main; main()"
+    code = "from clickhouse_byoc.cli.main import main; main()"
     done = subprocess.run(
         [sys.executable, "-c", code, *args, "--stack", STACK],
         cwd=project.folder,

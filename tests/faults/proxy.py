@@ -12,8 +12,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
-from local.aws.application import signed_service
-from local.aws.failures import failure
+from clickhouse_byoc.local.aws.application import signed_service
+from clickhouse_byoc.local.aws.failures import failure
 from tests.faults.faults import NOT_FOUND, Fault, Plan
 from tests.local.aws.cloud import ADDRESS
 

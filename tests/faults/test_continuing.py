@@ -13,19 +13,19 @@ from pathlib import Path
 
 import pytest
 
-from control.operations.deployments import lifecycle, propagation, removal
-from control.operations.deployments.checks import check_account
-from control.operations.deployments.events import Change
-from control.operations.deployments.failure import DeploymentFailedError
-from control.operations.deployments.listener import Listener
-from control.operations.deployments.operation import Operation, Outcome, Result
-from control.operations.deployments.progress import Progress
-from control.operations.deployments.protection import KEYS, protected_keys
-from control.operations.deployments.runs import Options
-from control.operations.errors import InvalidRequestError
-from infra.gcp.google import google_in
-from local.gcp.settings import DEFAULT_PROJECT
-from permissions.gcp.onboarding.plan import APIS
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.gcp.google import google_in
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.operations.deployments import lifecycle, propagation, removal
+from clickhouse_byoc.operations.deployments.checks import check_account
+from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
+from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.deployments.operation import Operation, Outcome, Result
+from clickhouse_byoc.operations.deployments.progress import Progress
+from clickhouse_byoc.operations.deployments.protection import KEYS, protected_keys
+from clickhouse_byoc.operations.deployments.runs import Options
+from clickhouse_byoc.permissions.gcp.onboarding.plan import APIS
 from tests.access_proof.scenario import stack_config
 from tests.infra.config.documents import Document, changed
 from tests.infra.gcp import test_life

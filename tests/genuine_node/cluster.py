@@ -14,8 +14,8 @@ from typing import Any
 from lightkube import Client
 from lightkube.resources.core_v1 import Pod
 
-from components.kubernetes.images import IMAGES
-from components.kubernetes.names import ImageName
+from clickhouse_byoc.components.kubernetes.images import IMAGES
+from clickhouse_byoc.components.kubernetes.names import ImageName
 from tests.stack.checkout import Answer
 from tests.waiting import wait_for
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from local.genuine_node.requirements import missing_parts
+from clickhouse_byoc.local.genuine_node.requirements import missing_parts
 from tests.genuine_node.cluster import Cluster
 from tests.genuine_node.deployment import SERVICE, WAREHOUSE, documents
 from tests.stack.checkout import clone

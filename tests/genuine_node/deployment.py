@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from components.kubernetes.deployment import Addresses
-from components.kubernetes.monitoring import Monitoring
-from components.kubernetes.platform import Platform
-from components.kubernetes.tailscale import SubnetRouter
-from local.genuine_node.plan import VPC_CIDR
-from local.instance import GENUINE_SERVICES
+from clickhouse_byoc.components.kubernetes.deployment import Addresses
+from clickhouse_byoc.components.kubernetes.monitoring import Monitoring
+from clickhouse_byoc.components.kubernetes.platform import Platform
+from clickhouse_byoc.components.kubernetes.tailscale import SubnetRouter
+from clickhouse_byoc.local.genuine_node.plan import VPC_CIDR
+from clickhouse_byoc.local.instance import GENUINE_SERVICES
 from tests.components.kubernetes.baseline import DEPLOYMENT, MONITORING, PLATFORM, ROUTER, objects
 from tests.components.kubernetes.cluster import in_order
 from tests.engine import run

@@ -8,10 +8,10 @@ from concurrent.futures import Future, ThreadPoolExecutor
 
 import pytest
 
-from components.kubernetes.flows import Network, Pods, declared_flows
-from components.kubernetes.labels import selector
-from components.kubernetes.names import Feature
-from local.genuine_node.plan import API_SERVER, AWS, HTTPS_PORT
+from clickhouse_byoc.components.kubernetes.flows import Network, Pods, declared_flows
+from clickhouse_byoc.components.kubernetes.labels import selector
+from clickhouse_byoc.components.kubernetes.names import Feature
+from clickhouse_byoc.local.genuine_node.plan import API_SERVER, AWS, HTTPS_PORT
 from tests.genuine_node.cluster import PYTHON_IMAGE, Cluster, Document, is_ready
 from tests.waiting import wait_for
 

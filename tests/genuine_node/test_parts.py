@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from local.genuine_node import capacity, control_groups, requirements, settings
-from local.genuine_node.images import full_name, lay_root, shared_folders
-from local.genuine_node.plan import POD_CIDR, NodePlan, Size, read_plan
+from clickhouse_byoc.local.genuine_node import capacity, control_groups, requirements, settings
+from clickhouse_byoc.local.genuine_node.images import full_name, lay_root, shared_folders
+from clickhouse_byoc.local.genuine_node.plan import POD_CIDR, NodePlan, Size, read_plan
 
 VERSION_1 = """9:name=systemd:/
 8:pids:/

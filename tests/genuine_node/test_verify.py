@@ -10,15 +10,15 @@ from datetime import timedelta
 import boto3
 import pytest
 
-from control.contract.names import NAMESPACE, WAREHOUSE_LABEL
-from control.operations import cluster as operations
-from control.operations.verification.checks import network, start
-from control.operations.verification.ownership import NETWORK_POLICY, RunCluster
-from control.operations.verification.plan import make_plan
-from control.operations.verification.polling import Poller
-from control.operations.verification.removal import remove_run
-from control.operations.verification.results import Status
-from control.operations.verification.scratch import Scratch
+from clickhouse_byoc.contract.names import NAMESPACE, WAREHOUSE_LABEL
+from clickhouse_byoc.operations import cluster as operations
+from clickhouse_byoc.operations.verification.checks import network, start
+from clickhouse_byoc.operations.verification.ownership import NETWORK_POLICY, RunCluster
+from clickhouse_byoc.operations.verification.plan import make_plan
+from clickhouse_byoc.operations.verification.polling import Poller
+from clickhouse_byoc.operations.verification.removal import remove_run
+from clickhouse_byoc.operations.verification.results import Status
+from clickhouse_byoc.operations.verification.scratch import Scratch
 from tests.genuine_node.cluster import Cluster
 from tests.waiting import wait_for
 

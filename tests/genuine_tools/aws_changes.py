@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import copy
 
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.phases import Phase
 from tests.access_proof import scenario
 from tests.infra.config.documents import Document
 

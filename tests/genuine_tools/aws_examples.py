@@ -16,8 +16,8 @@ import tempfile
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from components.aws.load_balancers import private_load_balancer_tags
-from control.operations.aws.profile import Acting
+from clickhouse_byoc.components.aws.load_balancers import private_load_balancer_tags
+from clickhouse_byoc.operations.aws.profile import Acting
 from tests.access_proof import pipeline, record, scenario
 from tests.genuine_tools import aws_changes, aws_life
 from tests.genuine_tools.aws_plans import planner

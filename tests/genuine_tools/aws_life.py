@@ -6,12 +6,12 @@ from __future__ import annotations
 import copy
 from dataclasses import dataclass
 
-from control.cli.ci.drift_command import UNSEEN
-from control.cli.ci.risks.data_loss import HOLDERS
-from control.operations.aws.profile import CONFIG_FILE, Acting, Profile, section
-from control.operations.deployments.events import Change
-from infra.aws.access.profile import profile
-from infra.config import parse
+from clickhouse_byoc.cli.ci.drift_command import UNSEEN
+from clickhouse_byoc.cli.ci.risks.data_loss import HOLDERS
+from clickhouse_byoc.infra.aws.access.profile import profile
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.operations.aws.profile import CONFIG_FILE, Acting, Profile, section
+from clickhouse_byoc.operations.deployments.events import Change
 from tests.access_proof import record, scenario
 from tests.genuine_tools.aws_proxy import AwsProxy
 from tests.genuine_tools.aws_runs import (

@@ -10,10 +10,10 @@ import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from infra.aws.program import onboard
-from infra.config import StackConfig
-from local.plugins.provider import Call, InvalidInputsError, PluginError
-from local.plugins.terraform.provider import BridgedAws
+from clickhouse_byoc.infra.aws.program import onboard
+from clickhouse_byoc.infra.config import StackConfig
+from clickhouse_byoc.local.plugins.provider import Call, InvalidInputsError, PluginError
+from clickhouse_byoc.local.plugins.terraform.provider import BridgedAws
 from tests import engine
 from tests.access_proof.program import deploy
 from tests.access_proof.scenario import Around

@@ -8,8 +8,8 @@ from typing import Any
 
 from pulumi.automation.events import EngineEvent
 
-from control.operations.deployments.events import Change, fact_of
-from control.operations.deployments.progress import Progress
+from clickhouse_byoc.operations.deployments.events import Change, fact_of
+from clickhouse_byoc.operations.deployments.progress import Progress
 from tests.access_proof.provider_requests import CALLS, known_calls
 from tests.genuine_tools.aws_proxy import AwsProxy
 from tests.genuine_tools.plugins import use_genuine_provider

@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from infra.aws.access.templates import onboarding_template
-from infra.config import parse
+from clickhouse_byoc.infra.aws.access.templates import onboarding_template
+from clickhouse_byoc.infra.config import parse
 from tests.genuine_tools.aws_proxy import AwsProxy
 from tests.genuine_tools.packages import package, provider_binary
 from tests.infra.config.documents import Document

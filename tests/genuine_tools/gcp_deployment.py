@@ -9,13 +9,13 @@ from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
 
-from infra.gcp.google import Google
-from infra.gcp.leftovers import scan
-from infra.gcp.taking_down import with_account
-from infra.orphans.scan import Scan
-from local.gcp.cloud import Cloud
-from local.gcp.environment import environment
-from local.gcp.settings import Settings
+from clickhouse_byoc.infra.gcp.google import Google
+from clickhouse_byoc.infra.gcp.leftovers import scan
+from clickhouse_byoc.infra.gcp.taking_down import with_account
+from clickhouse_byoc.infra.orphans.scan import Scan
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.environment import environment
+from clickhouse_byoc.local.gcp.settings import Settings
 from tests.access_proof.scenario import stack_config
 from tests.genuine_tools.google_proxy import GoogleProxy, google_proxy
 from tests.genuine_tools.plugins import use_genuine_provider

@@ -13,7 +13,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from infra.config.stack import Cloud
+from clickhouse_byoc.infra.config.stack import Cloud
 from tests.genuine_tools.gcp_deployment import gcp_deployment
 from tests.infra.config.documents import Document
 from tests.programs import program

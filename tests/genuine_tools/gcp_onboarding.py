@@ -6,14 +6,14 @@ import json
 from dataclasses import dataclass
 from typing import Any
 
-from infra.config import parse
-from infra.gcp import program
-from local.gcp.access.policies import grants
-from local.gcp.call import Request
-from local.gcp.cloud import Cloud
-from local.gcp.iam import roles, service_accounts, workload_identity
-from local.gcp.project import services
-from local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.gcp import program
+from clickhouse_byoc.local.gcp.access.policies import grants
+from clickhouse_byoc.local.gcp.call import Request
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.iam import roles, service_accounts, workload_identity
+from clickhouse_byoc.local.gcp.project import services
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
 from tests.infra.config.documents import Document
 from tests.local.plugins.gcp.engine import Engine
 

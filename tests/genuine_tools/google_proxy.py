@@ -13,11 +13,11 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from urllib.parse import parse_qsl, urlsplit
 
-from local.gcp.access.identity import OWNER, new_token
-from local.gcp.application import HOSTS, answer_of, service_path
-from local.gcp.call import Answer, Request
-from local.gcp.cloud import Cloud
-from local.pki import Authority, write_pair
+from clickhouse_byoc.local.gcp.access.identity import OWNER, new_token
+from clickhouse_byoc.local.gcp.application import HOSTS, answer_of, service_path
+from clickhouse_byoc.local.gcp.call import Answer, Request
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.pki import Authority, write_pair
 
 
 class GoogleProxy(ThreadingHTTPServer):

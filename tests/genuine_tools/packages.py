@@ -5,8 +5,8 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from local.cache import cache_dir
-from local.conda_forge import CondaPackages
+from clickhouse_byoc.local.cache import cache_dir
+from clickhouse_byoc.local.conda_forge import CondaPackages
 
 PINS = {
     "google-cloud-sdk": (

@@ -10,6 +10,7 @@ from tests.local.plugins.project import Project
 
 def use_genuine_provider(project: Project, cloud: str) -> None:
     script = project.folder / "bin" / f"pulumi-resource-{cloud}"
-    command = f"{sys.executable} -m local.plugins.terraform {cloud} {provider_binary(cloud)}"
+    bridge = "clickhouse_byoc.local.plugins.terraform"
+    command = f"{sys.executable} -m {bridge} {cloud} {provider_binary(cloud)}"
     script.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
     script.chmod(0o755)

@@ -10,21 +10,21 @@ from pathlib import Path
 
 import pytest
 
-from control.operations.deployments.account_check import Outcome
-from infra.config import parse
-from infra.gcp import support
-from infra.gcp.google import Google
-from infra.gcp.leftovers import KINDS, OF_CLUSTER, scan
-from infra.gcp.preflight.customer_resources import check_own_keys, check_shared_vpc
-from infra.gcp.preflight.project import check_services
-from infra.gcp.scope import scope
-from local.gcp.call import Answer, Request
-from local.gcp.cloud import Cloud
-from local.gcp.environment import environment
-from local.gcp.errors import ApiError
-from local.gcp.projects import number_of
-from local.gcp.settings import DEFAULT_PROJECT
-from permissions.gcp.names import Scope
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.gcp import support
+from clickhouse_byoc.infra.gcp.google import Google
+from clickhouse_byoc.infra.gcp.leftovers import KINDS, OF_CLUSTER, scan
+from clickhouse_byoc.infra.gcp.preflight.customer_resources import check_own_keys, check_shared_vpc
+from clickhouse_byoc.infra.gcp.preflight.project import check_services
+from clickhouse_byoc.infra.gcp.scope import scope
+from clickhouse_byoc.infra.preflight.account_check import Outcome
+from clickhouse_byoc.local.gcp.call import Answer, Request
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.environment import environment
+from clickhouse_byoc.local.gcp.errors import ApiError
+from clickhouse_byoc.local.gcp.projects import number_of
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.permissions.gcp.names import Scope
 from tests.genuine_tools.gcloud import Shell, shell_with_gcloud
 from tests.genuine_tools.gcp_onboarding import (
     BUCKET,

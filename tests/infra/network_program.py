@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pulumi
 
-from infra.aws.network_layer import create_network
-from infra.aws.provider import aws_provider
-from infra.config import load
+from clickhouse_byoc.infra.aws.network_layer import create_network
+from clickhouse_byoc.infra.aws.provider import aws_provider
+from clickhouse_byoc.infra.config import load
 
 
 def build() -> None:

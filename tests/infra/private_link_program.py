@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pulumi
 
-from infra.aws.private_link_layer import create_private_link
-from infra.aws.provider import aws_provider
-from infra.config import load
+from clickhouse_byoc.infra.aws.private_link_layer import create_private_link
+from clickhouse_byoc.infra.aws.provider import aws_provider
+from clickhouse_byoc.infra.config import load
 
 
 def build() -> None:

@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 from typer.testing import CliRunner
 
-from control.operations.errors import InvalidRequestError
-from infra.access.command import app
-from infra.access.versions import (
+from clickhouse_byoc.cli.access.commands import app
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.access.versions import (
     CURRENT,
     Row,
     UnknownVersionError,
@@ -21,8 +21,8 @@ from infra.access.versions import (
     row_text,
     rows_of,
 )
-from infra.config.stack import Cloud
-from permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.infra.config.stack import Cloud
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
 
 PROJECT = Path(__file__).parents[2]
 ROW: Row = {

@@ -3,9 +3,9 @@
 import pulumi
 import pytest
 
-from components.aws.cloud import aws_cloud, s3
-from components.kubernetes.platform import Buckets, IngressArgs
-from infra.aws.cloud_facts import (
+from clickhouse_byoc.components.aws.cloud import aws_cloud, s3
+from clickhouse_byoc.components.kubernetes.platform import Buckets, IngressArgs
+from clickhouse_byoc.infra.aws.cloud_facts import (
     addresses,
     cloud_facts,
     private_networks,
@@ -13,11 +13,17 @@ from infra.aws.cloud_facts import (
     s3_endpoint,
     telemetry,
 )
-from infra.aws.layers import create_layers
-from infra.cloud_facts import CloudFacts
-from infra.cluster_layers import create_monitoring, create_platform, deployment, ingress, prometheus
-from infra.config import StackConfig, parse
-from infra.preflight.volumes import volumes_gib
+from clickhouse_byoc.infra.aws.layers import create_layers
+from clickhouse_byoc.infra.cloud_facts import CloudFacts
+from clickhouse_byoc.infra.cluster_layers import (
+    create_monitoring,
+    create_platform,
+    deployment,
+    ingress,
+    prometheus,
+)
+from clickhouse_byoc.infra.config import StackConfig, parse
+from clickhouse_byoc.infra.preflight.volumes import volumes_gib
 from tests.components.aws.deployments import deployed, small
 from tests.components.kubernetes.baseline import containers, found
 from tests.engine import run

@@ -2,9 +2,9 @@ import threading
 
 import pytest
 
-from infra.aws import support
-from infra.config import ConfigError, parse
-from infra.deploying import deploy
+from clickhouse_byoc.infra.aws import support
+from clickhouse_byoc.infra.config import ConfigError, parse
+from clickhouse_byoc.infra.deploying import deploy
 from tests.engine import MemoryMonitor, run
 from tests.infra.config.documents import GOOD, changed
 

@@ -4,10 +4,10 @@ from datetime import date, timedelta
 
 import pytest
 
-from components.aws.eks_releases import CHECKED, OTHER_DAY
-from infra.end_of_support import dates, defaults
-from infra.end_of_support.dates import clickhouse_end
-from infra.end_of_support.running import warnings_on
+from clickhouse_byoc.components.aws.eks_releases import CHECKED, OTHER_DAY
+from clickhouse_byoc.infra.end_of_support import dates, defaults
+from clickhouse_byoc.infra.end_of_support.dates import clickhouse_end
+from clickhouse_byoc.infra.end_of_support.running import warnings_on
 
 EKS, GKE = "v1.35.2-eks-f69f56f", "v1.35.7-gke.1222000"
 GRAFANA = "mirror.example:5000/byoc/grafana:12.4.15@sha256:0a"

@@ -8,14 +8,14 @@ from typing import Any
 import pytest
 import yaml
 
-from components.kubernetes.names import ImageName
-from control.contract.model import tag_of
-from infra.clouds import support_of
-from infra.config import parse
-from infra.config.stack import Cloud
-from infra.images.deployed import images_of, sources_of
-from infra.images.kept import EKS_CLUSTER, NAMESPACE, with_kept_images
-from infra.preflight.account import checks_of_stack
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.contract.model import tag_of
+from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.config.stack import Cloud
+from clickhouse_byoc.infra.images.deployed import images_of, sources_of
+from clickhouse_byoc.infra.images.kept import EKS_CLUSTER, NAMESPACE, with_kept_images
+from clickhouse_byoc.infra.preflight.account import checks_of_stack
 from tests.infra.config.documents import GOOD, changed
 
 MIRROR = "mine.example/byoc"

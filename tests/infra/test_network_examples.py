@@ -2,7 +2,7 @@
 
 import pytest
 
-from infra.config.document import from_file
+from clickhouse_byoc.infra.config.document import from_file
 from tests.components.aws.deployments import PROJECT
 from tests.engine import Run, run
 from tests.infra.test_program import as_stack, program

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from components.aws.load_balancers import private_load_balancer_tags
+from clickhouse_byoc.components.aws.load_balancers import private_load_balancer_tags
 from tests.infra.config.documents import Document
 from tests.local.aws.cloud import CUSTOMER, LocalAws, started_local_aws
 from tests.local.plugins.aws_project import aws_project

@@ -8,13 +8,13 @@ from pathlib import Path
 import pytest
 import yaml
 
-from components.errors import ComponentError
-from components.kubernetes.names import ImageName
-from components.kubernetes.release import VERSION
-from infra.config import parse
-from infra.images.deployed import images_of
-from infra.images.outdated import is_older, require_current_image
-from infra.preflight.images import problem_before_up
+from clickhouse_byoc.components.errors import ComponentError
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.components.kubernetes.release import VERSION
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.images.deployed import images_of
+from clickhouse_byoc.infra.images.outdated import is_older, require_current_image
+from clickhouse_byoc.infra.preflight.images import problem_before_up
 from tests.infra.config.documents import GOOD, Document
 from tests.infra.config.gcp_documents import GOOD_GCP
 from tests.upgrade.released import RELEASES
@@ -61,5 +61,5 @@ def test_other_images_are_accepted(tag: str) -> None:
 
 
 def test_versions_are_compared_as_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("infra.images.outdated.VERSION", "0.10.0")
+    monkeypatch.setattr("clickhouse_byoc.infra.images.outdated.VERSION", "0.10.0")
     assert is_older("0.9.0")

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from infra.preflight.passphrase import FILE_VARIABLE, VARIABLE, check_passphrase
+from clickhouse_byoc.infra.preflight.passphrase import FILE_VARIABLE, VARIABLE, check_passphrase
 
 SALT = "encryptionsalt: v1:abc=\n"
 KEY = "secretsprovider: awskms://alias/pulumi\nencryptedkey: abc=\n"

@@ -3,7 +3,7 @@ import json
 import pulumi
 import pytest
 
-from infra.preview_speed import DEBUG, drop_debug_lines
+from clickhouse_byoc.infra.preview_speed import DEBUG, drop_debug_lines
 from tests.local.plugins.project import new_project
 
 
@@ -30,7 +30,7 @@ def test_debug_lines_are_sent_on_request(sent, monkeypatch):
 
 NESTED = """
     import pulumi
-    from infra.preview_speed import shorten_stack_traces
+    from clickhouse_byoc.infra.preview_speed import shorten_stack_traces
 
     class Group(pulumi.ComponentResource):
         def __init__(self, name, inner=None):

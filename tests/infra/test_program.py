@@ -9,8 +9,8 @@ import pulumi
 import pytest
 import yaml
 
-from infra.aws.scope import taking_down
-from infra.config import parse
+from clickhouse_byoc.infra.aws.scope import taking_down
+from clickhouse_byoc.infra.config import parse
 from tests.components.aws.deployments import PROJECT, example
 from tests.engine import Run, run, strings
 from tests.engine_gcp_outputs import LOOKUPS

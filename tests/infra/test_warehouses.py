@@ -5,9 +5,9 @@ from typing import Any
 
 import pytest
 
-from control.contract.crds import crd_documents
-from infra.config import parse
-from infra.warehouses import service_spec, warehouse_spec
+from clickhouse_byoc.contract.crds import crd_documents
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.warehouses import service_spec, warehouse_spec
 from tests.components.aws.deployments import example, small
 from tests.engine import Registered, Run
 from tests.infra.config.documents import GOOD, changed

@@ -74,7 +74,7 @@ def too_slow(*_: object) -> None:
 def answered(words: Sequence[str]) -> Answer:
     from typer.testing import CliRunner
 
-    from control.cli.root import app
+    from clickhouse_byoc.cli.root import app
 
     begun_s = time.process_time()
     signal.setitimer(signal.ITIMER_VIRTUAL, 2 * CPU_S)

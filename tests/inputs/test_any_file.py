@@ -9,7 +9,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from control.file_limits import MOST_BYTES, MOST_ROWS, MOST_YAML_BYTES
+from clickhouse_byoc.common.file_limits import MOST_BYTES, MOST_ROWS, MOST_YAML_BYTES
 from tests.inputs.limited import CPU_S, Limited, limited
 
 STACK = """config:

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from control.cli.errors import UsageError
-from control.cli.services.schedule_file import rules_in
+from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.cli.services.schedule_file import rules_in
 
 TODAY = date(2026, 3, 2)
 RULE = "{name: noon, at: '12:15', replicas: 4}"

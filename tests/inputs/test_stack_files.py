@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from typer.testing import CliRunner
 
-from infra.command import app
+from clickhouse_byoc.cli.config import app
 
 START = """config:
   byoc:name: lion

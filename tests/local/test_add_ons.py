@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from local import add_ons
-from local.catalog import EXTERNAL_DNS
-from local.instance import Instance, instance_file, write_atomically
-from local.kubelet.errors import ImageError, ImageOnItsWayError
-from local.kubelet.runtime.images import ImageMap, read_image
-from local.status import add_on_row
+from clickhouse_byoc.local import add_ons
+from clickhouse_byoc.local.catalog import EXTERNAL_DNS
+from clickhouse_byoc.local.instance import Instance, instance_file, write_atomically
+from clickhouse_byoc.local.kubelet.errors import ImageError, ImageOnItsWayError
+from clickhouse_byoc.local.kubelet.runtime.images import ImageMap, read_image
+from clickhouse_byoc.local.status import add_on_row
 from tests.waiting import wait_for
 
 IMAGE = "eks/external-dns"

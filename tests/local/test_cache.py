@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from local.cache import building, cache_dir, require_disk_space
-from local.errors import LocalError
+from clickhouse_byoc.local.cache import building, cache_dir, require_disk_space
+from clickhouse_byoc.local.errors import LocalError
 
 
 def test_the_cache_follows_the_environment() -> None:

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import psutil
 
-from local.cloud import end_leftovers, ensure_secret
-from local.instance import STACKS
-from local.stack import SALT, use_public_salt
+from clickhouse_byoc.local.cloud import end_leftovers, ensure_secret
+from clickhouse_byoc.local.instance import STACKS
+from clickhouse_byoc.local.stack import SALT, use_public_salt
 from tests.waiting import wait_for
 
 PARENT = """

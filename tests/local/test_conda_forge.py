@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from local.conda_forge import CondaPackages
-from local.errors import LocalError
-from local.machine import Machine
+from clickhouse_byoc.local.conda_forge import CondaPackages
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.machine import Machine
 from tests.local.file_server import Site, archive
 
 NAMES = ("server", "client")

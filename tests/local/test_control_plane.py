@@ -3,7 +3,7 @@ from pathlib import Path
 
 import pytest
 
-from local.control_plane import has_cluster
+from clickhouse_byoc.local.control_plane import has_cluster
 
 CASES = {
     "no file": (None, False),

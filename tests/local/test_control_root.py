@@ -8,24 +8,23 @@ from pathlib import Path
 
 import pytest
 
-from infra.images.contents import LEFT_OUT
-from local.images import control_image
-from local.instance import Cloud
-from local.kubelet.pods.container_jail import folder_binds
-from local.kubelet.runtime.bubblewrap import find_bubblewrap
-from local.kubelet.runtime.container_log import ContainerLog, Rotation
-from local.kubelet.runtime.images import read_image
-from local.kubelet.runtime.jail import DEFAULT_PATH, Jail
-from local.kubelet.runtime.process import start
-from local.programs import find_control
+from clickhouse_byoc.local.images import control_image
+from clickhouse_byoc.local.instance import Cloud
+from clickhouse_byoc.local.kubelet.pods.container_jail import folder_binds
+from clickhouse_byoc.local.kubelet.runtime.bubblewrap import find_bubblewrap
+from clickhouse_byoc.local.kubelet.runtime.container_log import ContainerLog, Rotation
+from clickhouse_byoc.local.kubelet.runtime.images import read_image
+from clickhouse_byoc.local.kubelet.runtime.jail import DEFAULT_PATH, Jail
+from clickhouse_byoc.local.kubelet.runtime.process import start
+from clickhouse_byoc.local.programs import find_control
 from tests.programs import program
 
 ROOT = Path(__file__).parents[2]
 
 IMPORT_ALL = """
-import importlib, pkgutil, sys, control
-left_out = tuple(f"control.{name}" for name in sys.argv[1:])
-for module in pkgutil.walk_packages(control.__path__, "control."):
+import importlib, pkgutil, sys, clickhouse_byoc
+left_out = tuple(f"clickhouse_byoc.{name}" for name in sys.argv[1:])
+for module in pkgutil.walk_packages(clickhouse_byoc.__path__, "clickhouse_byoc."):
     if not f"{module.name}.".startswith(tuple(f"{name}." for name in left_out)):
         importlib.import_module(module.name)
         if module.name.endswith("__main__"):
@@ -44,7 +43,7 @@ def test_every_module_imports_with_the_images_own_dependencies(
     others = [f"clouds.{other}" for other in Cloud if other is not cloud]
     jail = Jail(
         folder=tmp_path / "0",
-        argv=image.argv(("python", "-c", IMPORT_ALL, *LEFT_OUT, *others), ()),
+        argv=image.argv(("python", "-c", IMPORT_ALL, *others), ()),
         env={"PATH": DEFAULT_PATH, **image.env},
         binds=tuple(folder_binds(image)),
         files={},
@@ -69,4 +68,6 @@ def test_every_module_imports_with_the_images_own_dependencies(
     code = asyncio.run(run())
     said = log.last_lines(count=20).splitlines()
     assert code == 0, said[-5:]
-    assert {"control.controller.__main__", "control.data_keys.__main__"} <= set(said)
+    assert {"clickhouse_byoc.controller.__main__", "clickhouse_byoc.data_keys.__main__"} <= set(
+        said
+    )

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from local.debian import Scope, fetch
-from local.errors import LocalError
+from clickhouse_byoc.local.debian import Scope, fetch
+from clickhouse_byoc.local.errors import LocalError
 
 CONTROL = """Package: {name}
 Version: 1.0

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from local.catalog import TOOLS
-from local.downloads import Release
-from local.errors import LocalError
-from local.machine import Machine
+from clickhouse_byoc.local.catalog import TOOLS
+from clickhouse_byoc.local.downloads import Release
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.machine import Machine
 from tests.local.file_server import Site, archive, script
 
 ARM = Machine("linux", "arm64")

@@ -3,8 +3,8 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-from local.environment import applied, export_lines, stack_environment
-from local.instance import Instance
+from clickhouse_byoc.local.environment import applied, export_lines, stack_environment
+from clickhouse_byoc.local.instance import Instance
 
 INSTANCE = Instance(checkout=Path("/srv/it's here"), block=20)
 KEY = {"AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": 'it\'s "secret"'}

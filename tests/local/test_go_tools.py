@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from local import go_tools
-from local.catalog import TOOLS, only_built
-from local.errors import LocalError
-from local.go_tools import GoTool
-from local.obtain import Say, obtain
+from clickhouse_byoc.local import go_tools
+from clickhouse_byoc.local.catalog import TOOLS, only_built
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.go_tools import GoTool
+from clickhouse_byoc.local.obtain import Say, obtain
 
 REAL = [each for tool in TOOLS.values() for each in tool.sources if isinstance(each, GoTool)]
 MAIN = (

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from local.errors import LocalError
-from local.google_cloud import require_google_cloud, trust_control_plane
-from local.instance import Instance, Nodes
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.google_cloud import require_google_cloud, trust_control_plane
+from clickhouse_byoc.local.instance import Instance, Nodes
 
 
 def test_without_port_80_it_says_what_to_do(

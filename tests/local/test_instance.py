@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from local import instance as module
-from local.errors import LocalError
-from local.instance import (
+from clickhouse_byoc.local import instance as module
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import (
     ClickHouse,
     Cloud,
     Instance,

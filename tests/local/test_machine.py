@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from local.errors import LocalError
-from local.instance import write_atomically
-from local.machine import Machine, require_supported
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import write_atomically
+from clickhouse_byoc.local.machine import Machine, require_supported
 
 LINUX = Machine("linux", "arm64")
 WORKS = "#!/bin/sh\n"

@@ -8,17 +8,17 @@ from pathlib import Path
 
 import pytest
 
-from components.kubernetes.images import IMAGES
-from components.kubernetes.names import ImageName
-from local import catalog
-from local.conda_forge import CondaEnvironment, CondaPackages
-from local.debian import DebianPackage
-from local.downloads import Release
-from local.errors import LocalError
-from local.go_tools import GoTool
-from local.instance import write_atomically
-from local.obtain import Say, Tool, obtain
-from local.programs import FOR_PODS, REQUIRED
+from clickhouse_byoc.components.kubernetes.images import IMAGES
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.local import catalog
+from clickhouse_byoc.local.conda_forge import CondaEnvironment, CondaPackages
+from clickhouse_byoc.local.debian import DebianPackage
+from clickhouse_byoc.local.downloads import Release
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.go_tools import GoTool
+from clickhouse_byoc.local.instance import write_atomically
+from clickhouse_byoc.local.obtain import Say, Tool, obtain
+from clickhouse_byoc.local.programs import FOR_PODS, REQUIRED
 from tests.local.file_server import script
 
 

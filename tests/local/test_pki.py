@@ -7,7 +7,7 @@ import yaml
 from cryptography import x509
 from cryptography.x509.oid import NameOID
 
-from local.pki import CLIENTS, ensure_pki
+from clickhouse_byoc.local.pki import CLIENTS, ensure_pki
 
 SERVER = "https://127.9.0.1:6443"
 

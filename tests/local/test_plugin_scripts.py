@@ -2,7 +2,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from local.plugin_scripts import PLUGINS, official, write_scripts
+from clickhouse_byoc.local.plugin_scripts import PLUGINS, official, write_scripts
 
 
 def make_executable(folder: Path, name: str) -> Path:

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import psutil
 
-from local import process
-from local.process import Launch
+from clickhouse_byoc.local import process
+from clickhouse_byoc.local.process import Launch
 from tests.waiting import wait_for
 
 STUBBORN = """

@@ -9,10 +9,10 @@ from pathlib import Path
 import psutil
 import pytest
 
-from local import process
-from local.errors import LocalError
-from local.instance import AWS_PORT, Instance
-from local.servers import (
+from clickhouse_byoc.local import process
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import AWS_PORT, Instance
+from clickhouse_byoc.local.servers import (
     AWS,
     KUBERNETES,
     Server,

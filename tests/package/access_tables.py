@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from control.contract.access_scopes import ALL, PERMISSIONS
-from control.contract.system_tables import SYSTEM_TABLES
+from clickhouse_byoc.contract.access_scopes import ALL, PERMISSIONS
+from clickhouse_byoc.contract.system_tables import SYSTEM_TABLES
 from tests.package.object_fields import cell, row
 
 

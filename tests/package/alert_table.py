@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from components.kubernetes.monitoring.alerts import ALERTS
+from clickhouse_byoc.components.kubernetes.monitoring.alerts import ALERTS
 
 
 def alert_table() -> str:

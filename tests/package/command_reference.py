@@ -11,7 +11,7 @@ from typing import Any
 
 import typer
 
-from control.cli.root import APART, app
+from clickhouse_byoc.cli.root import APART, app
 
 LONGEST_LINE = 120
 USED_BY_MANY = 5

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from control.contract.crds import crd_documents
+from clickhouse_byoc.contract.crds import crd_documents
 
 Schema = dict[str, Any]
 FIXED = "self == oldSelf"

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from pathlib import Path
 
-from infra.config.reference import markdown as configuration_keys
+from clickhouse_byoc.infra.config.reference import markdown as configuration_keys
 from tests.package.access_tables import access_permissions, access_tables
 from tests.package.alert_table import alert_table
 from tests.package.command_reference import command_reference

@@ -11,7 +11,7 @@ from typing import Any, get_args, get_origin
 from pydantic import BaseModel
 from pydantic.alias_generators import to_camel
 
-from control.server import settings
+from clickhouse_byoc.server import settings
 
 
 def server_settings() -> str:

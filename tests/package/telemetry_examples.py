@@ -6,8 +6,8 @@ import json
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from control.telemetry.deployment_state import deployment_state, stamped
-from control.telemetry.hourly_usage import HourlyUsage, StorageUsage, Usage, usage_document
+from clickhouse_byoc.telemetry.deployment_state import deployment_state, stamped
+from clickhouse_byoc.telemetry.hourly_usage import HourlyUsage, StorageUsage, Usage, usage_document
 
 NOW = datetime(2026, 5, 1, 12, 30, tzinfo=UTC)
 FACTS = {

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import typer
 
-from control.cli.root import APART, app
+from clickhouse_byoc.cli.root import APART, app
 from tests.test_readme import PAGES, ROOT, named
 
 CODE = re.compile(r"```\w*\n(.*?)```|`([^`\n]+)`", re.DOTALL)

@@ -17,10 +17,10 @@ import pytest
 import yaml
 from packaging.specifiers import SpecifierSet
 
-from components.kubernetes.images import LOCAL_CONTROL
-from local import catalog
-from local.instance import find_instance, write_atomically
-from policies.rules.kubernetes_image_registry import RULE as REGISTRY_RULE
+from clickhouse_byoc.components.kubernetes.images import LOCAL_CONTROL
+from clickhouse_byoc.local import catalog
+from clickhouse_byoc.local.instance import find_instance, write_atomically
+from clickhouse_byoc.policies.rules.kubernetes_image_registry import RULE as REGISTRY_RULE
 from tests.infra.images.registry_server import registry
 from tests.infra.images.test_control_image import base
 from tests.package import workstation

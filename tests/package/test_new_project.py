@@ -15,9 +15,9 @@ import pytest
 import yaml
 from packaging.requirements import Requirement
 
-from clickhouse_byoc import requirement
-from clickhouse_byoc.new_project import files, new
-from control.cli.errors import UsageError
+from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.operations.projects import requirement
+from clickhouse_byoc.operations.projects.files import files, new
 from tests.package.wheel import PROJECT
 
 BYOC = Path(sys.executable).with_name("byoc")

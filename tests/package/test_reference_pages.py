@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from components.kubernetes.monitoring.alerts import ALERTS
+from clickhouse_byoc.components.kubernetes.monitoring.alerts import ALERTS
 from tests.package.reference_pages import COMMAND, DOCS, PARTS, page
 
 

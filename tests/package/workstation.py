@@ -11,9 +11,9 @@ import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 
-from local.environment import turn_off_debug_log
-from local.instance import write_atomically
-from local.internet.acme import ADDRESS_VARIABLE
+from clickhouse_byoc.local.environment import turn_off_debug_log
+from clickhouse_byoc.local.instance import write_atomically
+from clickhouse_byoc.local.internet.acme import ADDRESS_VARIABLE
 from tests.local.plugins.project import ONE_CHECKPOINT
 from tests.programs import program
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from local.aws.iam.authorization import Action, matching
-from local.aws.iam.conditions import as_list
+from clickhouse_byoc.local.aws.iam.authorization import Action, matching
+from clickhouse_byoc.local.aws.iam.conditions import as_list
 
 
 def idle_parts(statement: Mapping[str, Any]) -> Iterator[str]:

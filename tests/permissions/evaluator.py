@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from typing import Any
 
-from local.aws.iam.conditions import conditions_hold
-from local.aws.iam.evaluation import Ask, Policies, Principal, decide, statements
+from clickhouse_byoc.local.aws.iam.conditions import conditions_hold
+from clickhouse_byoc.local.aws.iam.evaluation import Ask, Policies, Principal, decide, statements
 
 Context = Mapping[str, str | tuple[str, ...]]
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from permissions.aws.names import Scope
-from permissions.aws.rows import Condition, Grant
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.rows import Condition, Grant
 
 Context = dict[str, str | tuple[str, ...]]
 

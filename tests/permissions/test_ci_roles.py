@@ -6,14 +6,21 @@ from typing import Any
 
 import pytest
 
-from permissions.aws.ci.boundary import ceilings, ci_boundary
-from permissions.aws.ci.pipelines import CiSystem, Pipelines
-from permissions.aws.ci.roles import CiRole, access_trust, role_arn, role_name, rows_of, trust_of
-from permissions.aws.documents import MANAGED_POLICY_LIMIT, document, size
-from permissions.aws.names import Scope
-from permissions.aws.operator.boundary import operator_boundary
-from permissions.aws.trust import Operator
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.aws.ci.boundary import ceilings, ci_boundary
+from clickhouse_byoc.permissions.aws.ci.pipelines import CiSystem, Pipelines
+from clickhouse_byoc.permissions.aws.ci.roles import (
+    CiRole,
+    access_trust,
+    role_arn,
+    role_name,
+    rows_of,
+    trust_of,
+)
+from clickhouse_byoc.permissions.aws.documents import MANAGED_POLICY_LIMIT, document, size
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator.boundary import operator_boundary
+from clickhouse_byoc.permissions.aws.trust import Operator
+from clickhouse_byoc.permissions.phases import Phase
 from tests.permissions.evaluator import Context, allows, trusts
 
 SCOPE = Scope(

@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
-from permissions.aws.boundary import CEILINGS, boundary_document
-from permissions.aws.deployment.managed_policies import MANAGED_POLICIES
-from permissions.aws.deployment.roles import (
+from clickhouse_byoc.permissions.aws.boundary import CEILINGS, boundary_document
+from clickhouse_byoc.permissions.aws.deployment.managed_policies import MANAGED_POLICIES
+from clickhouse_byoc.permissions.aws.deployment.roles import (
     DEPLOYMENT_ROLES,
     DeploymentRole,
     RoleFeature,
@@ -16,10 +16,10 @@ from permissions.aws.deployment.roles import (
     needed_roles,
     trust_policy,
 )
-from permissions.aws.documents import MANAGED_POLICY_LIMIT, document, size
-from permissions.aws.names import LONGEST_SUFFIX, Scope
-from permissions.aws.rows import Grant
-from permissions.aws.trust import Operator
+from clickhouse_byoc.permissions.aws.documents import MANAGED_POLICY_LIMIT, document, size
+from clickhouse_byoc.permissions.aws.names import LONGEST_SUFFIX, Scope
+from clickhouse_byoc.permissions.aws.rows import Grant
+from clickhouse_byoc.permissions.aws.trust import Operator
 from tests.permissions.evaluator import allows, trusts
 
 SCOPE = Scope(

@@ -7,21 +7,26 @@ from typing import Any
 
 import pytest
 
-from local.aws.iam.authorization import action
-from permissions.aws.audit import AUDIT
-from permissions.aws.boundary import boundary_document
-from permissions.aws.ci.boundary import ci_boundary
-from permissions.aws.ci.pipelines import CiSystem, Pipelines
-from permissions.aws.ci.roles import CiRole, rows_of
-from permissions.aws.deployment.roles import DEPLOYMENT_ROLES, Outside, RoleOfPods, ServiceAccount
-from permissions.aws.documents import document
-from permissions.aws.names import Scope
-from permissions.aws.operator import OPERATOR_ROWS
-from permissions.aws.operator.boundary import operator_boundary
-from permissions.aws.reading import READING_ROWS, reading_boundary
-from permissions.aws.rows import Feature, Grant
-from permissions.aws.trust import Operator, operator_trust
-from permissions.phases import Phase
+from clickhouse_byoc.local.aws.iam.authorization import action
+from clickhouse_byoc.permissions.aws.audit import AUDIT
+from clickhouse_byoc.permissions.aws.boundary import boundary_document
+from clickhouse_byoc.permissions.aws.ci.boundary import ci_boundary
+from clickhouse_byoc.permissions.aws.ci.pipelines import CiSystem, Pipelines
+from clickhouse_byoc.permissions.aws.ci.roles import CiRole, rows_of
+from clickhouse_byoc.permissions.aws.deployment.roles import (
+    DEPLOYMENT_ROLES,
+    Outside,
+    RoleOfPods,
+    ServiceAccount,
+)
+from clickhouse_byoc.permissions.aws.documents import document
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.aws.operator.boundary import operator_boundary
+from clickhouse_byoc.permissions.aws.reading import READING_ROWS, reading_boundary
+from clickhouse_byoc.permissions.aws.rows import Feature, Grant
+from clickhouse_byoc.permissions.aws.trust import Operator, operator_trust
+from clickhouse_byoc.permissions.phases import Phase
 from tests.permissions.effect import idle_parts
 from tests.permissions.evaluator import allows
 from tests.permissions.requests import request

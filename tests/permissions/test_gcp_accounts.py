@@ -5,16 +5,16 @@ from __future__ import annotations
 import shlex
 from dataclasses import replace
 
-from permissions.gcp.deployment import (
+from clickhouse_byoc.permissions.gcp.deployment import (
     DEPLOYMENT_ACCOUNTS,
     IdentityKind,
     Needs,
     created_accounts,
     needed_accounts,
 )
-from permissions.gcp.names import ACCOUNT_ID_LIMIT, LONGEST_NAME, Scope
-from permissions.gcp.onboarding.gcloud import gcloud
-from permissions.gcp.onboarding.plan import (
+from clickhouse_byoc.permissions.gcp.names import ACCOUNT_ID_LIMIT, LONGEST_NAME, Scope
+from clickhouse_byoc.permissions.gcp.onboarding.gcloud import gcloud
+from clickhouse_byoc.permissions.gcp.onboarding.plan import (
     AccessAccount,
     AccessRole,
     Condition,
@@ -22,11 +22,11 @@ from permissions.gcp.onboarding.plan import (
     access_accounts,
     condition,
 )
-from permissions.gcp.onboarding.terraform import terraform
-from permissions.gcp.operator import OPERATOR_ROWS, READING_ROWS
-from permissions.gcp.rows import GRANTABLE, Feature, Grant, Limit
-from permissions.names import BucketPurpose
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.gcp.onboarding.terraform import terraform
+from clickhouse_byoc.permissions.gcp.operator import OPERATOR_ROWS, READING_ROWS
+from clickhouse_byoc.permissions.gcp.rows import GRANTABLE, Feature, Grant, Limit
+from clickhouse_byoc.permissions.names import BucketPurpose
+from clickhouse_byoc.permissions.phases import Phase
 
 SCOPE = Scope(name="acme", region="europe-west4", project="acme-clickhouse")
 DEPLOYER = "serviceAccount:deployer@operator-project.iam.gserviceaccount.com"

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from permissions.ci import CiSystem
-from permissions.gcp.ci import (
+from clickhouse_byoc.permissions.ci import CiSystem
+from clickhouse_byoc.permissions.gcp.ci import (
     DECRYPTION,
     READ_OBJECTS,
     WRITE_OBJECTS,
@@ -15,14 +15,19 @@ from permissions.gcp.ci import (
     Pipelines,
     federation,
 )
-from permissions.gcp.deployment import DEPLOYMENT_ACCOUNTS, IdentityKind, Needs, created_accounts
-from permissions.gcp.names import Scope
-from permissions.gcp.onboarding.gcloud import gcloud
-from permissions.gcp.onboarding.plan import Wanted, access_accounts
-from permissions.gcp.onboarding.terraform import terraform
-from permissions.gcp.operator import OPERATOR_ROWS, READING_ROWS
-from permissions.names import BucketPurpose
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.gcp.deployment import (
+    DEPLOYMENT_ACCOUNTS,
+    IdentityKind,
+    Needs,
+    created_accounts,
+)
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.gcp.onboarding.gcloud import gcloud
+from clickhouse_byoc.permissions.gcp.onboarding.plan import Wanted, access_accounts
+from clickhouse_byoc.permissions.gcp.onboarding.terraform import terraform
+from clickhouse_byoc.permissions.gcp.operator import OPERATOR_ROWS, READING_ROWS
+from clickhouse_byoc.permissions.names import BucketPurpose
+from clickhouse_byoc.permissions.phases import Phase
 
 SCOPE = Scope(name="acme", region="europe-west4", project="acme-clickhouse")
 KEY = "projects/acme-clickhouse/locations/europe-west4/keyRings/state/cryptoKeys/stacks"

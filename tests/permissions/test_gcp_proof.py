@@ -8,8 +8,8 @@ from collections.abc import Mapping
 
 import pytest
 
-from permissions.gcp.operator import OPERATOR_ROWS
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.gcp.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.phases import Phase
 from tests.infra.config.documents import Document, changed
 from tests.infra.config.gcp_documents import GOOD_GCP
 from tests.shapes.gcp_life import GcpLife, lived
@@ -101,6 +101,6 @@ def test_nothing_is_too_much(asked: Asked) -> None:
 def test_a_deployment_fails_without_a_permission(monkeypatch: pytest.MonkeyPatch) -> None:
     removed = "compute.instanceGroupManagers.list"
     rows = tuple(row for row in OPERATOR_ROWS if row.permission != removed)
-    monkeypatch.setattr("permissions.gcp.onboarding.plan.OPERATOR_ROWS", rows)
+    monkeypatch.setattr("clickhouse_byoc.permissions.gcp.onboarding.plan.OPERATOR_ROWS", rows)
     with pytest.raises(Exception, match=f"Required '{removed}' permission"):
         lived("proof", GOOD_GCP | {"access": WHOLE["access"]})

@@ -6,11 +6,11 @@ from collections import Counter
 
 import pytest
 
-from infra.config import parse
-from infra.gcp import program, support
-from local.gcp.access.members import NOT_PERMITTED
-from permissions.gcp.onboarding.gcloud_functions import RETRY
-from permissions.gcp.onboarding.terraform_ci import POOL
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.gcp import program, support
+from clickhouse_byoc.local.gcp.access.members import NOT_PERMITTED
+from clickhouse_byoc.permissions.gcp.onboarding.gcloud_functions import RETRY
+from clickhouse_byoc.permissions.gcp.onboarding.terraform_ci import POOL
 from tests.engine import run
 from tests.engine_gcp_outputs import LOOKUPS
 from tests.infra.gcp.test_pipelines import ONBOARDING

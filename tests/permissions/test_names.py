@@ -2,9 +2,9 @@
 
 import pytest
 
-from infra.config.aws.regions import REGION_ZONES
-from permissions.aws.names import Scope, longest_name, partition_of
-from permissions.names import BucketPurpose
+from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES
+from clickhouse_byoc.permissions.aws.names import Scope, longest_name, partition_of
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 
 @pytest.mark.parametrize("region", REGION_ZONES)

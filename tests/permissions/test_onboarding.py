@@ -10,17 +10,17 @@ from typing import Any
 import cfnlint
 import pytest
 
-from permissions.aws.ci.pipelines import CiSystem, Pipelines
-from permissions.aws.deployment.roles import RoleFeature
-from permissions.aws.documents import MANAGED_POLICY_LIMIT, size
-from permissions.aws.names import Scope
-from permissions.aws.onboarding.cloudformation import cloudformation
-from permissions.aws.onboarding.counts import counts
-from permissions.aws.onboarding.plan import AccessPlan, Wanted, access_plan
-from permissions.aws.onboarding.terraform import terraform
-from permissions.aws.rows import OPT_IN, Feature
-from permissions.aws.trust import Operator
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.aws.ci.pipelines import CiSystem, Pipelines
+from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature
+from clickhouse_byoc.permissions.aws.documents import MANAGED_POLICY_LIMIT, size
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.onboarding.cloudformation import cloudformation
+from clickhouse_byoc.permissions.aws.onboarding.counts import counts
+from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan, Wanted, access_plan
+from clickhouse_byoc.permissions.aws.onboarding.terraform import terraform
+from clickhouse_byoc.permissions.aws.rows import OPT_IN, Feature
+from clickhouse_byoc.permissions.aws.trust import Operator
+from clickhouse_byoc.permissions.phases import Phase
 
 LONGEST = Scope(
     name="a" * 23, region="ap-southeast-1", account="1" * 12, operator_account="2" * 12,

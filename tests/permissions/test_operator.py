@@ -5,12 +5,17 @@ from typing import Any
 
 import pytest
 
-from permissions.aws.documents import MANAGED_POLICY_LIMIT, documents_by_component, selected, size
-from permissions.aws.names import Scope
-from permissions.aws.operator import OPERATOR_ROWS
-from permissions.aws.operator.boundary import operator_boundary
-from permissions.aws.rows import OPT_IN, Feature, Grant
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.aws.documents import (
+    MANAGED_POLICY_LIMIT,
+    documents_by_component,
+    selected,
+    size,
+)
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.aws.operator.boundary import operator_boundary
+from clickhouse_byoc.permissions.aws.rows import OPT_IN, Feature, Grant
+from clickhouse_byoc.permissions.phases import Phase
 from tests.permissions.evaluator import Context, allows
 
 SCOPE = Scope(name="acme", region="us-east-1", account="111111111111")

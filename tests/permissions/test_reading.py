@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from permissions.aws.ci.pipelines import CiSystem, Pipelines
-from permissions.aws.ci.roles import CiRole, reading_trust, role_arn
-from permissions.aws.documents import document, size
-from permissions.aws.names import Scope
-from permissions.aws.operator import OPERATOR_ROWS
-from permissions.aws.operator.account import PREFLIGHT
-from permissions.aws.operator.boundary import operator_boundary
-from permissions.aws.reading import (
+from clickhouse_byoc.permissions.aws.ci.pipelines import CiSystem, Pipelines
+from clickhouse_byoc.permissions.aws.ci.roles import CiRole, reading_trust, role_arn
+from clickhouse_byoc.permissions.aws.documents import document, size
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.aws.operator.account import PREFLIGHT
+from clickhouse_byoc.permissions.aws.operator.boundary import operator_boundary
+from clickhouse_byoc.permissions.aws.reading import (
     COMPONENT,
     NAMES,
     READING_CEILING,
@@ -20,7 +20,7 @@ from permissions.aws.reading import (
     reading_role_arn,
     reading_role_name,
 )
-from permissions.aws.trust import Operator
+from clickhouse_byoc.permissions.aws.trust import Operator
 from tests.permissions.evaluator import Context, allows, trusts
 
 SCOPE = Scope(

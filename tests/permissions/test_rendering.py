@@ -10,20 +10,29 @@ from typing import Any
 
 import pytest
 
-from permissions.aws import documents
-from permissions.aws.boundary import boundary_document
-from permissions.aws.ci.pipelines import CiSystem, Pipelines
-from permissions.aws.conditions import equals, present
-from permissions.aws.deployment.roles import DEPLOYMENT_ROLES, RoleFeature, trust_policy
-from permissions.aws.documents import documents_by_component, size
-from permissions.aws.names import Scope
-from permissions.aws.onboarding.cloudformation import cloudformation
-from permissions.aws.onboarding.counts import Count, count, counts
-from permissions.aws.onboarding.plan import PlannedPolicy, PlannedRole, Wanted, access_plan
-from permissions.aws.onboarding.terraform import label, terraform
-from permissions.aws.operator.boundary import operator_boundary
-from permissions.aws.rows import Grant, grants
-from permissions.aws.trust import Operator, node_trust
+from clickhouse_byoc.permissions.aws import documents
+from clickhouse_byoc.permissions.aws.boundary import boundary_document
+from clickhouse_byoc.permissions.aws.ci.pipelines import CiSystem, Pipelines
+from clickhouse_byoc.permissions.aws.conditions import equals, present
+from clickhouse_byoc.permissions.aws.deployment.roles import (
+    DEPLOYMENT_ROLES,
+    RoleFeature,
+    trust_policy,
+)
+from clickhouse_byoc.permissions.aws.documents import documents_by_component, size
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.onboarding.cloudformation import cloudformation
+from clickhouse_byoc.permissions.aws.onboarding.counts import Count, count, counts
+from clickhouse_byoc.permissions.aws.onboarding.plan import (
+    PlannedPolicy,
+    PlannedRole,
+    Wanted,
+    access_plan,
+)
+from clickhouse_byoc.permissions.aws.onboarding.terraform import label, terraform
+from clickhouse_byoc.permissions.aws.operator.boundary import operator_boundary
+from clickhouse_byoc.permissions.aws.rows import Grant, grants
+from clickhouse_byoc.permissions.aws.trust import Operator, node_trust
 from tests.permissions.evaluator import allows
 
 SCOPE = Scope(

@@ -18,7 +18,7 @@ from pathlib import Path
 
 import yaml
 
-from policies.catalog import rule_named
+from clickhouse_byoc.policies.catalog import rule_named
 from tests.kube_api import started_kube_api
 from tests.local.aws.cloud import LocalAws, started_local_aws
 from tests.local.plugins.aws_project import aws_project

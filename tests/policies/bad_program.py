@@ -47,7 +47,7 @@ def main() -> None:
 
 def enter(kubeconfig: Path) -> None:
     """What is planned inside a cluster is known only where the cluster stands."""
-    from infra.aws import program as aws
+    from clickhouse_byoc.infra.aws import program as aws
 
     aws.kubernetes_provider = lambda _: pulumi_kubernetes.Provider(
         "kubernetes", kubeconfig=kubeconfig.read_text(), enable_patch_force=True
@@ -56,7 +56,7 @@ def enter(kubeconfig: Path) -> None:
 
 def add(more: Iterable[Added]) -> None:
     """To the end of the program, by the providers that it made."""
-    from infra.aws import program as aws
+    from clickhouse_byoc.infra.aws import program as aws
 
     register, deploy = pulumi.resource.register_resource, aws.deploy
     providers: dict[str, Any] = {}

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from policies.rule import Resource
+from clickhouse_byoc.policies.rule import Resource
 from tests.policies.case import MISSING, Change, changed
 
 ACCESS_POLICIES = "arn:aws:iam::aws:policy"

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from policies.catalog import all_rules
+from clickhouse_byoc.policies.catalog import all_rules
 from tests.policies.case import MISSING, Change, document
 
 ANYONE = {"AWS": "*"}

@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
-from policies.admission import admission_policies, said_in_cel
-from policies.catalog import all_rules
-from policies.rule import Rule
-from policies.settings import Settings
+from clickhouse_byoc.policies.admission import admission_policies, said_in_cel
+from clickhouse_byoc.policies.catalog import all_rules
+from clickhouse_byoc.policies.rule import Rule
+from clickhouse_byoc.policies.settings import Settings
 from tests.components.kubernetes.cluster import Cluster, collection, connected
 from tests.kube_api import KubeApi
 from tests.policies.case import World, changed

@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
-from infra.config import ConfigError, parse
-from policies.catalog import all_rules, rule_named
-from policies.checking import Violation, check_stack
-from policies.rule import Stack
-from policies.settings import FILE, Level, load
-from policies.state_resources import guarded
+from clickhouse_byoc.infra.config import ConfigError, parse
+from clickhouse_byoc.policies.catalog import all_rules, rule_named
+from clickhouse_byoc.policies.checking import Violation, check_stack
+from clickhouse_byoc.policies.rule import Stack
+from clickhouse_byoc.policies.settings import FILE, Level, load
+from clickhouse_byoc.policies.state_resources import guarded
 from tests.infra.config.documents import ONBOARDING, Document, changed, without
 from tests.policies.bad_previews import BY_THE_CHECKS_ALONE, PAGE
 from tests.policies.bad_pull_requests import BAD, BadPullRequest, Draft, Plan

@@ -11,7 +11,7 @@ from xml.etree import ElementTree as ET
 import pytest
 import yaml
 
-from policies.catalog import rule_named
+from clickhouse_byoc.policies.catalog import rule_named
 from tests.local.aws.cloud import LocalAws, started_local_aws
 from tests.local.plugins.aws_project import aws_project
 from tests.local.plugins.project import ROOT, Project

@@ -9,12 +9,12 @@ from typing import Any
 
 from typer.testing import CliRunner, Result
 
-from policies.catalog import all_rules
-from policies.checking import Report, Violation
-from policies.command import app, show
-from policies.rule import Severity
-from policies.settings import Level
-from policies.state_resources import SECRET, SIGNATURE
+from clickhouse_byoc.cli.policy import app, show
+from clickhouse_byoc.policies.catalog import all_rules
+from clickhouse_byoc.policies.checking import Report, Violation
+from clickhouse_byoc.policies.rule import Severity
+from clickhouse_byoc.policies.settings import Level
+from clickhouse_byoc.policies.state_resources import SECRET, SIGNATURE
 
 
 def typed(*words: str) -> Result:

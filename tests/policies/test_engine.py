@@ -23,7 +23,7 @@ PROGRAM = """
 @pytest.fixture
 def project(tmp_path: Path, pulumi_cli: Path) -> Project:
     made = new_project(tmp_path, pulumi_cli)
-    made.add_plugin("pulumi-resource-aws", "local.plugins.aws")
+    made.add_plugin("pulumi-resource-aws", "clickhouse_byoc.local.plugins.aws")
     return made
 
 

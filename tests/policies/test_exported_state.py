@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 from typer.testing import CliRunner, Result
 
-from policies.command import app
-from policies.errors import PolicyError
-from policies.exported_state import rows_of
+from clickhouse_byoc.cli.policy import app
+from clickhouse_byoc.policies.errors import PolicyError
+from clickhouse_byoc.policies.exported_state import rows_of
 
 ROW: dict[str, Any] = {
     "urn": "urn:pulumi:prod::byoc::aws:s3/bucket:Bucket::data",

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from policies.catalog import AnyRule, all_rules
+from clickhouse_byoc.policies.catalog import AnyRule, all_rules
 
 CIS = r"\d\.\d{1,2}(\.\d{1,2})?"
 FORMATS = {

@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 
 import policies
-from policies import rules
-from policies.catalog import AnyRule, rules_in
+from clickhouse_byoc.policies import rules
+from clickhouse_byoc.policies.catalog import AnyRule, rules_in
 from tests.policies.case import changed
 from tests.policies.cases import CASES
 from tests.policies.edges import EDGES, Edge

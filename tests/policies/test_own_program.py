@@ -6,15 +6,15 @@ from datetime import date
 
 import pytest
 
-from control.warehouses.keeper.manifests import keeper_manifests
-from control.warehouses.manifests.replica import replica_manifests
-from policies.admission import said_in_cel
-from policies.catalog import all_rules
-from policies.checking import Report, check_stack
-from policies.pods import STATEFUL_SET
-from policies.rule import Resource, Stack
-from policies.settings import FILE, Level, load
-from policies.state_resources import guarded
+from clickhouse_byoc.policies.admission import said_in_cel
+from clickhouse_byoc.policies.catalog import all_rules
+from clickhouse_byoc.policies.checking import Report, check_stack
+from clickhouse_byoc.policies.pods import STATEFUL_SET
+from clickhouse_byoc.policies.rule import Resource, Stack
+from clickhouse_byoc.policies.settings import FILE, Level, load
+from clickhouse_byoc.policies.state_resources import guarded
+from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
+from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 from tests.engine import Registered, run
 from tests.engine_gcp_outputs import LOOKUPS

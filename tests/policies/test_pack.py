@@ -21,14 +21,14 @@ from pulumi_policy import (
 from pulumi_policy.policy import PolicyCustomTimeouts
 from pulumi_policy.proxy import UNKNOWN_STRING_VALUE, UnknownValueError, unknown_checking_proxy
 
-from policies import rules
-from policies.catalog import all_rules, rules_in, rules_of
-from policies.cel import Cel
-from policies.errors import SettingsError
-from policies.pack import Adapter, RuleCrashedError, stack_of
-from policies.reference import AREAS, explanation, markdown, section
-from policies.rule import Finding, Props, Rule, Severity, Stack, StackRule
-from policies.settings import FILE, Exemption, Level, Settings, load
+from clickhouse_byoc.policies import rules
+from clickhouse_byoc.policies.catalog import all_rules, rules_in, rules_of
+from clickhouse_byoc.policies.cel import Cel
+from clickhouse_byoc.policies.errors import SettingsError
+from clickhouse_byoc.policies.pack import Adapter, RuleCrashedError, stack_of
+from clickhouse_byoc.policies.reference import AREAS, explanation, markdown, section
+from clickhouse_byoc.policies.rule import Finding, Props, Rule, Severity, Stack, StackRule
+from clickhouse_byoc.policies.settings import FILE, Exemption, Level, Settings, load
 
 ROOT = Path(__file__).resolve().parents[2]
 TODAY = date(2026, 6, 1)

@@ -6,8 +6,8 @@ from typing import Any
 import pytest
 from pulumi_policy.proxy import UNKNOWN_STRING_VALUE, UnknownValueError, unknown_checking_proxy
 
-from policies.catalog import AnyRule, all_rules
-from policies.rule import Resource, Rule, Stack
+from clickhouse_byoc.policies.catalog import AnyRule, all_rules
+from clickhouse_byoc.policies.rule import Resource, Rule, Stack
 from tests.policies.case import MISSING, Case, Change, World, changed
 from tests.policies.cases import CASES
 

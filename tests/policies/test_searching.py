@@ -7,9 +7,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from policies.cidrs import Ranges, overlap
-from policies.pods import selects
-from policies.searching import Groups, Selectors
+from clickhouse_byoc.policies.cidrs import Ranges, overlap
+from clickhouse_byoc.policies.pods import selects
+from clickhouse_byoc.policies.searching import Groups, Selectors
 
 CIDRS = (
     "10.0.0.0/16", "10.0.1.0/24", "10.0.1.128/25", "10.1.0.0/16", "10.0.0.0/8", "10.0.1.0/24",

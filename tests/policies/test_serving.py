@@ -12,13 +12,13 @@ from pulumi.runtime.proto import analyzer_pb2
 from pulumi_policy import EnforcementLevel, Policy, ResourceValidationPolicy
 from pulumi_policy.proxy import UNKNOWN_STRING_VALUE
 
-from local.plugins.policy_runner import load_pack
-from policies import serving
-from policies.catalog import all_rules
-from policies.pack import Adapter
-from policies.rule import Finding, Props, Rule, Severity, Stack, StackRule
-from policies.serving import PackServicer
-from policies.settings import FILE, Level, Settings, load
+from clickhouse_byoc.local.plugins.policy_runner import load_pack
+from clickhouse_byoc.policies import serving
+from clickhouse_byoc.policies.catalog import all_rules
+from clickhouse_byoc.policies.pack import Adapter
+from clickhouse_byoc.policies.rule import Finding, Props, Rule, Severity, Stack, StackRule
+from clickhouse_byoc.policies.serving import PackServicer
+from clickhouse_byoc.policies.settings import FILE, Level, Settings, load
 
 TODAY = date(2026, 6, 1)
 BOOK = "shelf:index/book:Book"

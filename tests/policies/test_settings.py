@@ -11,9 +11,9 @@ from typing import Any
 
 import pytest
 
-from policies.errors import SettingsError
-from policies.rule import Props, Rule, Severity
-from policies.settings import Exemption, Level, Settings, load
+from clickhouse_byoc.policies.errors import SettingsError
+from clickhouse_byoc.policies.rule import Props, Rule, Severity
+from clickhouse_byoc.policies.settings import Exemption, Level, Settings, load
 
 TODAY = date(2026, 6, 1)
 EXEMPTION = Exemption(

@@ -1,8 +1,8 @@
 """The tag rules follow the inventory of AWS resource types."""
 
-from components.aws.inventory import BY_THE_STACK, INVENTORY, Mark
-from policies.aws_types import BUCKET_V2
-from policies.rules.byoc_tags import RULES
+from clickhouse_byoc.components.aws.inventory import BY_THE_STACK, INVENTORY, Mark
+from clickhouse_byoc.policies.aws_types import BUCKET_V2
+from clickhouse_byoc.policies.rules.byoc_tags import RULES
 
 CHECKED = {type_ for rule in RULES for type_ in rule.resource_types}
 

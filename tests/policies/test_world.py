@@ -11,11 +11,26 @@ from typing import Any
 import pytest
 from pulumi_policy.proxy import UnknownValueError
 
-from policies.checking import Report, check_stack
-from policies.errors import PolicyError
-from policies.rule import Finding, Parameters, Props, Resource, Rule, Severity, Stack, StackRule
-from policies.settings import Exemption, Level, Settings
-from policies.state_resources import SECRET, SIGNATURE, guarded, stack_name, stack_of
+from clickhouse_byoc.policies.checking import Report, check_stack
+from clickhouse_byoc.policies.errors import PolicyError
+from clickhouse_byoc.policies.rule import (
+    Finding,
+    Parameters,
+    Props,
+    Resource,
+    Rule,
+    Severity,
+    Stack,
+    StackRule,
+)
+from clickhouse_byoc.policies.settings import Exemption, Level, Settings
+from clickhouse_byoc.policies.state_resources import (
+    SECRET,
+    SIGNATURE,
+    guarded,
+    stack_name,
+    stack_of,
+)
 
 TODAY = date(2026, 6, 1)
 BOOK, SHELF = "shelf:index/book:Book", "shelf:index/shelf:Shelf"

@@ -6,7 +6,7 @@ import copy
 from ipaddress import ip_network
 from typing import Any
 
-from components.aws.load_balancers import private_load_balancer_tags
+from clickhouse_byoc.components.aws.load_balancers import private_load_balancer_tags
 from tests.access_proof.record import trusting
 from tests.infra.config.documents import Document
 from tests.local.aws.cloud import CUSTOMER, LocalAws

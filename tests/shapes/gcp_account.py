@@ -8,11 +8,11 @@ from collections.abc import Iterator
 import pulumi
 from pulumi_gcp import compute, dns, kms, projects
 
-from infra.config import parse
-from infra.config.gcp.stack import GcpStackConfig
-from local.gcp.access.identity import OWNER
-from local.gcp.cloud import Cloud
-from permissions.gcp.onboarding.plan import APIS
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.local.gcp.access.identity import OWNER
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.permissions.gcp.onboarding.plan import APIS
 from tests.infra.config.documents import Document
 from tests.infra.gcp.layers_program import ADDRESS
 
@@ -118,7 +118,7 @@ def create_keys(document: Document, config: GcpStackConfig) -> None:
 
 
 def project_number(project: str) -> str:
-    from local.gcp.projects import number_of
+    from clickhouse_byoc.local.gcp.projects import number_of
 
     return number_of(project)
 

@@ -11,20 +11,20 @@ from datetime import timedelta
 from typing import Any
 from urllib.parse import urlencode
 
-from control.operations.deployments.pending_plan import Fate, Pending
-from infra.config import parse
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.google import SCOPES, Google
-from infra.gcp.leftovers import scan
-from infra.gcp.pending import AGAIN, found
-from infra.gcp.preflight.run import CHECKS, looked
-from infra.gcp.taking_down import with_account
-from infra.orphans.scan import Scan
-from local.gcp.access.gate import TracedCall
-from local.gcp.call import Request
-from local.gcp.cloud import Cloud
-from local.gcp.environment import environment
-from local.gcp.settings import Settings
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.google import SCOPES, Google
+from clickhouse_byoc.infra.gcp.leftovers import scan
+from clickhouse_byoc.infra.gcp.pending import AGAIN, found
+from clickhouse_byoc.infra.gcp.preflight.run import CHECKS, looked
+from clickhouse_byoc.infra.gcp.taking_down import with_account
+from clickhouse_byoc.infra.orphans.scan import Scan
+from clickhouse_byoc.infra.pending.plan import Fate, Pending
+from clickhouse_byoc.local.gcp.access.gate import TracedCall
+from clickhouse_byoc.local.gcp.call import Request
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.environment import environment
+from clickhouse_byoc.local.gcp.settings import Settings
 from tests.infra.config.documents import Document
 from tests.infra.gcp.layers_program import create
 from tests.local.plugins.gcp.engine import Engine, values

@@ -10,17 +10,17 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from control.operations.aws.profile import CONFIG_FILE, profile_of, section
-from control.operations.deployments.acting import Acting
-from control.operations.deployments.pending_plan import Fate
-from infra.aws.orphans.expected import of_onboarding
-from infra.aws.orphans.scan import look
-from infra.aws.pending.candidate import Place
-from infra.aws.pending.kinds import KINDS
-from infra.aws.pending.ownership import sight
-from infra.aws.scope import scope
-from infra.config import parse
-from infra.orphans.scan import Scan
+from clickhouse_byoc.infra.aws.orphans.expected import of_onboarding
+from clickhouse_byoc.infra.aws.orphans.scan import look
+from clickhouse_byoc.infra.aws.pending.candidate import Place
+from clickhouse_byoc.infra.aws.pending.kinds import KINDS
+from clickhouse_byoc.infra.aws.pending.ownership import sight
+from clickhouse_byoc.infra.aws.scope import scope
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.orphans.scan import Scan
+from clickhouse_byoc.infra.pending.plan import Fate
+from clickhouse_byoc.operations.aws.profile import CONFIG_FILE, profile_of, section
+from clickhouse_byoc.operations.deployments.acting import Acting
 from tests.access_proof.record import operator_session
 from tests.access_proof.scenario import stack_config
 from tests.infra.config.documents import Document

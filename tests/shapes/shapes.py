@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from pathlib import Path
 
-from infra.config import load_file
-from infra.config.document import from_file
-from infra.config.stack import Cloud, StackConfig
+from clickhouse_byoc.infra.config import load_file
+from clickhouse_byoc.infra.config.document import from_file
+from clickhouse_byoc.infra.config.stack import Cloud, StackConfig
 from tests.infra.config.documents import Document
 
 EXAMPLES = Path(__file__).parents[2] / "examples"

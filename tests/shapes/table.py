@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from infra.config.aws.node_pools import Architecture, PoolPurpose
-from infra.config.gcp.stack import GcpStackConfig
-from infra.config.platform import LoadBalancers
-from infra.config.stack import Cloud, StackConfig
+from clickhouse_byoc.infra.config.aws.node_pools import Architecture, PoolPurpose
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.platform import LoadBalancers
+from clickhouse_byoc.infra.config.stack import Cloud, StackConfig
 from tests.shapes.shapes import EXAMPLES, Shape, shapes
 
 PAGE = EXAMPLES / "README.md"

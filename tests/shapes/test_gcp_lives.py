@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from infra.config.stack import Cloud
+from clickhouse_byoc.infra.config.stack import Cloud
 from tests.shapes.gcp_life import live
 from tests.shapes.shapes import Shape, shapes
 

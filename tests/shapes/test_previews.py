@@ -9,11 +9,11 @@ from pathlib import Path
 
 import pytest
 
-from components.aws.inventory import BY_THE_STACK
-from infra.config.aws.network import Egress
-from infra.config.aws.node_pools import Architecture
-from infra.config.node_autoscaler import NodeAutoscaler
-from infra.config.stack import Cloud, StackConfig
+from clickhouse_byoc.components.aws.inventory import BY_THE_STACK
+from clickhouse_byoc.infra.config.aws.network import Egress
+from clickhouse_byoc.infra.config.aws.node_pools import Architecture
+from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
+from clickhouse_byoc.infra.config.stack import Cloud, StackConfig
 from tests.engine import run
 from tests.engine_gcp_outputs import LOOKUPS
 from tests.infra.test_program import as_stack

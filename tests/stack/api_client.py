@@ -7,7 +7,7 @@ import time
 
 import httpx
 
-from local.instance import Instance
+from clickhouse_byoc.local.instance import Instance
 
 
 class PatientTransport(httpx.HTTPTransport):

@@ -13,8 +13,8 @@ import psutil
 from lightkube.operators import exists
 from lightkube.resources.core_v1 import Node, PersistentVolumeClaim, Pod
 
-from control.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
-from control.scaling.time_limits import Limits
+from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.scaling.time_limits import Limits
 from tests.stack.checkout import Checkout
 from tests.stack.sql import NAMESPACE, WAREHOUSE, cell, connect, replica_addresses, service_address
 from tests.waiting import wait_for

@@ -15,7 +15,7 @@ from typing import Any
 import boto3
 from lightkube import Client, KubeConfig
 
-from local.instance import STACKS, Cloud, Instance, find_instance
+from clickhouse_byoc.local.instance import STACKS, Cloud, Instance, find_instance
 from tests.local.plugins.project import ONE_CHECKPOINT
 
 PROJECT = Path(__file__).resolve().parents[2]

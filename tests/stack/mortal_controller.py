@@ -18,22 +18,22 @@ from datetime import timedelta
 from lightkube import Client, KubeConfig
 from prometheus_client import CollectorRegistry
 
-from control.contract.names import NAMESPACE
-from control.controller.__main__ import build_world, now
-from control.controller.clickhouse.databases import SqlDatabases
-from control.controller.clickhouse.paced_databases import PacedDatabases
-from control.controller.clickhouse.sql_client import HttpSql
-from control.controller.cluster import Login
-from control.controller.kubernetes.cached_client import CachedKube, scopes
-from control.controller.kubernetes.client import Document
-from control.controller.kubernetes.cluster import KubernetesCluster
-from control.controller.operator import Operator
-from control.controller.reconcile.journal import Journal
-from control.controller.reconcile.service import World
-from control.controller.running import running
-from control.logs import configure_logs
-from control.scaling.time_limits import Limits
-from control.telemetry.program import cloud_of_pod
+from clickhouse_byoc.common.logs import configure_logs
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.controller.__main__ import build_world, now
+from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.paced_databases import PacedDatabases
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
+from clickhouse_byoc.controller.cluster import Login
+from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
+from clickhouse_byoc.controller.kubernetes.client import Document
+from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
+from clickhouse_byoc.controller.operator import Operator
+from clickhouse_byoc.controller.reconcile.journal import Journal
+from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.running import running
+from clickhouse_byoc.scaling.time_limits import Limits
+from clickhouse_byoc.telemetry.program import cloud_of_pod
 
 KILLED = 137
 QUICK = replace(

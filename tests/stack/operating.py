@@ -18,14 +18,20 @@ from lightkube.resources.apps_v1 import Deployment
 from lightkube.resources.core_v1 import Pod
 from lightkube.types import PatchType
 
-from control.contract.names import GROUP, REPLICA_LABEL, SERVICE_LABEL, SERVING_LABEL, VERSION
-from control.controller.cluster import ClusterError
-from control.controller.kubernetes.cached_client import CachedKube
-from control.object_cache.informer import Scope
-from local.gcp.metadata.pods import environment
-from local.gcp.settings import DEFAULT_PROJECT
-from local.instance import Cloud
-from local.kubelet.settings import GoogleSettings
+from clickhouse_byoc.contract.names import (
+    GROUP,
+    REPLICA_LABEL,
+    SERVICE_LABEL,
+    SERVING_LABEL,
+    VERSION,
+)
+from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
+from clickhouse_byoc.local.gcp.metadata.pods import environment
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.local.instance import Cloud
+from clickhouse_byoc.local.kubelet.settings import GoogleSettings
+from clickhouse_byoc.object_cache.informer import Scope
 from tests.stack.checkout import Checkout
 from tests.stack.sql import NAMESPACE
 from tests.waiting import wait_for

@@ -14,14 +14,14 @@ from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Pod, ServiceAccountToken
 from prometheus_client import CollectorRegistry
 
-from control.contract.names import API_VERSION, SERVICE_LABEL
-from control.controller.autoscaler.autoscaler import Autoscaler
-from control.controller.autoscaler.instruments import Instruments
-from control.controller.autoscaler.measured import LAG, Measured
-from control.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
-from control.controller.kubernetes.client import SERVICE, KubeClient
-from control.prometheus import Prometheus
-from control.scaling.sizing import GIB
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.contract.names import API_VERSION, SERVICE_LABEL
+from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
+from clickhouse_byoc.controller.autoscaler.instruments import Instruments
+from clickhouse_byoc.controller.autoscaler.measured import LAG, Measured
+from clickhouse_byoc.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
+from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient
+from clickhouse_byoc.scaling.sizing import GIB
 from tests.genuine_prometheus import PastSeries
 from tests.stack.checkout import Checkout
 from tests.stack.operating import CONTROLLER, SERVICES, SYSTEM, edit_service, service, settle

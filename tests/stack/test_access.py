@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 from botocore.exceptions import ClientError
 
-from infra.aws.access.changes import SILENCE
-from permissions.aws.names import Scope
-from permissions.aws.operator.access_roles import phase_role, phase_roles
-from permissions.phases import Phase
+from clickhouse_byoc.infra.aws.access.changes import SILENCE
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_role, phase_roles
+from clickhouse_byoc.permissions.phases import Phase
 from tests.local.aws.cloud import CUSTOMER, OPERATOR, Key, LocalAws
 from tests.local.aws.iam.control import control
 from tests.stack.checkout import REGION, Answer, Checkout

@@ -14,11 +14,11 @@ from lightkube.models.rbac_v1 import RoleRef, Subject
 from lightkube.resources.core_v1 import ServiceAccount
 from lightkube.resources.rbac_authorization_v1 import RoleBinding
 
-from control.controller.kubernetes.client import KubeClient
-from control.operations.access_requests import kubeconfig
-from control.operations.cluster import POD, SECRET, Cluster
-from control.operations.errors import OperationError
-from control.operations.kubeconfig import cluster_from_text
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.access.requests import kubeconfig
+from clickhouse_byoc.operations.cluster import POD, SECRET, Cluster
+from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 from tests.stack.checkout import Answer, Checkout
 from tests.stack.sql import NAMESPACE, cell, connect, service_address
 

@@ -18,7 +18,7 @@ from lightkube import ApiError
 from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Secret
 
-from control.contract.names import API_VERSION
+from clickhouse_byoc.contract.names import API_VERSION
 from tests.stack.checkout import Checkout
 from tests.stack.drill import names
 from tests.stack.operating import (

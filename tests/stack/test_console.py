@@ -8,8 +8,8 @@ import pytest
 from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import ConsoleMessage, Page, expect, sync_playwright
 
-from local.control_plane import EMAIL
-from local.instance import find_instance
+from clickhouse_byoc.local.control_plane import EMAIL
+from clickhouse_byoc.local.instance import find_instance
 from tests.browser import OPTIONS, browser
 from tests.stack.checkout import Checkout
 

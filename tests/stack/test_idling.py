@@ -21,11 +21,11 @@ from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Event, Pod, Secret
 from lightkube.types import PatchType
 
-from control.contract.names import API_VERSION, SLEEP, WAKE
-from control.controller.kubernetes.client import RESOURCES, SERVICE
-from control.controller.kubernetes.lease import LEASE
-from control.controller.kubernetes.lease import NAME as LEASE_NAME
-from local.pki import Authority
+from clickhouse_byoc.contract.names import API_VERSION, SLEEP, WAKE
+from clickhouse_byoc.controller.kubernetes.client import RESOURCES, SERVICE
+from clickhouse_byoc.controller.kubernetes.lease import LEASE
+from clickhouse_byoc.controller.kubernetes.lease import NAME as LEASE_NAME
+from clickhouse_byoc.local.pki import Authority
 from tests.stack.breaking import kill_servers, uid_of
 from tests.stack.checkout import Checkout
 from tests.stack.clients import HTTP_PORT, NATIVE_PORT, PATIENCE_S, Caller

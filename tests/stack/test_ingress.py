@@ -13,9 +13,9 @@ import httpx
 import pytest
 from lightkube.types import PatchType
 
-from control.contract.names import SLEEP
-from control.controller.kubernetes.client import RESOURCES, SERVICE
-from local.pki import INGRESS_DOMAIN
+from clickhouse_byoc.contract.names import SLEEP
+from clickhouse_byoc.controller.kubernetes.client import RESOURCES, SERVICE
+from clickhouse_byoc.local.pki import INGRESS_DOMAIN
 from tests.stack.checkout import Checkout
 from tests.stack.clients import Caller, resolved
 from tests.stack.sql import NAMESPACE, WAREHOUSE, password

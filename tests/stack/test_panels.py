@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from lightkube.resources.core_v1 import Pod
 
-from control.contract.names import MONITORING_NAMESPACE
-from control.panels.boards import BOARDS
-from control.panels.panel import SCRAPE, query
-from control.prometheus import Prometheus
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.contract.names import MONITORING_NAMESPACE
+from clickhouse_byoc.panels.boards import BOARDS
+from clickhouse_byoc.panels.panel import SCRAPE, query
 from tests.stack.checkout import Checkout
 from tests.stack.sql import connect, replica_addresses
 from tests.waiting import wait_for

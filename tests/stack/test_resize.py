@@ -9,7 +9,7 @@ import pytest
 from lightkube.models.core_v1 import Container
 from lightkube.resources.core_v1 import Pod
 
-from control.contract.names import SERVICE_LABEL
+from clickhouse_byoc.contract.names import SERVICE_LABEL
 from tests.stack.checkout import Checkout
 from tests.stack.load import drop_table, every_row_is_there_once, steady_load
 from tests.stack.operating import (

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from control.scaling.steps import State
+from clickhouse_byoc.scaling.steps import State
 from tests.stack.breaking import (
     DOOMED,
     Harm,

@@ -7,7 +7,7 @@ import json
 import pytest
 from clickhouse_connect.driver.exceptions import DatabaseError
 
-from local.add_ons import ADD_ONS
+from clickhouse_byoc.local.add_ons import ADD_ONS
 from tests.stack.checkout import Checkout
 from tests.stack.operating import SERVICES
 from tests.stack.sql import (

@@ -16,8 +16,8 @@ import pytest
 from lightkube.resources.core_v1 import Node
 from lightkube.types import PatchType
 
-from control.contract.names import NAMESPACE
-from control.operations.cluster import (
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.operations.cluster import (
     BACKUP,
     CONFIG_MAP,
     NODE,
@@ -27,8 +27,8 @@ from control.operations.cluster import (
     WAREHOUSE,
     Cluster,
 )
-from control.operations.service_changes import Memory
-from control.operations.verification.checks import (
+from clickhouse_byoc.operations.services.changes import Memory
+from clickhouse_byoc.operations.verification.checks import (
     backup,
     identity,
     metrics,
@@ -38,15 +38,15 @@ from control.operations.verification.checks import (
     start,
     storage,
 )
-from control.operations.verification.checks.check import Check
-from control.operations.verification.checks.sequence import CHECKS
-from control.operations.verification.ownership import NETWORK_POLICY, RunCluster, find_owned
-from control.operations.verification.plan import FIRST_SIZE, make_plan
-from control.operations.verification.polling import Poller
-from control.operations.verification.removal import CLAIM, remove_run
-from control.operations.verification.results import Status
-from control.operations.verification.scratch import Scratch
-from control.operations.verification.site import read_site
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.sequence import CHECKS
+from clickhouse_byoc.operations.verification.ownership import NETWORK_POLICY, RunCluster, find_owned
+from clickhouse_byoc.operations.verification.plan import FIRST_SIZE, make_plan
+from clickhouse_byoc.operations.verification.polling import Poller
+from clickhouse_byoc.operations.verification.removal import CLAIM, remove_run
+from clickhouse_byoc.operations.verification.results import Status
+from clickhouse_byoc.operations.verification.scratch import Scratch
+from clickhouse_byoc.operations.verification.site import read_site
 from tests.stack.checkout import Checkout
 from tests.stack.sql import password
 from tests.waiting import wait_for

@@ -7,10 +7,10 @@ import ssl
 
 from lightkube.resources.core_v1 import Service
 
-from local import add_ons
-from local.instance import Cloud
-from local.internet.acme import root_certificate
-from local.pki import INGRESS_DOMAIN
+from clickhouse_byoc.local import add_ons
+from clickhouse_byoc.local.instance import Cloud
+from clickhouse_byoc.local.internet.acme import root_certificate
+from clickhouse_byoc.local.pki import INGRESS_DOMAIN
 from tests.programs import program
 from tests.stack.checkout import Checkout
 from tests.stack.clients import Caller, resolved

@@ -16,10 +16,10 @@ from lightkube.resources.apps_v1 import StatefulSet
 from lightkube.resources.core_v1 import ConfigMap, Pod, Secret
 from lightkube.types import PatchType
 
-from components.kubernetes.monitoring.alertmanager import alertmanager_document
-from components.kubernetes.monitoring.recordings import RECORDINGS
-from components.kubernetes.monitoring.rules import Alert, Recording, rules_document
-from control.contract.names import MONITORING_NAMESPACE
+from clickhouse_byoc.components.kubernetes.monitoring.alertmanager import alertmanager_document
+from clickhouse_byoc.components.kubernetes.monitoring.recordings import RECORDINGS
+from clickhouse_byoc.components.kubernetes.monitoring.rules import Alert, Recording, rules_document
+from clickhouse_byoc.contract.names import MONITORING_NAMESPACE
 from tests.stack.breaking import uid_of
 from tests.stack.checkout import Checkout
 from tests.waiting import wait_for

@@ -14,12 +14,12 @@ import pytest
 from lightkube.resources.core_v1 import Pod
 from lightkube.resources.networking_v1 import NetworkPolicy
 
-from control.controller.kubernetes.client import ACCESS_REQUEST, KubeClient
-from control.operations.access_requests import AccessRequests
-from control.operations.cluster import Cluster
-from local.errors import LocalError
-from local.internet.tailnet import in_tailnet
-from local.internet.workstation import joined
+from clickhouse_byoc.controller.kubernetes.client import ACCESS_REQUEST, KubeClient
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.internet.tailnet import in_tailnet
+from clickhouse_byoc.local.internet.workstation import joined
+from clickhouse_byoc.operations.access.requests import AccessRequests
+from clickhouse_byoc.operations.cluster import Cluster
 from tests.programs import program
 from tests.stack.checkout import Checkout
 from tests.stack_complete.parts import monitoring_address

@@ -10,9 +10,9 @@ from dataclasses import replace
 
 import pytest
 
-from components.kubernetes.monitoring.alerts import ALERTS
-from components.kubernetes.monitoring.rules import Alert
-from control.prometheus import Prometheus
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.components.kubernetes.monitoring.alerts import ALERTS
+from clickhouse_byoc.components.kubernetes.monitoring.rules import Alert
 from tests.stack.checkout import Checkout
 from tests.stack_complete import faults
 from tests.stack_complete.faults import Fault, hanging

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from local.errors import LocalError
-from local.google_cloud import require_google_cloud
-from local.instance import Cloud
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.google_cloud import require_google_cloud
+from clickhouse_byoc.local.instance import Cloud
 from tests.stack.checkout import PROJECT, Checkout, clone
 from tests.stack.deployed import deployed, mark_as_one_stack
 

@@ -6,9 +6,9 @@ import base64
 import json
 from functools import partial
 
-from local.gcp.settings import DEFAULT_PROJECT
-from local.google_cloud import as_owner
-from local.instance import Instance
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.local.google_cloud import as_owner
+from clickhouse_byoc.local.instance import Instance
 
 PROJECT = "acme-operations"
 TOPIC, SUBSCRIPTION = f"projects/{PROJECT}/topics/state", f"projects/{PROJECT}/subscriptions/state"

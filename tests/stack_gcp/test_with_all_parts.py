@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from local.gcp.settings import DEFAULT_PROJECT
-from local.google_cloud import REGION, as_owner
-from local.pki import INGRESS_DOMAIN
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.local.google_cloud import REGION, as_owner
+from clickhouse_byoc.local.pki import INGRESS_DOMAIN
 from tests.stack.checkout import Checkout
 from tests.stack.clients import resolved
 from tests.stack_complete.parts import enable_all, get_add_ons

@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from control.operations.deployments import lifecycle
-from control.operations.deployments.checks import check_account
-from control.operations.deployments.deployment import Deployment
-from control.operations.deployments.failure import DeploymentFailedError
-from control.operations.deployments.operation import Result
-from local.instance import Cloud
+from clickhouse_byoc.local.instance import Cloud
+from clickhouse_byoc.operations.deployments import lifecycle
+from clickhouse_byoc.operations.deployments.checks import check_account
+from clickhouse_byoc.operations.deployments.deployment import Deployment
+from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
+from clickhouse_byoc.operations.deployments.operation import Result
 from tests.faults.test_continuing import Interrupter
 from tests.stack.checkout import Checkout, clone
 

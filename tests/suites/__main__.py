@@ -8,7 +8,7 @@ import sys
 import time
 from pathlib import Path
 
-from local.cache import cache_dir
+from clickhouse_byoc.local.cache import cache_dir
 from tests.suites import rotation
 from tests.suites.running import (
     Outcome,

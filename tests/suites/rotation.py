@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from local.instance import write_atomically
+from clickhouse_byoc.local.instance import write_atomically
 from tests.suites.table import ROOT, Suite
 
 DAY_S = 24 * 3600

@@ -11,10 +11,10 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from enum import StrEnum
 
-from local.catalog import TOOLS
-from local.errors import LocalError
-from local.go_tools import GoTool
-from local.obtain import find, obtain
+from clickhouse_byoc.local.catalog import TOOLS
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.go_tools import GoTool
+from clickhouse_byoc.local.obtain import find, obtain
 from tests.suites.table import ROOT, Suite
 
 REPORTS = ROOT / "build" / "reports"

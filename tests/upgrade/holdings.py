@@ -10,7 +10,7 @@ from lightkube.resources.apps_v1 import StatefulSet
 from lightkube.resources.core_v1 import Namespace, PersistentVolumeClaim, Pod, Secret
 from lightkube.resources.storage_v1 import StorageClass
 
-from control.contract.names import SERVICE_LABEL
+from clickhouse_byoc.contract.names import SERVICE_LABEL
 from tests.stack.checkout import Checkout
 from tests.stack.operating import BACKUPS, SERVICES, WAREHOUSES
 

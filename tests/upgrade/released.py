@@ -12,9 +12,9 @@ from pathlib import Path
 
 import psutil
 
-from components.aws.eks_releases import today
-from local.aws.eks.versions import DAY
-from local.instance import write_atomically
+from clickhouse_byoc.components.aws.eks_releases import today
+from clickhouse_byoc.local.aws.eks.versions import DAY
+from clickhouse_byoc.local.instance import write_atomically
 from tests.kube_api import launcher
 from tests.programs import program
 from tests.stack.checkout import PROJECT, Checkout, shell_env

@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from control.contract.scaling_schema import DAYS
-from infra.config.cluster import NEW_CLUSTERS
-from local.environment import turn_off_debug_log
+from clickhouse_byoc.contract.scaling_schema import DAYS
+from clickhouse_byoc.infra.config.cluster import NEW_CLUSTERS
+from clickhouse_byoc.local.environment import turn_off_debug_log
 from tests.stack.checkout import Checkout, clone
 from tests.stack.deployed import processes_below
 from tests.stack.load import SERVICES, every_row_is_there_once, steady_load

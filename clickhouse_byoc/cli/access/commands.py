@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from control.cli.access_requests.commands import register
-from infra.command import StackFileOption, read_stack, stack_file, usage_errors
+from clickhouse_byoc.cli.access.requests import register
+from clickhouse_byoc.cli.config import StackFileOption, read_stack, stack_file, usage_errors
 
 if TYPE_CHECKING:
-    from control.operations.deployments.operator_access import Level
-    from permissions.aws.onboarding.plan import AccessPlan
+    from clickhouse_byoc.operations.deployments.operator_access import Level
+    from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan
 
 app = typer.Typer(
     name="access",
@@ -32,9 +32,9 @@ def show(
     ] = False,
 ) -> None:
     """Show every permission of the operator with its resource, condition, part and phase."""
-    from control.operations.deployments import operator_access
-    from infra.access.table import lines
-    from infra.access.versions import PROJECT, read_rows
+    from clickhouse_byoc.infra.access.table import lines
+    from clickhouse_byoc.infra.access.versions import PROJECT, read_rows
+    from clickhouse_byoc.operations.deployments import operator_access
 
     with usage_errors():
         access = operator_access.show(stack_file(stack, Path.cwd()))
@@ -50,7 +50,7 @@ def show(
 @app.command()
 def count(stack: StackFileOption = None) -> None:
     """Count actions and conditions, next to the published figures of other vendors."""
-    from permissions.aws.onboarding.counts import PUBLIC, counts
+    from clickhouse_byoc.permissions.aws.onboarding.counts import PUBLIC, counts
 
     plan = plan_of(stack)
     typer.echo(f"{'role':44} {'actions':>7} {'with *':>6} {'statements':>10} {'conditioned':>11}")
@@ -80,8 +80,8 @@ def diff(
     as_json: Annotated[bool, typer.Option("--json", help="Print a JSON document.")] = False,
 ) -> None:
     """Show the permissions that a release adds and removes."""
-    from control.operations.deployments import operator_access
-    from infra.access.versions import row_text
+    from clickhouse_byoc.infra.access.versions import row_text
+    from clickhouse_byoc.operations.deployments import operator_access
 
     with usage_errors():
         found = operator_access.compare(before, after, cloud)
@@ -103,7 +103,7 @@ def render(
     stack: StackFileOption = None,
 ) -> None:
     """Print the onboarding resources of a stack for another tool."""
-    from infra.clouds import support_of
+    from clickhouse_byoc.infra.clouds import support_of
 
     _, config = read_stack(stack)
     with usage_errors():
@@ -114,7 +114,7 @@ def render(
 @app.command()
 def shrink(stack: StackFileOption = None, yes: Yes = False) -> None:
     """Reduce the operator's permissions to daily operation, without setup and deletion."""
-    from control.operations.deployments.operator_access import Level
+    from clickhouse_byoc.operations.deployments.operator_access import Level
 
     change(stack, Level.OPERATE, yes=yes)
 
@@ -122,7 +122,7 @@ def shrink(stack: StackFileOption = None, yes: Yes = False) -> None:
 @app.command()
 def revoke(stack: StackFileOption = None, yes: Yes = False) -> None:
     """Revoke the operator's access at once. Services keep running."""
-    from control.operations.deployments.operator_access import Level
+    from clickhouse_byoc.operations.deployments.operator_access import Level
 
     change(stack, Level.NONE, yes=yes)
 
@@ -130,14 +130,14 @@ def revoke(stack: StackFileOption = None, yes: Yes = False) -> None:
 @app.command()
 def restore(stack: StackFileOption = None, yes: Yes = False) -> None:
     """Restore the permissions removed by `shrink` or `revoke`."""
-    from control.operations.deployments.operator_access import Level
+    from clickhouse_byoc.operations.deployments.operator_access import Level
 
     change(stack, Level.ALL, yes=yes)
 
 
 def change(stack: str | None, level: "Level", *, yes: bool) -> None:
-    from control.cli.confirmation import confirm, require_terminal
-    from control.operations.deployments import operator_access
+    from clickhouse_byoc.cli.confirmation import confirm, require_terminal
+    from clickhouse_byoc.operations.deployments import operator_access
 
     if not yes:
         require_terminal("byoc access")
@@ -156,9 +156,9 @@ def change(stack: str | None, level: "Level", *, yes: bool) -> None:
 
 
 def plan_of(stack: str | None) -> "AccessPlan":
-    from control.operations.errors import InvalidRequestError
-    from infra.aws.access.onboarding_settings import planned
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.errors import InvalidRequestError
+    from clickhouse_byoc.infra.aws.access.onboarding_settings import planned
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
     _, config = read_stack(stack)
     with usage_errors():

@@ -7,10 +7,10 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from control.cli.errors import CliError
+from clickhouse_byoc.cli.errors import CliError
 
 if TYPE_CHECKING:
-    from control.operations.access_view import SqlCredentials
+    from clickhouse_byoc.operations.access.view import SqlCredentials
 
 
 def write_private(file: Path, text: str) -> None:

@@ -8,11 +8,11 @@ from typing import Annotated
 
 import typer
 
-from control.cli.amounts import length, moment
-from control.cli.options import JsonOption, WaitOption
-from control.cli.output import print_json, print_line, say
-from control.cli.stack import StackOption
-from control.contract.access_scopes import Scope
+from clickhouse_byoc.cli.amounts import length, moment
+from clickhouse_byoc.cli.options import JsonOption, WaitOption
+from clickhouse_byoc.cli.output import print_json, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.access_scopes import Scope
 
 OPENED_WITHIN = timedelta(minutes=2)
 SCOPES = ", ".join(Scope)
@@ -49,9 +49,9 @@ def request(
     as_json: JsonOption = False,
 ) -> None:
     """Ask for time-limited access to a service or to the infrastructure."""
-    from control.cli.access_requests.tables import print_requests
-    from control.cli.connection import access_requests_of
-    from control.cli.errors import UsageError
+    from clickhouse_byoc.cli.access.tables import print_requests
+    from clickhouse_byoc.cli.connection import access_requests_of
+    from clickhouse_byoc.cli.errors import UsageError
 
     if not reason:
         raise UsageError("The request has no reason.", 'Add one: --reason "queries are slow".')
@@ -75,10 +75,10 @@ def approve(
     wait: WaitOption = True,
 ) -> None:
     """Approve another person's request. Access starts now."""
-    from control.cli.access_requests.tables import time_text
-    from control.cli.connection import access_requests_of
-    from control.cli.errors import CliError
-    from control.cli.waiting import progress_lines
+    from clickhouse_byoc.cli.access.tables import time_text
+    from clickhouse_byoc.cli.connection import access_requests_of
+    from clickhouse_byoc.cli.errors import CliError
+    from clickhouse_byoc.cli.waiting import progress_lines
 
     requests = access_requests_of(stack)
     requests.approve(name, reason)
@@ -95,7 +95,7 @@ def approve(
 
 def deny(name: RequestArgument, reason: ReasonOption = "", stack: StackOption = None) -> None:
     """Deny another person's request."""
-    from control.cli.connection import access_requests_of
+    from clickhouse_byoc.cli.connection import access_requests_of
 
     access_requests_of(stack).deny(name, reason)
     print_line(f"{name} is denied.")
@@ -108,8 +108,8 @@ def end(
     wait: WaitOption = True,
 ) -> None:
     """End access at once, or withdraw a request."""
-    from control.cli.connection import access_requests_of
-    from control.cli.waiting import progress_lines
+    from clickhouse_byoc.cli.connection import access_requests_of
+    from clickhouse_byoc.cli.waiting import progress_lines
 
     requests = access_requests_of(stack)
     requests.end(name, reason)
@@ -130,9 +130,9 @@ def sessions(
     as_json: JsonOption = False,
 ) -> None:
     """List active and pending access requests, or show the log of one."""
-    from control.cli.access_requests.tables import print_request, print_requests
-    from control.cli.connection import access_requests_of
-    from control.operations.access_requests import OVER
+    from clickhouse_byoc.cli.access.tables import print_request, print_requests
+    from clickhouse_byoc.cli.connection import access_requests_of
+    from clickhouse_byoc.operations.access.requests import OVER
 
     requests = access_requests_of(stack)
     if name is not None:
@@ -166,13 +166,13 @@ def credentials(
     stack: StackOption = None,
 ) -> None:
     """Write your access credentials to files that only you can read."""
-    from control.cli.access_requests.credential_files import (
+    from clickhouse_byoc.cli.access.credential_files import (
         client_config,
         kubeconfig_note,
         write_private,
     )
-    from control.cli.access_requests.tables import time_text
-    from control.cli.connection import access_requests_of
+    from clickhouse_byoc.cli.access.tables import time_text
+    from clickhouse_byoc.cli.connection import access_requests_of
 
     found = access_requests_of(stack).credentials(name)
     if found.kubeconfig is not None:
@@ -209,10 +209,10 @@ def allow(
     as_json: JsonOption = False,
 ) -> None:
     """Approve requests in advance: always, never or in a window."""
-    from control.access.policy import Mode
-    from control.cli.access_requests.tables import policy_text
-    from control.cli.connection import access_requests_of
-    from control.cli.errors import UsageError
+    from clickhouse_byoc.access.policy import Mode
+    from clickhouse_byoc.cli.access.tables import policy_text
+    from clickhouse_byoc.cli.connection import access_requests_of
+    from clickhouse_byoc.cli.errors import UsageError
 
     requests = access_requests_of(stack)
     if mode is None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 
-from control.cli.output import (
+from clickhouse_byoc.cli.output import (
     UNKNOWN,
     age,
     column,
@@ -15,7 +15,7 @@ from control.cli.output import (
     print_table,
     span,
 )
-from control.operations.access_view import AccessPolicyView, AccessRequestView
+from clickhouse_byoc.operations.access.view import AccessPolicyView, AccessRequestView
 
 INFRASTRUCTURE = "infrastructure"
 

@@ -8,8 +8,8 @@ import sys
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from control.cli.aws.kube_token import assume_role
-from control.cli.errors import CliError, exit_code, report
+from clickhouse_byoc.cli.aws.kube_token import assume_role
+from clickhouse_byoc.cli.errors import CliError, exit_code, report
 
 FORM = 1
 """Version of the credential_process format."""

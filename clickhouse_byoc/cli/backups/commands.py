@@ -7,11 +7,11 @@ from typing import Annotated
 
 import typer
 
-from control.cli.backups import restoring as backup_restoring
-from control.cli.options import JsonOption, NamespaceOption, TimeoutOption, WaitOption
-from control.cli.output import print_json, print_line, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.backups import restoring as backup_restoring
+from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, TimeoutOption, WaitOption
+from clickhouse_byoc.cli.output import print_json, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 BACKUP_TIMEOUT_MINUTES = 120
 NameArgument = Annotated[str, typer.Argument(metavar="BACKUP", help="Name of the backup.")]
@@ -48,9 +48,9 @@ def create(
     as_json: JsonOption = False,
 ) -> None:
     """Back up a warehouse now."""
-    from control.cli.backups.tables import print_backups, print_not_included
-    from control.cli.connection import backups_of
-    from control.cli.waiting import progress_lines
+    from clickhouse_byoc.cli.backups.tables import print_backups, print_not_included
+    from clickhouse_byoc.cli.connection import backups_of
+    from clickhouse_byoc.cli.waiting import progress_lines
 
     backups = backups_of(stack, namespace)
     view = backups.create(warehouse, name, full=full, keep_hours=keep)
@@ -74,8 +74,8 @@ def list_backups(
     as_json: JsonOption = False,
 ) -> None:
     """List backups, newest first."""
-    from control.cli.backups.tables import print_backups
-    from control.cli.connection import backups_of
+    from clickhouse_byoc.cli.backups.tables import print_backups
+    from clickhouse_byoc.cli.connection import backups_of
 
     found = backups_of(stack, namespace).all(warehouse)
     if as_json:
@@ -94,8 +94,8 @@ def show(
     as_json: JsonOption = False,
 ) -> None:
     """Show a backup with its tables and their sizes."""
-    from control.cli.backups.tables import print_backup
-    from control.cli.connection import backups_of
+    from clickhouse_byoc.cli.backups.tables import print_backup
+    from clickhouse_byoc.cli.connection import backups_of
 
     view = backups_of(stack, namespace).get(name)
     if as_json:
@@ -120,9 +120,9 @@ def delete(
     timeout: TimeoutOption = BACKUP_TIMEOUT_MINUTES,
 ) -> None:
     """Delete a backup and its files. If other backups depend on it, it is deleted after them."""
-    from control.cli.confirmation import confirm_by_name, require_terminal
-    from control.cli.connection import backups_of
-    from control.cli.waiting import progress_lines
+    from clickhouse_byoc.cli.confirmation import confirm_by_name, require_terminal
+    from clickhouse_byoc.cli.connection import backups_of
+    from clickhouse_byoc.cli.waiting import progress_lines
 
     if not yes:
         require_terminal("byoc backup delete")

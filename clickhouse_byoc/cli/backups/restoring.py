@@ -8,12 +8,12 @@ from typing import Annotated
 
 import typer
 
-from control.cli.amounts import moment
-from control.cli.errors import CliError
-from control.cli.options import JsonOption, NamespaceOption, TimeoutOption, WaitOption
-from control.cli.output import print_json, print_line, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.amounts import moment
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, TimeoutOption, WaitOption
+from clickhouse_byoc.cli.output import print_json, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 RESTORE_TIMEOUT_MINUTES = 240
 ACTIVATION_TIMEOUT_MINUTES = 30
@@ -66,10 +66,10 @@ def restore(
     Queues, refreshable views and tables that write elsewhere stay inactive until
     `byoc backup activate`.
     """
-    from control.cli.backups.tables import print_restore
-    from control.cli.connection import backups_of
-    from control.cli.waiting import progress_lines
-    from control.operations.backups import Source
+    from clickhouse_byoc.cli.backups.tables import print_restore
+    from clickhouse_byoc.cli.connection import backups_of
+    from clickhouse_byoc.cli.waiting import progress_lines
+    from clickhouse_byoc.operations.backups.backups import Source
 
     source = Source(backup=backup, warehouse=warehouse, at=at)
     backups = backups_of(stack, namespace)
@@ -97,9 +97,9 @@ def activate(
 
     They use the same topics, buckets and databases as the original, so stop that first.
     """
-    from control.cli.backups.tables import print_inactive
-    from control.cli.connection import backups_of
-    from control.cli.waiting import progress_lines
+    from clickhouse_byoc.cli.backups.tables import print_inactive
+    from clickhouse_byoc.cli.connection import backups_of
+    from clickhouse_byoc.cli.waiting import progress_lines
 
     backups = backups_of(stack, namespace)
     view = backups.inactive_in(warehouse)
@@ -127,11 +127,11 @@ def drill(
     as_json: JsonOption = False,
 ) -> None:
     """Test a backup: restore it into a temporary warehouse and compare all tables."""
-    from control.cli.backups.tables import print_restore
-    from control.cli.connection import backups_of
-    from control.cli.waiting import progress_lines
-    from control.operations.backups import Source
-    from control.warehouses.backups.restore import RestoreReason
+    from clickhouse_byoc.cli.backups.tables import print_restore
+    from clickhouse_byoc.cli.connection import backups_of
+    from clickhouse_byoc.cli.waiting import progress_lines
+    from clickhouse_byoc.operations.backups.backups import Source
+    from clickhouse_byoc.warehouses.backups.restore import RestoreReason
 
     backups = backups_of(stack, namespace)
     if backup is None:

@@ -5,8 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from control.cli.output import UNKNOWN, age, column, heading, print_facts, print_line, print_table
-from control.operations.backup_view import BackupView, RestoreView, sized
+from clickhouse_byoc.cli.output import (
+    UNKNOWN,
+    age,
+    column,
+    heading,
+    print_facts,
+    print_line,
+    print_table,
+)
+from clickhouse_byoc.operations.backups.view import BackupView, RestoreView, sized
 
 
 def print_backups(backups: Sequence[BackupView]) -> None:

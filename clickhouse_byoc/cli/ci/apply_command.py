@@ -9,17 +9,17 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from control.cli.ci.options import OUT
-from control.cli.deployments.options import PolicyOption
-from control.cli.output import print_line, say
-from control.cli.stack import StackOption
+from clickhouse_byoc.cli.ci.options import OUT
+from clickhouse_byoc.cli.deployments.options import PolicyOption
+from clickhouse_byoc.cli.output import print_line, say
+from clickhouse_byoc.cli.stack import StackOption
 
 if TYPE_CHECKING:
-    from control.cli.ci.plans.actor import Actor
-    from control.cli.ci.plans.record import Record
-    from control.cli.ci.plans.saved_plan import Facts, SavedPlan
-    from control.operations.deployments.deployment import Deployment
-    from control.operations.deployments.operation import Outcome
+    from clickhouse_byoc.cli.ci.plans.actor import Actor
+    from clickhouse_byoc.cli.ci.plans.record import Record
+    from clickhouse_byoc.cli.ci.plans.saved_plan import Facts, SavedPlan
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.deployments.operation import Outcome
 
 PlanOption = Annotated[
     Path, typer.Option("--plan", metavar="FOLDER", help="Folder written by `byoc ci preview`.")
@@ -86,19 +86,19 @@ def apply(
     Fails with exit code 1 if the files do not match the digest, or if the base commit, the sources
     or the recorded state have changed since the preview.
     """
-    from control.cli.ci.plans import saved_plan
-    from control.cli.ci.plans.actor import actor
-    from control.cli.ci.plans.planning import facts_of, packs
-    from control.cli.ci.plans.record import append, headline, message
-    from control.cli.ci.plans.source import read_source, resolved
-    from control.cli.ci.reports.result_files import results_folder
-    from control.cli.deployments.terminal import Terminal
-    from control.cli.stack import open_checked_stack
-    from control.operations.deployments.failure import DeploymentFailedError
-    from control.operations.deployments.operation import UP, Result
-    from control.operations.deployments.runs import Options, attempt
-    from control.operations.deployments.unrecorded import take_in_lost
-    from control.operations.deployments.unrecorded_plan import FailedCreates
+    from clickhouse_byoc.cli.ci.plans import saved_plan
+    from clickhouse_byoc.cli.ci.plans.actor import actor
+    from clickhouse_byoc.cli.ci.plans.planning import facts_of, packs
+    from clickhouse_byoc.cli.ci.plans.record import append, headline, message
+    from clickhouse_byoc.cli.ci.plans.source import read_source, resolved
+    from clickhouse_byoc.cli.ci.reports.result_files import results_folder
+    from clickhouse_byoc.cli.deployments.terminal import Terminal
+    from clickhouse_byoc.cli.stack import open_checked_stack
+    from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
+    from clickhouse_byoc.operations.deployments.operation import UP, Result
+    from clickhouse_byoc.operations.deployments.runs import Options, attempt
+    from clickhouse_byoc.operations.deployments.unrecorded import take_in_lost
+    from clickhouse_byoc.operations.deployments.unrecorded_plan import FailedCreates
 
     approved = saved_plan.load(plan)
     saved_plan.check_files(approved, plan, digest)
@@ -133,9 +133,9 @@ def apply(
 
 def take_in_pending(deployment: Deployment) -> None:
     """Raises StaleError if resources of a killed engine were adopted, since the plan lacks them."""
-    from control.cli.ci.plans.saved_plan import StaleError
-    from control.cli.deployments.terminal import Terminal
-    from control.operations.deployments.pending import settle_pending
+    from clickhouse_byoc.cli.ci.plans.saved_plan import StaleError
+    from clickhouse_byoc.cli.deployments.terminal import Terminal
+    from clickhouse_byoc.operations.deployments.pending import settle_pending
 
     settling = settle_pending(deployment, Terminal())
     if settling and settling.taken_in:
@@ -147,9 +147,9 @@ def take_in_pending(deployment: Deployment) -> None:
 
 
 def record_of(outcome: Outcome, plan: SavedPlan, here: Facts, who: Actor) -> Record:
-    from control.cli.ci.plans.record import Record
-    from control.cli.redaction import redacted
-    from control.operations.deployments.failure import failures, place
+    from clickhouse_byoc.cli.ci.plans.record import Record
+    from clickhouse_byoc.cli.redaction import redacted
+    from clickhouse_byoc.operations.deployments.failure import failures, place
 
     failed = () if outcome.ok else failures(outcome)
     return Record(
@@ -165,8 +165,8 @@ def record_of(outcome: Outcome, plan: SavedPlan, here: Facts, who: Actor) -> Rec
 
 
 def write_record(record: Record, folder: Path) -> None:
-    from control.cli.ci.plans.record import document, markdown
-    from control.cli.ci.reports.result_files import write, write_json
+    from clickhouse_byoc.cli.ci.plans.record import document, markdown
+    from clickhouse_byoc.cli.ci.reports.result_files import write, write_json
 
     write(folder / "result.md", markdown(record))
     write_json(folder / "record.json", document(record))

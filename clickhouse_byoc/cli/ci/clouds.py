@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Mapping
 from typing import TypeVar
 
-from control.cli.ci.aws import tables as aws
-from control.cli.ci.gcp import tables as gcp
+from clickhouse_byoc.cli.ci.aws import tables as aws
+from clickhouse_byoc.cli.ci.gcp import tables as gcp
 
 CLOUDS = (aws.TABLES, gcp.TABLES)
 Row = TypeVar("Row")

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import typer
 
-from control.cli.ci.apply_command import apply
-from control.cli.ci.drift_command import drift
-from control.cli.ci.permissions_command import permissions
-from control.cli.ci.preview_command import preview
+from clickhouse_byoc.cli.ci.apply_command import apply
+from clickhouse_byoc.cli.ci.drift_command import drift
+from clickhouse_byoc.cli.ci.permissions_command import permissions
+from clickhouse_byoc.cli.ci.preview_command import preview
 
 app = typer.Typer(
     name="ci",

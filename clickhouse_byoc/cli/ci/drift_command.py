@@ -7,16 +7,16 @@ from typing import TYPE_CHECKING, Any
 
 import typer
 
-from control.cli.ci.clouds import CLOUDS
-from control.cli.ci.options import DRIFTED, OUT, OutOption
-from control.cli.ci.reports.markdown import code, some
-from control.cli.deployments.drift import headline
-from control.cli.output import print_line, say
-from control.cli.stack import StackOption
-from control.operations.deployments.wording import WORDS, Tense
+from clickhouse_byoc.cli.ci.clouds import CLOUDS
+from clickhouse_byoc.cli.ci.options import DRIFTED, OUT, OutOption
+from clickhouse_byoc.cli.ci.reports.markdown import code, some
+from clickhouse_byoc.cli.deployments.drift import headline
+from clickhouse_byoc.cli.output import print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.operations.deployments.wording import WORDS, Tense
 
 if TYPE_CHECKING:
-    from control.operations.deployments.progress import Changed
+    from clickhouse_byoc.operations.deployments.progress import Changed
 
 MOST_NAMED = 100
 UNREADABLE = ["kubernetes:core/v1:Secret", *(each for cloud in CLOUDS for each in cloud.unreadable)]
@@ -30,14 +30,14 @@ def drift(stack: StackOption = None, out: OutOption = OUT) -> None:
     Writes drift.md and drift.json. The exit code is 0 without drift, 3 with drift, 1 if the check
     failed, 2 for an invalid command or configuration.
     """
-    from control.cli.ci.reports.result_files import results_folder, write, write_json
-    from control.cli.deployments.outcome_json import document
-    from control.cli.deployments.terminal import Terminal
-    from control.cli.stack import open_checked_stack
-    from control.operations.deployments import program
-    from control.operations.deployments.acting import Acting
-    from control.operations.deployments.lifecycle import preview_refresh
-    from control.operations.deployments.runs import Options
+    from clickhouse_byoc.cli.ci.reports.result_files import results_folder, write, write_json
+    from clickhouse_byoc.cli.deployments.outcome_json import document
+    from clickhouse_byoc.cli.deployments.terminal import Terminal
+    from clickhouse_byoc.cli.stack import open_checked_stack
+    from clickhouse_byoc.operations.deployments import program
+    from clickhouse_byoc.operations.deployments.acting import Acting
+    from clickhouse_byoc.operations.deployments.lifecycle import preview_refresh
+    from clickhouse_byoc.operations.deployments.runs import Options
 
     folder = results_folder(out)
     deployment = open_checked_stack(stack, Acting.READ)

@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from control.cli.ci.options import FAILED, OUT, OutOption
-from control.cli.deployments.options import PolicyOption
-from control.cli.output import print_line, say
-from control.cli.stack import StackOption
+from clickhouse_byoc.cli.ci.options import FAILED, OUT, OutOption
+from clickhouse_byoc.cli.deployments.options import PolicyOption
+from clickhouse_byoc.cli.output import print_line, say
+from clickhouse_byoc.cli.stack import StackOption
 
 if TYPE_CHECKING:
-    from control.cli.ci.plans.review import Review
+    from clickhouse_byoc.cli.ci.plans.review import Review
 
 BaseOption = Annotated[
     str | None,
@@ -37,11 +37,11 @@ def preview(
     Writes summary.md, plan.json, preview.json, results.sarif and results.xml. The exit code is 1 if
     the plan fails or violates a mandatory policy, 2 for an invalid command or configuration.
     """
-    from control.cli.ci.plans import planning
-    from control.cli.ci.plans.source import read_source, resolved
-    from control.cli.ci.reports.result_files import results_folder
-    from control.cli.stack import open_checked_stack
-    from control.operations.deployments.acting import Acting
+    from clickhouse_byoc.cli.ci.plans import planning
+    from clickhouse_byoc.cli.ci.plans.source import read_source, resolved
+    from clickhouse_byoc.cli.ci.reports.result_files import results_folder
+    from clickhouse_byoc.cli.stack import open_checked_stack
+    from clickhouse_byoc.operations.deployments.acting import Acting
 
     folder = results_folder(out)
     deployment = open_checked_stack(stack, Acting.READ)
@@ -54,12 +54,12 @@ def preview(
 
 
 def write_review(review: Review, folder: Path) -> None:
-    from control.cli.ci.plans.review import document
-    from control.cli.ci.plans.saved_plan import PREVIEW
-    from control.cli.ci.reports.junit import junit
-    from control.cli.ci.reports.result_files import write, write_json
-    from control.cli.ci.reports.sarif import sarif
-    from control.cli.ci.reports.summary import summary
+    from clickhouse_byoc.cli.ci.plans.review import document
+    from clickhouse_byoc.cli.ci.plans.saved_plan import PREVIEW
+    from clickhouse_byoc.cli.ci.reports.junit import junit
+    from clickhouse_byoc.cli.ci.reports.result_files import write, write_json
+    from clickhouse_byoc.cli.ci.reports.sarif import sarif
+    from clickhouse_byoc.cli.ci.reports.summary import summary
 
     name = review.saved.facts.stack
     found = sarif(review.rules, review.policies, stack_file=f"Pulumi.{name}.yaml")
@@ -71,7 +71,7 @@ def write_review(review: Review, folder: Path) -> None:
 
 
 def conclude_preview(review: Review, folder: Path) -> None:
-    from control.operations.deployments.wording import Tense, sentence
+    from clickhouse_byoc.operations.deployments.wording import Tense, sentence
 
     name = review.saved.facts.stack
     print_line(f"{name}: {sentence(review.counts, Tense.PLANNED)}")

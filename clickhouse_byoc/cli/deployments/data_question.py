@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from control.cli.errors import UsageError
-from control.cli.output import say
-from control.operations.deployments.data_at_stake import PHRASE, AtStake, lines
+from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.cli.output import say
+from clickhouse_byoc.operations.deployments.data_at_stake import PHRASE, AtStake, lines
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -25,7 +25,7 @@ class DataQuestion:
             )
 
     def ask(self) -> None:
-        from control.cli.confirmation import confirm_by_phrase
+        from clickhouse_byoc.cli.confirmation import confirm_by_phrase
 
         if self._is_open():
             confirm_by_phrase("The deployment keeps no backup of this data.", PHRASE)

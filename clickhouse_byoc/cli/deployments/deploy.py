@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
-from control.cli.deployments.options import (
+from clickhouse_byoc.cli.deployments.options import (
     AllOption,
     JsonOption,
     ParallelOption,
@@ -14,12 +14,12 @@ from control.cli.deployments.options import (
     RefreshOption,
     YesOption,
 )
-from control.cli.output import print_json, print_line, say
-from control.cli.stack import StackOption
-from control.operations.deployments.events import Change
+from clickhouse_byoc.cli.output import print_json, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.operations.deployments.events import Change
 
 if TYPE_CHECKING:
-    from control.operations.deployments.operation import Outcome
+    from clickhouse_byoc.operations.deployments.operation import Outcome
 
 
 def up(
@@ -32,12 +32,12 @@ def up(
     parallel: ParallelOption = None,
 ) -> None:
     """Create or update the deployment: show the plan, ask, apply it."""
-    from control.cli.confirmation import confirm, require_terminal
-    from control.cli.deployments.terminal import Terminal
-    from control.cli.stack import open_checked_stack
-    from control.operations.deployments import lifecycle
-    from control.operations.deployments.checks import check_account
-    from control.operations.deployments.runs import Options
+    from clickhouse_byoc.cli.confirmation import confirm, require_terminal
+    from clickhouse_byoc.cli.deployments.terminal import Terminal
+    from clickhouse_byoc.cli.stack import open_checked_stack
+    from clickhouse_byoc.operations.deployments import lifecycle
+    from clickhouse_byoc.operations.deployments.checks import check_account
+    from clickhouse_byoc.operations.deployments.runs import Options
 
     if not yes:
         require_terminal("byoc up")
@@ -69,10 +69,10 @@ def preview(
     parallel: ParallelOption = None,
 ) -> None:
     """Show what `up` would do, without changing anything. Needs no cluster."""
-    from control.cli.deployments.terminal import Terminal
-    from control.cli.stack import open_checked_stack
-    from control.operations.deployments import lifecycle
-    from control.operations.deployments.runs import Options
+    from clickhouse_byoc.cli.deployments.terminal import Terminal
+    from clickhouse_byoc.cli.stack import open_checked_stack
+    from clickhouse_byoc.operations.deployments import lifecycle
+    from clickhouse_byoc.operations.deployments.runs import Options
 
     deployment = open_checked_stack(stack)
     options = Options(policy_packs=policy_pack or (), refresh=refresh, parallel=parallel)
@@ -90,12 +90,12 @@ def refresh(
     parallel: ParallelOption = None,
 ) -> None:
     """Update the recorded state to match the cloud: show the differences, ask, save."""
-    from control.cli.confirmation import confirm, require_terminal
-    from control.cli.deployments.terminal import Terminal
-    from control.cli.stack import open_checked_stack
-    from control.operations.deployments import lifecycle
-    from control.operations.deployments.pending import settle_pending
-    from control.operations.deployments.runs import Options
+    from clickhouse_byoc.cli.confirmation import confirm, require_terminal
+    from clickhouse_byoc.cli.deployments.terminal import Terminal
+    from clickhouse_byoc.cli.stack import open_checked_stack
+    from clickhouse_byoc.operations.deployments import lifecycle
+    from clickhouse_byoc.operations.deployments.pending import settle_pending
+    from clickhouse_byoc.operations.deployments.runs import Options
 
     if not yes:
         require_terminal("byoc refresh")
@@ -117,7 +117,7 @@ def refresh(
 @contextmanager
 def failure_document(as_json: bool) -> Iterator[None]:
     """Prints the outcome of a failed operation as JSON, before the error itself."""
-    from control.operations.deployments.failure import DeploymentFailedError
+    from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
 
     try:
         yield
@@ -129,10 +129,10 @@ def failure_document(as_json: bool) -> Iterator[None]:
 
 def show(plan: Outcome, *, usual: Change | None, as_json: bool) -> None:
     """Prints the plan before the prompt, to stderr if stdout is for JSON."""
-    from control.cli.deployments.plan_view import print_plan
+    from clickhouse_byoc.cli.deployments.plan_view import print_plan
 
     if as_json:
-        from control.operations.deployments.wording import sentence
+        from clickhouse_byoc.operations.deployments.wording import sentence
 
         say(f"{plan.stack}: {sentence(plan.progress.counts, plan.operation.tense)}")
         return
@@ -141,8 +141,8 @@ def show(plan: Outcome, *, usual: Change | None, as_json: bool) -> None:
 
 
 def conclude(outcome: Outcome, *, as_json: bool) -> None:
-    from control.cli.deployments.outcome_json import document
-    from control.cli.deployments.outcome_view import print_outcome, print_outputs
+    from clickhouse_byoc.cli.deployments.outcome_json import document
+    from clickhouse_byoc.cli.deployments.outcome_view import print_outcome, print_outputs
 
     if as_json:
         print_json(document(outcome))

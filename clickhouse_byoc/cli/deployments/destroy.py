@@ -6,16 +6,16 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from control.cli.deployments.deploy import conclude, failure_document, show
-from control.cli.deployments.options import AllOption, JsonOption, ParallelOption, YesOption
-from control.cli.errors import FAILED
-from control.cli.output import print_json, print_line, say
-from control.cli.stack import StackOption
-from control.operations.deployments.events import Change
+from clickhouse_byoc.cli.deployments.deploy import conclude, failure_document, show
+from clickhouse_byoc.cli.deployments.options import AllOption, JsonOption, ParallelOption, YesOption
+from clickhouse_byoc.cli.errors import FAILED
+from clickhouse_byoc.cli.output import print_json, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.operations.deployments.events import Change
 
 if TYPE_CHECKING:
-    from control.operations.deployments.deployment import Deployment
-    from control.operations.deployments.operation import Outcome
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.deployments.operation import Outcome
 
 
 DataOption = Annotated[
@@ -44,12 +44,12 @@ def destroy(
     """
     import os
 
-    from control.cli.confirmation import confirm_by_name, require_terminal
-    from control.cli.deployments.data_question import DataQuestion, check_name
-    from control.cli.deployments.terminal import Terminal
-    from control.cli.stack import choose
-    from control.operations.deployments import removal
-    from control.operations.deployments.runs import Options
+    from clickhouse_byoc.cli.confirmation import confirm_by_name, require_terminal
+    from clickhouse_byoc.cli.deployments.data_question import DataQuestion, check_name
+    from clickhouse_byoc.cli.deployments.terminal import Terminal
+    from clickhouse_byoc.cli.stack import choose
+    from clickhouse_byoc.operations.deployments import removal
+    from clickhouse_byoc.operations.deployments.runs import Options
 
     if not yes:
         require_terminal("byoc destroy")
@@ -77,8 +77,8 @@ def destroy(
 
 def report_leftovers(deployment: Deployment, done: Outcome, *, as_json: bool) -> bool:
     """Returns True if nothing is left in the account."""
-    from control.cli.deployments.outcome_json import document
-    from control.operations.deployments.removal import leftovers
+    from clickhouse_byoc.cli.deployments.outcome_json import document
+    from clickhouse_byoc.operations.deployments.removal import leftovers
 
     say("Searching the account for leftover resources ...")
     found = leftovers(deployment)

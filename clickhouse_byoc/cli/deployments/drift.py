@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 
 import typer
 
-from control.cli.deployments.options import JsonOption, ParallelOption
-from control.cli.output import column, print_json, print_line, print_table, say
-from control.cli.stack import StackOption
+from clickhouse_byoc.cli.deployments.options import JsonOption, ParallelOption
+from clickhouse_byoc.cli.output import column, print_json, print_line, print_table, say
+from clickhouse_byoc.cli.stack import StackOption
 
 if TYPE_CHECKING:
-    from control.operations.deployments.drift import Drift
+    from clickhouse_byoc.operations.deployments.drift import Drift
 
 DRIFTED = 3
 
@@ -25,10 +25,10 @@ def drift(
     Changes nothing and records nothing. The exit code suits cron: 0 without drift, 3 with drift, 1
     if the check failed, 2 for an invalid command or configuration.
     """
-    from control.cli.deployments.terminal import Terminal
-    from control.cli.stack import open_checked_stack
-    from control.operations.deployments.drift import find_drift
-    from control.operations.deployments.runs import Options
+    from clickhouse_byoc.cli.deployments.terminal import Terminal
+    from clickhouse_byoc.cli.stack import open_checked_stack
+    from clickhouse_byoc.operations.deployments.drift import find_drift
+    from clickhouse_byoc.operations.deployments.runs import Options
 
     deployment = open_checked_stack(stack)
     found = find_drift(deployment, Options(parallel=parallel), Terminal())

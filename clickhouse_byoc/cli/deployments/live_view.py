@@ -5,12 +5,12 @@ from __future__ import annotations
 import sys
 from typing import TYPE_CHECKING, Protocol
 
-from control.cli.output import say
-from control.cli.redaction import redacted
-from control.operations.deployments.events import Change
-from control.operations.deployments.progress import LayerProgress, Progress, Running
-from control.operations.deployments.wording import WORDS, Tense, present, sentence
-from control.operations.durations import duration
+from clickhouse_byoc.cli.output import say
+from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.progress import LayerProgress, Progress, Running
+from clickhouse_byoc.operations.deployments.wording import WORDS, Tense, present, sentence
+from clickhouse_byoc.operations.durations import duration
 
 if TYPE_CHECKING:
     from rich.console import Console

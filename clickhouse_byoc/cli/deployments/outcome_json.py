@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from control.cli.redaction import redacted
-from control.operations.deployments.events import Change
-from control.operations.deployments.failure import failures
-from control.operations.deployments.operation import Outcome
-from control.operations.deployments.progress import Changed, Failure
+from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.failure import failures
+from clickhouse_byoc.operations.deployments.operation import Outcome
+from clickhouse_byoc.operations.deployments.progress import Changed, Failure
 
 
 def document(outcome: Outcome) -> dict[str, Any]:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from control.cli.output import print_facts, print_line, say
-from control.cli.redaction import redacted
-from control.operations.deployments.operation import Outcome
-from control.operations.deployments.wording import sentence
-from control.operations.durations import duration
+from clickhouse_byoc.cli.output import print_facts, print_line, say
+from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.operations.deployments.operation import Outcome
+from clickhouse_byoc.operations.deployments.wording import sentence
+from clickhouse_byoc.operations.durations import duration
 
 LONGEST_VALUE = 100
 

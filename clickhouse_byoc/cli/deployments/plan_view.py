@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 import typer
 
-from control.cli.output import column, counted, print_line, print_table, say
-from control.operations.deployments.events import Change
-from control.operations.deployments.progress import Changed, Progress
-from control.operations.deployments.wording import WORDS, Tense
+from clickhouse_byoc.cli.output import column, counted, print_line, print_table, say
+from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.progress import Changed, Progress
+from clickhouse_byoc.operations.deployments.wording import WORDS, Tense
 
 MOST_USUAL = 20
 MOST_PROPERTIES = 4

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from control.cli.connection import read_stack, signed_in
-from control.cli.errors import CliError
-from control.cli.options import JsonOption
-from control.cli.output import (
+from clickhouse_byoc.cli.connection import read_stack, signed_in
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.options import JsonOption
+from clickhouse_byoc.cli.output import (
     UNKNOWN,
     age,
     column,
@@ -18,16 +18,20 @@ from control.cli.output import (
     print_json,
     print_line,
 )
-from control.cli.stack import StackOption
+from clickhouse_byoc.cli.stack import StackOption
 
 if TYPE_CHECKING:
-    from control.operations.deployments.cluster_state import ClusterState, NodeView, WorkloadView
-    from control.operations.deployments.deployment_state import DeploymentState
+    from clickhouse_byoc.operations.deployments.cluster_state import (
+        ClusterState,
+        NodeView,
+        WorkloadView,
+    )
+    from clickhouse_byoc.operations.deployments.deployment_state import DeploymentState
 
 
 SLOW_IMPORTS = (
-    "control.operations.deployments.cluster_state",
-    "control.cli.services.tables",
+    "clickhouse_byoc.operations.deployments.cluster_state",
+    "clickhouse_byoc.cli.services.tables",
     "rich.table",
 )
 
@@ -37,7 +41,7 @@ def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
 
     Warns 90 days before the support for a running version ends.
     """
-    from control.operations.deployments.deployment_state import state_of
+    from clickhouse_byoc.operations.deployments.deployment_state import state_of
 
     found = read_stack(stack, SLOW_IMPORTS)
     state = state_of(found.name, found.state)
@@ -51,7 +55,7 @@ def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
 
 
 def cluster_of(stack: str, kubeconfig: str) -> ClusterState:
-    from control.operations.deployments.cluster_state import ClusterState, read_cluster
+    from clickhouse_byoc.operations.deployments.cluster_state import ClusterState, read_cluster
 
     try:
         return read_cluster(signed_in(kubeconfig, stack))
@@ -109,7 +113,7 @@ def outputs_for_people(outputs: Mapping[str, Any]) -> dict[str, str]:
 
 
 def print_cluster(cluster: ClusterState) -> None:
-    from control.cli.services.tables import print_services, print_warehouses
+    from clickhouse_byoc.cli.services.tables import print_services, print_warehouses
 
     heading("Cluster")
     if not cluster.reachable:
@@ -137,7 +141,7 @@ def print_section(title: str, items: Any, print_items: Any) -> None:
 
 
 def print_nodes(nodes: tuple[NodeView, ...]) -> None:
-    from control.cli.output import print_table
+    from clickhouse_byoc.cli.output import print_table
 
     titles = ("node", "state", "pool", "zone", "type", "version")
     print_table(
@@ -148,7 +152,7 @@ def print_nodes(nodes: tuple[NodeView, ...]) -> None:
 
 def print_workloads(workloads: tuple[WorkloadView, ...]) -> None:
     """Lists only workloads that are not ready, and counts the others."""
-    from control.cli.output import print_table
+    from clickhouse_byoc.cli.output import print_table
 
     waiting = [each for each in workloads if not each.is_ready]
     ready = len(workloads) - len(waiting)

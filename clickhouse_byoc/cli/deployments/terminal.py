@@ -8,12 +8,12 @@ from collections.abc import Callable, Sequence
 from types import FrameType
 from typing import Any
 
-from control.cli.confirmation import confirm
-from control.cli.deployments.live_view import ProgressView, doing, view_for
-from control.cli.output import say
-from control.operations.deployments.listener import Listener
-from control.operations.deployments.operation import Operation
-from control.operations.deployments.progress import Progress, Running
+from clickhouse_byoc.cli.confirmation import confirm
+from clickhouse_byoc.cli.deployments.live_view import ProgressView, doing, view_for
+from clickhouse_byoc.cli.output import say
+from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.deployments.operation import Operation
+from clickhouse_byoc.operations.deployments.progress import Progress, Running
 
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 MOST_NAMED = 5

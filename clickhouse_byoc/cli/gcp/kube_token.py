@@ -10,7 +10,7 @@ from contextlib import suppress
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from control.cli.errors import CliError
+from clickhouse_byoc.cli.errors import CliError
 
 if TYPE_CHECKING:
     from google.auth.credentials import Credentials
@@ -27,7 +27,7 @@ def token(arguments: Sequence[str]) -> str:
 def preload() -> None:
     """Does the slow part of `token`, which reports a missing library."""
     with suppress(ImportError):
-        import_module("control.clouds.gcp.identity")
+        import_module("clickhouse_byoc.clouds.gcp.identity")
 
 
 def parser() -> argparse.ArgumentParser:
@@ -44,7 +44,7 @@ def access_token(service_account: str | None) -> str:
     try:
         from google.auth.exceptions import GoogleAuthError
 
-        from control.clouds.gcp.rest import GoogleCallError
+        from clickhouse_byoc.clouds.gcp.rest import GoogleCallError
     except ImportError as error:
         raise CliError(
             f"Cannot get a Google identity: {error}", "Install clickhouse-byoc with the extra gcp."
@@ -61,7 +61,7 @@ def own_credentials() -> Credentials:
         from google.oauth2.credentials import Credentials as Given
 
         return Given(given)
-    from control.clouds.gcp import identity
+    from clickhouse_byoc.clouds.gcp import identity
 
     return identity.own_credentials(identity.CLUSTER_SCOPES)
 
@@ -75,8 +75,8 @@ def own_token(own: Credentials) -> str:
 
 
 def token_of(service_account: str, own: Credentials) -> str:
-    from control.clouds.gcp.identity import ACTING_FOR, CLUSTER_SCOPES
-    from control.clouds.gcp.rest import Api
+    from clickhouse_byoc.clouds.gcp.identity import ACTING_FOR, CLUSTER_SCOPES
+    from clickhouse_byoc.clouds.gcp.rest import Api
 
     path = f"projects/-/serviceAccounts/{service_account}:generateAccessToken"
     answer = Api("iamcredentials", lambda: own).post(

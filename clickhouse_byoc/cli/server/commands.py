@@ -10,14 +10,14 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from control.cli.errors import CliError
-from control.cli.output import print_line, say
-from control.cli.server.password import read_password
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.output import print_line, say
+from clickhouse_byoc.cli.server.password import read_password
 
 if TYPE_CHECKING:
-    from control.server.database.database import Database
-    from control.server.identity.founding import NewKey
-    from control.server.settings import Settings
+    from clickhouse_byoc.server.database.database import Database
+    from clickhouse_byoc.server.identity.founding import NewKey
+    from clickhouse_byoc.server.settings import Settings
 
 app = typer.Typer(
     name="server",
@@ -68,7 +68,7 @@ def run(
     ] = 1,
 ) -> None:
     """Upgrade the database and serve the API until SIGTERM or Ctrl+C."""
-    from control.server.serving import serve
+    from clickhouse_byoc.server.serving import serve
 
     serve(known_settings(settings), address=address, port=port, processes=processes)
 
@@ -89,7 +89,7 @@ def create_organization(
 
     The key is shown once. An administrator with an existing account keeps their password.
     """
-    from control.server import administration
+    from clickhouse_byoc.server import administration
 
     refuse_existing(key_file)
     with opened(settings) as database:
@@ -117,7 +117,7 @@ def create_key(
     key_file: KeyFileOption = None,
 ) -> None:
     """Create an API key with all permissions, to replace lost keys."""
-    from control.server import administration
+    from clickhouse_byoc.server import administration
 
     refuse_existing(key_file)
     with opened(settings) as database:
@@ -144,7 +144,7 @@ def add_stack(
 
     You keep maintaining it with its stack file. Run this again when its region or name has changed.
     """
-    from control.server import administration
+    from clickhouse_byoc.server import administration
 
     with opened(settings) as database:
         id_ = administration.add_stack(
@@ -165,7 +165,7 @@ def remove_stack(
     settings: SettingsOption = DEFAULT_SETTINGS,
 ) -> None:
     """Undo `add-stack`. The deployment itself does not change."""
-    from control.server import administration
+    from clickhouse_byoc.server import administration
 
     with opened(settings) as database:
         administration.remove_stack(
@@ -181,7 +181,7 @@ def reset_password(
     password_file: PasswordFileOption = None,
 ) -> None:
     """Set a new password for a person and end their sessions."""
-    from control.server import administration
+    from clickhouse_byoc.server import administration
 
     with opened(settings) as database:
         if not administration.has_person(database, email):
@@ -196,21 +196,21 @@ def backup(
     settings: SettingsOption = DEFAULT_SETTINGS,
 ) -> None:
     """Copy the SQLite database while the server runs. For PostgreSQL, print the command to use."""
-    from control.server import administration
+    from clickhouse_byoc.server import administration
 
     administration.back_up(known_settings(settings), file)
     say(f"{file} holds the whole database. Keep it as safe as the server itself.")
 
 
 def known_settings(file: Path) -> Settings:
-    from control.server.settings import read_settings
+    from clickhouse_byoc.server.settings import read_settings
 
     return read_settings(file)
 
 
 @contextmanager
 def opened(settings: Path) -> Iterator[Database]:
-    from control.server.administration import opened_database
+    from clickhouse_byoc.server.administration import opened_database
 
     with opened_database(known_settings(settings)) as database:
         yield database

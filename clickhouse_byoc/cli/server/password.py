@@ -8,7 +8,7 @@ from pathlib import Path
 
 import typer
 
-from control.cli.errors import UsageError
+from clickhouse_byoc.cli.errors import UsageError
 
 VARIABLE = "BYOC_SERVER_PASSWORD"
 

@@ -8,10 +8,10 @@ from typing import Annotated
 
 import typer
 
-from control.cli.options import TIMEOUT_MINUTES, JsonOption, NameArgument, NamespaceOption
-from control.cli.services.lifecycle import finish
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.options import TIMEOUT_MINUTES, JsonOption, NameArgument, NamespaceOption
+from clickhouse_byoc.cli.services.lifecycle import finish
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 
 def autoscale(
@@ -48,9 +48,9 @@ def autoscale(
     as_json: JsonOption = False,
 ) -> None:
     """Configure autoscaling. Set the memory limits with `byoc service scale`."""
-    from control.cli.connection import services_of
-    from control.cli.services.schedule_file import rules_in
-    from control.operations.service_changes import Sizing
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.cli.services.schedule_file import rules_in
+    from clickhouse_byoc.operations.services.changes import Sizing
 
     rules = rules_in(schedule, datetime.now(UTC).date()) if schedule else None
     asked = Sizing(
@@ -76,8 +76,8 @@ def idle(
     as_json: JsonOption = False,
 ) -> None:
     """Set when an idle service goes to sleep, or keep it awake."""
-    from control.cli.connection import services_of
-    from control.cli.errors import UsageError
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.cli.errors import UsageError
 
     if off == (after is not None):
         raise UsageError("Exactly one of --after and --off is required.", "Use one of them.")

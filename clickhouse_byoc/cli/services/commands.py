@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import typer
 
-from control.cli.services import autoscale as service_sizing
-from control.cli.services import explain as service_explain
-from control.cli.services import health as service_health
-from control.cli.services import lifecycle as service_writing
-from control.cli.services import list_show as service_reading
-from control.cli.services import logs_events as service_watching
-from control.cli.services import queries as service_queries
-from control.cli.services import sleep as service_rest
-from control.cli.services import tls as service_tls
+from clickhouse_byoc.cli.services import autoscale as service_sizing
+from clickhouse_byoc.cli.services import explain as service_explain
+from clickhouse_byoc.cli.services import health as service_health
+from clickhouse_byoc.cli.services import lifecycle as service_writing
+from clickhouse_byoc.cli.services import list_show as service_reading
+from clickhouse_byoc.cli.services import logs_events as service_watching
+from clickhouse_byoc.cli.services import queries as service_queries
+from clickhouse_byoc.cli.services import sleep as service_rest
+from clickhouse_byoc.cli.services import tls as service_tls
 
 app = typer.Typer(
     name="service",

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
-from control.cli.errors import CliError
-from control.cli.options import JsonOption, NameArgument, NamespaceOption
-from control.cli.output import (
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.options import JsonOption, NameArgument, NamespaceOption
+from clickhouse_byoc.cli.output import (
     UNKNOWN,
     age,
     column,
@@ -19,12 +19,12 @@ from control.cli.output import (
     print_line,
     print_table,
 )
-from control.cli.stack import StackOption
-from control.contract.moments import optional_moment
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from control.operations.cluster import Document
+    from clickhouse_byoc.operations.cluster import Document
 
 TICKS = "▁▂▃▄▅▆▇█"
 NOTHING_KNOWN = "·"
@@ -68,7 +68,7 @@ def explain(
     as_json: JsonOption = False,
 ) -> None:
     """Explain a service's size: the metrics behind it and the thresholds for resizing."""
-    from control.cli.connection import services_of
+    from clickhouse_byoc.cli.connection import services_of
 
     found = explanation(services_of(stack, namespace).document(name))
     if as_json:
@@ -126,7 +126,7 @@ def figures_of(spec: Mapping[str, Any], units: int, figures: Mapping[str, Any]) 
 
 
 def cpu_figure(spec: Mapping[str, Any], units: int, figures: Mapping[str, Any]) -> Figure:
-    from control.scaling.sizing import Policy, edges
+    from clickhouse_byoc.scaling.sizing import Policy, edges
 
     policy = Policy((spec.get("scaling") or {}).get("policy", Policy.CLASSIC))
     band = edges(policy, units=units, replicas=spec["replicas"])
@@ -140,7 +140,7 @@ def cpu_figure(spec: Mapping[str, Any], units: int, figures: Mapping[str, Any]) 
 
 def memory_figures(units: int, figures: Mapping[str, Any]) -> list[Figure]:
     """Headroom depends on how steady memory use is; this shows the value for steady use."""
-    from control.scaling.thresholds import OOM_HEADROOM, STEADY_HEADROOM, WHOLE
+    from clickhouse_byoc.scaling.thresholds import OOM_HEADROOM, STEADY_HEADROOM, WHOLE
 
     rows = [
         ("memory per replica", "memoryPeakMib", STEADY_HEADROOM),

@@ -5,14 +5,14 @@ from __future__ import annotations
 from itertools import groupby
 from typing import TYPE_CHECKING
 
-from control.cli.options import JsonOption, NameArgument, NamespaceOption
-from control.cli.output import column, heading, print_json, print_table
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
-from control.operations.units import amount
+from clickhouse_byoc.cli.options import JsonOption, NameArgument, NamespaceOption
+from clickhouse_byoc.cli.output import column, heading, print_json, print_table
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.operations.units import amount
 
 if TYPE_CHECKING:
-    from control.operations.service_health import PanelReading
+    from clickhouse_byoc.operations.services.health import PanelReading
 
 NOT_KNOWN = "-"
 
@@ -24,9 +24,9 @@ def health(
     as_json: JsonOption = False,
 ) -> None:
     """Show whether a service is healthy, why it is slow, what it costs and what changed."""
-    from control.cli.connection import services_of
-    from control.operations.metrics import connect_prometheus
-    from control.operations.service_health import service_health
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.metrics import connect_prometheus
+    from clickhouse_byoc.operations.services.health import service_health
 
     services = services_of(stack, namespace)
     view = services.get(name)

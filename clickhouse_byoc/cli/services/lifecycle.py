@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from control.cli.options import (
+from clickhouse_byoc.cli.options import (
     TIMEOUT_MINUTES,
     CopyTimeoutOption,
     DryRunOption,
@@ -21,12 +21,12 @@ from control.cli.options import (
     TimeoutOption,
     WaitOption,
 )
-from control.cli.output import print_json, print_line, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.output import print_json, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from control.operations.services import Reached, Services
+    from clickhouse_byoc.operations.services.services import Reached, Services
 
 
 def create(
@@ -79,9 +79,9 @@ def create(
     as_json: JsonOption = False,
 ) -> None:
     """Create a service on the data of a warehouse."""
-    from control.cli.connection import services_of
-    from control.operations.service_changes import Memory, NewService, tls_of
-    from control.operations.service_state import running
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.changes import Memory, NewService, tls_of
+    from clickhouse_byoc.operations.services.state import running
 
     new = NewService(
         name=name,
@@ -96,9 +96,9 @@ def create(
     )
     services = services_of(stack, namespace)
     if dry_run:
-        from control.cli.services.price import print_price
-        from control.costs.prices import read_prices
-        from control.operations.service_costs import price_of_creation
+        from clickhouse_byoc.cli.services.price import print_price
+        from clickhouse_byoc.costs.prices import read_prices
+        from clickhouse_byoc.operations.services.costs import price_of_creation
 
         print_price(price_of_creation(services, new, read_prices()), as_json=as_json)
         return
@@ -120,16 +120,16 @@ def scale(
     as_json: JsonOption = False,
 ) -> None:
     """Change the number or size of replicas without downtime."""
-    from control.cli.connection import services_of
-    from control.operations.service_changes import Memory
-    from control.operations.service_state import running
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.changes import Memory
+    from clickhouse_byoc.operations.services.state import running
 
     services = services_of(stack, namespace)
     asked = Memory(now=memory, smallest=min_memory, largest=max_memory)
     if dry_run:
-        from control.cli.services.price import print_price
-        from control.costs.prices import read_prices
-        from control.operations.service_costs import price_of_scaling
+        from clickhouse_byoc.cli.services.price import print_price
+        from clickhouse_byoc.costs.prices import read_prices
+        from clickhouse_byoc.operations.services.costs import price_of_scaling
 
         price = price_of_scaling(services, name, replicas, asked, read_prices())
         print_price(price, as_json=as_json)
@@ -147,8 +147,8 @@ def stop(
     as_json: JsonOption = False,
 ) -> None:
     """Stop all replicas. The data is kept."""
-    from control.cli.connection import services_of
-    from control.operations.service_state import stopped
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.state import stopped
 
     services = services_of(stack, namespace)
     services.stop(name)
@@ -164,8 +164,8 @@ def start(
     as_json: JsonOption = False,
 ) -> None:
     """Start a stopped service."""
-    from control.cli.connection import services_of
-    from control.operations.service_state import running
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.state import running
 
     services = services_of(stack, namespace)
     services.start(name)
@@ -181,8 +181,8 @@ def restart(
     as_json: JsonOption = False,
 ) -> None:
     """Replace every replica without downtime."""
-    from control.cli.connection import services_of
-    from control.operations.service_state import running
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.state import running
 
     services = services_of(stack, namespace)
     services.restart(name)
@@ -197,8 +197,8 @@ def rename(
     as_json: JsonOption = False,
 ) -> None:
     """Set a service's display name. Its endpoint and its name in commands do not change."""
-    from control.cli.connection import services_of
-    from control.cli.services.list_show import print_service
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.cli.services.list_show import print_service
 
     services = services_of(stack, namespace)
     services.rename(name, display_name)
@@ -219,9 +219,9 @@ def delete(
     as_json: JsonOption = False,
 ) -> None:
     """Delete a service. Deleting the primary may delete the data, depending on the warehouse."""
-    from control.cli.confirmation import confirm_by_name, require_terminal
-    from control.cli.connection import services_of
-    from control.operations.service_state import deleted
+    from clickhouse_byoc.cli.confirmation import confirm_by_name, require_terminal
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.state import deleted
 
     if not yes:
         require_terminal("byoc service delete")
@@ -244,8 +244,8 @@ def finish(
     as_json: bool,
 ) -> None:
     """Waits if `reached` is given, then prints the service."""
-    from control.cli.services.tables import print_services
-    from control.cli.waiting import progress_lines
+    from clickhouse_byoc.cli.services.tables import print_services
+    from clickhouse_byoc.cli.waiting import progress_lines
 
     if reached is None:
         view = services.find(name)

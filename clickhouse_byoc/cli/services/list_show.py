@@ -4,21 +4,29 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from control.cli.options import JsonOption, NameArgument, NamespaceOption
-from control.cli.output import UNKNOWN, age, heading, print_facts, print_json, print_line, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.options import JsonOption, NameArgument, NamespaceOption
+from clickhouse_byoc.cli.output import (
+    UNKNOWN,
+    age,
+    heading,
+    print_facts,
+    print_json,
+    print_line,
+    say,
+)
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from control.operations.service_view import ServiceView
+    from clickhouse_byoc.operations.services.view import ServiceView
 
 
 def list_services(
     stack: StackOption = None, namespace: NamespaceOption = NAMESPACE, as_json: JsonOption = False
 ) -> None:
     """List the services of all warehouses."""
-    from control.cli.connection import services_of
-    from control.cli.services.tables import print_services
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.cli.services.tables import print_services
 
     services = services_of(stack, namespace).all()
     if as_json:
@@ -38,7 +46,7 @@ def show(
     as_json: JsonOption = False,
 ) -> None:
     """Show a service with its replicas and conditions."""
-    from control.cli.connection import services_of
+    from clickhouse_byoc.cli.connection import services_of
 
     view = services_of(stack, namespace).get(name)
     if as_json:
@@ -48,9 +56,9 @@ def show(
 
 
 def print_service(view: ServiceView) -> None:
-    from control.cli.services.tables import print_conditions, print_replicas
-    from control.contract.moments import moment_text
-    from control.operations.copy_progress import describe_copy
+    from clickhouse_byoc.cli.services.tables import print_conditions, print_replicas
+    from clickhouse_byoc.contract.moments import moment_text
+    from clickhouse_byoc.operations.services.copy_progress import describe_copy
 
     smallest, largest = view.memory_gib
     facts = {

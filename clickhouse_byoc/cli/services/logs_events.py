@@ -9,18 +9,18 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from control.cli.amounts import length
-from control.cli.errors import CliError
-from control.cli.options import JsonOption, NameArgument, NamespaceOption
-from control.cli.output import print_line, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.amounts import length
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.options import JsonOption, NameArgument, NamespaceOption
+from clickhouse_byoc.cli.output import print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from control.operations.cluster import Cluster, Document
-    from control.operations.pod_logs import LogQuery
-    from control.operations.service_logs import ServiceLogs
-    from control.operations.service_view import ServiceView
+    from clickhouse_byoc.operations.cluster import Cluster, Document
+    from clickhouse_byoc.operations.pod_logs import LogQuery
+    from clickhouse_byoc.operations.services.logs import ServiceLogs
+    from clickhouse_byoc.operations.services.view import ServiceView
 
 LAST_LINES, MOST_LINES = 100, 10_000
 LATELY = timedelta(hours=1)
@@ -67,9 +67,9 @@ def logs(
     namespace: NamespaceOption = NAMESPACE,
 ) -> None:
     """Print the server logs of all replicas, each line prefixed with the replica id."""
-    from control.cli.connection import services_of
-    from control.operations.pod_logs import LogQuery, merged, pods_of
-    from control.operations.service_logs import ServiceLogs
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.pod_logs import LogQuery, merged, pods_of
+    from clickhouse_byoc.operations.services.logs import ServiceLogs
 
     services = services_of(stack, namespace)
     cluster, view = services.cluster, services.get(name)
@@ -95,7 +95,7 @@ def logs(
 
 
 def log_lines(cluster: Cluster, rid: str, pod: Document, tail: int, follow: bool) -> Iterator[str]:
-    from control.operations.pod_logs import container_of
+    from clickhouse_byoc.operations.pod_logs import container_of
 
     meta = pod["metadata"]
     lines = cluster.logs(
@@ -121,9 +121,9 @@ def events(
     as_json: JsonOption = False,
 ) -> None:
     """List the events of a service and its replicas."""
-    from control.cli.connection import services_of
-    from control.cli.event_table import print_events
-    from control.operations.cluster import EVENT
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.cli.event_table import print_events
+    from clickhouse_byoc.operations.cluster import EVENT
 
     services = services_of(stack, namespace)
     view = services.get(name)

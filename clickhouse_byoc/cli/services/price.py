@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from control.cli.output import print_json, print_line
-from control.costs.estimates import HourlyCost
-from control.operations.service_costs import PriceChange
+from clickhouse_byoc.cli.output import print_json, print_line
+from clickhouse_byoc.costs.estimates import HourlyCost
+from clickhouse_byoc.operations.services.costs import PriceChange
 
 
 def print_price(change: PriceChange, *, as_json: bool) -> None:

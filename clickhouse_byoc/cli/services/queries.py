@@ -8,17 +8,17 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from control.cli.amounts import length
-from control.cli.errors import UsageError
-from control.cli.options import JsonOption, NameArgument, NamespaceOption
-from control.cli.output import column, print_json, print_line, print_table
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
-from control.operations.query_shapes import LONGEST, Order
-from control.operations.units import amount
+from clickhouse_byoc.cli.amounts import length
+from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.cli.options import JsonOption, NameArgument, NamespaceOption
+from clickhouse_byoc.cli.output import column, print_json, print_line, print_table
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.operations.services.query_shapes import LONGEST, Order
+from clickhouse_byoc.operations.units import amount
 
 if TYPE_CHECKING:
-    from control.operations.query_shapes import QueryShape
+    from clickhouse_byoc.operations.services.query_shapes import QueryShape
 
 TEXT_WIDTH = 100
 
@@ -52,8 +52,8 @@ def queries(
 
     Queries that differ only in their values are counted together. A sleeping service stays asleep.
     """
-    from control.cli.connection import services_of
-    from control.operations.service_queries import service_queries
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.queries import service_queries
 
     if since > LONGEST:
         raise UsageError(f"--since is at most {LONGEST.days}d.")

@@ -6,15 +6,15 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from control.cli.errors import CliError
-from control.cli.options import JsonOption, NamespaceOption
-from control.cli.output import UNKNOWN, print_facts, print_json, print_line, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.options import JsonOption, NamespaceOption
+from clickhouse_byoc.cli.output import UNKNOWN, print_facts, print_json, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from control.operations.cluster import Cluster, Document
-    from control.operations.service_view import ReplicaView, ServiceView
+    from clickhouse_byoc.operations.cluster import Cluster, Document
+    from clickhouse_byoc.operations.services.view import ReplicaView, ServiceView
 
 ReplicaArgument = Annotated[
     str,
@@ -46,8 +46,8 @@ def list_replicas(
     as_json: JsonOption = False,
 ) -> None:
     """List replicas with phase, size, pod and address."""
-    from control.cli.connection import services_of
-    from control.cli.services.tables import print_replicas
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.cli.services.tables import print_replicas
 
     services = services_of(stack, namespace)
     wanted = services.all() if service is None else [services.get(service)]
@@ -68,7 +68,7 @@ def show(
     as_json: JsonOption = False,
 ) -> None:
     """Show a replica with its phase, pod and node."""
-    from control.cli.connection import connect
+    from clickhouse_byoc.cli.connection import connect
 
     cluster = connect(stack)
     service, view = replica_of(cluster, rid, namespace)
@@ -104,9 +104,9 @@ def logs(
     namespace: NamespaceOption = NAMESPACE,
 ) -> None:
     """Print the server log of a replica."""
-    from control.cli.connection import connect
-    from control.cli.services.logs_events import log_lines
-    from control.operations.pod_logs import pods_of
+    from clickhouse_byoc.cli.connection import connect
+    from clickhouse_byoc.cli.services.logs_events import log_lines
+    from clickhouse_byoc.operations.pod_logs import pods_of
 
     cluster = connect(stack)
     service, view = replica_of(cluster, rid, namespace)
@@ -128,9 +128,9 @@ def events(
     as_json: JsonOption = False,
 ) -> None:
     """List the events of a replica."""
-    from control.cli.connection import connect
-    from control.cli.event_table import print_events
-    from control.operations.cluster import EVENT
+    from clickhouse_byoc.cli.connection import connect
+    from clickhouse_byoc.cli.event_table import print_events
+    from clickhouse_byoc.operations.cluster import EVENT
 
     cluster = connect(stack)
     service, view = replica_of(cluster, rid, namespace)
@@ -140,7 +140,7 @@ def events(
 
 def replica_of(cluster: Cluster, name: str, namespace: str) -> tuple[ServiceView, ReplicaView]:
     """The replica and its service. The error for an unknown name lists the existing replicas."""
-    from control.operations.services import Services
+    from clickhouse_byoc.operations.services.services import Services
 
     everyone = Services(cluster=cluster, namespace=namespace).all()
     known = [(of, each) for of in everyone for each in of.replicas]
@@ -159,7 +159,7 @@ def replica_of(cluster: Cluster, name: str, namespace: str) -> tuple[ServiceView
 
 
 def node_of(cluster: Cluster, view: ReplicaView, namespace: str) -> str:
-    from control.operations.cluster import POD
+    from clickhouse_byoc.operations.cluster import POD
 
     pod = cluster.find(POD, view.pod, namespace) if view.pod else None
     return str(pod["spec"].get("nodeName", UNKNOWN)) if pod else UNKNOWN

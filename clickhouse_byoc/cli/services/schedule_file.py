@@ -8,11 +8,11 @@ from datetime import date
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from control.cli.errors import UsageError
+from clickhouse_byoc.cli.errors import UsageError
 
 if TYPE_CHECKING:
-    from control.contract.schema_parts import Schema
-    from control.scaling.schedule import Entry
+    from clickhouse_byoc.contract.schema_parts import Schema
+    from clickhouse_byoc.scaling.schedule import Entry
 
 RIGHT = "Use a list such as [{name: morning, at: '07:30', memoryGib: 64}]."
 CLOCK = re.compile(r"(\d?\d:\d\d)(:00)?")
@@ -21,9 +21,9 @@ SHOWN = 60
 
 def rules_in(file: Path, today: date) -> list[dict[str, Any]]:
     """Normalizes the rules to the spelling of a Service's spec."""
-    from control.scaling.schedule import MOST_ENTRIES, problems
-    from control.text_files import FileError
-    from control.yaml_files import plain, read_nodes
+    from clickhouse_byoc.common.text_files import FileError
+    from clickhouse_byoc.common.yaml_files import plain, read_nodes
+    from clickhouse_byoc.scaling.schedule import MOST_ENTRIES, problems
 
     try:
         rules = plain(read_nodes(file))
@@ -76,7 +76,7 @@ def zone(typed: str) -> str:
 
 def days_of(typed: Any) -> Iterator[Any]:
     """Accepts a day such as Sunday or a range such as Mon-Fri."""
-    from control.contract.scaling_schema import DAYS
+    from clickhouse_byoc.contract.scaling_schema import DAYS
 
     names = dict(zip(DAY_NAMES, DAYS, strict=True))
     parts = [part.strip().casefold() for part in str(typed).split("-")]
@@ -93,8 +93,8 @@ DAY_NAMES = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday",
 
 def entry_of(where: str, rule: Any) -> Entry:
     """Validates a rule against the Service schema, as the cluster does."""
-    from control.contract.scaling_schema import SCHEDULE
-    from control.warehouses.lifecycle.scaling_settings import entry_from
+    from clickhouse_byoc.contract.scaling_schema import SCHEDULE
+    from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
 
     schema: Schema = SCHEDULE["items"]
     fields: dict[str, Schema] = schema["properties"]

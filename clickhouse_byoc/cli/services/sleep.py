@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from control.cli.options import (
+from clickhouse_byoc.cli.options import (
     TIMEOUT_MINUTES,
     CopyTimeoutOption,
     JsonOption,
@@ -11,9 +11,9 @@ from control.cli.options import (
     TimeoutOption,
     WaitOption,
 )
-from control.cli.services.lifecycle import finish
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.services.lifecycle import finish
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 
 def wake(
@@ -25,8 +25,8 @@ def wake(
     as_json: JsonOption = False,
 ) -> None:
     """Wake a sleeping service, as a client connection does."""
-    from control.cli.connection import services_of
-    from control.operations.service_state import running
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.state import running
 
     services = services_of(stack, namespace)
     services.wake(name)
@@ -42,8 +42,8 @@ def sleep(
     as_json: JsonOption = False,
 ) -> None:
     """Put an idle service to sleep now. The next client connection wakes it."""
-    from control.cli.connection import services_of
-    from control.operations.service_state import idle
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.state import idle
 
     services = services_of(stack, namespace)
     services.sleep(name)

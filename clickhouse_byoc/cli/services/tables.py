@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from control.cli.output import UNKNOWN, age, column, print_line, print_table
-from control.operations.service_view import ConditionView, ReplicaView, ServiceView
-from control.operations.warehouse_view import WarehouseView
+from clickhouse_byoc.cli.output import UNKNOWN, age, column, print_line, print_table
+from clickhouse_byoc.operations.services.view import ConditionView, ReplicaView, ServiceView
+from clickhouse_byoc.operations.warehouses.view import WarehouseView
 
 
 def print_services(services: Sequence[ServiceView]) -> None:

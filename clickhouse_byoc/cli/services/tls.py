@@ -6,16 +6,16 @@ from typing import Annotated
 
 import typer
 
-from control.cli.options import (
+from clickhouse_byoc.cli.options import (
     CopyTimeoutOption,
     JsonOption,
     NameArgument,
     NamespaceOption,
     WaitOption,
 )
-from control.cli.services.lifecycle import finish
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.services.lifecycle import finish
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 
 def tls(
@@ -38,9 +38,9 @@ def tls(
     as_json: JsonOption = False,
 ) -> None:
     """Terminate TLS in the replicas with your own certificate, without downtime."""
-    from control.cli.connection import services_of
-    from control.operations.service_changes import tls_change
-    from control.operations.service_state import running
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.changes import tls_change
+    from clickhouse_byoc.operations.services.state import running
 
     change = tls_change(secret, host or (), off=off)
     services = services_of(stack, namespace)

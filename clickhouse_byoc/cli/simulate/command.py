@@ -8,16 +8,16 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from control.cli.errors import CliError, UsageError
-from control.cli.output import column, print_json, print_table, say
-from control.extras import install_command
+from clickhouse_byoc.cli.errors import CliError, UsageError
+from clickhouse_byoc.cli.output import column, print_json, print_table, say
+from clickhouse_byoc.common.extras import install_command
 
 if TYPE_CHECKING:
-    from control.scaling.schedule import Entry
-    from control.simulate.load import Load
-    from control.simulate.progress import Steps
-    from control.simulate.replay import Outcome
-    from control.simulate.setting import Setting
+    from clickhouse_byoc.cli.simulate.progress import Steps
+    from clickhouse_byoc.scaling.schedule import Entry
+    from clickhouse_byoc.simulate.load import Load
+    from clickhouse_byoc.simulate.replay import Outcome
+    from clickhouse_byoc.simulate.setting import Setting
 
 UNIT_GIB = 4
 RECORDED = (
@@ -125,10 +125,10 @@ def simulate(
     as_json: Annotated[bool, typer.Option("--json", help="Print JSON.")] = False,
 ) -> None:
     """Simulate scaling policies on a load and compare cost, throttling, resizes and crashes."""
-    from control.simulate.load import Pattern, generated
-    from control.simulate.progress import steps
-    from control.simulate.replay import replay
-    from control.simulate.setting import Policy, Setting
+    from clickhouse_byoc.cli.simulate.progress import steps
+    from clickhouse_byoc.simulate.load import Pattern, generated
+    from clickhouse_byoc.simulate.replay import replay
+    from clickhouse_byoc.simulate.setting import Policy, Setting
 
     if (file is None) == (pattern is None):
         raise UsageError(
@@ -187,9 +187,9 @@ def check_bounds(setting: Setting) -> None:
 
 
 def rules_of(file: Path) -> tuple[Entry, ...]:
-    from control.cli.services.schedule_file import rules_in
-    from control.simulate.load import START
-    from control.warehouses.lifecycle.scaling_settings import entry_from
+    from clickhouse_byoc.cli.services.schedule_file import rules_in
+    from clickhouse_byoc.simulate.load import START
+    from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
 
     return tuple(entry_from(rule) for rule in rules_in(file, START.date()))
 
@@ -204,8 +204,8 @@ def one_of(kind: Any, name: str, what: str) -> Any:
 
 
 def recorded_load(file: Path, running: Steps) -> Load:
-    from control.simulate.recording import recorded
-    from control.text_files import FileError
+    from clickhouse_byoc.cli.simulate.recording import recorded
+    from clickhouse_byoc.common.text_files import FileError
 
     try:
         found = recorded(file, running.report(f"reading {file.name}"))
@@ -217,7 +217,7 @@ def recorded_load(file: Path, running: Steps) -> Load:
 
 
 def checked_charts(files: list[Path]) -> list[Path]:
-    from control.simulate.chart import FORMATS
+    from clickhouse_byoc.simulate.chart import FORMATS
 
     for file in files:
         if file.suffix.lstrip(".") not in FORMATS:
@@ -235,7 +235,7 @@ def checked_charts(files: list[Path]) -> list[Path]:
 def draw_charts(
     load: Load, outcomes: list[Outcome], files: list[Path], *, title: str, replicas: int
 ) -> None:
-    from control.simulate.chart import draw
+    from clickhouse_byoc.simulate.chart import draw
 
     if not files:
         return

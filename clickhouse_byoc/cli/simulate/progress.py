@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
-from control.cli.output import say
+from clickhouse_byoc.cli.output import say
 
 if TYPE_CHECKING:
     from rich.progress import Progress

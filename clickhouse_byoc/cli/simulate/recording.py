@@ -10,11 +10,11 @@ from pathlib import Path
 import numpy as np
 from numpy.typing import NDArray
 
-from control.cli.output import counted
-from control.file_limits import MOST_DAYS
-from control.simulate.load import DAY, Floats, Load
-from control.simulate.samples import MINUTE_S, Samples, samples_in
-from control.text_files import FileError, read_text
+from clickhouse_byoc.cli.output import counted
+from clickhouse_byoc.common.file_limits import MOST_DAYS
+from clickhouse_byoc.common.text_files import FileError, read_text
+from clickhouse_byoc.simulate.load import DAY, Floats, Load
+from clickhouse_byoc.simulate.samples import MINUTE_S, Samples, samples_in
 
 GAP = 1.5
 """A gap is longer than this multiple of the usual distance between rows."""

@@ -7,10 +7,10 @@ from typing import Annotated
 
 import typer
 
-from control.cli.options import NamespaceOption
-from control.cli.sql.argument import SqlCommand
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.options import NamespaceOption
+from clickhouse_byoc.cli.sql.argument import SqlCommand
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 sql = typer.Typer(add_completion=False, rich_markup_mode=None)
 
@@ -68,11 +68,11 @@ def send_sql(
 
     All statements share one session, so USE, SET and temporary tables apply to the following ones.
     """
-    from control.cli.connection import services_of
-    from control.cli.sql.input import STDIN, RowSource, wanted
-    from control.cli.sql.password import password
-    from control.cli.sql.session import send_all
-    from control.operations.sql.target import client_for, find_target, replica_target
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.cli.sql.input import STDIN, RowSource, wanted
+    from clickhouse_byoc.cli.sql.password import password
+    from clickhouse_byoc.cli.sql.session import send_all
+    from clickhouse_byoc.operations.sql.target import client_for, find_target, replica_target
 
     found = wanted(query, rows)
     with RowSource(found, file=rows, stdin=query not in (None, STDIN)) as source:

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from contextlib import ExitStack
 from typing import IO
 
-from control.cli.errors import CliError, UsageError
-from control.cli.output import say
-from control.cli.sql.statements import Rows, Statement, statements
+from clickhouse_byoc.cli.errors import CliError, UsageError
+from clickhouse_byoc.cli.output import say
+from clickhouse_byoc.cli.sql.statements import Rows, Statement, statements
 
 STDIN = "-"
 CHUNK_BYTES = 1 << 16

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from control.sql.lexer import SEMICOLON, Token, TokenKind, tokens
+from clickhouse_byoc.sql.lexer import SEMICOLON, Token, TokenKind, tokens
 
 OPENING, CLOSING = (b"(", b"[", b"{"), (b")", b"]", b"}")
 INSERTS = (b"INSERT", b"WITH")

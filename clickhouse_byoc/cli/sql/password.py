@@ -5,10 +5,10 @@ from __future__ import annotations
 import os
 import sys
 
-from control.cli.errors import UsageError
-from control.operations.cluster import Cluster
-from control.operations.service_view import ServiceView
-from control.operations.sql.target import PASSWORD_KEYS, kept_password
+from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.services.view import ServiceView
+from clickhouse_byoc.operations.sql.target import PASSWORD_KEYS, kept_password
 
 PASSWORD_VARIABLE = "BYOC_SQL_PASSWORD"  # noqa: S105 - a variable's name
 

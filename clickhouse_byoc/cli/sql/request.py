@@ -12,10 +12,10 @@ from dataclasses import dataclass
 
 import httpx
 
-from control.cli.errors import CliError
-from control.cli.output import counted, say
-from control.operations.durations import duration
-from control.operations.sql.target import Target
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.output import counted, say
+from clickhouse_byoc.operations.durations import duration
+from clickhouse_byoc.operations.sql.target import Target
 
 PIPE_FORMAT = "TabSeparated"
 FORMAT_HEADER = "x-clickhouse-format"
@@ -75,7 +75,7 @@ def send(client: httpx.Client, target: Target, request: Request) -> None:
 
 
 def parameters(request: Request, query_id: str, *, table: bool) -> dict[str, str]:
-    from control.cli.sql.rows import TABLE_FORMAT
+    from clickhouse_byoc.cli.sql.rows import TABLE_FORMAT
 
     asked = request.format or (TABLE_FORMAT if table else PIPE_FORMAT)
     return {**request.parameters, "default_format": asked, "query_id": query_id}
@@ -112,7 +112,7 @@ def server_error(text: str) -> str | None:
 
 def print_answer(response: httpx.Response, *, table: bool) -> int | None:
     """Returns the number of rows if they are printed as a table."""
-    from control.cli.sql.rows import TABLE_FORMAT, print_rows
+    from clickhouse_byoc.cli.sql.rows import TABLE_FORMAT, print_rows
 
     # The statement may set its own format.
     if not table or response.headers.get(FORMAT_HEADER, TABLE_FORMAT) != TABLE_FORMAT:

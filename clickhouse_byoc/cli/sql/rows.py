@@ -10,7 +10,7 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
-from control.cli.errors import CliError
+from clickhouse_byoc.cli.errors import CliError
 
 TABLE_FORMAT = "JSONCompactStringsEachRowWithNamesAndTypes"
 ROWS_AT_A_TIME = 200

@@ -7,19 +7,19 @@ import uuid
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
-from control.cli.errors import CliError
-from control.cli.output import say
-from control.cli.sql.request import Request, send
-from control.cli.sql.statements import Rows, Statement
-from control.sql.databases import everywhere
-from control.sql.refusals import SCHEMA_VERBS, Form, next_form
-from control.sql.statement import first_word
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.output import say
+from clickhouse_byoc.cli.sql.request import Request, send
+from clickhouse_byoc.cli.sql.statements import Rows, Statement
+from clickhouse_byoc.sql.databases import everywhere
+from clickhouse_byoc.sql.refusals import SCHEMA_VERBS, Form, next_form
+from clickhouse_byoc.sql.statement import first_word
 
 if TYPE_CHECKING:
     import httpx
 
-    from control.cli.sql.input import RowSource
-    from control.operations.sql.target import Target
+    from clickhouse_byoc.cli.sql.input import RowSource
+    from clickhouse_byoc.operations.sql.target import Target
 
 SESSION_TIMEOUT_S = 3600
 """The longest that the server allows, since a user may page through one result before the next

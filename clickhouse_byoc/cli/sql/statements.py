@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
 
-from control.cli.sql.insert import RowsPlace, rows_place
-from control.sql.lexer import SEMICOLON, TokenKind, semicolon, tokens
+from clickhouse_byoc.cli.sql.insert import RowsPlace, rows_place
+from clickhouse_byoc.sql.lexer import SEMICOLON, TokenKind, semicolon, tokens
 
 ENDED = re.compile(rb";|[ \t\f]+;[ \t\f]*(?=\r?\n|\Z)")
 """A semicolon after the format name, where rows would start."""

@@ -12,11 +12,11 @@ from typing import Annotated
 
 import typer
 
-from control.cli import confirmation
-from control.cli.deployments.options import JsonOption, YesOption
-from control.cli.errors import FAILED, UsageError
-from control.cli.output import print_json, say
-from control.cli.stack import StackOption
+from clickhouse_byoc.cli import confirmation
+from clickhouse_byoc.cli.deployments.options import JsonOption, YesOption
+from clickhouse_byoc.cli.errors import FAILED, UsageError
+from clickhouse_byoc.cli.output import print_json, say
+from clickhouse_byoc.cli.stack import StackOption
 
 TIMEOUT_MINUTES = 15
 LOCAL_AUTHORITY = Path("pki", "ca.crt")
@@ -67,13 +67,13 @@ def verify(
     are not touched. The exit code is 1 if a check fails, the run is interrupted, or anything is
     left.
     """
-    from control.cli.connection import connect
-    from control.cli.verify import view
-    from control.operations.verification import run
-    from control.operations.verification.checks.sequence import check_names
-    from control.operations.verification.endpoint import trust_in
-    from control.operations.verification.evidence import report_text
-    from control.operations.verification.plan import make_plan
+    from clickhouse_byoc.cli.connection import connect
+    from clickhouse_byoc.cli.verify import view
+    from clickhouse_byoc.operations.verification import run
+    from clickhouse_byoc.operations.verification.checks.sequence import check_names
+    from clickhouse_byoc.operations.verification.endpoint import trust_in
+    from clickhouse_byoc.operations.verification.evidence import report_text
+    from clickhouse_byoc.operations.verification.plan import make_plan
 
     skipped = {name.strip().lower() for names in skip or () for name in names.split(",")}
     check_names(skipped)
@@ -120,7 +120,7 @@ def check_writable(file: Path) -> None:
 
 
 def local_authority() -> Path | None:
-    from control.cli.local_environment import ENVIRONMENT_FILE
+    from clickhouse_byoc.cli.local_environment import ENVIRONMENT_FILE
 
     here = Path.cwd()
     files = (each / ENVIRONMENT_FILE.parent / LOCAL_AUTHORITY for each in (here, *here.parents))

@@ -17,16 +17,16 @@ from rich.live import Live
 from rich.spinner import Spinner
 from rich.text import Text
 
-from control.cli.output import print_line, say
-from control.cli.redaction import redacted
-from control.contract.verification import copy_of
-from control.costs.prices import read_prices
-from control.operations.durations import duration
-from control.operations.verification.checks.alerts import NOTIFICATION, TEST_ALERT
-from control.operations.verification.checks.sequence import CHECKS
-from control.operations.verification.plan import FIRST_SIZE, VOLUME_GIB, Plan
-from control.operations.verification.results import CheckResult, Status
-from control.operations.verification.run import Outcome
+from clickhouse_byoc.cli.output import print_line, say
+from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.contract.verification import copy_of
+from clickhouse_byoc.costs.prices import read_prices
+from clickhouse_byoc.operations.durations import duration
+from clickhouse_byoc.operations.verification.checks.alerts import NOTIFICATION, TEST_ALERT
+from clickhouse_byoc.operations.verification.checks.sequence import CHECKS
+from clickhouse_byoc.operations.verification.plan import FIRST_SIZE, VOLUME_GIB, Plan
+from clickhouse_byoc.operations.verification.results import CheckResult, Status
+from clickhouse_byoc.operations.verification.run import Outcome
 
 COLOURS = {Status.OK: "green", Status.FAILED: "red", Status.NOT_CHECKED: "yellow"}
 STATUS_WIDTH = max(map(len, Status))

@@ -6,22 +6,30 @@ from typing import TYPE_CHECKING
 
 import typer
 
-from control.cli.options import JsonOption, NamespaceOption, WarehouseArgument
-from control.cli.output import UNKNOWN, age, heading, print_facts, print_json, print_line, say
-from control.cli.stack import StackOption
-from control.cli.warehouses import create_delete
-from control.cli.warehouses import keys as warehouse_keys
-from control.cli.warehouses import members as warehouse_members
-from control.cli.warehouses import password as warehouse_password
-from control.cli.warehouses import recovery as warehouse_recovery
-from control.cli.warehouses import system_tables as warehouse_system_tables
-from control.cli.warehouses import upgrading as warehouse_upgrading
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, WarehouseArgument
+from clickhouse_byoc.cli.output import (
+    UNKNOWN,
+    age,
+    heading,
+    print_facts,
+    print_json,
+    print_line,
+    say,
+)
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.cli.warehouses import create_delete
+from clickhouse_byoc.cli.warehouses import keys as warehouse_keys
+from clickhouse_byoc.cli.warehouses import members as warehouse_members
+from clickhouse_byoc.cli.warehouses import password as warehouse_password
+from clickhouse_byoc.cli.warehouses import recovery as warehouse_recovery
+from clickhouse_byoc.cli.warehouses import system_tables as warehouse_system_tables
+from clickhouse_byoc.cli.warehouses import upgrading as warehouse_upgrading
+from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from control.operations.cluster import Document
-    from control.operations.service_view import ServiceView
-    from control.operations.warehouse_view import WarehouseView
+    from clickhouse_byoc.operations.cluster import Document
+    from clickhouse_byoc.operations.services.view import ServiceView
+    from clickhouse_byoc.operations.warehouses.view import WarehouseView
 
 app = typer.Typer(
     name="warehouse",
@@ -37,8 +45,8 @@ def list_warehouses(
     stack: StackOption = None, namespace: NamespaceOption = NAMESPACE, as_json: JsonOption = False
 ) -> None:
     """List the warehouses of the deployment."""
-    from control.cli.connection import warehouses_of
-    from control.cli.services.tables import print_warehouses
+    from clickhouse_byoc.cli.connection import warehouses_of
+    from clickhouse_byoc.cli.services.tables import print_warehouses
 
     warehouses = warehouses_of(stack, namespace).all()
     if as_json:
@@ -57,8 +65,8 @@ def show(
     as_json: JsonOption = False,
 ) -> None:
     """Show a warehouse with its services."""
-    from control.cli.connection import warehouses_of
-    from control.operations.services import Services
+    from clickhouse_byoc.cli.connection import warehouses_of
+    from clickhouse_byoc.operations.services.services import Services
 
     warehouses = warehouses_of(stack, namespace)
     view = warehouses.get(name)
@@ -71,7 +79,7 @@ def show(
 
 
 def print_warehouse(view: WarehouseView, services: list[ServiceView]) -> None:
-    from control.cli.services.tables import print_conditions, print_services
+    from clickhouse_byoc.cli.services.tables import print_conditions, print_services
 
     print_facts(
         {
@@ -116,9 +124,9 @@ def events(
     as_json: JsonOption = False,
 ) -> None:
     """List the events of a warehouse and its Keeper."""
-    from control.cli.connection import warehouses_of
-    from control.cli.event_table import print_events
-    from control.operations.cluster import EVENT
+    from clickhouse_byoc.cli.connection import warehouses_of
+    from clickhouse_byoc.cli.event_table import print_events
+    from clickhouse_byoc.operations.cluster import EVENT
 
     warehouses = warehouses_of(stack, namespace)
     warehouses.get(name)

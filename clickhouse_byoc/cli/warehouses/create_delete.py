@@ -7,8 +7,8 @@ from typing import Annotated
 
 import typer
 
-from control.cli.errors import CliError
-from control.cli.options import (
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.options import (
     TIMEOUT_MINUTES,
     JsonOption,
     NamespaceOption,
@@ -16,9 +16,9 @@ from control.cli.options import (
     WaitOption,
     WarehouseArgument,
 )
-from control.cli.output import print_json, print_line, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.output import print_json, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 VersionOption = Annotated[
     str | None,
@@ -82,10 +82,10 @@ def create(
     as_json: JsonOption = False,
 ) -> None:
     """Create a warehouse. The first service you add becomes its primary."""
-    from control.cli.connection import warehouses_of
-    from control.cli.services.tables import print_warehouses
-    from control.cli.waiting import progress_lines
-    from control.operations.warehouses import ready_or_refused, refusal
+    from clickhouse_byoc.cli.connection import warehouses_of
+    from clickhouse_byoc.cli.services.tables import print_warehouses
+    from clickhouse_byoc.cli.waiting import progress_lines
+    from clickhouse_byoc.operations.warehouses.warehouses import ready_or_refused, refusal
 
     warehouses = warehouses_of(stack, namespace)
     view = warehouses.create(
@@ -123,9 +123,9 @@ def delete(
     timeout: TimeoutOption = TIMEOUT_MINUTES,
 ) -> None:
     """Delete a warehouse without services. Its backups are kept."""
-    from control.cli.confirmation import confirm_by_name, require_terminal
-    from control.cli.connection import warehouses_of
-    from control.cli.waiting import progress_lines
+    from clickhouse_byoc.cli.confirmation import confirm_by_name, require_terminal
+    from clickhouse_byoc.cli.connection import warehouses_of
+    from clickhouse_byoc.cli.waiting import progress_lines
 
     if not yes:
         require_terminal("byoc warehouse delete")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from control.cli.options import (
+from clickhouse_byoc.cli.options import (
     TIMEOUT_MINUTES,
     JsonOption,
     NamespaceOption,
@@ -12,9 +12,9 @@ from control.cli.options import (
     WaitOption,
     WarehouseArgument,
 )
-from control.cli.output import print_json, print_line, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.output import print_json, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 
 def rotate_key(
@@ -26,8 +26,8 @@ def rotate_key(
     as_json: JsonOption = False,
 ) -> None:
     """Create a new data key and replace all replicas, without downtime, to use it."""
-    from control.cli.connection import warehouses_of
-    from control.cli.waiting import progress_lines
+    from clickhouse_byoc.cli.connection import warehouses_of
+    from clickhouse_byoc.cli.waiting import progress_lines
 
     warehouses = warehouses_of(stack, namespace)
     wanted = warehouses.rotate_key(name)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from control.cli.options import (
+from clickhouse_byoc.cli.options import (
     TIMEOUT_MINUTES,
     JsonOption,
     NamespaceOption,
@@ -15,12 +15,12 @@ from control.cli.options import (
     WaitOption,
     WarehouseArgument,
 )
-from control.cli.output import age, column, print_json, print_line, print_table, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.output import age, column, print_json, print_line, print_table, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from control.operations.warehouse_view import KeeperMemberView
+    from clickhouse_byoc.operations.warehouses.view import KeeperMemberView
 
 
 def scale_keeper(
@@ -33,9 +33,13 @@ def scale_keeper(
     as_json: JsonOption = False,
 ) -> None:
     """Change the number of Keeper members. Services keep running and are not restarted."""
-    from control.cli.connection import warehouses_of
-    from control.cli.waiting import progress_lines
-    from control.operations.warehouses import check_members, describe_members, keeper_as_wanted
+    from clickhouse_byoc.cli.connection import warehouses_of
+    from clickhouse_byoc.cli.waiting import progress_lines
+    from clickhouse_byoc.operations.warehouses.warehouses import (
+        check_members,
+        describe_members,
+        keeper_as_wanted,
+    )
 
     check_members(members)
     warehouses = warehouses_of(stack, namespace)

@@ -10,14 +10,14 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from control.cli.errors import CliError
-from control.cli.options import NamespaceOption, TimeoutOption, WarehouseArgument
-from control.cli.output import counted, print_line, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE, SERVING_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.options import NamespaceOption, TimeoutOption, WarehouseArgument
+from clickhouse_byoc.cli.output import counted, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE, SERVING_LABEL, WAREHOUSE_LABEL
 
 if TYPE_CHECKING:
-    from control.operations.cluster import Cluster, Document
+    from clickhouse_byoc.operations.cluster import Cluster, Document
 
 LOOK_EVERY_S = 0.5
 ACCEPT_WITHIN_MINUTES = 5
@@ -43,7 +43,7 @@ def rotate_password(
     timeout: TimeoutOption = ACCEPT_WITHIN_MINUTES,
 ) -> None:
     """Change the password of the user `default` and wait until all replicas accept it."""
-    from control.cli.connection import warehouses_of
+    from clickhouse_byoc.cli.connection import warehouses_of
 
     password = sys.stdin.readline().rstrip("\r\n") if stdin else secrets.token_urlsafe(24)
     warehouses = warehouses_of(stack, namespace)
@@ -71,7 +71,7 @@ def wait_until_accepted(
     cluster: Cluster, warehouse: str, namespace: str, password: str, timeout: timedelta
 ) -> int:
     """Checks every replica that serves clients. Sleeping ones read the password when they wake."""
-    from control.operations.cluster import POD
+    from clickhouse_byoc.operations.cluster import POD
 
     labels = {WAREHOUSE_LABEL: warehouse, SERVING_LABEL: "true"}
     started_s = time.monotonic()
@@ -91,8 +91,8 @@ def wait_until_accepted(
 def accepts(cluster: Cluster, pod: Document, password: str) -> bool:
     import httpx
 
-    from control.operations.sql.target import HTTP_PORT, Target, client_for, is_reachable
-    from control.operations.sql.tunnel import PodPort
+    from clickhouse_byoc.operations.sql.target import HTTP_PORT, Target, client_for, is_reachable
+    from clickhouse_byoc.operations.sql.tunnel import PodPort
 
     meta, address = pod["metadata"], str((pod.get("status") or {}).get("podIP", ""))
     direct = is_reachable(address)

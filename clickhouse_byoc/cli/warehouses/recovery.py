@@ -7,7 +7,7 @@ from typing import Annotated
 
 import typer
 
-from control.cli.options import (
+from clickhouse_byoc.cli.options import (
     TIMEOUT_MINUTES,
     JsonOption,
     NamespaceOption,
@@ -15,9 +15,9 @@ from control.cli.options import (
     WaitOption,
     WarehouseArgument,
 )
-from control.cli.output import print_json, print_line, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.output import print_json, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 PLAN = """\
 Keeper of {name} has lost its data. The recovery will:
@@ -43,10 +43,10 @@ def recover_keeper(
     as_json: JsonOption = False,
 ) -> None:
     """Recover a warehouse whose Keeper lost its data, with the rows that its replicas have."""
-    from control.cli.confirmation import confirm_by_name, require_terminal
-    from control.cli.connection import warehouses_of
-    from control.cli.waiting import progress_lines
-    from control.operations.keeper_recovery import KeeperRecovery
+    from clickhouse_byoc.cli.confirmation import confirm_by_name, require_terminal
+    from clickhouse_byoc.cli.connection import warehouses_of
+    from clickhouse_byoc.cli.waiting import progress_lines
+    from clickhouse_byoc.operations.warehouses.keeper_recovery import KeeperRecovery
 
     operation = KeeperRecovery(warehouses=warehouses_of(stack, namespace), name=name)
     request = operation.running_request()

@@ -6,10 +6,10 @@ from typing import Annotated
 
 import typer
 
-from control.cli.options import NamespaceOption, WarehouseArgument
-from control.cli.output import print_line, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.options import NamespaceOption, WarehouseArgument
+from clickhouse_byoc.cli.output import print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 
 def system_tables(
@@ -21,7 +21,7 @@ def system_tables(
     namespace: NamespaceOption = NAMESPACE,
 ) -> None:
     """Choose who can read the system tables, which contain the texts of all queries."""
-    from control.cli.connection import warehouses_of
+    from clickhouse_byoc.cli.connection import warehouses_of
 
     warehouses_of(stack, namespace).set_system_tables(name, readers)
     print_line(f"System tables of {name}: {readers}.")

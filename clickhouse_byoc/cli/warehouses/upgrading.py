@@ -7,16 +7,16 @@ from typing import Annotated
 
 import typer
 
-from control.cli.options import (
+from clickhouse_byoc.cli.options import (
     CopyTimeoutOption,
     JsonOption,
     NamespaceOption,
     WaitOption,
     WarehouseArgument,
 )
-from control.cli.output import print_json, say
-from control.cli.stack import StackOption
-from control.contract.names import NAMESPACE
+from clickhouse_byoc.cli.output import print_json, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
 
 
 def upgrade(
@@ -51,9 +51,9 @@ def upgrade(
     as_json: JsonOption = False,
 ) -> None:
     """Change the version, release channel or maintenance window, without downtime."""
-    from control.cli.connection import warehouses_of
-    from control.cli.waiting import progress_lines
-    from control.operations.warehouse_upgrade import (
+    from clickhouse_byoc.cli.connection import warehouses_of
+    from clickhouse_byoc.cli.waiting import progress_lines
+    from clickhouse_byoc.operations.warehouses.upgrade import (
         describe,
         requested_change,
         upgrade_view,

@@ -9,9 +9,9 @@ from typing import Any
 import boto3
 from botocore.exceptions import BotoCoreError, ClientError
 
-from control.controller.backup_interfaces import StoreError
-from control.warehouses.backups.backup import Place
-from control.warehouses.backups.storage import KEY, KEY_ID
+from clickhouse_byoc.controller.backup_interfaces import StoreError
+from clickhouse_byoc.warehouses.backups.backup import Place
+from clickhouse_byoc.warehouses.backups.storage import KEY, KEY_ID
 
 PAGES_AT_ONCE = 10
 """Pages of 1,000 objects that one pass deletes, so that other objects are not delayed."""

@@ -6,15 +6,15 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from control.clouds.aws.servers import s3_servers
-from control.clouds.cloud import Cloud
-from control.warehouses.server.cloud import ServerCloud
+from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.clouds.cloud import Cloud
+from clickhouse_byoc.warehouses.server.cloud import ServerCloud
 
 if TYPE_CHECKING:
-    from control.controller.backup_interfaces import ObjectStore
-    from control.controller.data_keys import DataKeys
-    from control.data_keys.opener import KeyOpener
-    from control.telemetry.destination import Destination, Send, UsageStore
+    from clickhouse_byoc.controller.backup_interfaces import ObjectStore
+    from clickhouse_byoc.controller.data_keys import DataKeys
+    from clickhouse_byoc.data_keys.opener import KeyOpener
+    from clickhouse_byoc.telemetry.destination import Destination, Send, UsageStore
 
 
 class Aws:
@@ -24,27 +24,27 @@ class Aws:
         return s3_servers(region, s3_endpoint(region) if region else "")
 
     def backup_store(self) -> "ObjectStore":
-        from control.clouds.aws.backup_store import S3Store, s3_client
+        from clickhouse_byoc.clouds.aws.backup_store import S3Store, s3_client
 
         return S3Store(s3_client)
 
     def data_keys(self, clock: Callable[[], datetime]) -> "DataKeys":
-        from control.clouds.aws.data_keys import KmsKeys, kms_client
+        from clickhouse_byoc.clouds.aws.data_keys import KmsKeys, kms_client
 
         return KmsKeys(kms_client, clock)
 
     def key_opener(self, region: str, identity: str) -> "KeyOpener":
-        from control.clouds.aws.key_opener import KmsOpener, delegate_client
+        from clickhouse_byoc.clouds.aws.key_opener import KmsOpener, delegate_client
 
         return KmsOpener(delegate_client(region, identity))
 
     def usage_store(self, bucket: "Destination", prefix: str) -> "UsageStore":
-        from control.clouds.aws.telemetry import UsageBucket
+        from clickhouse_byoc.clouds.aws.telemetry import UsageBucket
 
         return UsageBucket(bucket=bucket.name, prefix=prefix, client=client_for("s3", bucket))
 
     def state_sender(self, queue: "Destination") -> "Send":
-        from control.clouds.aws.telemetry import queue_sender
+        from clickhouse_byoc.clouds.aws.telemetry import queue_sender
 
         return queue_sender(queue.name, client_for("sqs", queue))
 
@@ -54,7 +54,7 @@ CLOUD: Cloud = Aws()
 
 def client_for(service: str, destination: "Destination") -> "Callable[[], object]":
     """Creates a client each time, because the credentials of a role expire."""
-    from control.clouds.aws.telemetry import aws_client
+    from clickhouse_byoc.clouds.aws.telemetry import aws_client
 
     region = os.environ.get("AWS_REGION") or destination.region
     return functools.partial(aws_client, service, region, destination.writer)

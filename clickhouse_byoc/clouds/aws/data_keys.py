@@ -9,8 +9,8 @@ import boto3
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 
-from control.controller.data_keys import DataKeyError, KeyProblems
-from control.warehouses.server.data_keys import KEY_BYTES, DataKey
+from clickhouse_byoc.controller.data_keys import DataKeyError, KeyProblems
+from clickhouse_byoc.warehouses.server.data_keys import KEY_BYTES, DataKey
 
 PATIENCE = Config(
     retries={"mode": "standard", "total_max_attempts": 2}, connect_timeout=3, read_timeout=5

@@ -9,8 +9,8 @@ import boto3
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 
-from control.data_keys.opener import KeyUnavailableError
-from control.warehouses.server.data_keys import DataKey
+from clickhouse_byoc.data_keys.opener import KeyUnavailableError
+from clickhouse_byoc.warehouses.server.data_keys import DataKey
 
 PATIENT = Config(
     retries={"mode": "standard", "total_max_attempts": 5}, connect_timeout=5, read_timeout=10

@@ -10,10 +10,10 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from datetime import datetime
 
-from control.clouds.gcp.key_service import KeyService
-from control.clouds.gcp.rest import GoogleCallError
-from control.controller.data_keys import DataKeyError, KeyProblems
-from control.warehouses.server.data_keys import KEY_BYTES, DataKey
+from clickhouse_byoc.clouds.gcp.key_service import KeyService
+from clickhouse_byoc.clouds.gcp.rest import GoogleCallError
+from clickhouse_byoc.controller.data_keys import DataKeyError, KeyProblems
+from clickhouse_byoc.warehouses.server.data_keys import KEY_BYTES, DataKey
 
 WITHDRAWN = (403, 404)
 """Answers that mean a key cannot be used, rather than a temporary failure."""

@@ -8,7 +8,7 @@ import google.auth
 from google.auth.credentials import Credentials
 from google.auth.exceptions import RefreshError
 
-from control.clouds.gcp.rest import Api, GoogleCallError
+from clickhouse_byoc.clouds.gcp.rest import Api, GoogleCallError
 
 SCOPE = "https://www.googleapis.com/auth/cloud-platform"
 CLUSTER_SCOPES = (SCOPE, "https://www.googleapis.com/auth/userinfo.email")

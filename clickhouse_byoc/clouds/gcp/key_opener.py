@@ -4,10 +4,10 @@ import base64
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from control.clouds.gcp.key_service import KeyService
-from control.clouds.gcp.rest import GoogleCallError
-from control.data_keys.opener import KeyUnavailableError
-from control.warehouses.server.data_keys import DataKey
+from clickhouse_byoc.clouds.gcp.key_service import KeyService
+from clickhouse_byoc.clouds.gcp.rest import GoogleCallError
+from clickhouse_byoc.data_keys.opener import KeyUnavailableError
+from clickhouse_byoc.warehouses.server.data_keys import DataKey
 
 
 @dataclass(frozen=True)

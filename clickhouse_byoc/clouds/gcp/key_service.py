@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from google_crc32c import value as crc32c
 
-from control.clouds.gcp.rest import Api, GoogleCallError
+from clickhouse_byoc.clouds.gcp.rest import Api, GoogleCallError
 
 
 class DamagedError(GoogleCallError):

@@ -11,7 +11,7 @@ from requests import RequestException, Response
 from requests.adapters import HTTPAdapter
 from urllib3.util.retry import Retry
 
-from control.clouds.gcp.endpoints import endpoint
+from clickhouse_byoc.clouds.gcp.endpoints import endpoint
 
 TIMEOUT_S = (3, 10)
 """Timeouts for connecting and for each response."""

@@ -2,8 +2,8 @@
 
 import os
 
-from control.warehouses.server.cloud import ObjectStorage, ServerCloud
-from control.warehouses.server.xml_document import FromEnv, Node
+from clickhouse_byoc.warehouses.server.cloud import ObjectStorage, ServerCloud
+from clickhouse_byoc.warehouses.server.xml_document import FromEnv, Node
 
 HOST = "storage.googleapis.com"
 EMULATOR = "STORAGE_EMULATOR_HOST"

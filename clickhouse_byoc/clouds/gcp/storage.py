@@ -9,7 +9,7 @@ from google.cloud.storage.exceptions import DataCorruption, InvalidResponse
 from google.cloud.storage.retry import DEFAULT_RETRY
 from requests import RequestException
 
-from control.clouds.gcp.rest import CredentialsOf
+from clickhouse_byoc.clouds.gcp.rest import CredentialsOf
 
 FAILURES = (GoogleAPIError, GoogleAuthError, RequestException, DataCorruption, InvalidResponse)
 RETRIES = DEFAULT_RETRY.with_timeout(20)

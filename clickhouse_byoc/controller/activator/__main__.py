@@ -13,17 +13,17 @@ import structlog
 from lightkube import AsyncClient, KubeConfig
 from prometheus_client import CollectorRegistry
 
-from control.contract.names import NAMESPACE
-from control.controller.activator.connection import ConnectionHandler
-from control.controller.activator.directory import Directory
-from control.controller.activator.kubernetes import Kubernetes
-from control.controller.activator.limits import Limits
-from control.controller.activator.listeners import Listeners
-from control.controller.activator.metrics import Metrics
-from control.controller.activator.target import Network
-from control.controller.activator.waker import Waker
-from control.logs import configure_logs
-from control.telemetry.health_server import serve
+from clickhouse_byoc.common.logs import configure_logs
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.controller.activator.connection import ConnectionHandler
+from clickhouse_byoc.controller.activator.directory import Directory
+from clickhouse_byoc.controller.activator.kubernetes import Kubernetes
+from clickhouse_byoc.controller.activator.limits import Limits
+from clickhouse_byoc.controller.activator.listeners import Listeners
+from clickhouse_byoc.controller.activator.metrics import Metrics
+from clickhouse_byoc.controller.activator.target import Network
+from clickhouse_byoc.controller.activator.waker import Waker
+from clickhouse_byoc.telemetry.health_server import serve
 
 log = structlog.get_logger("activator")
 

@@ -4,7 +4,7 @@ import re
 from dataclasses import dataclass
 from enum import StrEnum
 
-from control.controller.activator.byte_reader import ByteReader, TooShortError
+from clickhouse_byoc.controller.activator.byte_reader import ByteReader, TooShortError
 
 HANDSHAKE_RECORD, CLIENT_HELLO = 22, 1
 LONGEST_RECORD = 1 << 14

@@ -10,20 +10,20 @@ from dataclasses import dataclass, field
 
 import structlog
 
-from control.controller.activator.directory import Directory
-from control.controller.activator.identification import (
+from clickhouse_byoc.controller.activator.directory import Directory
+from clickhouse_byoc.controller.activator.identification import (
     Arrival,
     PendingConnection,
     RejectedError,
     admit,
     arrive,
 )
-from control.controller.activator.limits import Limits
-from control.controller.activator.listening_ports import REPLICA_PORTS, Entry, PortKind
-from control.controller.activator.metrics import Metrics, Outcome
-from control.controller.activator.splice import Splice, abort
-from control.controller.activator.target import Network, State, Target
-from control.controller.activator.waker import Waker
+from clickhouse_byoc.controller.activator.limits import Limits
+from clickhouse_byoc.controller.activator.listening_ports import REPLICA_PORTS, Entry, PortKind
+from clickhouse_byoc.controller.activator.metrics import Metrics, Outcome
+from clickhouse_byoc.controller.activator.splice import Splice, abort
+from clickhouse_byoc.controller.activator.target import Network, State, Target
+from clickhouse_byoc.controller.activator.waker import Waker
 
 ESTABLISHED = 1
 LINGER_BYTES, LINGER_S = 256 * 1024, 2.0

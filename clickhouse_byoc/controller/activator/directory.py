@@ -4,8 +4,8 @@ import asyncio
 from collections.abc import Callable, Iterable
 from datetime import timedelta
 
-from control.controller.activator.target import Target
-from control.controller.cluster import Key
+from clickhouse_byoc.controller.activator.target import Target
+from clickhouse_byoc.controller.cluster import Key
 
 
 class Directory:

@@ -5,14 +5,14 @@ import ipaddress
 import socket
 from dataclasses import dataclass
 
-from control.controller.activator.client_hello import Found, read_hello
-from control.controller.activator.directory import Directory
-from control.controller.activator.first_bytes import FirstWords
-from control.controller.activator.limits import Limits
-from control.controller.activator.listening_ports import Entry, plain_words
-from control.controller.activator.metrics import Outcome
-from control.controller.activator.proxy_header import BadProxyHeaderError, read_proxy_header
-from control.controller.activator.target import Network, Target
+from clickhouse_byoc.controller.activator.client_hello import Found, read_hello
+from clickhouse_byoc.controller.activator.directory import Directory
+from clickhouse_byoc.controller.activator.first_bytes import FirstWords
+from clickhouse_byoc.controller.activator.limits import Limits
+from clickhouse_byoc.controller.activator.listening_ports import Entry, plain_words
+from clickhouse_byoc.controller.activator.metrics import Outcome
+from clickhouse_byoc.controller.activator.proxy_header import BadProxyHeaderError, read_proxy_header
+from clickhouse_byoc.controller.activator.target import Network, Target
 
 CHUNK_BYTES = 16 * 1024
 LOCALHOST = ("127.0.0.1", "::1")

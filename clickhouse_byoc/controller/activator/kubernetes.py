@@ -11,11 +11,11 @@ from lightkube import AsyncClient
 from lightkube.core.exceptions import ApiError
 from lightkube.types import PatchType
 
-from control.contract.names import WAKE
-from control.controller.activator.directory import Directory
-from control.controller.activator.target import target_from
-from control.controller.cluster import Key
-from control.controller.kubernetes.client import RESOURCES, SERVICE, resource, translated
+from clickhouse_byoc.contract.names import WAKE
+from clickhouse_byoc.controller.activator.directory import Directory
+from clickhouse_byoc.controller.activator.target import target_from
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.controller.kubernetes.client import RESOURCES, SERVICE, resource, translated
 
 AGAIN = timedelta(seconds=1)
 WATCH_S = 240

@@ -6,8 +6,8 @@ import socket
 
 import structlog
 
-from control.controller.activator.connection import ConnectionHandler
-from control.controller.activator.listening_ports import Entry, entries
+from clickhouse_byoc.controller.activator.connection import ConnectionHandler
+from clickhouse_byoc.controller.activator.listening_ports import Entry, entries
 
 BACKLOG = 1024
 ACCEPTS_IN_A_ROW = 64

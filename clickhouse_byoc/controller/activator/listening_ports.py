@@ -3,9 +3,9 @@
 from dataclasses import dataclass
 from enum import StrEnum
 
-from control.contract.ports import HTTP_PORT, HTTPS_PORT, NATIVE_TLS_PORT, TCP_PORT
-from control.controller.activator.first_bytes import FirstWords, http_words, native_words
-from control.warehouses.manifests.service import ACTIVATOR_OFFSETS
+from clickhouse_byoc.contract.ports import HTTP_PORT, HTTPS_PORT, NATIVE_TLS_PORT, TCP_PORT
+from clickhouse_byoc.controller.activator.first_bytes import FirstWords, http_words, native_words
+from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_OFFSETS
 
 
 class PortKind(StrEnum):

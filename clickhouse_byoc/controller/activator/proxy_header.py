@@ -3,7 +3,7 @@
 import ipaddress
 from dataclasses import dataclass
 
-from control.controller.activator.byte_reader import ByteReader, TooShortError
+from clickhouse_byoc.controller.activator.byte_reader import ByteReader, TooShortError
 
 SIGNATURE = b"\r\n\r\n\x00\r\nQUIT\n"
 VERSION, LOCAL, PROXY = 2, 0, 1

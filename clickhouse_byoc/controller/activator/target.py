@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
 
-from control.controller.cluster import Key
-from control.warehouses.manifests.service import TLS_PORTS
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.warehouses.manifests.service import TLS_PORTS
 
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
 

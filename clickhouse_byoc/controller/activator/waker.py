@@ -6,10 +6,10 @@ from datetime import timedelta
 
 import structlog
 
-from control.controller.activator.directory import Directory
-from control.controller.activator.metrics import Metrics
-from control.controller.activator.target import State, Target
-from control.controller.cluster import ClusterError, Key
+from clickhouse_byoc.controller.activator.directory import Directory
+from clickhouse_byoc.controller.activator.metrics import Metrics
+from clickhouse_byoc.controller.activator.target import State, Target
+from clickhouse_byoc.controller.cluster import ClusterError, Key
 
 FIRST_RETRY, LONGEST_RETRY = timedelta(milliseconds=200), timedelta(seconds=5)
 

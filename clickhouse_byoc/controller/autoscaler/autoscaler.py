@@ -11,33 +11,33 @@ from typing import Any
 
 import structlog
 
-from control.contract.model import UNIT_GIB
-from control.controller.autoscaler.crashes import crashes_by_service
-from control.controller.autoscaler.decision import (
+from clickhouse_byoc.common.prometheus import MetricsError
+from clickhouse_byoc.contract.model import UNIT_GIB
+from clickhouse_byoc.controller.autoscaler.crashes import crashes_by_service
+from clickhouse_byoc.controller.autoscaler.decision import (
     SCHEDULE_BEGAN,
     Crashed,
     Ruling,
     ServiceWindows,
     rule_on,
 )
-from control.controller.autoscaler.instruments import Instruments
-from control.controller.autoscaler.measured import Measured, Windows
-from control.controller.autoscaler.service_size import Subject, subject_from
-from control.controller.autoscaler.status import (
+from clickhouse_byoc.controller.autoscaler.instruments import Instruments
+from clickhouse_byoc.controller.autoscaler.measured import Measured, Windows
+from clickhouse_byoc.controller.autoscaler.service_size import Subject, subject_from
+from clickhouse_byoc.controller.autoscaler.status import (
     hourly_status,
     is_news,
     recommendation_status,
     sentence,
 )
-from control.controller.cluster import ClusterError, Key
-from control.controller.kubernetes.client import SERVICE, KubeClient, KubeConflictError
-from control.controller.kubernetes.events import event_document
-from control.prometheus import MetricsError
-from control.scaling import horizontal, vertical
-from control.scaling.precedence import By, TargetChange
-from control.scaling.vertical import Mode
-from control.warehouses.lifecycle.scaling_state import SCALED, memory_status, scaled_mark
-from control.warehouses.lifecycle.status import changed
+from clickhouse_byoc.controller.cluster import ClusterError, Key
+from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient, KubeConflictError
+from clickhouse_byoc.controller.kubernetes.events import event_document
+from clickhouse_byoc.scaling import horizontal, vertical
+from clickhouse_byoc.scaling.precedence import By, TargetChange
+from clickhouse_byoc.scaling.vertical import Mode
+from clickhouse_byoc.warehouses.lifecycle.scaling_state import SCALED, memory_status, scaled_mark
+from clickhouse_byoc.warehouses.lifecycle.status import changed
 
 log = structlog.get_logger("autoscaler")
 

@@ -7,10 +7,10 @@ from typing import Any
 
 from lightkube.utils.quantity import parse_quantity
 
-from control.contract.names import APP_LABEL, SERVICE_LABEL
-from control.contract.objects import moment_from
-from control.controller.autoscaler.decision import Crashed
-from control.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.contract.names import APP_LABEL, SERVICE_LABEL
+from clickhouse_byoc.contract.objects import moment_from
+from clickhouse_byoc.controller.autoscaler.decision import Crashed
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
 
 SERVERS = {APP_LABEL: "clickhouse-server"}
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
-from control.controller.autoscaler.service_size import Subject
-from control.scaling import horizontal, vertical
-from control.scaling.precedence import By, Memory, TargetChange, follow_schedule, notice
-from control.scaling.sizing import MemorySpread, Policy, WindowSummary
+from clickhouse_byoc.controller.autoscaler.service_size import Subject
+from clickhouse_byoc.scaling import horizontal, vertical
+from clickhouse_byoc.scaling.precedence import By, Memory, TargetChange, follow_schedule, notice
+from clickhouse_byoc.scaling.sizing import MemorySpread, Policy, WindowSummary
 
 NOTHING = WindowSummary(
     cpu_peak_millicores=0,

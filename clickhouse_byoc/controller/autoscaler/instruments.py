@@ -6,8 +6,8 @@ from datetime import datetime
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
-from control.controller.autoscaler.decision import Ruling
-from control.controller.autoscaler.service_size import Subject
+from clickhouse_byoc.controller.autoscaler.decision import Ruling
+from clickhouse_byoc.controller.autoscaler.service_size import Subject
 
 
 class Instruments:

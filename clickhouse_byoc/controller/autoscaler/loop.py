@@ -7,8 +7,8 @@ from datetime import timedelta
 
 import structlog
 
-from control.controller.autoscaler.autoscaler import Autoscaler
-from control.controller.cluster import ClusterError
+from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
+from clickhouse_byoc.controller.cluster import ClusterError
 
 TICK = timedelta(seconds=60)
 

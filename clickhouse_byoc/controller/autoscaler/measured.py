@@ -9,7 +9,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
-from control.controller.autoscaler.samples import (
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.controller.autoscaler.samples import (
     INFO,
     STEP_S,
     YOUNG_MINUTES,
@@ -21,10 +22,9 @@ from control.controller.autoscaler.samples import (
     fetch,
     minute_of,
 )
-from control.controller.autoscaler.window_store import WINDOW_MINUTES, WindowStore
-from control.controller.cluster import Key
-from control.prometheus import Prometheus
-from control.scaling.sizing import WindowSummary
+from clickhouse_byoc.controller.autoscaler.window_store import WINDOW_MINUTES, WindowStore
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.scaling.sizing import WindowSummary
 
 LAG = timedelta(seconds=15)
 """Prometheus evaluates the rules of a minute slightly after it ends."""

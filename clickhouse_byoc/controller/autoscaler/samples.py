@@ -7,8 +7,8 @@ from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 
-from control.controller.autoscaler.window_store import Kind, Minute
-from control.prometheus import Prometheus, Series
+from clickhouse_byoc.common.prometheus import Prometheus, Series
+from clickhouse_byoc.controller.autoscaler.window_store import Kind, Minute
 
 STEP_S = 60
 YOUNG_MINUTES = 5

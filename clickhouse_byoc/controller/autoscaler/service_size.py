@@ -7,17 +7,20 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from control.contract.model import UNIT_GIB, Service
-from control.contract.objects import service_from
-from control.controller.clickhouse.activity import in_flight
-from control.controller.cluster import Key
-from control.scaling.precedence import Memory, Present
-from control.scaling.steps import State
-from control.scaling.vertical import Failure, Mode
-from control.warehouses.lifecycle.phases import Phase
-from control.warehouses.lifecycle.scaling_settings import ScalingSettings, scaling_settings_from
-from control.warehouses.lifecycle.scaling_state import Mark, mark_from, memory_from
-from control.warehouses.lifecycle.status import Reported, reported_from
+from clickhouse_byoc.contract.model import UNIT_GIB, Service
+from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.controller.clickhouse.activity import in_flight
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.scaling.precedence import Memory, Present
+from clickhouse_byoc.scaling.steps import State
+from clickhouse_byoc.scaling.vertical import Failure, Mode
+from clickhouse_byoc.warehouses.lifecycle.phases import Phase
+from clickhouse_byoc.warehouses.lifecycle.scaling_settings import (
+    ScalingSettings,
+    scaling_settings_from,
+)
+from clickhouse_byoc.warehouses.lifecycle.scaling_state import Mark, mark_from, memory_from
+from clickhouse_byoc.warehouses.lifecycle.status import Reported, reported_from
 
 RUNNING = (Phase.RUNNING, Phase.SCALING, Phase.DEGRADED)
 

@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
-from control.contract.model import Size
-from control.contract.objects import moment_from, moment_text
-from control.controller.autoscaler.decision import SCHEDULE_BEGAN, SCHEDULE_ENDED, Ruling
-from control.controller.autoscaler.service_size import Subject
-from control.scaling import horizontal, vertical
-from control.scaling.sizing import Driver
+from clickhouse_byoc.contract.model import Size
+from clickhouse_byoc.contract.objects import moment_from, moment_text
+from clickhouse_byoc.controller.autoscaler.decision import SCHEDULE_BEGAN, SCHEDULE_ENDED, Ruling
+from clickhouse_byoc.controller.autoscaler.service_size import Subject
+from clickhouse_byoc.scaling import horizontal, vertical
+from clickhouse_byoc.scaling.sizing import Driver
 
 FIGURES_LAST = timedelta(minutes=15)
 """Figures change every minute, but the object is not updated for them more often than this."""

@@ -13,8 +13,8 @@ from enum import IntEnum
 import numpy as np
 from numpy.typing import NDArray
 
-from control.controller.cluster import Key
-from control.scaling.sizing import MemorySpread, WindowSummary
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.scaling.sizing import MemorySpread, WindowSummary
 
 WINDOW_MINUTES = 30 * 60
 LEAST_EXPECTED_MINUTES = 3 * 60

@@ -3,12 +3,12 @@
 from collections.abc import Iterable
 from datetime import datetime
 
-from control.access import statements
-from control.access.session import sql_user
-from control.contract.system_tables import SystemTable
-from control.controller.access_interfaces import Session
-from control.controller.clickhouse.sql_client import Sql
-from control.controller.cluster import Login, Peer
+from clickhouse_byoc.access import statements
+from clickhouse_byoc.access.session import sql_user
+from clickhouse_byoc.contract.system_tables import SystemTable
+from clickhouse_byoc.controller.access_interfaces import Session
+from clickhouse_byoc.controller.clickhouse.sql_client import Sql
+from clickhouse_byoc.controller.cluster import Login, Peer
 
 
 class SqlAccess:

@@ -4,18 +4,18 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
-from control.contract.model import Service, Warehouse
-from control.controller.clickhouse.sql_client import Sql
-from control.controller.cluster import Databases, Login, Peer, ReplicaActivity
-from control.scaling.idling import Activity, Awake, idle_timeout, stays_awake
-from control.scaling.replicas import PodPhase, ReplicaSeen
-from control.scaling.steps import Operation, State
-from control.warehouses.lifecycle.idle_state import IdleMemory
-from control.warehouses.lifecycle.phases import Phase
-from control.warehouses.lifecycle.sleep_steps import Rest
-from control.warehouses.lifecycle.status import Reported
-from control.warehouses.server import idle_statements
-from control.warehouses.server.storage_profiles import PROFILES
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.controller.clickhouse.sql_client import Sql
+from clickhouse_byoc.controller.cluster import Databases, Login, Peer, ReplicaActivity
+from clickhouse_byoc.scaling.idling import Activity, Awake, idle_timeout, stays_awake
+from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.steps import Operation, State
+from clickhouse_byoc.warehouses.lifecycle.idle_state import IdleMemory
+from clickhouse_byoc.warehouses.lifecycle.phases import Phase
+from clickhouse_byoc.warehouses.lifecycle.sleep_steps import Rest
+from clickhouse_byoc.warehouses.lifecycle.status import Reported
+from clickhouse_byoc.warehouses.server import idle_statements
+from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
 
 WATCHED = (Phase.RUNNING, Phase.QUIESCING, Phase.STOPPING)
 SETTLED = (State.DONE, State.FAILED)

@@ -4,19 +4,19 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from datetime import timedelta
 
-from control.controller.backup_interfaces import RefusedError
-from control.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
-from control.controller.cluster import ClusterError, Login, Peer
-from control.warehouses.backups import completeness, inactive_objects
-from control.warehouses.backups import statements as backup_statements
-from control.warehouses.backups.backup import Backup, Place, TableFigures
-from control.warehouses.backups.completeness import LeftOut
-from control.warehouses.backups.decision import OnReplica, Progress
-from control.warehouses.backups.inactive_objects import Change
-from control.warehouses.backups.isolation import Isolated
-from control.warehouses.backups.restore import OperationState, Restore, RestoreStage
-from control.warehouses.backups.table_statistics import PartName, figures
-from control.warehouses.server import statements
+from clickhouse_byoc.controller.backup_interfaces import RefusedError
+from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
+from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
+from clickhouse_byoc.warehouses.backups import completeness, inactive_objects
+from clickhouse_byoc.warehouses.backups import statements as backup_statements
+from clickhouse_byoc.warehouses.backups.backup import Backup, Place, TableFigures
+from clickhouse_byoc.warehouses.backups.completeness import LeftOut
+from clickhouse_byoc.warehouses.backups.decision import OnReplica, Progress
+from clickhouse_byoc.warehouses.backups.inactive_objects import Change
+from clickhouse_byoc.warehouses.backups.isolation import Isolated
+from clickhouse_byoc.warehouses.backups.restore import OperationState, Restore, RestoreStage
+from clickhouse_byoc.warehouses.backups.table_statistics import PartName, figures
+from clickhouse_byoc.warehouses.server import statements
 
 MOST_PARTS = 100_000
 """Above this number, parts are not listed individually, and backups have no table statistics."""

@@ -2,10 +2,10 @@
 
 from datetime import datetime, timedelta
 
-from control.controller.clickhouse.sql_client import Sql
-from control.controller.cluster import Login, Peer
-from control.scaling.copying import Contents, Work
-from control.warehouses.server import copy_statements
+from clickhouse_byoc.controller.clickhouse.sql_client import Sql
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.scaling.copying import Contents, Work
+from clickhouse_byoc.warehouses.server import copy_statements
 
 
 def replica_contents(sql: Sql, login: Login, peer: Peer) -> Contents:

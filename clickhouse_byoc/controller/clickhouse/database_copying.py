@@ -7,11 +7,11 @@ import uuid
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from control.controller.clickhouse.sql_client import Row, Sql, SqlError
-from control.controller.cluster import Login, Peer
-from control.warehouses.server import statements
-from control.warehouses.server.sharing_plan import HIDDEN
-from control.warehouses.server.sharing_statements import replicated, settings_for
+from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql, SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.warehouses.server import statements
+from clickhouse_byoc.warehouses.server.sharing_plan import HIDDEN
+from clickhouse_byoc.warehouses.server.sharing_statements import replicated, settings_for
 
 OF_TABLES = ("Atomic", "Ordinary", "Memory", "Lazy")
 """Database engines whose tables belong to ClickHouse itself. Others show external tables."""

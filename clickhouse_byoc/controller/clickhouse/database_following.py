@@ -4,11 +4,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from control.controller.clickhouse.sql_client import Row, Sql, SqlError
-from control.controller.cluster import Login, Peer
-from control.scaling.database_catalog import IN_TRANSIT, Names, QueuedStatements
-from control.scaling.replicas import DatabaseChanges
-from control.warehouses.server import change_statements, inventory_statements, statements
+from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql, SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Names, QueuedStatements
+from clickhouse_byoc.scaling.replicas import DatabaseChanges
+from clickhouse_byoc.warehouses.server import change_statements, inventory_statements, statements
 
 
 @dataclass(frozen=True, kw_only=True)

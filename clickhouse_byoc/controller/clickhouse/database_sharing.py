@@ -15,14 +15,19 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timedelta
 
-from control.controller.clickhouse.replica_inventory import ReplicaInventory
-from control.controller.clickhouse.sql_client import Row, Sql, SqlError
-from control.controller.cluster import Login, Peer
-from control.scaling.database_catalog import IN_TRANSIT, Catalog
-from control.scaling.database_changes import SHORT_QUERY
-from control.warehouses.server import inventory, sharing_plan, sharing_statements, statements
-from control.warehouses.server.parts import uncovered
-from control.warehouses.server.sharing_plan import (
+from clickhouse_byoc.controller.clickhouse.replica_inventory import ReplicaInventory
+from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql, SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog
+from clickhouse_byoc.scaling.database_changes import SHORT_QUERY
+from clickhouse_byoc.warehouses.server import (
+    inventory,
+    sharing_plan,
+    sharing_statements,
+    statements,
+)
+from clickhouse_byoc.warehouses.server.parts import uncovered
+from clickhouse_byoc.warehouses.server.sharing_plan import (
     LocalTable,
     NotShareableError,
     NotYetError,

@@ -4,27 +4,31 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime, timedelta
 
-from control.contract.model import Warehouse
-from control.controller.clickhouse.activity import quiesce_replica, replica_activity, resume_replica
-from control.controller.clickhouse.copy_progress import replica_contents, replica_work
-from control.controller.clickhouse.database_copying import DatabaseCarrier
-from control.controller.clickhouse.database_following import DatabaseFollower
-from control.controller.clickhouse.database_sharing import (
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.controller.clickhouse.activity import (
+    quiesce_replica,
+    replica_activity,
+    resume_replica,
+)
+from clickhouse_byoc.controller.clickhouse.copy_progress import replica_contents, replica_work
+from clickhouse_byoc.controller.clickhouse.database_copying import DatabaseCarrier
+from clickhouse_byoc.controller.clickhouse.database_following import DatabaseFollower
+from clickhouse_byoc.controller.clickhouse.database_sharing import (
     DatabaseSharing,
     await_tables,
     original_name,
 )
-from control.controller.clickhouse.replica_inventory import ReplicaInventory
-from control.controller.clickhouse.sql_client import Row, Sql, SqlError
-from control.controller.clickhouse.system_log_copying import LogCarrier
-from control.controller.cluster import Login, Peer, Refusal, ReplicaActivity
-from control.scaling.copying import Contents, Work
-from control.scaling.database_catalog import IN_TRANSIT, Catalog, Names, QueuedStatements
-from control.scaling.replicas import DatabaseChanges, Probe
-from control.warehouses.server import statements
-from control.warehouses.server.inventory import Check, describe
-from control.warehouses.server.sharing_plan import NotShareableError, NotYetError
-from control.warehouses.server.statements import DEFAULT_DATABASE, is_for_broken_tables
+from clickhouse_byoc.controller.clickhouse.replica_inventory import ReplicaInventory
+from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql, SqlError
+from clickhouse_byoc.controller.clickhouse.system_log_copying import LogCarrier
+from clickhouse_byoc.controller.cluster import Login, Peer, Refusal, ReplicaActivity
+from clickhouse_byoc.scaling.copying import Contents, Work
+from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Names, QueuedStatements
+from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
+from clickhouse_byoc.warehouses.server import statements
+from clickhouse_byoc.warehouses.server.inventory import Check, describe
+from clickhouse_byoc.warehouses.server.sharing_plan import NotShareableError, NotYetError
+from clickhouse_byoc.warehouses.server.statements import DEFAULT_DATABASE, is_for_broken_tables
 
 CALM = timedelta(seconds=5)
 """A database is shared once its schema has not changed for this long."""

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
-from control.contract.model import Warehouse
-from control.controller.cluster import (
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.controller.cluster import (
     ClusterError,
     Databases,
     Login,
@@ -17,10 +17,10 @@ from control.controller.cluster import (
     Refusal,
     ReplicaActivity,
 )
-from control.scaling.copying import Contents, Work
-from control.scaling.database_catalog import Catalog, Names, QueuedStatements
-from control.scaling.replicas import DatabaseChanges, Probe
-from control.warehouses.server.inventory import Check
+from clickhouse_byoc.scaling.copying import Contents, Work
+from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
+from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
+from clickhouse_byoc.warehouses.server.inventory import Check
 
 Seconds = Callable[[], float]
 

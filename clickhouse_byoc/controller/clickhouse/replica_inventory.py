@@ -5,11 +5,11 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-from control.controller.clickhouse.sql_client import Row, Sql, SqlError
-from control.controller.cluster import Login, Peer
-from control.warehouses.server import inventory, inventory_statements
-from control.warehouses.server.inventory import Check, Finding, Stored, TableSeen, qualified
-from control.warehouses.server.statements import identifier
+from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql, SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.warehouses.server import inventory, inventory_statements
+from clickhouse_byoc.warehouses.server.inventory import Check, Finding, Stored, TableSeen, qualified
+from clickhouse_byoc.warehouses.server.statements import identifier
 
 NOBODY = Finding(what="its data", way_out="no other replica is serving")
 

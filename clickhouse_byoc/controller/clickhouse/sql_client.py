@@ -8,8 +8,8 @@ from datetime import timedelta
 from typing import Any, Protocol
 from urllib.parse import urlencode
 
-from control.contract.ports import HTTP_PORT
-from control.controller.cluster import ClusterError, Login
+from clickhouse_byoc.contract.ports import HTTP_PORT
+from clickhouse_byoc.controller.cluster import ClusterError, Login
 
 Row = dict[str, Any]
 QUICKLY, PATIENTLY = timedelta(seconds=5), timedelta(seconds=60)

@@ -3,10 +3,10 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from control.controller.clickhouse.sql_client import Sql, SqlError
-from control.controller.cluster import Login, Peer
-from control.warehouses.server import log_statements
-from control.warehouses.server.log_statements import Columns, Hour, Span
+from clickhouse_byoc.controller.clickhouse.sql_client import Sql, SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.warehouses.server import log_statements
+from clickhouse_byoc.warehouses.server.log_statements import Columns, Hour, Span
 
 ROWS_AT_ONCE = 500_000
 STATEMENTS_AT_ONCE = 20

@@ -2,11 +2,11 @@
 
 from collections import defaultdict
 
-from control.controller.clickhouse.sql_client import Row
-from control.controller.cluster import Peer
-from control.controller.keeper_recovery.workspace import Workspace
-from control.warehouses.keeper import recovery_statements as sql
-from control.warehouses.server.statements import create_database, identifier, sync_database
+from clickhouse_byoc.controller.clickhouse.sql_client import Row
+from clickhouse_byoc.controller.cluster import Peer
+from clickhouse_byoc.controller.keeper_recovery.workspace import Workspace
+from clickhouse_byoc.warehouses.keeper import recovery_statements as sql
+from clickhouse_byoc.warehouses.server.statements import create_database, identifier, sync_database
 
 STATE_IN_KEEPER = {
     "KeeperMap": "all rows are lost, because KeeperMap stores them in Keeper",

@@ -7,13 +7,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 
-from control.contract.model import Warehouse
-from control.contract.moments import moment_from, moment_text
-from control.controller.cluster import ClusterError
-from control.controller.keeper_recovery.keeper_client import keeper_session
-from control.controller.keeper_recovery.workspace import ROOT
-from control.controller.kubernetes.client import KubeClient
-from control.warehouses.manifests.parts import metadata, warehouse_labels
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.moments import moment_from, moment_text
+from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
+from clickhouse_byoc.controller.keeper_recovery.workspace import ROOT
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.warehouses.manifests.parts import metadata, warehouse_labels
 
 Nodes = Mapping[str, bytes]
 ACCESS = "/clickhouse/access"

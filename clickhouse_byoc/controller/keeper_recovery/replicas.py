@@ -7,15 +7,22 @@ from dataclasses import asdict, dataclass
 from datetime import timedelta
 from typing import Any
 
-from control.controller.clickhouse.sql_client import Sql, SqlError
-from control.controller.cluster import Login, Peer
-from control.controller.keeper_recovery.databases import recover_databases, recreate_keeper_maps
-from control.controller.keeper_recovery.table_steps import TableRecovery
-from control.controller.keeper_recovery.table_survey import Replicas, find_tables, plan_table
-from control.controller.keeper_recovery.workspace import Workspace
-from control.warehouses.keeper import recovery_statements as sql
-from control.warehouses.keeper.part_plan import PartPlan, Piece
-from control.warehouses.server.statements import drop_database
+from clickhouse_byoc.controller.clickhouse.sql_client import Sql, SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.controller.keeper_recovery.databases import (
+    recover_databases,
+    recreate_keeper_maps,
+)
+from clickhouse_byoc.controller.keeper_recovery.table_steps import TableRecovery
+from clickhouse_byoc.controller.keeper_recovery.table_survey import (
+    Replicas,
+    find_tables,
+    plan_table,
+)
+from clickhouse_byoc.controller.keeper_recovery.workspace import Workspace
+from clickhouse_byoc.warehouses.keeper import recovery_statements as sql
+from clickhouse_byoc.warehouses.keeper.part_plan import PartPlan, Piece
+from clickhouse_byoc.warehouses.server.statements import drop_database
 
 SYNTAX_ERROR = 62
 ONE_PASS = timedelta(seconds=10)

@@ -9,12 +9,12 @@ checksum, and fetch only what they lack.
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from control.controller.clickhouse.sql_client import SqlError
-from control.controller.keeper_recovery.table_survey import Replicas, TableReplica
-from control.controller.keeper_recovery.workspace import Workspace, digest
-from control.warehouses.keeper import recovery_statements as sql
-from control.warehouses.keeper.part_plan import PartPlan, Piece
-from control.warehouses.server.statements import identifier
+from clickhouse_byoc.controller.clickhouse.sql_client import SqlError
+from clickhouse_byoc.controller.keeper_recovery.table_survey import Replicas, TableReplica
+from clickhouse_byoc.controller.keeper_recovery.workspace import Workspace, digest
+from clickhouse_byoc.warehouses.keeper import recovery_statements as sql
+from clickhouse_byoc.warehouses.keeper.part_plan import PartPlan, Piece
+from clickhouse_byoc.warehouses.server.statements import identifier
 
 Settings = dict[str, str | int]
 VERSIONS_AHEAD = 500

@@ -4,17 +4,17 @@ from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from control.controller.cluster import Peer
-from control.controller.keeper_recovery.workspace import Workspace
-from control.warehouses.keeper import recovery_statements as sql
-from control.warehouses.keeper.part_plan import (
+from clickhouse_byoc.controller.cluster import Peer
+from clickhouse_byoc.controller.keeper_recovery.workspace import Workspace
+from clickhouse_byoc.warehouses.keeper import recovery_statements as sql
+from clickhouse_byoc.warehouses.keeper.part_plan import (
     Holding,
     PartPlan,
     absent_from,
     newest_parts,
     plan_parts,
 )
-from control.warehouses.server.statements import BROKEN_SUFFIXES
+from clickhouse_byoc.warehouses.server.statements import BROKEN_SUFFIXES
 
 PARTS_AT_ONCE = 200
 

@@ -2,8 +2,8 @@
 
 from dataclasses import dataclass
 
-from control.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
-from control.controller.keeper_recovery.replicas import ReplicaRecovery
+from clickhouse_byoc.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
+from clickhouse_byoc.controller.keeper_recovery.replicas import ReplicaRecovery
 
 
 @dataclass(frozen=True, kw_only=True)

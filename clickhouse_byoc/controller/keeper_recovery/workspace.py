@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from control.controller.clickhouse.sql_client import Row, Sql, SqlError
-from control.controller.cluster import Login, Peer
-from control.controller.keeper_recovery.keeper_client import KeeperSession, keeper_session
-from control.warehouses.keeper.recovery_statements import SCRATCH
+from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql, SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession, keeper_session
+from clickhouse_byoc.warehouses.keeper.recovery_statements import SCRATCH
 
 ROOT = "/byoc/recovery"
 

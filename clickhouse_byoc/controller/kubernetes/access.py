@@ -6,9 +6,9 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from datetime import datetime, timedelta
 
-from control.access.policy import AccessPolicy, policy_from
-from control.access.request import AccessRequest, Event, State, request_from, status_of
-from control.access.session import (
+from clickhouse_byoc.access.policy import AccessPolicy, policy_from
+from clickhouse_byoc.access.request import AccessRequest, Event, State, request_from, status_of
+from clickhouse_byoc.access.session import (
     PASSWORD,
     REQUEST_UID,
     TAILNET,
@@ -21,23 +21,23 @@ from control.access.session import (
     role_bindings,
     sql_user,
 )
-from control.access.tailnet_path import (
+from clickhouse_byoc.access.tailnet_path import (
     PATH_NAMESPACES,
     POLICY_PREFIX,
     destination_of,
     path_policies,
 )
-from control.contract.access_schema import POLICY_NAME
-from control.contract.access_scopes import roles
-from control.contract.names import (
+from clickhouse_byoc.contract.access_schema import POLICY_NAME
+from clickhouse_byoc.contract.access_scopes import roles
+from clickhouse_byoc.contract.names import (
     ACCESS_NAMESPACE,
     SYSTEM_NAMESPACE,
     TAILSCALE_NAMESPACE,
     WAREHOUSE_LABEL,
 )
-from control.controller.access_interfaces import Session
-from control.controller.cluster import Login
-from control.controller.kubernetes.client import (
+from clickhouse_byoc.controller.access_interfaces import Session
+from clickhouse_byoc.controller.cluster import Login
+from clickhouse_byoc.controller.kubernetes.client import (
     ACCESS_POLICY,
     ACCESS_REQUEST,
     Document,
@@ -45,7 +45,7 @@ from control.controller.kubernetes.client import (
     KubeConflictError,
     KubeError,
 )
-from control.warehouses.server.credentials import random_password
+from clickhouse_byoc.warehouses.server.credentials import random_password
 
 TOLERANCE = timedelta(seconds=5)
 

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
-from control.contract.moments import moment_from
-from control.controller.kubernetes.client import KubeClient, KubeError
-from control.controller.kubernetes.replica_documents import waits_for_node
+from clickhouse_byoc.contract.moments import moment_from
+from clickhouse_byoc.controller.kubernetes.client import KubeClient, KubeError
+from clickhouse_byoc.controller.kubernetes.replica_documents import waits_for_node
 
 SCALE_UP = ("Nominated", "TriggeredScaleUp")
 """Pod events from Karpenter, and from the cluster autoscaler of any cloud."""

@@ -4,25 +4,29 @@ import base64
 from collections.abc import Callable, Collection, Mapping, Sequence
 from datetime import datetime
 
-from control.contract.model import Warehouse
-from control.contract.names import FINALIZER, WAKE
-from control.controller.backup_interfaces import RefusedError
-from control.controller.cluster import ClusterError
-from control.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient
-from control.controller.kubernetes.events import event_document
-from control.warehouses.backups.backup import Backup
-from control.warehouses.backups.backup_record import backup_from, backup_status, scheduled_backup
-from control.warehouses.backups.decision import Sleeping
-from control.warehouses.backups.isolation import Isolated
-from control.warehouses.backups.isolation_record import (
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.names import FINALIZER, WAKE
+from clickhouse_byoc.controller.backup_interfaces import RefusedError
+from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient
+from clickhouse_byoc.controller.kubernetes.events import event_document
+from clickhouse_byoc.warehouses.backups.backup import Backup
+from clickhouse_byoc.warehouses.backups.backup_record import (
+    backup_from,
+    backup_status,
+    scheduled_backup,
+)
+from clickhouse_byoc.warehouses.backups.decision import Sleeping
+from clickhouse_byoc.warehouses.backups.isolation import Isolated
+from clickhouse_byoc.warehouses.backups.isolation_record import (
     KEY,
     isolated_in,
     isolation_secret,
     secret_name,
 )
-from control.warehouses.backups.restore import RestorePhase
-from control.warehouses.lifecycle.idle_state import BACKUP_CALL
-from control.warehouses.lifecycle.status import changed
+from clickhouse_byoc.warehouses.backups.restore import RestorePhase
+from clickhouse_byoc.warehouses.lifecycle.idle_state import BACKUP_CALL
+from clickhouse_byoc.warehouses.lifecycle.status import changed
 
 UNDER_WAY = (RestorePhase.CHOSEN, RestorePhase.RESTORING)
 LARGEST_SECRET = 1024**2

@@ -8,9 +8,9 @@ import httpx
 from lightkube import Client
 from lightkube.config import client_adapter
 
-from control.contract.names import FACTS, SYSTEM_NAMESPACE, WAREHOUSE_LABEL
-from control.controller.kubernetes.cached_fields import KEPT, whole
-from control.controller.kubernetes.client import (
+from clickhouse_byoc.contract.names import FACTS, SYSTEM_NAMESPACE, WAREHOUSE_LABEL
+from clickhouse_byoc.controller.kubernetes.cached_fields import KEPT, whole
+from clickhouse_byoc.controller.kubernetes.client import (
     ACCESS_POLICY,
     ACCESS_REQUEST,
     BACKUP,
@@ -24,8 +24,8 @@ from control.controller.kubernetes.client import (
     kind_of,
     url_of,
 )
-from control.object_cache.informer import SILENT_FOR, Informer, Scope, Tell
-from control.object_cache.object_store import Change, ObjectStore
+from clickhouse_byoc.object_cache.informer import SILENT_FOR, Informer, Scope, Tell
+from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 
 OF_DATA = (WAREHOUSE, SERVICE, BACKUP)
 OF_ACCESS = (ACCESS_REQUEST, ACCESS_POLICY)

@@ -4,7 +4,7 @@ import sys
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from control.contract.names import REPLICA_LABEL
+from clickhouse_byoc.contract.names import REPLICA_LABEL
 
 Document = dict[str, Any]
 SHARED_TEXT = 64

@@ -14,8 +14,8 @@ from lightkube.models.meta_v1 import ObjectMeta, Status
 from lightkube.resources.core_v1 import ServiceAccountToken
 from lightkube.types import CascadeType, PatchType
 
-from control.contract.names import GROUP, MANAGER, VERSION
-from control.controller.cluster import ClusterError
+from clickhouse_byoc.contract.names import GROUP, MANAGER, VERSION
+from clickhouse_byoc.controller.cluster import ClusterError
 
 Document = dict[str, Any]
 Resource = type[GenericNamespacedResource]

@@ -6,8 +6,8 @@ from contextlib import nullcontext, suppress
 from datetime import datetime
 from typing import Any
 
-from control.contract.model import Deployment, Retention, Service, Warehouse
-from control.contract.names import (
+from clickhouse_byoc.contract.model import Deployment, Retention, Service, Warehouse
+from clickhouse_byoc.contract.names import (
     FACTS,
     FINALIZER,
     REPLICA_LABEL,
@@ -16,8 +16,8 @@ from control.contract.names import (
     SYSTEM_NAMESPACE,
     WAREHOUSE_LABEL,
 )
-from control.contract.objects import deployment_from, service_from, warehouse_from
-from control.controller.cluster import (
+from clickhouse_byoc.contract.objects import deployment_from, service_from, warehouse_from
+from clickhouse_byoc.controller.cluster import (
     ClusterError,
     Key,
     Login,
@@ -25,34 +25,38 @@ from control.controller.cluster import (
     ReplicaObservation,
     WarehouseObservation,
 )
-from control.controller.kubernetes.awaited_nodes import AwaitedNodes
-from control.controller.kubernetes.client import (
+from clickhouse_byoc.controller.kubernetes.awaited_nodes import AwaitedNodes
+from clickhouse_byoc.controller.kubernetes.client import (
     SERVICE,
     WAREHOUSE,
     KubeClient,
     KubeConflictError,
     KubeNotFoundError,
 )
-from control.controller.kubernetes.database_catalog import read_catalog, record_changes
-from control.controller.kubernetes.earlier_replicas import record_requests
-from control.controller.kubernetes.events import event_document
-from control.controller.kubernetes.keeper_documents import is_rolling, members_seen
-from control.controller.kubernetes.operator_login import operator_login
-from control.controller.kubernetes.parsed_objects import ParsedObjects
-from control.controller.kubernetes.replica_documents import pod_phase, replicas_from
-from control.controller.kubernetes.replica_settings import ReplicaSettings
-from control.controller.kubernetes.server_passwords import ServerPasswords
-from control.scaling.database_catalog import Catalog
-from control.scaling.replicas import DatabaseChanges, PodPhase
-from control.warehouses.keeper.manifests import keeper_manifests
-from control.warehouses.lifecycle.status import Reported, reported_from
-from control.warehouses.manifests.data_keys import keyring_data, keyring_manifest, keyring_name
-from control.warehouses.manifests.parts import keeper_selector, service_selector
-from control.warehouses.manifests.replica import replica_manifests
-from control.warehouses.manifests.service import service_manifests
-from control.warehouses.server.cloud import ServerCloud
-from control.warehouses.server.credentials import credentials_manifest
-from control.warehouses.server.data_keys import WRAPPED_FILE, DataKey, keyring_from
+from clickhouse_byoc.controller.kubernetes.database_catalog import read_catalog, record_changes
+from clickhouse_byoc.controller.kubernetes.earlier_replicas import record_requests
+from clickhouse_byoc.controller.kubernetes.events import event_document
+from clickhouse_byoc.controller.kubernetes.keeper_documents import is_rolling, members_seen
+from clickhouse_byoc.controller.kubernetes.operator_login import operator_login
+from clickhouse_byoc.controller.kubernetes.parsed_objects import ParsedObjects
+from clickhouse_byoc.controller.kubernetes.replica_documents import pod_phase, replicas_from
+from clickhouse_byoc.controller.kubernetes.replica_settings import ReplicaSettings
+from clickhouse_byoc.controller.kubernetes.server_passwords import ServerPasswords
+from clickhouse_byoc.scaling.database_catalog import Catalog
+from clickhouse_byoc.scaling.replicas import DatabaseChanges, PodPhase
+from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
+from clickhouse_byoc.warehouses.lifecycle.status import Reported, reported_from
+from clickhouse_byoc.warehouses.manifests.data_keys import (
+    keyring_data,
+    keyring_manifest,
+    keyring_name,
+)
+from clickhouse_byoc.warehouses.manifests.parts import keeper_selector, service_selector
+from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
+from clickhouse_byoc.warehouses.manifests.service import service_manifests
+from clickhouse_byoc.warehouses.server.cloud import ServerCloud
+from clickhouse_byoc.warehouses.server.credentials import credentials_manifest
+from clickhouse_byoc.warehouses.server.data_keys import WRAPPED_FILE, DataKey, keyring_from
 
 PARTS_OF_REPLICAS = ("StatefulSet", "ConfigMap", "PersistentVolumeClaim")
 """Other kinds that belong to a replica. Its pod is listed separately, because it is also read for

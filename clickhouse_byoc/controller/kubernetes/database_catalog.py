@@ -4,12 +4,12 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from control.contract.model import Warehouse
-from control.contract.names import WAREHOUSE_LABEL
-from control.controller.kubernetes.client import KubeClient
-from control.scaling.database_catalog import Catalog, Change
-from control.scaling.replicas import DatabaseChanges
-from control.warehouses.manifests.parts import owned_by
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.names import WAREHOUSE_LABEL
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.scaling.database_catalog import Catalog, Change
+from clickhouse_byoc.scaling.replicas import DatabaseChanges
+from clickhouse_byoc.warehouses.manifests.parts import owned_by
 
 FILE = "changes.json"
 

@@ -3,11 +3,16 @@
 from collections.abc import Mapping
 from typing import Any
 
-from control.contract.model import Deployment, Service, Warehouse
-from control.contract.names import FIXED_PASSWORDS, REQUEST, SPEC_HASH_LABEL, WAREHOUSE_LABEL
-from control.controller.kubernetes.client import Document, KubeClient
-from control.warehouses.manifests.parts import service_selector
-from control.warehouses.manifests.request import (
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
+from clickhouse_byoc.contract.names import (
+    FIXED_PASSWORDS,
+    REQUEST,
+    SPEC_HASH_LABEL,
+    WAREHOUSE_LABEL,
+)
+from clickhouse_byoc.controller.kubernetes.client import Document, KubeClient
+from clickhouse_byoc.warehouses.manifests.parts import service_selector
+from clickhouse_byoc.warehouses.manifests.request import (
     digest_of,
     has_fixed_passwords,
     request_in,

@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from control.controller.kubernetes.replica_documents import is_terminating, pod_phase
-from control.scaling.replicas import PodPhase
-from control.warehouses.keeper.manifests import EMPTY_VOLUME
-from control.warehouses.keeper.members import MemberSeen
+from clickhouse_byoc.controller.kubernetes.replica_documents import is_terminating, pod_phase
+from clickhouse_byoc.scaling.replicas import PodPhase
+from clickhouse_byoc.warehouses.keeper.manifests import EMPTY_VOLUME
+from clickhouse_byoc.warehouses.keeper.members import MemberSeen
 
 Document = Mapping[str, Any]
 

@@ -15,9 +15,9 @@ from typing import Any
 import structlog
 from lightkube import Client
 
-from control.contract.names import SYSTEM_NAMESPACE
-from control.controller.cluster import ClusterError
-from control.controller.kubernetes.client import (
+from clickhouse_byoc.contract.names import SYSTEM_NAMESPACE
+from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.controller.kubernetes.client import (
     KubeConflictError,
     KubeNotFoundError,
     resource,

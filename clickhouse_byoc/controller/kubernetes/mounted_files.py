@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from datetime import datetime
 
-from control.contract.names import GROUP
-from control.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.contract.names import GROUP
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
 
 CHANGED_AT = f"{GROUP}/passwords-changed-at"
 """The name predates the annotation's other uses."""

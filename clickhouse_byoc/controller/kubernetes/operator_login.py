@@ -2,9 +2,9 @@
 
 import base64
 
-from control.controller.cluster import Login
-from control.controller.kubernetes.client import KubeClient
-from control.warehouses.server.passwords import KEYS, OPERATOR_USER, password_in
+from clickhouse_byoc.controller.cluster import Login
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.warehouses.server.passwords import KEYS, OPERATOR_USER, password_in
 
 
 def operator_login(kube: KubeClient, namespace: str, secret: str) -> Login | None:

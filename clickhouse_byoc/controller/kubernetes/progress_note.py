@@ -4,7 +4,7 @@ import json
 from dataclasses import asdict
 from datetime import datetime, timedelta
 
-from control.scaling.copying import Contents, Measurement, Missing, Progress, Work
+from clickhouse_byoc.scaling.copying import Contents, Measurement, Missing, Progress, Work
 
 MOMENTS = ("started_at", "noted_at", "measured_at")
 DURATIONS = ("stopped_for", "silent_for", "behind_for")

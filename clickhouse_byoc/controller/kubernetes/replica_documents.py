@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
-from control.contract.names import (
+from clickhouse_byoc.contract.names import (
     ABANDONED,
     ADMITTED_AT,
     DATABASES,
@@ -24,11 +24,11 @@ from control.contract.names import (
     SOAK_FAILURES,
     SPEC_HASH_LABEL,
 )
-from control.contract.objects import moment_from
-from control.controller.cluster import ReplicaObservation
-from control.controller.kubernetes.progress_note import progress_from
-from control.scaling.replicas import NotShared, PodPhase, Recorded, ReplicaSeen, Trouble
-from control.warehouses.manifests.replica import SETTINGS_DIGEST, full_request
+from clickhouse_byoc.contract.objects import moment_from
+from clickhouse_byoc.controller.cluster import ReplicaObservation
+from clickhouse_byoc.controller.kubernetes.progress_note import progress_from
+from clickhouse_byoc.scaling.replicas import NotShared, PodPhase, Recorded, ReplicaSeen, Trouble
+from clickhouse_byoc.warehouses.manifests.replica import SETTINGS_DIGEST, full_request
 
 Document = Mapping[str, Any]
 Found = Mapping[str, Iterable[Document]]

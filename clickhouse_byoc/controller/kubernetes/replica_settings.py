@@ -9,12 +9,12 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
 
-from control.contract.model import Deployment, Service, Warehouse
-from control.contract.names import REPLICA_LABEL, SPEC_HASH_LABEL
-from control.controller.kubernetes.client import Document, KubeClient
-from control.controller.kubernetes.mounted_files import update_mounted_files
-from control.warehouses.manifests.parts import service_selector
-from control.warehouses.manifests.replica import (
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
+from clickhouse_byoc.contract.names import REPLICA_LABEL, SPEC_HASH_LABEL
+from clickhouse_byoc.controller.kubernetes.client import Document, KubeClient
+from clickhouse_byoc.controller.kubernetes.mounted_files import update_mounted_files
+from clickhouse_byoc.warehouses.manifests.parts import service_selector
+from clickhouse_byoc.warehouses.manifests.replica import (
     SETTINGS_DIGEST,
     config_map,
     settings_digest,

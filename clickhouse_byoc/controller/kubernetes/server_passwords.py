@@ -8,14 +8,14 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from control.contract.model import Warehouse
-from control.contract.names import APP_LABEL, WAREHOUSE_LABEL
-from control.controller.cluster import ClusterError
-from control.controller.kubernetes.client import KubeClient
-from control.controller.kubernetes.earlier_replicas import outdate_fixed_passwords
-from control.controller.kubernetes.mounted_files import update_mounted_files
-from control.warehouses.manifests.parts import SERVER_APP, Manifest
-from control.warehouses.server.passwords import (
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.names import APP_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.controller.kubernetes.earlier_replicas import outdate_fixed_passwords
+from clickhouse_byoc.controller.kubernetes.mounted_files import update_mounted_files
+from clickhouse_byoc.warehouses.manifests.parts import SERVER_APP, Manifest
+from clickhouse_byoc.warehouses.server.passwords import (
     CredentialsError,
     accepted_now,
     collections_key,

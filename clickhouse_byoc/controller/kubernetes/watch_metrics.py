@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
-from control.controller.kubernetes.cached_client import CachedKube
+from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
 
 LABELS = ["kind", "of_namespace"]
 """Not `namespace`, because Prometheus uses that for the namespace of the scraped pod."""

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any
 
-from control.contract.names import (
+from clickhouse_byoc.contract.names import (
     ACTIVATE,
     RECOVER_KEEPER,
     SERVICE_LABEL,
@@ -14,15 +14,15 @@ from control.contract.names import (
     WAKE,
     WAREHOUSE_LABEL,
 )
-from control.controller.cluster import Key
-from control.controller.kubernetes.client import (
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.controller.kubernetes.client import (
     ACCESS_POLICY,
     ACCESS_REQUEST,
     BACKUP,
     SERVICE,
     WAREHOUSE,
 )
-from control.object_cache.object_store import Change
+from clickhouse_byoc.object_cache.object_store import Change
 
 Document = Mapping[str, Any]
 PARTS_THAT_MOVE = ("StatefulSet", "Pod")

@@ -6,17 +6,23 @@ from datetime import datetime, timedelta
 
 import structlog
 
-from control.access.decision import AccessReason, decide, look_again, needs_credentials, over
-from control.access.log import log_of
-from control.access.request import OPEN, AccessRequest, Phase, State
-from control.contract.access_scopes import IN_SQL, roles_for
-from control.contract.model import Warehouse
-from control.contract.names import NAMESPACE
-from control.contract.system_tables import tables_for
-from control.controller.access_interfaces import Session
-from control.controller.cluster import ClusterError, Key, Login, Peer
-from control.controller.reconcile.service import World
-from control.scaling.replicas import PodPhase
+from clickhouse_byoc.access.decision import (
+    AccessReason,
+    decide,
+    look_again,
+    needs_credentials,
+    over,
+)
+from clickhouse_byoc.access.log import log_of
+from clickhouse_byoc.access.request import OPEN, AccessRequest, Phase, State
+from clickhouse_byoc.contract.access_scopes import IN_SQL, roles_for
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.system_tables import tables_for
+from clickhouse_byoc.controller.access_interfaces import Session
+from clickhouse_byoc.controller.cluster import ClusterError, Key, Login, Peer
+from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.scaling.replicas import PodPhase
 
 SOON = timedelta(seconds=5)
 

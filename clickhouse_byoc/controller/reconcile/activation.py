@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import structlog
 
-from control.contract.model import Warehouse
-from control.controller.backup_interfaces import RefusedError
-from control.controller.reconcile.restore import report
-from control.controller.reconcile.service import World
-from control.warehouses.backups.restore import RestorePhase
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.controller.backup_interfaces import RefusedError
+from clickhouse_byoc.controller.reconcile.restore import report
+from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.warehouses.backups.restore import RestorePhase
 
 log = structlog.get_logger("controller")
 

@@ -7,19 +7,22 @@ from typing import Any
 
 import structlog
 
-from control.contract.backup_schema import MOST_TABLES
-from control.contract.model import Desired, Service, Warehouse
-from control.contract.moments import moment_text
-from control.controller.backup_files import BackupFiles
-from control.controller.backup_interfaces import BackupTools, keys_of
-from control.controller.cluster import ClusterError, Key, Login, Peer, ReplicaObservation
-from control.controller.reconcile.activation import is_activation_requested, reconcile_activation
-from control.controller.reconcile.restore import reconcile_restore
-from control.controller.reconcile.service import NOW, World
-from control.scaling.replicas import PodPhase
-from control.warehouses.backups.backup import MOST_MISSING, Backup, BackupReason
-from control.warehouses.backups.chain import bases, finished
-from control.warehouses.backups.decision import (
+from clickhouse_byoc.contract.backup_schema import MOST_TABLES
+from clickhouse_byoc.contract.model import Desired, Service, Warehouse
+from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.controller.backup_files import BackupFiles
+from clickhouse_byoc.controller.backup_interfaces import BackupTools, keys_of
+from clickhouse_byoc.controller.cluster import ClusterError, Key, Login, Peer, ReplicaObservation
+from clickhouse_byoc.controller.reconcile.activation import (
+    is_activation_requested,
+    reconcile_activation,
+)
+from clickhouse_byoc.controller.reconcile.restore import reconcile_restore
+from clickhouse_byoc.controller.reconcile.service import NOW, World
+from clickhouse_byoc.scaling.replicas import PodPhase
+from clickhouse_byoc.warehouses.backups.backup import MOST_MISSING, Backup, BackupReason
+from clickhouse_byoc.warehouses.backups.chain import bases, finished
+from clickhouse_byoc.warehouses.backups.decision import (
     BackupAction,
     BackupsSeen,
     BackupStep,
@@ -31,11 +34,11 @@ from control.warehouses.backups.decision import (
     noted,
     running,
 )
-from control.warehouses.backups.schedule import next_due
-from control.warehouses.backups.storage import backup_place
-from control.warehouses.backups.table_statistics import PartName
-from control.warehouses.lifecycle.idle_state import IdleMemory
-from control.warehouses.lifecycle.status import Reported, changed
+from clickhouse_byoc.warehouses.backups.schedule import next_due
+from clickhouse_byoc.warehouses.backups.storage import backup_place
+from clickhouse_byoc.warehouses.backups.table_statistics import PartName
+from clickhouse_byoc.warehouses.lifecycle.idle_state import IdleMemory
+from clickhouse_byoc.warehouses.lifecycle.status import Reported, changed
 
 QUIET = (BackupAction.FOLLOW, BackupAction.WAIT, BackupAction.GUARD, BackupAction.WAKE)
 PATIENT = (BackupAction.CANCEL, BackupAction.WAKE)

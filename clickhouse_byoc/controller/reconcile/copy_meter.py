@@ -5,10 +5,18 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from control.controller.cluster import ClusterError, Databases, Login, Peer
-from control.scaling.copying import Contents, Measurement, Progress, advance, begin, miss, rest
-from control.scaling.replicas import ReplicaSeen, is_synced
-from control.scaling.time_limits import Limits
+from clickhouse_byoc.controller.cluster import ClusterError, Databases, Login, Peer
+from clickhouse_byoc.scaling.copying import (
+    Contents,
+    Measurement,
+    Progress,
+    advance,
+    begin,
+    miss,
+    rest,
+)
+from clickhouse_byoc.scaling.replicas import ReplicaSeen, is_synced
+from clickhouse_byoc.scaling.time_limits import Limits
 
 
 @dataclass(frozen=True, kw_only=True)

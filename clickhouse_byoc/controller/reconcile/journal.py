@@ -5,9 +5,9 @@ from dataclasses import dataclass, field
 import structlog
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
-from control.contract.model import Service, Warehouse
-from control.controller.cluster import Cluster, ClusterError, Key
-from control.scaling.steps import Action, Operation, Reason, Step
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Key
+from clickhouse_byoc.scaling.steps import Action, Operation, Reason, Step
 
 QUIET_ACTIONS = frozenset({Action.WAIT, Action.NOTE_PROGRESS, Action.NOTE_DATABASES})
 TROUBLES = frozenset(

@@ -4,13 +4,18 @@ from collections.abc import Mapping
 from dataclasses import replace
 from datetime import timedelta
 
-from control.contract.model import Warehouse
-from control.controller.cluster import Cluster, WarehouseObservation
-from control.controller.reconcile.service import World
-from control.scaling.steps import Action, Reason, State, Step
-from control.scaling.upgrading import Images
-from control.warehouses.keeper.ensemble import Standing, first_members
-from control.warehouses.keeper.members import EnsembleSeen, MemberSeen, MemberStep, next_member_step
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.controller.cluster import Cluster, WarehouseObservation
+from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.upgrading import Images
+from clickhouse_byoc.warehouses.keeper.ensemble import Standing, first_members
+from clickhouse_byoc.warehouses.keeper.members import (
+    EnsembleSeen,
+    MemberSeen,
+    MemberStep,
+    next_member_step,
+)
 
 LOOK_SOON, LOOK_AGAIN = timedelta(seconds=2), timedelta(seconds=60)
 

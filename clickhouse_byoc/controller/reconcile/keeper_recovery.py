@@ -11,17 +11,17 @@ from functools import cached_property
 
 import structlog
 
-from control.contract.model import Service, Warehouse
-from control.contract.moments import moment_text
-from control.controller.cluster import ClusterError, Login, Peer, WarehouseObservation
-from control.controller.keeper_recovery.definitions import ACCESS
-from control.controller.keeper_recovery.tools import RecoveryTools
-from control.controller.keeper_recovery.workspace import Workspace
-from control.controller.reconcile.keeper_copy import serving_address
-from control.controller.reconcile.service import World
-from control.scaling.replicas import PodPhase, ReplicaSeen
-from control.warehouses.keeper.ensemble import Standing
-from control.warehouses.keeper.recovery import (
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer, WarehouseObservation
+from clickhouse_byoc.controller.keeper_recovery.definitions import ACCESS
+from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
+from clickhouse_byoc.controller.keeper_recovery.workspace import Workspace
+from clickhouse_byoc.controller.reconcile.keeper_copy import serving_address
+from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
+from clickhouse_byoc.warehouses.keeper.ensemble import Standing
+from clickhouse_byoc.warehouses.keeper.recovery import (
     KeeperData,
     Recovery,
     RecoveryPhase,

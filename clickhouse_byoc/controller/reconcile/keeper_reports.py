@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Protocol
 
-from control.contract.ports import METRICS_PORT
-from control.warehouses.keeper.members import KeeperReport, KeeperRole
+from clickhouse_byoc.contract.ports import METRICS_PORT
+from clickhouse_byoc.warehouses.keeper.members import KeeperReport, KeeperRole
 
 PREFIX = "ClickHouseAsyncMetrics_Keeper"
 PATIENCE = timedelta(seconds=2)

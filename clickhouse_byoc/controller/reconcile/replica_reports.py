@@ -4,16 +4,22 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from control.contract.model import Service, Warehouse
-from control.controller.cluster import ClusterError, Databases, Login, Peer, ReplicaObservation
-from control.controller.parallel_queries import Ask
-from control.controller.reconcile.replica_steps import check_for, taker_of
-from control.scaling.database_catalog import IN_TRANSIT, Catalog, Comparison, Names
-from control.scaling.replicas import DatabasePlan, ObservedReplicas, PodPhase, ReplicaSeen
-from control.scaling.selection import able_to_wait, keepers
-from control.warehouses.lifecycle.database_conditions import broken_tables
-from control.warehouses.server.inventory import Check
-from control.warehouses.server.statements import DEFAULT_DATABASE, database_uuid
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.controller.cluster import (
+    ClusterError,
+    Databases,
+    Login,
+    Peer,
+    ReplicaObservation,
+)
+from clickhouse_byoc.controller.parallel_queries import Ask
+from clickhouse_byoc.controller.reconcile.replica_steps import check_for, taker_of
+from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Comparison, Names
+from clickhouse_byoc.scaling.replicas import DatabasePlan, ObservedReplicas, PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.selection import able_to_wait, keepers
+from clickhouse_byoc.warehouses.lifecycle.database_conditions import broken_tables
+from clickhouse_byoc.warehouses.server.inventory import Check
+from clickhouse_byoc.warehouses.server.statements import DEFAULT_DATABASE, database_uuid
 
 
 @dataclass(frozen=True, kw_only=True)

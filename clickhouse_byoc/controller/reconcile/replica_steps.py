@@ -6,17 +6,17 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 
-from control.contract import names
-from control.contract.model import Deployment, Service, Warehouse
-from control.contract.objects import moment_text
-from control.controller.cluster import Cluster, ClusterError, Databases, Login, Peer
-from control.controller.kubernetes.progress_note import progress_text
-from control.controller.reconcile.copy_meter import Meter
-from control.scaling.database_catalog import Catalog
-from control.scaling.replicas import PodPhase, ReplicaSeen
-from control.scaling.steps import Action, Step
-from control.scaling.time_limits import Limits
-from control.warehouses.server.inventory import Check
+from clickhouse_byoc.contract import names
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
+from clickhouse_byoc.contract.objects import moment_text
+from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Databases, Login, Peer
+from clickhouse_byoc.controller.kubernetes.progress_note import progress_text
+from clickhouse_byoc.controller.reconcile.copy_meter import Meter
+from clickhouse_byoc.scaling.database_catalog import Catalog
+from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.steps import Action, Step
+from clickhouse_byoc.scaling.time_limits import Limits
+from clickhouse_byoc.warehouses.server.inventory import Check
 
 IdSource = Callable[[], str]
 

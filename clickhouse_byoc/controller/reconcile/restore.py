@@ -6,15 +6,20 @@ from datetime import timedelta
 
 import structlog
 
-from control.contract.model import Service, Warehouse
-from control.controller.backup_files import BackupFiles
-from control.controller.backup_interfaces import BackupTools, RefusedError, StoreError, keys_of
-from control.controller.cluster import ClusterError, Key, Login, Peer
-from control.controller.reconcile.service import NOW, World
-from control.scaling.replicas import PodPhase
-from control.warehouses.backups.backup import Backup
-from control.warehouses.backups.isolation import Isolated, isolate, own_disk
-from control.warehouses.backups.restore import (
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.controller.backup_files import BackupFiles
+from clickhouse_byoc.controller.backup_interfaces import (
+    BackupTools,
+    RefusedError,
+    StoreError,
+    keys_of,
+)
+from clickhouse_byoc.controller.cluster import ClusterError, Key, Login, Peer
+from clickhouse_byoc.controller.reconcile.service import NOW, World
+from clickhouse_byoc.scaling.replicas import PodPhase
+from clickhouse_byoc.warehouses.backups.backup import Backup
+from clickhouse_byoc.warehouses.backups.isolation import Isolated, isolate, own_disk
+from clickhouse_byoc.warehouses.backups.restore import (
     MOST_NAMED,
     OperationState,
     Restore,
@@ -29,10 +34,10 @@ from control.warehouses.backups.restore import (
     failed,
     next_restore_step,
 )
-from control.warehouses.backups.restore_record import restore_status
-from control.warehouses.backups.table_statistics import databases_of
-from control.warehouses.lifecycle.status import changed
-from control.warehouses.server.statements import database_uuid
+from clickhouse_byoc.warehouses.backups.restore_record import restore_status
+from clickhouse_byoc.warehouses.backups.table_statistics import databases_of
+from clickhouse_byoc.warehouses.lifecycle.status import changed
+from clickhouse_byoc.warehouses.server.statements import database_uuid
 
 log = structlog.get_logger("controller")
 REPORTED = (

@@ -1,10 +1,10 @@
 """Erases what the replicas of a scratch warehouse of `byoc verify` have left in the data bucket."""
 
-from control.contract.model import Deployment, Retention, Warehouse
-from control.contract.verification import DATA_LEFT
-from control.controller.backup_interfaces import StoreError
-from control.controller.reconcile.service import World
-from control.warehouses.backups.backup import Place
+from clickhouse_byoc.contract.model import Deployment, Retention, Warehouse
+from clickhouse_byoc.contract.verification import DATA_LEFT
+from clickhouse_byoc.controller.backup_interfaces import StoreError
+from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.warehouses.backups.backup import Place
 
 
 def erase_scratch_data(warehouse: Warehouse, deployment: Deployment, world: World) -> bool:

@@ -4,13 +4,13 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
-from control.contract.ingress import host_name
-from control.contract.model import Deployment, Service, Warehouse, server_image
-from control.contract.pod_range import includes_all_pods
-from control.controller.access_interfaces import AccessTools
-from control.controller.backup_interfaces import BackupTools
-from control.controller.clickhouse.activity import Watcher
-from control.controller.cluster import (
+from clickhouse_byoc.contract.ingress import host_name
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
+from clickhouse_byoc.contract.pod_range import includes_all_pods
+from clickhouse_byoc.controller.access_interfaces import AccessTools
+from clickhouse_byoc.controller.backup_interfaces import BackupTools
+from clickhouse_byoc.controller.clickhouse.activity import Watcher
+from clickhouse_byoc.controller.cluster import (
     Cluster,
     ClusterError,
     Databases,
@@ -18,34 +18,39 @@ from control.controller.cluster import (
     Login,
     Peer,
 )
-from control.controller.data_keys import DataKeys
-from control.controller.keeper_recovery.tools import RecoveryTools
-from control.controller.parallel_queries import Ask, one_by_one
-from control.controller.reconcile.journal import Journal
-from control.controller.reconcile.keeper_reports import HttpKeeperReports, KeeperReports
-from control.controller.reconcile.replica_reports import ReplicaReports
-from control.controller.reconcile.replica_steps import IdSource, Stage, take
-from control.scaling.database_catalog import Catalog
-from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
-from control.scaling.steps import Action, WantedReplicas
-from control.scaling.time_limits import Limits
-from control.warehouses.admission import Verdict, admit, admit_stop
-from control.warehouses.backups.restore_conditions import phase_during_restore, with_restore
-from control.warehouses.lifecycle.client_routing import activator_port, front_of
-from control.warehouses.lifecycle.database_conditions import database_conditions
-from control.warehouses.lifecycle.idle_state import IdleMemory, awake, falling_asleep, noticed
-from control.warehouses.lifecycle.maintenance import release_conditions, within_window
-from control.warehouses.lifecycle.service import Decision, ServiceSeen, decide, keeps_data
-from control.warehouses.lifecycle.sizing_conditions import sizing_conditions
-from control.warehouses.lifecycle.status import (
+from clickhouse_byoc.controller.data_keys import DataKeys
+from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
+from clickhouse_byoc.controller.parallel_queries import Ask, one_by_one
+from clickhouse_byoc.controller.reconcile.journal import Journal
+from clickhouse_byoc.controller.reconcile.keeper_reports import HttpKeeperReports, KeeperReports
+from clickhouse_byoc.controller.reconcile.replica_reports import ReplicaReports
+from clickhouse_byoc.controller.reconcile.replica_steps import IdSource, Stage, take
+from clickhouse_byoc.scaling.database_catalog import Catalog
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.steps import Action, WantedReplicas
+from clickhouse_byoc.scaling.time_limits import Limits
+from clickhouse_byoc.warehouses.admission import Verdict, admit, admit_stop
+from clickhouse_byoc.warehouses.backups.restore_conditions import phase_during_restore, with_restore
+from clickhouse_byoc.warehouses.lifecycle.client_routing import activator_port, front_of
+from clickhouse_byoc.warehouses.lifecycle.database_conditions import database_conditions
+from clickhouse_byoc.warehouses.lifecycle.idle_state import (
+    IdleMemory,
+    awake,
+    falling_asleep,
+    noticed,
+)
+from clickhouse_byoc.warehouses.lifecycle.maintenance import release_conditions, within_window
+from clickhouse_byoc.warehouses.lifecycle.service import Decision, ServiceSeen, decide, keeps_data
+from clickhouse_byoc.warehouses.lifecycle.sizing_conditions import sizing_conditions
+from clickhouse_byoc.warehouses.lifecycle.status import (
     Reported,
     changed,
     idle_condition,
     service_conditions,
     service_status,
 )
-from control.warehouses.manifests.replica import full_request, settings_digest, spec_hash
-from control.warehouses.manifests.request import digest_of, requested
+from clickhouse_byoc.warehouses.manifests.replica import full_request, settings_digest, spec_hash
+from clickhouse_byoc.warehouses.manifests.request import digest_of, requested
 
 NOW = timedelta(0)
 TAKING_AWAY = frozenset(

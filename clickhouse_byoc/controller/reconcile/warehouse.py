@@ -5,9 +5,9 @@ from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import Any
 
-from control.contract.model import Deployment, Service, Warehouse
-from control.controller.cluster import ClusterError, Key, WarehouseObservation
-from control.controller.reconcile.keeper_change import (
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
+from clickhouse_byoc.controller.cluster import ClusterError, Key, WarehouseObservation
+from clickhouse_byoc.controller.reconcile.keeper_change import (
     LOOK_AGAIN,
     LOOK_SOON,
     images_during_change,
@@ -15,25 +15,30 @@ from control.controller.reconcile.keeper_change import (
     step_from,
     with_members,
 )
-from control.controller.reconcile.keeper_copy import COPY_EVERY, check_keeper
-from control.controller.reconcile.keeper_recovery import RecoveryPass, wants_recovery
-from control.controller.reconcile.scratch_data import erase_scratch_data
-from control.controller.reconcile.service import NOW, World
-from control.controller.reconcile.warehouse_keys import (
+from clickhouse_byoc.controller.reconcile.keeper_copy import COPY_EVERY, check_keeper
+from clickhouse_byoc.controller.reconcile.keeper_recovery import RecoveryPass, wants_recovery
+from clickhouse_byoc.controller.reconcile.scratch_data import erase_scratch_data
+from clickhouse_byoc.controller.reconcile.service import NOW, World
+from clickhouse_byoc.controller.reconcile.warehouse_keys import (
     Keyring,
     encrypted_condition,
     encryption_status,
     ensure_keys,
     look_at_keys,
 )
-from control.scaling.steps import Action, Reason, State, Step
-from control.warehouses.backups.restore import RestorePhase
-from control.warehouses.backups.restore_conditions import activation_conditions
-from control.warehouses.keeper.members import MemberStep
-from control.warehouses.keeper.recovery import KeeperData
-from control.warehouses.lifecycle.status import Condition, Reported, changed, warehouse_status
-from control.warehouses.server.storage_profiles import missing_engine
-from control.warehouses.versions import next_images, upgrade_condition
+from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.warehouses.backups.restore import RestorePhase
+from clickhouse_byoc.warehouses.backups.restore_conditions import activation_conditions
+from clickhouse_byoc.warehouses.keeper.members import MemberStep
+from clickhouse_byoc.warehouses.keeper.recovery import KeeperData
+from clickhouse_byoc.warehouses.lifecycle.status import (
+    Condition,
+    Reported,
+    changed,
+    warehouse_status,
+)
+from clickhouse_byoc.warehouses.server.storage_profiles import missing_engine
+from clickhouse_byoc.warehouses.versions import next_images, upgrade_condition
 
 NEVER_READY = (None, "Pending", "Creating")
 SERVING = ("Ready", "Scaling")

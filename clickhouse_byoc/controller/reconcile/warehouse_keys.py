@@ -3,13 +3,13 @@
 from dataclasses import dataclass
 from typing import Any
 
-from control.contract.model import Deployment, Warehouse
-from control.controller.cluster import Cluster
-from control.controller.data_keys import DataKeys
-from control.scaling.steps import Action, Reason
-from control.warehouses.lifecycle.status import Condition
-from control.warehouses.manifests.data_keys import context_of, keyring_name
-from control.warehouses.server.data_keys import (
+from clickhouse_byoc.contract.model import Deployment, Warehouse
+from clickhouse_byoc.controller.cluster import Cluster
+from clickhouse_byoc.controller.data_keys import DataKeys
+from clickhouse_byoc.scaling.steps import Action, Reason
+from clickhouse_byoc.warehouses.lifecycle.status import Condition
+from clickhouse_byoc.warehouses.manifests.data_keys import context_of, keyring_name
+from clickhouse_byoc.warehouses.server.data_keys import (
     DataKey,
     KeyDecision,
     KeysSeen,

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from control.ingress.directory import Directory, Replica
-from control.ingress.translator.client import Client, refusal
-from control.ingress.translator.syncing import Table, writers
-from control.warehouses.server.statements import literal
+from clickhouse_byoc.ingress.directory import Directory, Replica
+from clickhouse_byoc.ingress.translator.client import Client, refusal
+from clickhouse_byoc.ingress.translator.syncing import Table, writers
+from clickhouse_byoc.warehouses.server.statements import literal
 
 NO_SUCH_DATA_PART = "232"
 DETACHED = """

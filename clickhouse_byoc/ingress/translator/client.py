@@ -11,10 +11,10 @@ from urllib.parse import urlencode
 
 import httpx
 
-from control.contract.ingress import HELPER_QUERY
-from control.contract.ports import HTTP_PORT
-from control.sql.mutations import SYNC_SETTINGS
-from control.sql.refusals import EXCEPTION_CODE, Form
+from clickhouse_byoc.contract.ingress import HELPER_QUERY
+from clickhouse_byoc.contract.ports import HTTP_PORT
+from clickhouse_byoc.sql.mutations import SYNC_SETTINGS
+from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, Form
 
 Pairs = Sequence[tuple[bytes, bytes]]
 DISPLAY_NAME = "X-ClickHouse-Server-Display-Name"

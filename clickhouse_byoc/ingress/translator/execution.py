@@ -4,10 +4,16 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from control.ingress.directory import Directory
-from control.ingress.translator.attaching import check_attached, check_current, detached_on
-from control.ingress.translator.client import SUCCESS, Answer, Client, StatementError, refusal
-from control.ingress.translator.syncing import (
+from clickhouse_byoc.ingress.directory import Directory
+from clickhouse_byoc.ingress.translator.attaching import check_attached, check_current, detached_on
+from clickhouse_byoc.ingress.translator.client import (
+    SUCCESS,
+    Answer,
+    Client,
+    StatementError,
+    refusal,
+)
+from clickhouse_byoc.ingress.translator.syncing import (
     await_database,
     find_sources,
     sync_own,
@@ -16,9 +22,14 @@ from control.ingress.translator.syncing import (
     sync_sources,
     sync_writers,
 )
-from control.sql.alters import change_and_materialization
-from control.sql.databases import EVERYWHERE, DatabaseStatement, database_statement, everywhere
-from control.sql.mutations import (
+from clickhouse_byoc.sql.alters import change_and_materialization
+from clickhouse_byoc.sql.databases import (
+    EVERYWHERE,
+    DatabaseStatement,
+    database_statement,
+    everywhere,
+)
+from clickhouse_byoc.sql.mutations import (
     SYNC_SETTINGS,
     attaches,
     detaches,
@@ -27,8 +38,8 @@ from control.sql.mutations import (
     uses_local_parts,
     waiting_for_own_replica,
 )
-from control.sql.refusals import BAD_ARGUMENTS, Form, next_form
-from control.sql.statement import Statement, unquoted
+from clickhouse_byoc.sql.refusals import BAD_ARGUMENTS, Form, next_form
+from clickhouse_byoc.sql.statement import Statement, unquoted
 
 NOT_IN_CLUSTER, QUERY_IS_PROHIBITED, ACCESS_DENIED = "371", "392", "497"
 TABLE_CHANGES = (b"ALTER", b"DELETE", b"TRUNCATE", b"OPTIMIZE")

@@ -7,12 +7,12 @@ from urllib.parse import unquote_to_bytes
 
 import httpx
 
-from control.contract.ingress import ADDRESS_HEADER
-from control.ingress.directory import Directory
-from control.ingress.translator.client import Answer, Client, Pairs, StatementError, refusal
-from control.ingress.translator.execution import execute
-from control.ingress.translator.keep_alive import with_keep_alive
-from control.sql.refusals import Form
+from clickhouse_byoc.contract.ingress import ADDRESS_HEADER
+from clickhouse_byoc.ingress.directory import Directory
+from clickhouse_byoc.ingress.translator.client import Answer, Client, Pairs, StatementError, refusal
+from clickhouse_byoc.ingress.translator.execution import execute
+from clickhouse_byoc.ingress.translator.keep_alive import with_keep_alive
+from clickhouse_byoc.sql.refusals import Form
 
 MAX_BODY_BYTES = 8 << 20
 LIMIT_EXCEEDED = "290"

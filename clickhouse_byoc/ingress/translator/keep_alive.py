@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Coroutine
 from typing import Any
 
-from control.ingress.translator.client import Answer
+from clickhouse_byoc.ingress.translator.client import Answer
 
 
 async def with_keep_alive(

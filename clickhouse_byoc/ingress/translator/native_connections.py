@@ -15,17 +15,17 @@ from dataclasses import dataclass, field, replace
 
 import httpx
 
-from control.contract.ports import TCP_PORT
-from control.ingress.directory import Directory
-from control.ingress.translator import native_protocol as protocol
-from control.ingress.translator.client import NETWORK_ERROR, Answer, Client
-from control.ingress.translator.execution import execute
-from control.ingress.translator.keep_alive import with_keep_alive
-from control.ingress.translator.native_protocol import PacketReader, Query
-from control.sql.mutations import names_in
-from control.sql.refusals import SCHEMA_VERBS, Form
-from control.sql.statement import Statement, first_word, unquoted
-from control.warehouses.server.statements import identifier
+from clickhouse_byoc.contract.ports import TCP_PORT
+from clickhouse_byoc.ingress.directory import Directory
+from clickhouse_byoc.ingress.translator import native_protocol as protocol
+from clickhouse_byoc.ingress.translator.client import NETWORK_ERROR, Answer, Client
+from clickhouse_byoc.ingress.translator.execution import execute
+from clickhouse_byoc.ingress.translator.keep_alive import with_keep_alive
+from clickhouse_byoc.ingress.translator.native_protocol import PacketReader, Query
+from clickhouse_byoc.sql.mutations import names_in
+from clickhouse_byoc.sql.refusals import SCHEMA_VERBS, Form
+from clickhouse_byoc.sql.statement import Statement, first_word, unquoted
+from clickhouse_byoc.warehouses.server.statements import identifier
 
 KEEP_ALIVE_S = 5
 SESSION_VERBS = (b"SET", b"USE")

@@ -11,12 +11,12 @@ from pathlib import Path
 import httpx
 import structlog
 
-from control.contract.ingress import MAX_HEADER_BYTES, IngressFiles
-from control.ingress.directory import Directory
-from control.ingress.translator.client import new_transport
-from control.ingress.translator.http_requests import serve_http
-from control.ingress.translator.native_connections import serve_native
-from control.ingress.translator.native_protocol import ProtocolError
+from clickhouse_byoc.contract.ingress import MAX_HEADER_BYTES, IngressFiles
+from clickhouse_byoc.ingress.directory import Directory
+from clickhouse_byoc.ingress.translator.client import new_transport
+from clickhouse_byoc.ingress.translator.http_requests import serve_http
+from clickhouse_byoc.ingress.translator.native_connections import serve_native
+from clickhouse_byoc.ingress.translator.native_protocol import ProtocolError
 
 Handler = Callable[
     [httpx.AsyncBaseTransport, Directory, asyncio.StreamReader, asyncio.StreamWriter],

@@ -8,11 +8,17 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-from control.ingress.directory import Directory, Replica
-from control.ingress.translator.client import NETWORK_ERROR, Answer, Client, StatementError, refusal
-from control.sql.mutations import changed_table, names_in, with_condition
-from control.sql.statement import Statement
-from control.warehouses.server.statements import identifier, literal
+from clickhouse_byoc.ingress.directory import Directory, Replica
+from clickhouse_byoc.ingress.translator.client import (
+    NETWORK_ERROR,
+    Answer,
+    Client,
+    StatementError,
+    refusal,
+)
+from clickhouse_byoc.sql.mutations import changed_table, names_in, with_condition
+from clickhouse_byoc.sql.statement import Statement
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 SYNC_TIMEOUT_S = 120
 OTHERS_TIMEOUT_S = 10

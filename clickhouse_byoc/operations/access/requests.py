@@ -9,15 +9,16 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from control.access.policy import Mode
-from control.access.session import HOST, PASSWORD, TAILNET, TOKEN, sql_user
-from control.access.tailnet_path import SQL
-from control.contract.access_schema import LONGEST_S, POLICY_NAME, SHORTEST_S
-from control.contract.access_scopes import Scope
-from control.contract.moments import moment_text
-from control.contract.names import ACCESS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
-from control.contract.ports import MONITORING_PORTS
-from control.operations.access_view import (
+from clickhouse_byoc.access.policy import Mode
+from clickhouse_byoc.access.session import HOST, PASSWORD, TAILNET, TOKEN, sql_user
+from clickhouse_byoc.access.tailnet_path import SQL
+from clickhouse_byoc.contract.access_schema import LONGEST_S, POLICY_NAME, SHORTEST_S
+from clickhouse_byoc.contract.access_scopes import Scope
+from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.names import ACCESS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
+from clickhouse_byoc.contract.ports import MONITORING_PORTS
+from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
+from clickhouse_byoc.operations.access.view import (
     AccessPolicyView,
     AccessRequestView,
     Credentials,
@@ -25,17 +26,16 @@ from control.operations.access_view import (
     access_policy_view,
     access_request_view,
 )
-from control.operations.cluster import (
+from clickhouse_byoc.operations.cluster import (
     ACCESS_POLICY,
     ACCESS_REQUEST,
     SECRET,
     Cluster,
     Document,
 )
-from control.operations.errors import InvalidRequestError, NotFoundError, OperationError
-from control.operations.plain_text import refuse_control_characters
-from control.operations.service_changes import object_document
-from control.operations.waiting import Progress, existing, no_progress, wait_until
+from clickhouse_byoc.operations.plain_text import refuse_control_characters
+from clickhouse_byoc.operations.services.changes import object_document
+from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
 
 LEAST, MOST = timedelta(seconds=SHORTEST_S), timedelta(seconds=LONGEST_S)
 OVER = ("Denied", "Ended", "Expired")

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 
-from control.access.policy import policy_from
-from control.contract.moments import optional_moment
-from control.operations.service_view import Document
+from clickhouse_byoc.access.policy import policy_from
+from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.operations.services.view import Document
 
 
 @dataclass(frozen=True, kw_only=True)

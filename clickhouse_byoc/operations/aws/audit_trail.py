@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from control.operations.aws.clients import Environment, clients
-from control.operations.deployments.audit_log import Who
+from clickhouse_byoc.infra.aws.clients import Environment, clients
+from clickhouse_byoc.operations.deployments.audit_log import Who
 
 GLOBAL_REGION = "us-east-1"
 """The region where CloudTrail records events of global services."""
@@ -32,7 +32,7 @@ class Place:
 
 def place_of(resource: Mapping[str, Any]) -> Place | None:
     """None if the resource is not in AWS or not in the state."""
-    from control.contract.moments import optional_moment
+    from clickhouse_byoc.contract.moments import optional_moment
 
     type_, id_ = str(resource.get("type", "")), resource.get("id")
     if not type_.startswith("aws:") or not id_:

@@ -15,14 +15,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from control.operations.aws.clients import FILES
-from control.operations.deployments import program
-from control.operations.deployments.acting import Acting
-from control.operations.errors import InvalidRequestError
-from control.operations.this_machine import in_home
+from clickhouse_byoc.common.this_machine import in_home
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.aws.clients import FILES
+from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.operations.deployments.acting import Acting
 
 if TYPE_CHECKING:
-    from control.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 CONFIG_FILE, DEFAULT_FILE = FILES["config_file"]
 

@@ -5,22 +5,22 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from control.operations.cloud_traits import CloudTraits
+from clickhouse_byoc.operations.cloud_traits import CloudTraits
 
 if TYPE_CHECKING:
-    from control.operations.deployments.acting import Acting
-    from control.operations.deployments.audit_log import AuditLog
-    from control.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.deployments.acting import Acting
+    from clickhouse_byoc.operations.deployments.audit_log import AuditLog
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 
 def audit_log(environment: Mapping[str, str]) -> AuditLog:
-    from control.operations.aws.audit_trail import Trail, trails_in
+    from clickhouse_byoc.operations.aws.audit_trail import Trail, trails_in
 
     return Trail(trails_in(environment)).who_changed
 
 
 def use_role(deployment: Deployment, acting: Acting) -> None:
-    from control.operations.aws.profile import use_profile
+    from clickhouse_byoc.operations.aws.profile import use_profile
 
     use_profile(deployment, acting)
 

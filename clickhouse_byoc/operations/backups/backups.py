@@ -6,15 +6,21 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from control.contract.names import ACTIVATE, KEEP_FILES, NAMESPACE
-from control.operations.backup_view import BackupView, RestoreView, backup_view, restore_view, sized
-from control.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster, Document
-from control.operations.errors import InvalidRequestError, NotFoundError, OperationError
-from control.operations.restore_source import check_names, check_source
-from control.operations.service_changes import object_document
-from control.operations.services import Services, existing_object, request
-from control.operations.waiting import Progress, existing, no_progress, wait_until
-from control.warehouses.backups.backup_record import backup_document
+from clickhouse_byoc.contract.names import ACTIVATE, KEEP_FILES, NAMESPACE
+from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
+from clickhouse_byoc.operations.backups.restore_source import check_names, check_source
+from clickhouse_byoc.operations.backups.view import (
+    BackupView,
+    RestoreView,
+    backup_view,
+    restore_view,
+    sized,
+)
+from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster, Document
+from clickhouse_byoc.operations.services.changes import object_document
+from clickhouse_byoc.operations.services.services import Services, existing_object, request
+from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
+from clickhouse_byoc.warehouses.backups.backup_record import backup_document
 
 REFUSED = ("NoWarehouse", "NoBackupBucket")
 SHARED = (

@@ -4,22 +4,22 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from control.operations.errors import OperationError
+from clickhouse_byoc.errors import OperationError
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from control.operations.cluster import Cluster
-    from control.warehouses.backups.backup import Backup
+    from clickhouse_byoc.operations.cluster import Cluster
+    from clickhouse_byoc.warehouses.backups.backup import Backup
 
 
 def check_source(cluster: Cluster, namespace: str, source: dict[str, Any]) -> None:
     """Raises OperationError if there is no usable backup. A backup in progress is acceptable."""
-    from control.operations.cluster import BACKUP
-    from control.warehouses.backups.backup import BackupPhase
-    from control.warehouses.backups.backup_record import backup_from
-    from control.warehouses.backups.restore import RestorePhase, choose
-    from control.warehouses.backups.restore_record import restore_from_section
+    from clickhouse_byoc.operations.cluster import BACKUP
+    from clickhouse_byoc.warehouses.backups.backup import BackupPhase
+    from clickhouse_byoc.warehouses.backups.backup_record import backup_from
+    from clickhouse_byoc.warehouses.backups.restore import RestorePhase, choose
+    from clickhouse_byoc.warehouses.backups.restore_record import restore_from_section
 
     backups = [backup_from(each) for each in cluster.list(BACKUP, namespace)]
     asked = restore_from_section(source)
@@ -42,7 +42,7 @@ def oldest(warehouse: str, backups: Iterable[Backup]) -> str:
 
 
 def check_names(cluster: Cluster, namespace: str, warehouse: str, service: str) -> None:
-    from control.operations.cluster import SERVICE, WAREHOUSE
+    from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
 
     if cluster.find(WAREHOUSE, warehouse, namespace):
         raise OperationError(f"Warehouse {warehouse!r} already exists.", "Choose a new name.")

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
-from control.contract.moments import optional_moment
-from control.operations.service_view import Document
+from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.operations.services.view import Document
 
 UNITS = ("B", "KiB", "MiB", "GiB", "TiB")
 

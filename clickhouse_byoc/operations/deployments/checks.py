@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from control.operations.deployments import program
-from control.operations.deployments.deployment import Deployment, stack_file
-from control.operations.errors import InvalidRequestError
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.operations.deployments.deployment import Deployment, stack_file
 
 
 def check_configuration(project: Path, stack: str) -> None:

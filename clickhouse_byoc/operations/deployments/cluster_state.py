@@ -9,15 +9,15 @@ from datetime import datetime
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from control.contract.moments import optional_moment
-from control.contract.names import NAMESPACE, POOL_LABEL, SERVICE_LABEL
-from control.operations.deployments import program
-from control.operations.errors import OperationError
-from control.operations.service_view import UNKNOWN, ServiceView
-from control.operations.warehouse_view import WarehouseView
+from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.names import NAMESPACE, POOL_LABEL, SERVICE_LABEL
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.operations.services.view import UNKNOWN, ServiceView
+from clickhouse_byoc.operations.warehouses.view import WarehouseView
 
 if TYPE_CHECKING:
-    from control.operations.cluster import Cluster, Kind
+    from clickhouse_byoc.operations.cluster import Cluster, Kind
 
 PART_OF = {"app.kubernetes.io/part-of": "clickhouse-byoc"}
 ZONE_LABEL = "topology.kubernetes.io/zone"
@@ -100,7 +100,7 @@ def known(read: Any) -> Any:
 
 
 def nodes(cluster: Cluster) -> list[NodeView]:
-    from control.operations.cluster import NODE
+    from clickhouse_byoc.operations.cluster import NODE
 
     found = [node_view(each) for each in cluster.list(NODE)]
     return sorted(found, key=lambda node: (node.pool, node.zone, node.name))
@@ -124,7 +124,13 @@ def node_view(document: Document) -> NodeView:
 
 def workloads(cluster: Cluster) -> list[WorkloadView]:
     """The product's workloads except service replicas, which are listed with their service."""
-    from control.operations.cluster import DAEMON_SET, DEPLOYMENT, EVERYWHERE, POD, STATEFUL_SET
+    from clickhouse_byoc.operations.cluster import (
+        DAEMON_SET,
+        DEPLOYMENT,
+        EVERYWHERE,
+        POD,
+        STATEFUL_SET,
+    )
 
     kinds = (DEPLOYMENT, STATEFUL_SET, DAEMON_SET)
     listed = partial(cluster.list, namespace=EVERYWHERE, labels=PART_OF)
@@ -188,12 +194,12 @@ def pod_reason(pod: Document) -> str:
 
 
 def warehouses(cluster: Cluster) -> list[WarehouseView]:
-    from control.operations.warehouses import Warehouses
+    from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 
     return Warehouses(cluster=cluster, namespace=NAMESPACE).all()
 
 
 def services(cluster: Cluster) -> list[ServiceView]:
-    from control.operations.services import Services
+    from clickhouse_byoc.operations.services.services import Services
 
     return Services(cluster=cluster, namespace=NAMESPACE).all()

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from control.operations.clouds import CLOUDS
-from control.operations.deployments.layers import OWN_OBJECTS
+from clickhouse_byoc.infra.state_layers import OWN_OBJECTS
+from clickhouse_byoc.operations.clouds import CLOUDS
 
 BUCKETS = frozenset(cloud.bucket_type for cloud in CLOUDS)
 PHRASE = "delete data"

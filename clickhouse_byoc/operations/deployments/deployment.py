@@ -13,15 +13,15 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from control.operations.deployments import pulumi_cli
-from control.operations.deployments.file_backend import repair_state
-from control.operations.errors import InvalidRequestError, OperationError
+from clickhouse_byoc.errors import InvalidRequestError, OperationError
+from clickhouse_byoc.infra import pulumi_cli
+from clickhouse_byoc.operations.deployments.file_backend import repair_state
 
 if TYPE_CHECKING:
     from pulumi.automation import Stack
 
-    from control.operations.cluster import Cluster
-    from control.operations.deployments.engine import Engine, ProjectWorkspace
+    from clickhouse_byoc.operations.cluster import Cluster
+    from clickhouse_byoc.operations.deployments.engine import Engine, ProjectWorkspace
 
 LOCAL_STACK = "local"
 KUBECONFIG = "kubeconfig"
@@ -140,7 +140,7 @@ def state_in(export: str) -> dict[str, Any]:
 
 def connect(project: Path, stack: str, environment: Mapping[str, str]) -> Cluster:
     """The cluster of a stack, signed in with the environment's credentials."""
-    from control.operations.kubeconfig import cluster_from_text
+    from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 
     text = kubeconfig_of(project, stack, environment, recorded_state(project, stack, environment))
     if text is None:
@@ -159,7 +159,7 @@ def kubeconfig_of(
 ) -> str | None:
     """None until the first update has finished. Decrypts the output only if the state has no
     plain copy, as after an update by an earlier release."""
-    from control.operations.deployments.deployment_state import outputs_of, plain_kubeconfig
+    from clickhouse_byoc.operations.deployments.deployment_state import outputs_of, plain_kubeconfig
 
     if KUBECONFIG not in outputs_of(state):
         return None
@@ -180,7 +180,7 @@ def stacks(project: Path, environment: Mapping[str, str]) -> dict[str, bool]:
 def open_workspace(
     project: Path, environment: Mapping[str, str]
 ) -> tuple[ProjectWorkspace, Engine]:
-    from control.operations.deployments.engine import Engine, ProjectWorkspace
+    from clickhouse_byoc.operations.deployments.engine import Engine, ProjectWorkspace
 
     try:
         engine = Engine(environment)

@@ -9,8 +9,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from control.contract.moments import optional_moment
-from control.operations.deployments.layers import ORDER, STACK_TYPE, resource_of
+from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.infra.state_layers import ORDER, STACK_TYPE, resource_of
 
 SECRET_MARK = "4dabf18193072939515e22adb298388d"  # noqa: S105 - the engine's mark of a secret
 HIDDEN = "[secret]"

@@ -6,14 +6,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from control.operations.clouds import cloud_of_types
-from control.operations.deployments.audit_log import AuditLog, Who
-from control.operations.deployments.deployment import Deployment
-from control.operations.deployments.lifecycle import SILENT, preview_refresh
-from control.operations.deployments.listener import Listener
-from control.operations.deployments.progress import Changed
-from control.operations.deployments.runs import DEFAULTS, Options
-from control.operations.deployments.wording import WORDS, Tense
+from clickhouse_byoc.operations.clouds import cloud_of_types
+from clickhouse_byoc.operations.deployments.audit_log import AuditLog, Who
+from clickhouse_byoc.operations.deployments.deployment import Deployment
+from clickhouse_byoc.operations.deployments.lifecycle import SILENT, preview_refresh
+from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.deployments.progress import Changed
+from clickhouse_byoc.operations.deployments.runs import DEFAULTS, Options
+from clickhouse_byoc.operations.deployments.wording import WORDS, Tense
 
 
 @dataclass(frozen=True, kw_only=True)

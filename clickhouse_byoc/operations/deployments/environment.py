@@ -6,7 +6,7 @@ import json
 from collections.abc import Mapping
 from pathlib import Path
 
-from control.operations.errors import OperationError
+from clickhouse_byoc.errors import OperationError
 
 PATH_PREFIX = "PATH_PREFIX"
 """Folders that go in front of the caller's PATH."""

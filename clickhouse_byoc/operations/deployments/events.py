@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
-from control.operations.deployments.layers import Resource, resource_of
+from clickhouse_byoc.infra.state_layers import Resource, resource_of
 
 if TYPE_CHECKING:
     from pulumi.automation.events import EngineEvent, StepEventMetadata

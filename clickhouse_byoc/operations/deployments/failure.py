@@ -5,15 +5,15 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from control.operations.clouds import CLOUDS
-from control.operations.deployments.deployment import last_words
-from control.operations.deployments.layers import STACK_TYPE, Resource
-from control.operations.deployments.operation import Outcome, Result
-from control.operations.deployments.progress import Failure
-from control.operations.deployments.wording import sentence
-from control.operations.durations import duration
-from control.operations.errors import OperationError
-from control.operations.redaction import redacted
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.infra.state_layers import STACK_TYPE, Resource
+from clickhouse_byoc.operations.clouds import CLOUDS
+from clickhouse_byoc.operations.deployments.deployment import last_words
+from clickhouse_byoc.operations.deployments.operation import Outcome, Result
+from clickhouse_byoc.operations.deployments.progress import Failure
+from clickhouse_byoc.operations.deployments.wording import sentence
+from clickhouse_byoc.operations.durations import duration
+from clickhouse_byoc.operations.redaction import redacted
 
 MOST_LINES = 15
 MOST_NAMED = 5

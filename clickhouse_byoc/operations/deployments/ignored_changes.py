@@ -10,8 +10,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from control.operations.deployments.deployment import Deployment
-    from control.operations.deployments.pending_plan import Document
+    from clickhouse_byoc.infra.pending.plan import Document
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 Ignored = Mapping[str, Sequence[str]]
 """Property paths by URN."""

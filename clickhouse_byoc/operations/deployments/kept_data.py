@@ -6,8 +6,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from control.operations.clouds import CLOUDS
-from control.operations.deployments.data_at_stake import BUCKETS, is_disposable
+from clickhouse_byoc.operations.clouds import CLOUDS
+from clickhouse_byoc.operations.deployments.data_at_stake import BUCKETS, is_disposable
 
 Resource = Mapping[str, Any]
 GRANTS = frozenset(type_ for cloud in CLOUDS for type_ in cloud.bucket_grant_types)

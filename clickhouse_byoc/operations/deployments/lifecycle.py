@@ -11,18 +11,22 @@ from collections.abc import Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 
-from control.operations.clouds import CLOUDS
-from control.operations.deployments import operation, propagation
-from control.operations.deployments.acting import Acting
-from control.operations.deployments.checks import check_configuration, check_fixed
-from control.operations.deployments.deployment import Deployment, open_deployment
-from control.operations.deployments.failure import DeploymentFailedError
-from control.operations.deployments.listener import Listener
-from control.operations.deployments.operation import Outcome, Result
-from control.operations.deployments.pending import settle_pending
-from control.operations.deployments.runs import DEFAULTS, Options, attempt, succeeded
-from control.operations.deployments.unrecorded import is_interrupted, take_in_lost, take_in_planned
-from control.operations.deployments.unrecorded_plan import FailedCreates, PlannedCreates
+from clickhouse_byoc.operations.clouds import CLOUDS
+from clickhouse_byoc.operations.deployments import operation, propagation
+from clickhouse_byoc.operations.deployments.acting import Acting
+from clickhouse_byoc.operations.deployments.checks import check_configuration, check_fixed
+from clickhouse_byoc.operations.deployments.deployment import Deployment, open_deployment
+from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
+from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.deployments.operation import Outcome, Result
+from clickhouse_byoc.operations.deployments.pending import settle_pending
+from clickhouse_byoc.operations.deployments.runs import DEFAULTS, Options, attempt, succeeded
+from clickhouse_byoc.operations.deployments.unrecorded import (
+    is_interrupted,
+    take_in_lost,
+    take_in_planned,
+)
+from clickhouse_byoc.operations.deployments.unrecorded_plan import FailedCreates, PlannedCreates
 
 MOST_ATTEMPTS = 3
 WAITING = "New permissions can take up to 10 minutes to take effect. Trying again."

@@ -6,8 +6,8 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from control.operations.deployments.operation import Operation
-    from control.operations.deployments.progress import Progress, Running
+    from clickhouse_byoc.operations.deployments.operation import Operation
+    from clickhouse_byoc.operations.deployments.progress import Progress, Running
 
 
 class Listener:

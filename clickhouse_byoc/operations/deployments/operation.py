@@ -10,12 +10,12 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
-from control.operations.deployments.deployment import Deployment
-from control.operations.deployments.events import Fact, Said, Severity, fact_of
-from control.operations.deployments.ignored_changes import Ignored
-from control.operations.deployments.listener import Listener
-from control.operations.deployments.progress import Progress
-from control.operations.deployments.wording import Tense
+from clickhouse_byoc.operations.deployments.deployment import Deployment
+from clickhouse_byoc.operations.deployments.events import Fact, Said, Severity, fact_of
+from clickhouse_byoc.operations.deployments.ignored_changes import Ignored
+from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.deployments.progress import Progress
+from clickhouse_byoc.operations.deployments.wording import Tense
 
 if TYPE_CHECKING:
     from pulumi.automation import EngineEvent

@@ -8,7 +8,7 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Any
 
-from control.operations.deployments import program
+from clickhouse_byoc.operations.deployments import program
 
 Environment = Mapping[str, str]
 

@@ -6,12 +6,12 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from control.operations.deployments.listener import Listener
-from control.operations.deployments.pending_plan import Fate, Pending, Settling, Sight
-from control.operations.errors import OperationError
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.infra.pending.plan import Fate, Pending, Settling, Sight
+from clickhouse_byoc.operations.deployments.listener import Listener
 
 if TYPE_CHECKING:
-    from control.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 LOOK_EVERY_S = 5.0
 LONGEST_MAKING_S = 30 * 60.0
@@ -33,7 +33,7 @@ def settle_pending(
     OperationError, before any change, if the state of a resource is unclear. `state` is the
     recorded one, if the caller has just read it.
     """
-    from control.operations.deployments.pending_plan import lines, pending_creates, settled
+    from clickhouse_byoc.infra.pending.plan import lines, pending_creates, settled
 
     if not pending_creates(deployment.state() if state is None else state):
         return None
@@ -56,7 +56,7 @@ def settle_pending(
 
 def refuse_concurrent_engine(deployment: Deployment, listener: Listener) -> None:
     """A running engine has pending operations too, so check that none holds the lock."""
-    from control.operations.deployments.stack_lock import holders, release
+    from clickhouse_byoc.operations.deployments.stack_lock import holders, release
 
     if found := holders(deployment.environment, deployment.name):
         release(deployment, found, listener)
@@ -65,7 +65,7 @@ def refuse_concurrent_engine(deployment: Deployment, listener: Listener) -> None
 def once_made(
     deployment: Deployment, creates: Sequence[Pending], listener: Listener, *, leaving: bool
 ) -> Settling:
-    from control.operations.deployments.pending_plan import settling, sight_text
+    from clickhouse_byoc.infra.pending.plan import settling, sight_text
 
     started_s, reported = time.monotonic(), set[str]()
     while True:
@@ -89,7 +89,7 @@ def once_made(
 def looked(
     deployment: Deployment, creates: Sequence[Pending], *, leaving: bool
 ) -> Mapping[str, Sight]:
-    from control.operations.deployments import pending_objects, program
+    from clickhouse_byoc.operations.deployments import pending_objects, program
 
     sights = dict(
         program.created(deployment.stack_file, creates, deployment.environment, leaving=leaving)
@@ -100,7 +100,7 @@ def looked(
 
 
 def refusal(stack: str, settling: Settling) -> OperationError:
-    from control.operations.deployments.pending_plan import sight_text
+    from clickhouse_byoc.infra.pending.plan import sight_text
 
     blocked = [sight_text("blocked", urn, sight) for urn, sight in settling.refused.items()]
     return OperationError(
@@ -117,8 +117,8 @@ def record(deployment: Deployment, seen: Mapping[str, Any], state: Mapping[str, 
     """Raises OperationError if the state has changed since `seen`."""
     from pulumi import automation
 
-    from control.operations.deployments.deployment import translated
-    from control.operations.deployments.state_digest import state_digest
+    from clickhouse_byoc.operations.deployments.deployment import translated
+    from clickhouse_byoc.operations.deployments.state_digest import state_digest
 
     with translated(deployment.name):
         now = deployment.stack.export_stack()

@@ -9,14 +9,14 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from control.contract.moments import optional_moment
-from control.operations.deployments.pending_plan import Fate, Pending, Sight, is_older
-from control.operations.deployments.unrecorded_plan import OBJECTS
-from control.operations.errors import OperationError
+from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight, is_older
+from clickhouse_byoc.operations.deployments.unrecorded_plan import OBJECTS
 
 if TYPE_CHECKING:
-    from control.operations.cluster import Cluster, Document
-    from control.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.cluster import Cluster, Document
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 NOT_FOUND = 404
 
@@ -43,7 +43,7 @@ def sights(
 def cluster_of(deployment: Deployment, pending: Pending) -> Cluster | None:
     """Connects with the settings of the provider that was creating the object. None if they are
     encrypted."""
-    from control.operations.kubeconfig import cluster_from_text
+    from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 
     told = pending.provider.get("kubeconfig")
     if not isinstance(told, str):
@@ -53,8 +53,8 @@ def cluster_of(deployment: Deployment, pending: Pending) -> Cluster | None:
 
 def cluster_of_program(deployment: Deployment) -> Cluster:
     """Does not need outputs, which a deployment gets when it is complete for the first time."""
-    from control.operations.deployments.deployment_state import provider_kubeconfig
-    from control.operations.kubeconfig import cluster_from_text
+    from clickhouse_byoc.operations.deployments.deployment_state import provider_kubeconfig
+    from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 
     text = provider_kubeconfig(deployment.decrypted_state())
     if text is None:
@@ -64,7 +64,7 @@ def cluster_of_program(deployment: Deployment) -> Cluster:
 
 def read(cluster: Cluster, inputs: Mapping[str, Any]) -> Document | None:
     """None if the object or its kind does not exist."""
-    from control.operations.cluster import translated
+    from clickhouse_byoc.operations.cluster import translated
 
     group = str(inputs["apiVersion"])
     base = f"/apis/{group}" if "/" in group else f"/api/{group}"

@@ -7,15 +7,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from control.operations.deployments import program
-from control.operations.deployments.account_check import (
+from clickhouse_byoc.infra.preflight.account_check import (
     AccountCheck,
     CheckResult,
     Group,
     Outcome,
     Permission,
 )
-from control.operations.deployments.site import Site
+from clickhouse_byoc.infra.site import Site
+from clickhouse_byoc.operations.deployments import program
 
 Environment = Mapping[str, str]
 

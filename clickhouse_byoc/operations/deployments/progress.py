@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import dataclass, field
 
-from control.operations.deployments.events import (
+from clickhouse_byoc.infra.state_layers import ORDER, Resource
+from clickhouse_byoc.operations.deployments.events import (
     Began,
     Broke,
     Change,
@@ -15,8 +16,7 @@ from control.operations.deployments.events import (
     Said,
     Severity,
 )
-from control.operations.deployments.ignored_changes import Ignored, all_ignored
-from control.operations.deployments.layers import ORDER, Resource
+from clickhouse_byoc.operations.deployments.ignored_changes import Ignored, all_ignored
 
 EMPTY_WORDS = ("update failed", "preview failed", "refresh failed", "destroy failed")
 

@@ -7,8 +7,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
-from control.contract.moments import optional_moment
-from control.operations.clouds import CLOUDS
+from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.operations.clouds import CLOUDS
 
 LONGEST_PROPAGATION = timedelta(minutes=10)
 """Google says: typically 2 minutes, possibly 7 or more. AWS names no limit."""

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from control.operations.clouds import CLOUDS
-from control.operations.deployments.listener import Listener
-from control.operations.errors import InvalidRequestError
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.operations.clouds import CLOUDS
+from clickhouse_byoc.operations.deployments.listener import Listener
 
 if TYPE_CHECKING:
-    from control.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 Resource = Mapping[str, Any]
 KEYS = frozenset(cloud.key_type for cloud in CLOUDS)
@@ -24,7 +24,7 @@ def protected_keys(resources: Iterable[Resource]) -> frozenset[str]:
 
 def unprotect(deployment: Deployment, urns: Collection[str], listener: Listener) -> None:
     """The next `up` protects them again."""
-    from control.operations.deployments.pending import refuse_concurrent_engine
+    from clickhouse_byoc.operations.deployments.pending import refuse_concurrent_engine
 
     if urns:
         refuse_concurrent_engine(deployment, listener)

@@ -12,21 +12,25 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from control.operations.clouds import CLOUDS
-from control.operations.deployments import lifecycle, operation, program
-from control.operations.deployments.acting import Acting
-from control.operations.deployments.data_at_stake import AtStake, at_stake
-from control.operations.deployments.deployment import Deployment, open_deployment
-from control.operations.deployments.kept_data import kept, with_needs
-from control.operations.deployments.layers import resource_of
-from control.operations.deployments.lifecycle import SILENT
-from control.operations.deployments.listener import Listener
-from control.operations.deployments.operation import Operation, Outcome, Result
-from control.operations.deployments.pending import settle_pending
-from control.operations.deployments.progress import Progress
-from control.operations.deployments.protection import check_cluster, protected_keys, unprotect
-from control.operations.deployments.runs import DEFAULTS, Options, succeeded
-from control.operations.deployments.service_removal import (
+from clickhouse_byoc.infra.state_layers import resource_of
+from clickhouse_byoc.operations.clouds import CLOUDS
+from clickhouse_byoc.operations.deployments import lifecycle, operation, program
+from clickhouse_byoc.operations.deployments.acting import Acting
+from clickhouse_byoc.operations.deployments.data_at_stake import AtStake, at_stake
+from clickhouse_byoc.operations.deployments.deployment import Deployment, open_deployment
+from clickhouse_byoc.operations.deployments.kept_data import kept, with_needs
+from clickhouse_byoc.operations.deployments.lifecycle import SILENT
+from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.deployments.operation import Operation, Outcome, Result
+from clickhouse_byoc.operations.deployments.pending import settle_pending
+from clickhouse_byoc.operations.deployments.progress import Progress
+from clickhouse_byoc.operations.deployments.protection import (
+    check_cluster,
+    protected_keys,
+    unprotect,
+)
+from clickhouse_byoc.operations.deployments.runs import DEFAULTS, Options, succeeded
+from clickhouse_byoc.operations.deployments.service_removal import (
     take_down_services,
     warehouses_in_cluster,
 )

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from control.operations.deployments.deployment import Deployment, translated
-from control.operations.deployments.listener import Listener
-from control.operations.deployments.operation import Operation, Outcome
-from control.operations.deployments.wording import Tense
+from clickhouse_byoc.operations.deployments.deployment import Deployment, translated
+from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.deployments.operation import Operation, Outcome
+from clickhouse_byoc.operations.deployments.wording import Tense
 
 if TYPE_CHECKING:
     from pulumi.automation import EngineEvent
@@ -67,9 +67,9 @@ def attempt(
     """A failure is part of the outcome. Raises OperationError if the engine could not start."""
     from pulumi.automation import ConcurrentUpdateError, StackNotFoundError
 
-    from control.operations.deployments.ignored_changes import read_ignored
-    from control.operations.deployments.operation import run
-    from control.operations.deployments.stack_lock import release_stale
+    from clickhouse_byoc.operations.deployments.ignored_changes import read_ignored
+    from clickhouse_byoc.operations.deployments.operation import run
+    from clickhouse_byoc.operations.deployments.stack_lock import release_stale
 
     ignored = read_ignored(deployment) if operation.tense is Tense.DRIFT else None
     arguments = options.arguments(operation)
@@ -91,7 +91,7 @@ def succeeded(
     watch: Watch | None = None,
 ) -> Outcome:
     """Raises DeploymentFailedError if the engine fails or is interrupted."""
-    from control.operations.deployments.failure import DeploymentFailedError
+    from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
 
     outcome = attempt(operation, deployment, options, listener, watch)
     if not outcome.ok:

@@ -10,14 +10,14 @@ from __future__ import annotations
 import time
 from typing import TYPE_CHECKING
 
-from control.contract.names import KEEP_FILES, NAMESPACE
-from control.operations import waiting
-from control.operations.deployments.listener import Listener
-from control.operations.errors import OperationError
+from clickhouse_byoc.contract.names import KEEP_FILES, NAMESPACE
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations import waiting
+from clickhouse_byoc.operations.deployments.listener import Listener
 
 if TYPE_CHECKING:
-    from control.operations.cluster import Cluster, Document, Kind
-    from control.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.cluster import Cluster, Document, Kind
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 SYSTEM, CONTROLLER = "byoc-system", "controller"
 LONGEST_REMOVAL_S = 20 * 60.0
@@ -27,7 +27,7 @@ LONGEST_RELEASE_S = 60.0
 
 def take_down_services(deployment: Deployment, listener: Listener) -> None:
     """Can be repeated at any time. Does nothing without a cluster."""
-    from control.operations.cluster import BACKUP, SERVICE, WAREHOUSE
+    from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE
 
     cluster = cluster_that_answers(deployment, listener)
     if cluster is None:
@@ -41,7 +41,7 @@ def take_down_services(deployment: Deployment, listener: Listener) -> None:
 
 def warehouses_in_cluster(deployment: Deployment) -> list[str]:
     """Empty if the cluster does not respond."""
-    from control.operations.cluster import WAREHOUSE
+    from clickhouse_byoc.operations.cluster import WAREHOUSE
 
     try:
         return names(listed(deployment.cluster(), WAREHOUSE))
@@ -61,7 +61,7 @@ def cluster_that_answers(deployment: Deployment, listener: Listener) -> Cluster 
 
 
 def listed(cluster: Cluster, kind: Kind) -> list[Document]:
-    from control.operations.errors import NotFoundError
+    from clickhouse_byoc.errors import NotFoundError
 
     try:
         return cluster.list(kind, NAMESPACE)
@@ -74,8 +74,8 @@ def names(documents: list[Document]) -> list[str]:
 
 
 def remove(cluster: Cluster, kind: Kind, wanted: list[str], listener: Listener) -> None:
-    from control.operations.cluster import BACKUP
-    from control.operations.errors import NotFoundError
+    from clickhouse_byoc.errors import NotFoundError
+    from clickhouse_byoc.operations.cluster import BACKUP
 
     if not wanted:
         return
@@ -113,14 +113,14 @@ def wait_until_gone(cluster: Cluster, kind: Kind, wanted: set[str], limit_s: flo
 
 
 def controller_exists(cluster: Cluster) -> bool:
-    from control.operations.cluster import DEPLOYMENT
+    from clickhouse_byoc.operations.cluster import DEPLOYMENT
 
     found = cluster.find(DEPLOYMENT, CONTROLLER, SYSTEM)
     return bool(found and (found.get("spec") or {}).get("replicas", 1))
 
 
 def remove_finalizers(cluster: Cluster, kind: Kind, left: list[str], listener: Listener) -> None:
-    from control.operations.errors import NotFoundError
+    from clickhouse_byoc.errors import NotFoundError
 
     listener.tell(f"No controller can clean up {', '.join(left)}. Removing their finalizers.")
     for name in left:

@@ -9,14 +9,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from control.operations.deployments.file_backend import folder
-from control.operations.deployments.listener import Listener
-from control.operations.errors import LockedError
+from clickhouse_byoc.errors import LockedError
+from clickhouse_byoc.operations.deployments.file_backend import folder
+from clickhouse_byoc.operations.deployments.listener import Listener
 
 if TYPE_CHECKING:
     from pulumi.automation import ConcurrentUpdateError
 
-    from control.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -36,7 +36,7 @@ class Holder:
 
 def release_stale(deployment: Deployment, error: ConcurrentUpdateError, listener: Listener) -> None:
     """Releases the lock of a killed engine. Raises LockedError if its holder may still run."""
-    from control.operations.deployments.deployment import last_words
+    from clickhouse_byoc.operations.deployments.deployment import last_words
 
     found = holders(deployment.environment, deployment.name)
     release(deployment, found, listener, last_words(error))
@@ -48,7 +48,7 @@ def release(
     listener: Listener,
     unknown: str = "somebody",
 ) -> None:
-    from control.operations.deployments.deployment import translated
+    from clickhouse_byoc.operations.deployments.deployment import translated
 
     if not found or not all(holder.gone for holder in found):
         who = "; ".join(map(str, found)) or unknown

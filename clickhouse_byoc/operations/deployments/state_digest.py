@@ -7,7 +7,7 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from control.operations.deployments.deployment_state import SECRET_MARK
+from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK
 
 FLEETING = ("created", "modified", "ciphertext")
 """The ciphertext of a secret changes every time it is written."""

@@ -6,21 +6,21 @@ from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
-from control.operations.deployments.listener import Listener
-from control.operations.deployments.pending_plan import Fate, Settling
-from control.operations.deployments.unrecorded_plan import (
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.infra.pending.plan import Fate, Settling
+from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.deployments.unrecorded_plan import (
     Create,
     as_pending,
     is_unfinished,
     looked_for,
     not_before,
 )
-from control.operations.errors import OperationError
 
 if TYPE_CHECKING:
     from pulumi.automation import UpdateSummary
 
-    from control.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 ATTEMPTS_READ = 50
 HEAD = "Resources of a failed deployment, searched for by name or tags:"
@@ -32,8 +32,8 @@ def take_in_lost(deployment: Deployment, creates: Sequence[Create], listener: Li
     Like `settle_pending`, this changes only the state, in one step. The engine creates the missing
     ones. Resources that belong to someone else are reported and left alone.
     """
-    from control.operations.deployments.pending import RECORD, once_made, record
-    from control.operations.deployments.pending_plan import settled
+    from clickhouse_byoc.infra.pending.plan import settled
+    from clickhouse_byoc.operations.deployments.pending import RECORD, once_made, record
 
     state = deployment.decrypted_state()
     pending = as_pending(state, creates)
@@ -53,7 +53,7 @@ def take_in_planned(deployment: Deployment, creates: Sequence[Create], listener:
 
     Raises OperationError if several candidates exist, since the retry would only add another.
     """
-    from control.operations.deployments.pending_plan import sight_text
+    from clickhouse_byoc.infra.pending.plan import sight_text
 
     settling = take_in_lost(deployment, creates, listener)
     several = {urn: s for urn, s in settling.refused.items() if s.fate is Fate.SEVERAL}
@@ -72,7 +72,7 @@ def is_interrupted(deployment: Deployment, state: Mapping[str, Any]) -> bool:
 
 def attempts(deployment: Deployment) -> list[UpdateSummary]:
     """Newest first."""
-    from control.operations.deployments.deployment import translated
+    from clickhouse_byoc.operations.deployments.deployment import translated
 
     with translated(deployment.name):
         return deployment.stack.history(page_size=ATTEMPTS_READ, show_secrets=False)
@@ -80,8 +80,8 @@ def attempts(deployment: Deployment) -> list[UpdateSummary]:
 
 def report_lines(settling: Settling) -> list[str]:
     """Lists adopted resources and name conflicts. The engine reports the rest."""
-    from control.operations.deployments.pending import NOBODY
-    from control.operations.deployments.pending_plan import sight_text
+    from clickhouse_byoc.infra.pending.plan import sight_text
+    from clickhouse_byoc.operations.deployments.pending import NOBODY
 
     lines = [sight_text("adopt  ", urn, sight) for urn, sight in settling.taken_in.items()]
     lines += [

@@ -11,9 +11,9 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
-from control.contract.moments import optional_moment
-from control.operations.deployments.deployment_state import SECRET_MARK
-from control.operations.deployments.pending_plan import CREATING, Document, Pending, pending_creates
+from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.infra.pending.plan import CREATING, Document, Pending, pending_creates
+from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK
 
 if TYPE_CHECKING:
     from pulumi.automation import EngineEvent, UpdateSummary

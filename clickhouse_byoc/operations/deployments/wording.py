@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from control.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.events import Change
 
 
 class Tense(StrEnum):

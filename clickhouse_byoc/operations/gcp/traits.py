@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from control.operations.cloud_traits import CloudTraits
+from clickhouse_byoc.operations.cloud_traits import CloudTraits
 
 if TYPE_CHECKING:
-    from control.operations.deployments.audit_log import AuditLog
+    from clickhouse_byoc.operations.deployments.audit_log import AuditLog
 
 
 def audit_log(environment: Mapping[str, str]) -> AuditLog:
-    from control.operations.deployments.audit_log import Who
+    from clickhouse_byoc.operations.deployments.audit_log import Who
 
     return lambda resource: Who(why="Cloud Audit Logs are not searched")
 

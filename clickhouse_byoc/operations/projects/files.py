@@ -1,4 +1,4 @@
-"""`byoc new`: create a project folder that uses this installation."""
+"""The files of a project folder that uses this installation."""
 
 from __future__ import annotations
 
@@ -8,16 +8,13 @@ from importlib.metadata import distribution
 from pathlib import Path
 from typing import Annotated, Any
 
-import typer
-
-from clickhouse_byoc.folders import CODE, INSTALLED, PACKAGE
-from clickhouse_byoc.requirement import requirement, vendored_wheel, write_wheel
-from control.cli.errors import UsageError
-from control.cli.output import print_line, say
+from clickhouse_byoc.common.folders import CODE
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.operations.projects.requirement import requirement, vendored_wheel, write_wheel
 
 DISTRIBUTION = "clickhouse-byoc"
-TEMPLATE = PACKAGE / "project"
-STACK_FILES = PACKAGE / "stack_files"
+TEMPLATE = Path(__file__).with_name("template")
+STACK_FILES = Path(__file__).with_name("stack_files")
 """A folder for each cloud."""
 DEFAULT_CLOUD = "aws"
 NAME = "NAME"
@@ -37,19 +34,15 @@ GITLAB = ".gitlab-ci.yml"
 CHECKOUT_JOBS = ("test", "permissions")
 """GitLab jobs to leave out, because they need the checkout's sources."""
 
-Name = Annotated[
-    str, typer.Argument(metavar="NAME", help="Name of the deployment, stack and folder.")
-]
-CloudOption = Annotated[str, typer.Option("--cloud", metavar="aws|gcp", help="Cloud provider.")]
 
-
-def new(name: Name, cloud: CloudOption = DEFAULT_CLOUD) -> None:
-    """Create a project folder with stack file, Pulumi program, policies and pipelines."""
+def create_project(folder: Path, name: str, cloud: str) -> str | None:
+    """Returns the path of the wheel that its pipelines install, if they need one."""
     check_cloud(cloud)
     check_name(name, cloud)
-    folder = Path(name)
     if folder.exists() and (not folder.is_dir() or any(folder.iterdir())):
-        raise UsageError(f"{folder} exists and is not empty.", "Choose another name or folder.")
+        raise InvalidRequestError(
+            f"{folder} exists and is not empty.", "Choose another name or folder."
+        )
     for file, text in files(name, cloud).items():
         target = folder / file
         target.parent.mkdir(parents=True, exist_ok=True)
@@ -60,15 +53,7 @@ def new(name: Name, cloud: CloudOption = DEFAULT_CLOUD) -> None:
     if wheel := vendored_wheel(installed):
         write_wheel(installed, folder / wheel)
     use_installation(folder)
-    print_line(f"Created the project {folder} for the deployment {name}.")
-    if wheel:
-        print_line(f"Its pipelines install {wheel}, a copy of this installation. Commit it too.")
-    if not INSTALLED:
-        say(
-            f"requirements.txt names the folder {CODE}, which pipelines do not have."
-            " Before you use them, name a Git address or a wheel there."
-        )
-    print_line(f"Next: `cd {folder}`, fill in Pulumi.{name}.yaml, then `byoc config check {name}`.")
+    return wheel
 
 
 def write_program(folder: Path) -> None:
@@ -122,13 +107,15 @@ def check_cloud(cloud: str) -> None:
         folder.name for folder in STACK_FILES.iterdir() if stack_template(folder.name).is_file()
     )
     if cloud not in known:
-        raise UsageError(f"{cloud!r} is not a supported cloud.", f"Use {' or '.join(known)}.")
+        raise InvalidRequestError(
+            f"{cloud!r} is not a supported cloud.", f"Use {' or '.join(known)}."
+        )
 
 
 def check_name(name: str, cloud: str) -> None:
     from pydantic import TypeAdapter, ValidationError
 
-    from infra.config.clouds import model_of
+    from clickhouse_byoc.infra.config.clouds import model_of
 
     allowed = model_of({"cloud": cloud}).model_fields["name"]
     try:
@@ -136,7 +123,7 @@ def check_name(name: str, cloud: str) -> None:
     except ValidationError as error:
         [problem] = error.errors()
         right = problem.get("ctx", {}).get("right")
-        raise UsageError(f"{name!r} {problem['msg']}.", f"{right}.") from None
+        raise InvalidRequestError(f"{name!r} {problem['msg']}.", f"{right}.") from None
 
 
 def files(name: str, cloud: str) -> Mapping[str, str]:

@@ -11,8 +11,8 @@ from importlib.metadata import Distribution
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
-from clickhouse_byoc.folders import CODE, INSTALLED, PACKAGE
-from components.kubernetes.release import CONTROL_IMAGE
+from clickhouse_byoc.common.folders import CODE, INSTALLED, PACKAGE
+from clickhouse_byoc.components.kubernetes.release import CONTROL_IMAGE
 
 IS_PUBLISHED = bool(CONTROL_IMAGE)
 """The workflow that names the image also publishes the package."""

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from control.operations.errors import InvalidRequestError
+from clickhouse_byoc.errors import InvalidRequestError
 
 Entry = dict[str, Any]
 ANYWHERE = "0.0.0.0/0"

@@ -6,11 +6,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from control.contract.names import API_VERSION
-from control.contract.scaling_schema import SMALLEST_GIB
-from control.operations.allowlist import Network, allowlist
-from control.operations.errors import InvalidRequestError
-from control.operations.service_scaling import Scaling, scaling_patch
+from clickhouse_byoc.contract.names import API_VERSION
+from clickhouse_byoc.contract.scaling_schema import SMALLEST_GIB
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.operations.services.allowlist import Network, allowlist
+from clickhouse_byoc.operations.services.scaling import Scaling, scaling_patch
 
 Document = dict[str, Any]
 DEFAULT_REPLICAS = {"primary": 2, "secondary": 1}

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from control.operations.backup_view import sized
-from control.operations.service_view import CopyView
+from clickhouse_byoc.operations.backups.view import sized
+from clickhouse_byoc.operations.services.view import CopyView
 
 COPIED = "; copied "
 """Starts the end of a state, which changes with every measurement."""

@@ -6,15 +6,20 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from control.contract.names import FACTS, SYSTEM_NAMESPACE
-from control.costs.estimates import HourlyCost, cost_of_service, size_of
-from control.costs.prices import Prices
-from control.operations.clouds import DEFAULT
-from control.operations.cluster import CONFIG_MAP, Cluster
-from control.operations.errors import OperationError
-from control.operations.service_changes import Memory, NewService, apply_patch, resize_request
-from control.operations.service_scaling import scaling_patch
-from control.operations.services import Services
+from clickhouse_byoc.contract.names import FACTS, SYSTEM_NAMESPACE
+from clickhouse_byoc.costs.estimates import HourlyCost, cost_of_service, size_of
+from clickhouse_byoc.costs.prices import Prices
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.clouds import DEFAULT
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, Cluster
+from clickhouse_byoc.operations.services.changes import (
+    Memory,
+    NewService,
+    apply_patch,
+    resize_request,
+)
+from clickhouse_byoc.operations.services.scaling import scaling_patch
+from clickhouse_byoc.operations.services.services import Services
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -18,21 +18,21 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from control.contract.names import GROUP, NAMESPACE
-from control.contract.objects import warehouse_from
-from control.operations.allowlist import Network, allowlist
-from control.operations.cluster import SECRET, SERVICE, WAREHOUSE, Cluster, Document
-from control.operations.errors import (
+from clickhouse_byoc.contract.names import GROUP, NAMESPACE
+from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.errors import (
     AlreadyExistsError,
     OperationError,
     UnreachableError,
 )
-from control.operations.service_changes import new_spec, object_document
-from control.operations.service_names import object_name
-from control.operations.service_scaling import Scaling, clamped
-from control.operations.services import Services, existing_object
-from control.operations.warehouses import AS_NEW
-from control.warehouses.server.credentials import credentials_manifest
+from clickhouse_byoc.operations.cluster import SECRET, SERVICE, WAREHOUSE, Cluster, Document
+from clickhouse_byoc.operations.services.allowlist import Network, allowlist
+from clickhouse_byoc.operations.services.changes import new_spec, object_document
+from clickhouse_byoc.operations.services.names import object_name
+from clickhouse_byoc.operations.services.scaling import Scaling, clamped
+from clickhouse_byoc.operations.services.services import Services, existing_object
+from clickhouse_byoc.operations.warehouses.warehouses import AS_NEW
+from clickhouse_byoc.warehouses.server.credentials import credentials_manifest
 
 WITH_WAREHOUSE = f"{GROUP}/created-with-warehouse"
 """Annotation on a service whose warehouse is created right after it."""

@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import timedelta
 
-from control.operations.errors import UnreachableError
-from control.panels.panel import Line, Panel, Topic, query
-from control.panels.service import SERVICE
-from control.prometheus import MetricsError, Prometheus
+from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.panels.panel import Line, Panel, Topic, query
+from clickhouse_byoc.panels.service import SERVICE
 
 AVERAGED_OVER = timedelta(minutes=5)
 

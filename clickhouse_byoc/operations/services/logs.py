@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 
-from control.contract.names import LOG_STORE
-from control.operations.cluster import Cluster, Document
-from control.operations.errors import OperationError
-from control.operations.log_store import find_log_store, stored_lines
-from control.operations.pod_logs import LogLine, LogQuery, kept_lines, new_lines, pods_of
-from control.operations.service_view import ServiceView
+from clickhouse_byoc.contract.names import LOG_STORE
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import Cluster, Document
+from clickhouse_byoc.operations.log_store import find_log_store, stored_lines
+from clickhouse_byoc.operations.pod_logs import LogLine, LogQuery, kept_lines, new_lines, pods_of
+from clickhouse_byoc.operations.services.view import ServiceView
 
 Notice = Callable[[str], None]
 """Receives the reason why lines may be missing."""

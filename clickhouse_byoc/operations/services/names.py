@@ -7,7 +7,7 @@ import unicodedata
 from collections.abc import Container
 from itertools import count
 
-from control.contract.names import SERVICE_NAME_MAX
+from clickhouse_byoc.contract.names import SERVICE_NAME_MAX
 
 OTHERWISE = "service"
 

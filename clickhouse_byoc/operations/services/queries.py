@@ -5,20 +5,20 @@ from __future__ import annotations
 from contextlib import closing
 from datetime import timedelta
 
-from control.operations.cluster import Cluster
-from control.operations.errors import OperationError
-from control.operations.query_shapes import COLUMNS, Order, QueryShape
-from control.operations.service_view import ServiceView
-from control.operations.sql.reading import connection_errors, read_rows
-from control.operations.sql.target import (
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.services.query_shapes import COLUMNS, Order, QueryShape
+from clickhouse_byoc.operations.services.view import ServiceView
+from clickhouse_byoc.operations.sql.reading import connection_errors, read_rows
+from clickhouse_byoc.operations.sql.target import (
     PASSWORD_KEYS,
     WOKEN_BY_CLIENTS,
     client_for,
     find_target,
     kept_password,
 )
-from control.warehouses.server.passwords import OPERATOR_USER
-from control.warehouses.server.query_log_statements import SHAPES
+from clickhouse_byoc.warehouses.server.passwords import OPERATOR_USER
+from clickhouse_byoc.warehouses.server.query_log_statements import SHAPES
 
 
 def service_queries(

@@ -6,8 +6,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from control.contract.query_settings import BY_NAME, QuerySetting, Value
-from control.operations.errors import InvalidRequestError, NotFoundError
+from clickhouse_byoc.contract.query_settings import BY_NAME, QuerySetting, Value
+from clickhouse_byoc.errors import InvalidRequestError, NotFoundError
 
 SWITCHES = {"0": False, "1": True, "false": False, "true": True}
 

@@ -6,8 +6,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from control.contract.scaling_schema import LARGEST_GIB, MOST_REPLICAS, SMALLEST_GIB, STEP_GIB
-from control.operations.errors import InvalidRequestError
+from clickhouse_byoc.contract.scaling_schema import (
+    LARGEST_GIB,
+    MOST_REPLICAS,
+    SMALLEST_GIB,
+    STEP_GIB,
+)
+from clickhouse_byoc.errors import InvalidRequestError
 
 Document = dict[str, Any]
 Range = tuple[int, int]

@@ -12,16 +12,15 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from functools import cache
 
-from control.contract.names import NAMESPACE, SLEEP, WAKE
-from control.operations import service_state
-from control.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document, Kind
-from control.operations.copy_progress import moving
-from control.operations.errors import (
+from clickhouse_byoc.contract.names import NAMESPACE, SLEEP, WAKE
+from clickhouse_byoc.errors import (
     ChangedMeanwhileError,
     NotFoundError,
     OperationError,
 )
-from control.operations.service_changes import (
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document, Kind
+from clickhouse_byoc.operations.services import state as service_state
+from clickhouse_byoc.operations.services.changes import (
     Memory,
     NewService,
     Sizing,
@@ -30,10 +29,11 @@ from control.operations.service_changes import (
     role_for,
     service_document,
 )
-from control.operations.service_scaling import Scaling, scaling_patch
-from control.operations.service_view import ServiceView, service_view
-from control.operations.waiting import WITHOUT_PROGRESS, Progress, no_progress, wait_until
-from control.operations.warehouse_view import warehouse_view
+from clickhouse_byoc.operations.services.copy_progress import moving
+from clickhouse_byoc.operations.services.scaling import Scaling, scaling_patch
+from clickhouse_byoc.operations.services.view import ServiceView, service_view
+from clickhouse_byoc.operations.waiting import WITHOUT_PROGRESS, Progress, no_progress, wait_until
+from clickhouse_byoc.operations.warehouses.view import warehouse_view
 
 ATTEMPTS = 10
 """Every status that the controller writes is a new version of the object."""
@@ -75,7 +75,7 @@ class Services:
 
     def add(self, service: Document, warehouse: Document) -> Document:
         """The warehouse may be one that is created afterwards."""
-        from control.operations.service_rules import check_creation
+        from clickhouse_byoc.operations.services.rules import check_creation
 
         check_creation(service, warehouse, self.documents())
         return self.cluster.create(SERVICE, service)
@@ -138,7 +138,7 @@ class Services:
     def update(self, name: str, patch_for: Callable[[Document], Document]) -> Document:
         """Checks the merge patch for the present object, and writes it only to that version. After
         a concurrent change it starts again. Returns the changed object."""
-        from control.operations.service_rules import check_name, check_stop
+        from clickhouse_byoc.operations.services.rules import check_name, check_stop
 
         services = cache(self.documents)
         for attempt in range(1, ATTEMPTS + 1):
@@ -164,7 +164,7 @@ class Services:
 
     def refuse_with_secondaries(self, name: str) -> None:
         """Raises OperationError for a primary that other services copy data from."""
-        from control.operations.service_rules import check_deletion
+        from clickhouse_byoc.operations.services.rules import check_deletion
 
         check_deletion(self.document(name), self.documents())
 
@@ -175,7 +175,7 @@ class Services:
     def delete_with_warehouse(self, name: str) -> None:
         """A primary's warehouse is deleted with it, in the order that the controller needs. Can be
         repeated after an interruption."""
-        from control.operations.service_rules import check_deletion, owns_warehouse
+        from clickhouse_byoc.operations.services.rules import check_deletion, owns_warehouse
 
         service, services = self.document(name), self.documents()
         check_deletion(service, services)

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from control.operations.copy_progress import describe_slowest
-from control.operations.errors import OperationError
-from control.operations.service_view import ServiceView
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.services.copy_progress import describe_slowest
+from clickhouse_byoc.operations.services.view import ServiceView
 
 SETTLED = ("Done",)
 

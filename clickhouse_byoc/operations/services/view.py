@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from control.contract.moments import optional_moment
+from clickhouse_byoc.contract.moments import optional_moment
 
 Document = Mapping[str, Any]
 UNKNOWN = "unknown"

@@ -11,10 +11,10 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from control.contract.scaling_schema import DAYS
-from control.operations.errors import InvalidRequestError
-from control.scaling.schedule import problems
-from control.warehouses.lifecycle.scaling_settings import entry_from
+from clickhouse_byoc.contract.scaling_schema import DAYS
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.scaling.schedule import problems
+from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
 
 Document = dict[str, Any]
 SUNDAY_FIRST = (DAYS[-1], *DAYS[:-1])

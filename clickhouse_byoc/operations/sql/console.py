@@ -13,20 +13,20 @@ from enum import StrEnum
 
 import httpx
 
-from control.operations.cluster import Cluster
-from control.operations.errors import OperationError
-from control.operations.service_view import ServiceView
-from control.operations.sql.target import (
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.services.view import ServiceView
+from clickhouse_byoc.operations.sql.target import (
     PASSWORD_KEYS,
     Target,
     client_for,
     find_target,
     kept_password,
 )
-from control.sql.refusals import EXCEPTION_CODE
-from control.warehouses.server.passwords import OPERATOR_USER
-from control.warehouses.server.statements import identifier, literal
-from control.warehouses.server.users import PRIVATE_NETWORKS
+from clickhouse_byoc.sql.refusals import EXCEPTION_CODE
+from clickhouse_byoc.warehouses.server.passwords import OPERATOR_USER
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
+from clickhouse_byoc.warehouses.server.users import PRIVATE_NETWORKS
 
 AUTHENTICATION_FAILED = "516"
 

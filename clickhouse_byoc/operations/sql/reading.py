@@ -10,9 +10,9 @@ from urllib.parse import urlencode
 
 import httpx
 
-from control.operations.errors import UnreachableError
-from control.operations.sql.console import check
-from control.operations.sql.target import Target
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.operations.sql.console import check
+from clickhouse_byoc.operations.sql.target import Target
 
 
 @contextmanager

@@ -9,15 +9,15 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from control.contract.names import REPLICA_LABEL, SERVICE_LABEL
-from control.operations.errors import OperationError
-from control.operations.service_view import ServiceView
+from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.services.view import ServiceView
 
 if TYPE_CHECKING:
     import httpx
 
-    from control.operations.cluster import Cluster
-    from control.operations.sql.tunnel import PodPort
+    from clickhouse_byoc.operations.cluster import Cluster
+    from clickhouse_byoc.operations.sql.tunnel import PodPort
 
 HTTP = "http"
 HTTP_PORT = 8123
@@ -61,7 +61,7 @@ def find_target(
     address = str(spec.get("clusterIP", ""))
     through = None
     if not (direct or is_reachable(address)):
-        from control.operations.sql.tunnel import PodPort
+        from clickhouse_byoc.operations.sql.tunnel import PodPort
 
         pod, number = answering_pod(cluster, view, spec, port)
         address = pod["metadata"]["name"]
@@ -86,8 +86,8 @@ def replica_target(
     direct: bool = False,
 ) -> Target:
     """One replica, also if it does not serve."""
-    from control.operations.cluster import POD
-    from control.operations.sql.tunnel import PodPort
+    from clickhouse_byoc.operations.cluster import POD
+    from clickhouse_byoc.operations.sql.tunnel import PodPort
 
     pods = cluster.list(POD, view.namespace, labels={SERVICE_LABEL: view.name})
     ready = {pod["metadata"]["labels"].get(REPLICA_LABEL): pod for pod in pods if is_ready(pod)}
@@ -120,7 +120,7 @@ def endpoint(view: ServiceView) -> tuple[str, int]:
 
 
 def client_service(cluster: Cluster, name: str, namespace: str) -> dict[str, Any]:
-    from control.operations.cluster import CLIENT_SERVICE
+    from clickhouse_byoc.operations.cluster import CLIENT_SERVICE
 
     return dict(cluster.get(CLIENT_SERVICE, name, namespace)["spec"])
 
@@ -130,7 +130,7 @@ def answering_pod(
 ) -> tuple[dict[str, Any], int]:
     """A pod behind the Kubernetes Service and its port: a replica, or the activator, which wakes
     the service."""
-    from control.operations.cluster import POD
+    from clickhouse_byoc.operations.cluster import POD
 
     [target] = [entry["targetPort"] for entry in spec["ports"] if entry["port"] == port]
     selector = spec.get("selector")
@@ -175,9 +175,9 @@ def is_reachable(address: str) -> bool:
 
 
 def kept_password(cluster: Cluster, view: ServiceView, key: str) -> str:
-    from control.operations.cluster import SECRET, WAREHOUSE
-    from control.operations.warehouse_view import warehouse_view
-    from control.warehouses.server.passwords import password_in
+    from clickhouse_byoc.operations.cluster import SECRET, WAREHOUSE
+    from clickhouse_byoc.operations.warehouses.view import warehouse_view
+    from clickhouse_byoc.warehouses.server.passwords import password_in
 
     warehouse = warehouse_view(cluster.get(WAREHOUSE, view.warehouse, view.namespace))
     secret = cluster.get(SECRET, warehouse.credentials_secret, view.namespace)
@@ -200,7 +200,7 @@ def kept_password(cluster: Cluster, view: ServiceView, key: str) -> str:
 def client_for(cluster: Cluster, target: Target) -> httpx.Client:
     import httpx
 
-    from control.operations.sql.tunnel import client_through, without_authorities
+    from clickhouse_byoc.operations.sql.tunnel import client_through, without_authorities
 
     if target.through is not None:
         return client_through(cluster.http, target.through)

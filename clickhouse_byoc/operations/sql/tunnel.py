@@ -16,8 +16,8 @@ from typing import Any
 import httpcore
 import httpx
 
-from control.operations.errors import OperationError
-from control.operations.sql.web_socket import WebSocket
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.sql.web_socket import WebSocket
 
 PROTOCOL = "v4.channel.k8s.io"
 """Each message starts with its channel number. A port has two channels, and the first message of

@@ -11,9 +11,9 @@ from pathlib import Path
 
 import httpx
 
-from control.contract.ports import HTTPS_PORT, NATIVE_TLS_PORT
-from control.ingress.translator.native_protocol import number, string
-from control.operations.errors import InvalidRequestError, UnreachableError
+from clickhouse_byoc.contract.ports import HTTPS_PORT, NATIVE_TLS_PORT
+from clickhouse_byoc.errors import InvalidRequestError, UnreachableError
+from clickhouse_byoc.ingress.translator.native_protocol import number, string
 
 CONNECT_TIMEOUT_S = 10.0
 HELLO = 0

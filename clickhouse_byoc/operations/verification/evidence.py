@@ -12,15 +12,15 @@ from dataclasses import dataclass, field
 from importlib.metadata import version
 from typing import Any
 
-from control import redaction
-from control.contract.names import APP_LABEL, NAMESPACE, WAREHOUSE_LABEL
-from control.operations.cluster import EVENT, EVERYWHERE, NODE, POD, SECRET, Document
-from control.operations.deployments.cluster_state import PART_OF, node_view
-from control.operations.errors import OperationError
-from control.operations.redaction import MASK, redacted
-from control.operations.verification.checks.start import containers_of
-from control.operations.verification.ownership import find_owned
-from control.operations.verification.scratch import Scratch
+from clickhouse_byoc.common import redaction
+from clickhouse_byoc.contract.names import APP_LABEL, NAMESPACE, WAREHOUSE_LABEL
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import EVENT, EVERYWHERE, NODE, POD, SECRET, Document
+from clickhouse_byoc.operations.deployments.cluster_state import PART_OF, node_view
+from clickhouse_byoc.operations.redaction import MASK, redacted
+from clickhouse_byoc.operations.verification.checks.start import containers_of
+from clickhouse_byoc.operations.verification.ownership import find_owned
+from clickhouse_byoc.operations.verification.scratch import Scratch
 
 MAX_LOG_LINES, SEARCHED_LOG_LINES, MAX_LINE_CHARACTERS = 300, 5_000, 2_000
 SHARED_LOGS = ("controller", "activator")

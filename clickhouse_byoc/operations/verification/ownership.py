@@ -9,9 +9,16 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from control.contract.names import NAMESPACE
-from control.contract.verification import MARK, MARK_LABEL, is_named_after, labels_of, run_of
-from control.operations.cluster import (
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.verification import (
+    MARK,
+    MARK_LABEL,
+    is_named_after,
+    labels_of,
+    run_of,
+)
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import (
     BACKUP,
     CONFIG_MAP,
     SERVICE,
@@ -20,7 +27,6 @@ from control.operations.cluster import (
     Document,
     Kind,
 )
-from control.operations.errors import OperationError
 
 NETWORK_POLICY = Kind(
     group="networking.k8s.io", version="v1", name="NetworkPolicy", plural="networkpolicies"

@@ -6,20 +6,20 @@ import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from control.contract.names import (
+from clickhouse_byoc.contract.names import (
     GROUP,
     INGRESS_NAMESPACE,
     MONITORING_NAMESPACE,
     NAMESPACE,
     SYSTEM_NAMESPACE,
 )
-from control.contract.scaling_schema import SMALLEST_GIB, STEP_GIB
-from control.costs.prices import Prices
-from control.operations.cluster import CONFIG_MAP, Cluster, translated
-from control.operations.errors import OperationError
-from control.operations.verification import ownership
-from control.operations.verification.ownership import Owned, find_owned, new_run
-from control.operations.verification.site import Site, read_site
+from clickhouse_byoc.contract.scaling_schema import SMALLEST_GIB, STEP_GIB
+from clickhouse_byoc.costs.prices import Prices
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, Cluster, translated
+from clickhouse_byoc.operations.verification import ownership
+from clickhouse_byoc.operations.verification.ownership import Owned, find_owned, new_run
+from clickhouse_byoc.operations.verification.site import Site, read_site
 
 REPLICAS, KEEPER_GIB, VOLUME_GIB = 2, 1, 10
 SILENT_BEATS = 3

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import TypeVar
 
-from control.operations.durations import duration
-from control.operations.errors import OperationError, UnreachableError
+from clickhouse_byoc.errors import OperationError, UnreachableError
+from clickhouse_byoc.operations.durations import duration
 
 Seen = TypeVar("Seen")
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import dataclass
 
-from control.contract.names import NAMESPACE, WAREHOUSE_LABEL
-from control.contract.verification import DATA_LEFT, copy_of, is_named_after
-from control.operations.cluster import CONFIG_MAP, EVENT, POD, Cluster, Kind
-from control.operations.errors import NotFoundError, OperationError
-from control.operations.verification.ownership import RunCluster, find_owned
-from control.operations.verification.polling import Poller
+from clickhouse_byoc.contract.names import NAMESPACE, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.verification import DATA_LEFT, copy_of, is_named_after
+from clickhouse_byoc.errors import NotFoundError, OperationError
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, EVENT, POD, Cluster, Kind
+from clickhouse_byoc.operations.verification.ownership import RunCluster, find_owned
+from clickhouse_byoc.operations.verification.polling import Poller
 
 CLAIM = Kind(group="", version="v1", name="PersistentVolumeClaim", plural="persistentvolumeclaims")
 

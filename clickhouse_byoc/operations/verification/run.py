@@ -9,17 +9,17 @@ from datetime import timedelta
 from pathlib import Path
 from typing import Any, Protocol
 
-from control.operations.cluster import Cluster, Document
-from control.operations.verification.checks.backup import RESTORE
-from control.operations.verification.checks.check import Check
-from control.operations.verification.checks.sequence import CHECKS, why_not
-from control.operations.verification.evidence import Evidence, collect_evidence
-from control.operations.verification.ownership import RunCluster, heartbeat
-from control.operations.verification.plan import Plan
-from control.operations.verification.polling import Poller
-from control.operations.verification.removal import Removal, remove_run
-from control.operations.verification.results import CheckResult, Status, not_checked
-from control.operations.verification.scratch import Scratch
+from clickhouse_byoc.operations.cluster import Cluster, Document
+from clickhouse_byoc.operations.verification.checks.backup import RESTORE
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.sequence import CHECKS, why_not
+from clickhouse_byoc.operations.verification.evidence import Evidence, collect_evidence
+from clickhouse_byoc.operations.verification.ownership import RunCluster, heartbeat
+from clickhouse_byoc.operations.verification.plan import Plan
+from clickhouse_byoc.operations.verification.polling import Poller
+from clickhouse_byoc.operations.verification.removal import Removal, remove_run
+from clickhouse_byoc.operations.verification.results import CheckResult, Status, not_checked
+from clickhouse_byoc.operations.verification.scratch import Scratch
 
 REMOVAL = "removal"
 

@@ -9,15 +9,15 @@ from pathlib import Path
 
 import httpx
 
-from control.contract.names import NAMESPACE, WAREHOUSE_LABEL
-from control.contract.verification import copy_of
-from control.operations import service_state
-from control.operations.backups import Backups
-from control.operations.cluster import POD, Cluster, Document
-from control.operations.errors import OperationError, UnreachableError
-from control.operations.service_view import ReplicaView, ServiceView
-from control.operations.services import Services
-from control.operations.sql.target import (
+from clickhouse_byoc.contract.names import NAMESPACE, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.verification import copy_of
+from clickhouse_byoc.errors import OperationError, UnreachableError
+from clickhouse_byoc.operations.backups.backups import Backups
+from clickhouse_byoc.operations.cluster import POD, Cluster, Document
+from clickhouse_byoc.operations.services import state as service_state
+from clickhouse_byoc.operations.services.services import Services
+from clickhouse_byoc.operations.services.view import ReplicaView, ServiceView
+from clickhouse_byoc.operations.sql.target import (
     PASSWORD_KEYS,
     Target,
     client_for,
@@ -25,12 +25,12 @@ from control.operations.sql.target import (
     kept_password,
     replica_target,
 )
-from control.operations.verification.endpoint import Endpoint
-from control.operations.verification.plan import Plan
-from control.operations.verification.polling import Poller
-from control.operations.verification.site import Site
-from control.operations.warehouses import Warehouses
-from control.sql.refusals import EXCEPTION_CODE
+from clickhouse_byoc.operations.verification.endpoint import Endpoint
+from clickhouse_byoc.operations.verification.plan import Plan
+from clickhouse_byoc.operations.verification.polling import Poller
+from clickhouse_byoc.operations.verification.site import Site
+from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
+from clickhouse_byoc.sql.refusals import EXCEPTION_CODE
 
 USER = "default"
 SQL_TIMEOUT_S = 90.0

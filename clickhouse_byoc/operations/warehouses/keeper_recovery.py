@@ -6,15 +6,15 @@ import secrets
 from dataclasses import dataclass
 from datetime import timedelta
 
-from control.contract.names import RECOVER_KEEPER
-from control.operations.cluster import SERVICE, WAREHOUSE
-from control.operations.errors import OperationError
-from control.operations.service_state import describe
-from control.operations.service_view import ServiceView, service_view
-from control.operations.waiting import Progress, no_progress, wait_until
-from control.operations.warehouse_view import NOT_HEARD, WarehouseView
-from control.operations.warehouses import Warehouses
-from control.warehouses.keeper.recovery import KeeperData, RecoveryPhase, why_refused
+from clickhouse_byoc.contract.names import RECOVER_KEEPER
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
+from clickhouse_byoc.operations.services.state import describe
+from clickhouse_byoc.operations.services.view import ServiceView, service_view
+from clickhouse_byoc.operations.waiting import Progress, no_progress, wait_until
+from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, WarehouseView
+from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
+from clickhouse_byoc.warehouses.keeper.recovery import KeeperData, RecoveryPhase, why_refused
 
 AT_REST = ("Running", "Scaling", "Idle", "Stopped", "Deleting")
 

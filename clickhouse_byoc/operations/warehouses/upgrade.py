@@ -7,15 +7,21 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
 
-from control.contract.scaling_schema import DAYS
-from control.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document
-from control.operations.copy_progress import describe_slowest, moving
-from control.operations.errors import InvalidRequestError, OperationError
-from control.operations.service_state import failure, running
-from control.operations.service_view import UNKNOWN, CopyView, conditions_of, service_view
-from control.operations.waiting import WITHOUT_PROGRESS, Progress, existing, no_progress, wait_until
-from control.operations.warehouse_view import NOT_HEARD, is_heard
-from control.scaling.upgrading import WINDOW_HOURS
+from clickhouse_byoc.contract.scaling_schema import DAYS
+from clickhouse_byoc.errors import InvalidRequestError, OperationError
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document
+from clickhouse_byoc.operations.services.copy_progress import describe_slowest, moving
+from clickhouse_byoc.operations.services.state import failure, running
+from clickhouse_byoc.operations.services.view import UNKNOWN, CopyView, conditions_of, service_view
+from clickhouse_byoc.operations.waiting import (
+    WITHOUT_PROGRESS,
+    Progress,
+    existing,
+    no_progress,
+    wait_until,
+)
+from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, is_heard
+from clickhouse_byoc.scaling.upgrading import WINDOW_HOURS
 
 RESTING = ("Idle", "Stopped")
 """Phases of services that get the new version at their next start."""

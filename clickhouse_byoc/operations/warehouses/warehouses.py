@@ -8,18 +8,25 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
-from control.contract.defaults import field_of
-from control.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMESPACE
-from control.contract.warehouse_schema import SPEC
-from control.operations.cluster import CONFIG_MAP, SECRET, SERVICE, WAREHOUSE, Cluster, Document
-from control.operations.errors import InvalidRequestError, OperationError
-from control.operations.service_changes import object_document
-from control.operations.service_view import service_view
-from control.operations.services import existing_object
-from control.operations.waiting import Progress, existing, no_progress, wait_until
-from control.operations.warehouse_view import NOT_HEARD, WarehouseView, warehouse_view
-from control.warehouses.server.data_keys import MOST_DATA_KEYS
-from control.warehouses.server.passwords import OVERLAP_MINUTES
+from clickhouse_byoc.contract.defaults import field_of
+from clickhouse_byoc.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMESPACE
+from clickhouse_byoc.contract.warehouse_schema import SPEC
+from clickhouse_byoc.errors import InvalidRequestError, OperationError
+from clickhouse_byoc.operations.cluster import (
+    CONFIG_MAP,
+    SECRET,
+    SERVICE,
+    WAREHOUSE,
+    Cluster,
+    Document,
+)
+from clickhouse_byoc.operations.services.changes import object_document
+from clickhouse_byoc.operations.services.services import existing_object
+from clickhouse_byoc.operations.services.view import service_view
+from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
+from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, WarehouseView, warehouse_view
+from clickhouse_byoc.warehouses.server.data_keys import MOST_DATA_KEYS
+from clickhouse_byoc.warehouses.server.passwords import OVERLAP_MINUTES
 
 NOT_ACCEPTED = ("Accepted", "False")
 MEMBERS = (1, 3, 5)

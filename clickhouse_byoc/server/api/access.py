@@ -14,14 +14,14 @@ from uuid import UUID
 from fastapi import Depends, Request
 from sqlalchemy.orm import Session
 
-from control.server.api.problems import ApiError, Problem
-from control.server.clusters.clusters import KnownService
-from control.server.control_plane import ControlPlane
-from control.server.database.tables.organization import Activity, ActorKind
-from control.server.identity.authentication import authenticate
-from control.server.identity.caller import Caller
-from control.server.identity.permissions import UNNAMED_SERVICE, Permission
-from control.server.identity.recording import activity
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.clusters.clusters import KnownService
+from clickhouse_byoc.server.control_plane import ControlPlane
+from clickhouse_byoc.server.database.tables.organization import Activity, ActorKind
+from clickhouse_byoc.server.identity.authentication import authenticate
+from clickhouse_byoc.server.identity.caller import Caller
+from clickhouse_byoc.server.identity.permissions import UNNAMED_SERVICE, Permission
+from clickhouse_byoc.server.identity.recording import activity
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -44,7 +44,7 @@ class OrganizationAccess(Access):
 
     def activity(self, type_: str, **fields: Any) -> Activity:
         """A row to add in the transaction of the change. The fields are those of
-        control/server/identity/recording.py."""
+        clickhouse_byoc/server/identity/recording.py."""
         return activity(self.caller, self.organization_id, type_, **fields)
 
     def record(self, type_: str, **fields: Any) -> None:

@@ -6,7 +6,7 @@ import ipaddress
 
 from pydantic import field_validator
 
-from control.server.api.bodies import Body
+from clickhouse_byoc.server.api.bodies import Body
 
 
 class ListedAddress(Body):

@@ -14,21 +14,21 @@ from uuid import UUID
 from fastapi import APIRouter, Response
 from pydantic import Field
 
-from control.access.policy import Mode
-from control.contract.access_scopes import Scope
-from control.contract.names import ACCESS_APPROVERS, ACCESS_REQUESTERS
-from control.operations.access_requests import AccessRequests
-from control.operations.access_view import AccessPolicyView, AccessRequestView
-from control.operations.cluster import SERVICE
-from control.operations.errors import OperationError
-from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.bodies import Body
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.clusters.cluster_state import uid_of
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.database.tables.organization import ActorKind
-from control.server.identity.permissions import Permission
+from clickhouse_byoc.access.policy import Mode
+from clickhouse_byoc.contract.access_scopes import Scope
+from clickhouse_byoc.contract.names import ACCESS_APPROVERS, ACCESS_REQUESTERS
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.access.requests import AccessRequests
+from clickhouse_byoc.operations.access.view import AccessPolicyView, AccessRequestView
+from clickhouse_byoc.operations.cluster import SERVICE
+from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.clusters.cluster_state import uid_of
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.database.tables.organization import ActorKind
+from clickhouse_byoc.server.identity.permissions import Permission
 
 PATH = "/organizations/{organization_id}/accessRequests"
 POLICY_PATH = (

@@ -9,12 +9,12 @@ from uuid import UUID
 from fastapi import APIRouter, Query, Response
 from sqlalchemy import select
 
-from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.paging import Page, parsed
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.database.tables.organization import Activity
-from control.server.identity.permissions import Permission
+from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.paging import Page, parsed
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.database.tables.organization import Activity
+from clickhouse_byoc.server.identity.permissions import Permission
 
 router = APIRouter(prefix="/organizations/{organization_id}/activities")
 Viewing = Annotated[OrganizationAccess, on_organization(Permission.VIEW_ACTIVITIES)]

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 from uuid import UUID
 
-from control.server.identity.assigned_roles import AssignedRole
-from control.server.identity.system_roles import SYSTEM_ROLES
+from clickhouse_byoc.server.identity.assigned_roles import AssignedRole
+from clickhouse_byoc.server.identity.system_roles import SYSTEM_ROLES
 
 
 def assigned(roles: Iterable[AssignedRole]) -> list[dict[str, Any]]:

@@ -10,24 +10,24 @@ from uuid import UUID
 from fastapi import APIRouter, Response
 from pydantic import field_validator
 
-from control.operations.backup_view import BackupView, backup_view
-from control.operations.backups import Backups
-from control.operations.cluster import BACKUP, Document
-from control.operations.warehouses import Warehouses
-from control.server.api.access import ServiceAccess, on_service
-from control.server.api.bodies import Body
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.clusters.cluster_state import uid_of
-from control.server.database.tables.base import now
-from control.server.identity.permissions import Permission
-from control.warehouses.backups.backup import (
+from clickhouse_byoc.operations.backups.backups import Backups
+from clickhouse_byoc.operations.backups.view import BackupView, backup_view
+from clickhouse_byoc.operations.cluster import BACKUP, Document
+from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
+from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.clusters.cluster_state import uid_of
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.warehouses.backups.backup import (
     PERIOD_HOURS,
     PERIOD_HOURS_WITH_START,
     RETENTION_HOURS,
     BackupPhase,
 )
-from control.warehouses.backups.backup_record import plan_from
+from clickhouse_byoc.warehouses.backups.backup_record import plan_from
 
 SERVICE_PATH = "/organizations/{organization_id}/services/{service_id}"
 STATUSES = {

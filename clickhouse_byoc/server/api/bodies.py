@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 from pydantic import BaseModel, ConfigDict, ValidationInfo, field_validator
 from pydantic.alias_generators import to_camel
 
-from control.operations.plain_text import control_character_problem
+from clickhouse_byoc.operations.plain_text import control_character_problem
 
 LONGEST_VALUE = 80
 SECRET_WORDS = ("password", "secret", "hash", "token")

@@ -10,22 +10,22 @@ from fastapi import APIRouter, Query, Response
 from pydantic import Field, model_validator
 from sqlalchemy import select
 
-from control.costs.estimates import (
+from clickhouse_byoc.costs.estimates import (
     HourlyCost,
     Size,
     cost_of_deployment,
     cost_of_service,
     size_of,
 )
-from control.costs.prices import CloudRates
-from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.bodies import Body
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.api.tag_filter import has_tags, wanted_tags
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.database.tables.usage import DailyCost
-from control.server.identity.permissions import Permission
+from clickhouse_byoc.costs.prices import CloudRates
+from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.tag_filter import has_tags, wanted_tags
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.database.tables.usage import DailyCost
+from clickhouse_byoc.server.identity.permissions import Permission
 
 PATH = "/organizations/{organization_id}"
 LONGEST_REPORT = timedelta(days=30)

@@ -6,8 +6,8 @@ from fastapi import APIRouter, Request, Response
 from sqlalchemy import text
 from sqlalchemy.exc import SQLAlchemyError
 
-from control.server.api.access import plane_of
-from control.server.api.responses import json_response
+from clickhouse_byoc.server.api.access import plane_of
+from clickhouse_byoc.server.api.responses import json_response
 
 PATH = "/health"
 router = APIRouter()

@@ -10,26 +10,29 @@ from fastapi import APIRouter, Response
 from pydantic import Field, model_validator
 from pydantic.alias_generators import to_camel
 
-from control.operations.cluster import SERVICE
-from control.operations.deployments.preflight import Check, Preflight
-from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.bodies import Body
-from control.server.api.organizations import summary
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState
-from control.server.database.tables.organization import Activity
-from control.server.identity.permissions import Permission
-from control.server.provisioning.clouds import CLOUD_FIELDS, cloud_of
-from control.server.provisioning.infrastructures import Recorded
-from control.server.provisioning.new_infrastructure import (
+from clickhouse_byoc.operations.cluster import SERVICE
+from clickhouse_byoc.operations.deployments.preflight import Check, Preflight
+from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.organizations import summary
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.database.tables.infrastructure import (
+    Infrastructure,
+    InfrastructureState,
+)
+from clickhouse_byoc.server.database.tables.organization import Activity
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.provisioning.clouds import CLOUD_FIELDS, cloud_of
+from clickhouse_byoc.server.provisioning.infrastructures import Recorded
+from clickhouse_byoc.server.provisioning.new_infrastructure import (
     NewInfrastructure,
     onboarding_problem,
     onboarding_template,
     passes,
 )
-from control.server.provisioning.run_progress import progress_of
-from control.server.provisioning.stack_file import Changes
+from clickhouse_byoc.server.provisioning.run_progress import progress_of
+from clickhouse_byoc.server.provisioning.stack_file import Changes
 
 router = APIRouter(prefix="/organizations/{organization_id}/byocInfrastructure")
 Viewer = Annotated[OrganizationAccess, on_organization(Permission.VIEW)]

@@ -12,18 +12,18 @@ from fastapi import APIRouter, Response
 from pydantic import AwareDatetime, BeforeValidator, Field, field_validator
 from sqlalchemy import select
 
-from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.access_lists import ListedAddress
-from control.server.api.assigned_roles import assigned, legacy_names, wanted_roles
-from control.server.api.bodies import Body
-from control.server.api.paging import OnePage
-from control.server.api.responses import success
-from control.server.database.tables.organization import ActorKind, Key
-from control.server.identity import keys
-from control.server.identity.assigned_roles import roles_by_actor
-from control.server.identity.keys import KeyHashes, NewKey, RoledKey
-from control.server.identity.permissions import Permission
-from control.server.quotas import count_keys
+from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.access_lists import ListedAddress
+from clickhouse_byoc.server.api.assigned_roles import assigned, legacy_names, wanted_roles
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.paging import OnePage
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.database.tables.organization import ActorKind, Key
+from clickhouse_byoc.server.identity import keys
+from clickhouse_byoc.server.identity.assigned_roles import roles_by_actor
+from clickhouse_byoc.server.identity.keys import KeyHashes, NewKey, RoledKey
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.quotas import count_keys
 
 router = APIRouter(prefix="/organizations/{organization_id}/keys")
 ENABLED: Final = "enabled"

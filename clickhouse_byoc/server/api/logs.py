@@ -8,12 +8,12 @@ from typing import Annotated
 
 from fastapi import APIRouter, Query, Response
 
-from control.operations.pod_logs import LogQuery
-from control.operations.service_logs import ServiceLogs
-from control.operations.service_view import service_view
-from control.server.api.access import ServiceAccess, on_service
-from control.server.api.responses import success
-from control.server.identity.permissions import Permission
+from clickhouse_byoc.operations.pod_logs import LogQuery
+from clickhouse_byoc.operations.services.logs import ServiceLogs
+from clickhouse_byoc.operations.services.view import service_view
+from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.identity.permissions import Permission
 
 LONGEST_MINUTES = 365 * 24 * 60
 MOST_LINES = 5000

@@ -9,15 +9,15 @@ from uuid import UUID
 from fastapi import APIRouter, Response
 from pydantic import Field, field_validator
 
-from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.assigned_roles import assigned, person_role, wanted_roles
-from control.server.api.bodies import Body
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.identity import invitations, members
-from control.server.identity.invitations import RoledInvitation
-from control.server.identity.members import RoledMember
-from control.server.identity.permissions import Permission
+from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.assigned_roles import assigned, person_role, wanted_roles
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.identity import invitations, members
+from clickhouse_byoc.server.identity.invitations import RoledInvitation
+from clickhouse_byoc.server.identity.members import RoledMember
+from clickhouse_byoc.server.identity.permissions import Permission
 
 router = APIRouter(prefix="/organizations/{organization_id}")
 ADDRESS = re.compile(r"[^\s@<>,;:\"()\[\]\\]+@[^\s@<>,;:\"()\[\]\\]+")

@@ -15,13 +15,13 @@ from uuid import UUID
 
 from fastapi import APIRouter, Depends, Query, Response
 
-from control.operations.errors import OperationError
-from control.panels.deployment import DEPLOYMENT, NODES
-from control.panels.panel import SCRAPE, Board, Line, Panel, query
-from control.panels.service import SERVICE
-from control.panels.warehouse import KEEPERS, WAREHOUSE
-from control.prometheus import Prometheus, Series
-from control.server.api.access import (
+from clickhouse_byoc.common.prometheus import Prometheus, Series
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.panels.deployment import DEPLOYMENT, NODES
+from clickhouse_byoc.panels.panel import SCRAPE, Board, Line, Panel, query
+from clickhouse_byoc.panels.service import SERVICE
+from clickhouse_byoc.panels.warehouse import KEEPERS, WAREHOUSE
+from clickhouse_byoc.server.api.access import (
     Access,
     OrganizationAccess,
     ServiceAccess,
@@ -29,16 +29,16 @@ from control.server.api.access import (
     on_service,
     unlimited_access,
 )
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import json_response, success
-from control.server.clusters.cluster_state import uid_of
-from control.server.clusters.clusters import KnownService
-from control.server.database.tables.base import now
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.identity.permissions import Permission
-from control.server.metrics.exposition import Exposition, ServiceLabels
-from control.server.services.service_state import signs_in, state_of
-from control.telemetry.service_samples import selector
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import json_response, success
+from clickhouse_byoc.server.clusters.cluster_state import uid_of
+from clickhouse_byoc.server.clusters.clusters import KnownService
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.metrics.exposition import Exposition, ServiceLabels
+from clickhouse_byoc.server.services.service_state import signs_in, state_of
+from clickhouse_byoc.telemetry.service_samples import selector
 
 ORGANIZATION_PATH = "/organizations/{organization_id}"
 INFRASTRUCTURE_PATH = ORGANIZATION_PATH + "/byocInfrastructure/{infrastructure_id}"

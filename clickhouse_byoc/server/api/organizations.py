@@ -8,19 +8,22 @@ from fastapi import APIRouter, Depends, Response
 from pydantic import Field
 from sqlalchemy import select
 
-from control.server.api.access import (
+from clickhouse_byoc.server.api.access import (
     Access,
     OrganizationAccess,
     access,
     changed,
     on_organization,
 )
-from control.server.api.bodies import Body
-from control.server.api.paging import OnePage
-from control.server.api.responses import success
-from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState
-from control.server.database.tables.organization import ActorKind, Organization
-from control.server.identity.permissions import Permission
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.paging import OnePage
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.database.tables.infrastructure import (
+    Infrastructure,
+    InfrastructureState,
+)
+from clickhouse_byoc.server.database.tables.organization import ActorKind, Organization
+from clickhouse_byoc.server.identity.permissions import Permission
 
 router = APIRouter()
 UPDATE_TYPES = {

@@ -13,7 +13,7 @@ from uuid import UUID
 from fastapi import Depends, Query
 from sqlalchemy import Select, literal, tuple_
 
-from control.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.problems import ApiError, Problem
 
 LARGEST_PAGE = 250
 

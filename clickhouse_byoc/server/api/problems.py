@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from enum import Enum
 
-from control.operations.errors import (
+from clickhouse_byoc.errors import (
     AlreadyExistsError,
     ForbiddenError,
     InvalidRequestError,

@@ -7,15 +7,15 @@ from uuid import UUID
 
 from fastapi import APIRouter, Response
 
-from control.contract.names import FACTS, POOL_LABEL, SYSTEM_NAMESPACE
-from control.contract.scaling_schema import LARGEST_GIB
-from control.operations.cluster import CONFIG_MAP, NODE, Cluster
-from control.scaling.profiles import largest_on, profiles
-from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.identity.permissions import Permission
-from control.telemetry.hourly_usage import quantity
+from clickhouse_byoc.contract.names import FACTS, POOL_LABEL, SYSTEM_NAMESPACE
+from clickhouse_byoc.contract.scaling_schema import LARGEST_GIB
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, NODE, Cluster
+from clickhouse_byoc.scaling.profiles import largest_on, profiles
+from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.telemetry.hourly_usage import quantity
 
 router = APIRouter()
 

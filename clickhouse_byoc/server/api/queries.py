@@ -16,20 +16,20 @@ from pydantic import ValidationError
 from starlette.concurrency import run_in_threadpool
 from starlette.requests import ClientDisconnect
 
-from control.operations.cluster import Cluster
-from control.operations.service_view import service_view
-from control.operations.sql.console import Console, ConsoleRole, find_console
-from control.server.api.access import Access, plane_of, unlimited_access
-from control.server.api.bodies import Body, described
-from control.server.api.problems import ApiError, Problem
-from control.server.api.query_exchange import Query, QueryResponse
-from control.server.api.responses import json_response
-from control.server.clusters.clusters import KnownService
-from control.server.database.tables.organization import ActorKind
-from control.server.database.tables.query_endpoint import QueryEndpoint
-from control.server.identity.permissions import Permission
-from control.server.services.service_state import ServiceState, signs_in, state_of
-from control.sql.databases import everywhere
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.services.view import service_view
+from clickhouse_byoc.operations.sql.console import Console, ConsoleRole, find_console
+from clickhouse_byoc.server.api.access import Access, plane_of, unlimited_access
+from clickhouse_byoc.server.api.bodies import Body, described
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.query_exchange import Query, QueryResponse
+from clickhouse_byoc.server.api.responses import json_response
+from clickhouse_byoc.server.clusters.clusters import KnownService
+from clickhouse_byoc.server.database.tables.organization import ActorKind
+from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.services.service_state import ServiceState, signs_in, state_of
+from clickhouse_byoc.sql.databases import everywhere
 
 RUN = "/service/{service_id}/run"
 WAKE = "wake-service"

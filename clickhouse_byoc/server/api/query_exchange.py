@@ -17,13 +17,13 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Message, Receive, Scope, Send
 
-from control.operations.cluster import Cluster
-from control.operations.errors import OperationError
-from control.operations.sql.console import Console, post
-from control.operations.sql.target import Target, client_for
-from control.server.api.problems import ApiError, Problem, translated
-from control.server.api.responses import failure
-from control.sql.refusals import EXCEPTION_CODE, Form, next_form
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.sql.console import Console, post
+from clickhouse_byoc.operations.sql.target import Target, client_for
+from clickhouse_byoc.server.api.problems import ApiError, Problem, translated
+from clickhouse_byoc.server.api.responses import failure
+from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, Form, next_form
 
 MOST_QUERIES = 200
 """Concurrent queries in each server process. Additional ones wait."""

@@ -6,11 +6,11 @@ from typing import Annotated, Any
 
 from fastapi import APIRouter, Response
 
-from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.identity.permissions import Permission
-from control.server.quotas import Quota, quotas
+from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.quotas import Quota, quotas
 
 router = APIRouter(prefix="/organizations/{organization_id}/quotas")
 Viewing = Annotated[OrganizationAccess, on_organization(Permission.VIEW)]

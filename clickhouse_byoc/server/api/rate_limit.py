@@ -8,8 +8,8 @@ from collections import deque
 from collections.abc import Callable
 from uuid import UUID
 
-from control.server.api.problems import ApiError, Problem
-from control.server.settings import RateLimit
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.settings import RateLimit
 
 RESET = "X-RateLimit-Reset"
 MOST_KEYS = 10_000

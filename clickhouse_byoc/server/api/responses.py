@@ -12,7 +12,7 @@ from pydantic import BaseModel
 from starlette.requests import Request
 from starlette.responses import Response
 
-from control.server.api.problems import ApiError
+from clickhouse_byoc.server.api.problems import ApiError
 
 
 def success(request: Request, result: Any = None, **page: Any) -> Response:

@@ -8,19 +8,19 @@ from uuid import UUID
 from fastapi import APIRouter, Response
 from pydantic import AfterValidator, BeforeValidator, Field, PlainSerializer
 
-from control.server.api.access import OrganizationAccess, on_organization
-from control.server.api.bodies import Body
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.identity import roles
-from control.server.identity.actors import Actor, parse_actor
-from control.server.identity.permissions import (
+from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.identity import roles
+from clickhouse_byoc.server.identity.actors import Actor, parse_actor
+from clickhouse_byoc.server.identity.permissions import (
     ANY_SERVICE,
     SERVICE,
     Permission,
     organization_resource,
 )
-from control.server.identity.roles import RoleDescription
+from clickhouse_byoc.server.identity.roles import RoleDescription
 
 router = APIRouter(prefix="/organizations/{organization_id}/roles")
 

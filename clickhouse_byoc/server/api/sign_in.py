@@ -8,18 +8,18 @@ from fastapi import APIRouter, Depends, Request, Response
 from pydantic import Field, SecretStr
 from starlette.responses import RedirectResponse
 
-from control.server.api.access import Access, access, plane_of
-from control.server.api.bodies import Body
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.control_plane import ControlPlane
-from control.server.database.tables.organization import ActorKind, Person
-from control.server.identity import sign_in
-from control.server.identity.authentication import client_address
-from control.server.identity.passwords import LONGEST_PASSWORD
-from control.server.identity.same_origin import refuse_other_origins
-from control.server.identity.sessions import form_token, session_cookie
-from control.server.identity.sign_in import OPEN_ID_PATIENCE, SignedIn, Visitor
+from clickhouse_byoc.server.api.access import Access, access, plane_of
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.control_plane import ControlPlane
+from clickhouse_byoc.server.database.tables.organization import ActorKind, Person
+from clickhouse_byoc.server.identity import sign_in
+from clickhouse_byoc.server.identity.authentication import client_address
+from clickhouse_byoc.server.identity.passwords import LONGEST_PASSWORD
+from clickhouse_byoc.server.identity.same_origin import refuse_other_origins
+from clickhouse_byoc.server.identity.sessions import form_token, session_cookie
+from clickhouse_byoc.server.identity.sign_in import OPEN_ID_PATIENCE, SignedIn, Visitor
 
 router = APIRouter(prefix="/auth")
 Password = Annotated[SecretStr, Field(max_length=LONGEST_PASSWORD)]

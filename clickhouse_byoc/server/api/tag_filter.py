@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from control.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.problems import ApiError, Problem
 
 TAG = "tag:"
 

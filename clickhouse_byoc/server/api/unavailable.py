@@ -9,10 +9,10 @@ from typing import Annotated, Any
 
 from fastapi import APIRouter, Response
 
-from control.server.api.access import OrganizationAccess, on_organization, on_service
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.identity.permissions import Permission
+from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization, on_service
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.identity.permissions import Permission
 
 ORGANIZATION = "/organizations/{organization_id}"
 SERVICE = f"{ORGANIZATION}/services/{{service_id}}"

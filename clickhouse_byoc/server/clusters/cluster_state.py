@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Any
 from uuid import UUID
 
-from control.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Document, Kind
+from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Document, Kind
 
 WATCHED = (WAREHOUSE, SERVICE, BACKUP)
 

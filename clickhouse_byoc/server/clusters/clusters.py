@@ -14,13 +14,13 @@ import structlog
 from sqlalchemy import Select, select
 from sqlalchemy.exc import SQLAlchemyError
 
-from control.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document
-from control.operations.errors import UnreachableError
-from control.server.api.problems import ApiError, Problem
-from control.server.clusters.cluster_state import ClusterState, Documents
-from control.server.clusters.watched_cluster import WatchedCluster
-from control.server.database.database import Database
-from control.server.database.tables.infrastructure import (
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.clusters.cluster_state import ClusterState, Documents
+from clickhouse_byoc.server.clusters.watched_cluster import WatchedCluster
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     InfrastructureState,
     KnownCluster,

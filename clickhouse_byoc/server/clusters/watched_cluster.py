@@ -10,12 +10,12 @@ from uuid import UUID
 
 import structlog
 
-from control.contract.names import NAMESPACE
-from control.object_cache.informer import Informer, Scope
-from control.object_cache.object_store import Change, ObjectStore
-from control.operations.cluster import Cluster, Document, Kind
-from control.operations.errors import OperationError, UnreachableError
-from control.server.clusters.cluster_state import WATCHED, ClusterState, Documents
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.errors import OperationError, UnreachableError
+from clickhouse_byoc.object_cache.informer import Informer, Scope
+from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
+from clickhouse_byoc.operations.cluster import Cluster, Document, Kind
+from clickhouse_byoc.server.clusters.cluster_state import WATCHED, ClusterState, Documents
 
 SILENT = timedelta(seconds=15)
 """A broken watch is opened again within seconds. After this time, the cluster counts as

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from control.operations.allowlist import ANYWHERE
-from control.server.console.forms import Form, access_list, difference, one_line
-from control.server.console.public_api import RefusedError
+from clickhouse_byoc.operations.services.allowlist import ANYWHERE
+from clickhouse_byoc.server.console.forms import Form, access_list, difference, one_line
+from clickhouse_byoc.server.console.public_api import RefusedError
 
 Entries = Sequence[Mapping[str, str]]
 

@@ -12,10 +12,10 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp
 
-from control.server.api.bodies import described
-from control.server.console.pages import ROUTERS
-from control.server.console.public_api import RefusedError
-from control.server.console.rendering import rendered
+from clickhouse_byoc.server.api.bodies import described
+from clickhouse_byoc.server.console.pages import ROUTERS
+from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.rendering import rendered
 
 STATIC = Path(__file__).with_name("static")
 

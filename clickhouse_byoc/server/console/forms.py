@@ -7,8 +7,8 @@ from typing import Annotated, Any
 
 from fastapi import Depends, Request
 
-from control.operations.plain_text import CONTROL_CHARACTER
-from control.server.console.public_api import RefusedError
+from clickhouse_byoc.operations.plain_text import CONTROL_CHARACTER
+from clickhouse_byoc.server.console.public_api import RefusedError
 
 Form = dict[str, str]
 MAX_DIGITS = 6

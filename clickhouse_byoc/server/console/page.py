@@ -11,10 +11,14 @@ from uuid import UUID
 from fastapi import Depends, Request
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 
-from control.server.console.navigation import MAIN, SERVICE_TABS
-from control.server.console.public_api import PublicApi, RefusedError
-from control.server.console.rendering import rendered
-from control.server.console.resending import form_fingerprint, remember_form, sent_fingerprints
+from clickhouse_byoc.server.console.navigation import MAIN, SERVICE_TABS
+from clickhouse_byoc.server.console.public_api import PublicApi, RefusedError
+from clickhouse_byoc.server.console.rendering import rendered
+from clickhouse_byoc.server.console.resending import (
+    form_fingerprint,
+    remember_form,
+    sent_fingerprints,
+)
 
 NOTICES = {
     "saved": "Saved.",

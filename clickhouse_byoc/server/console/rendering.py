@@ -13,8 +13,8 @@ from typing import Any
 from jinja2 import ChainableUndefined, Environment, FileSystemLoader, Undefined
 from markupsafe import Markup, escape
 
-from control.operations.backup_view import sized
-from control.operations.units import amount
+from clickhouse_byoc.operations.backups.view import sized
+from clickhouse_byoc.operations.units import amount
 
 TEMPLATES = Path(__file__).with_name("templates")
 GOOD = ("running", "infra-ready", "done", "ready", "active", "enabled", "approved")

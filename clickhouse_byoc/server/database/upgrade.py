@@ -10,8 +10,8 @@ from alembic.config import Config
 from alembic.script import ScriptDirectory
 from sqlalchemy import Connection, DateTime, text
 
-from control.server.database.database import Database
-from control.server.database.tables.base import Moment
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.base import Moment
 
 FOLDER = Path(__file__).with_name("migrations")
 LOCK = 0x62796F63

@@ -10,12 +10,12 @@ from uuid import UUID
 
 from sqlalchemy.orm import Session
 
-from control.server.api.access import OrganizationAccess
-from control.server.api.problems import ApiError, Problem
-from control.server.database.tables.organization import Organization
-from control.server.identity.actors import Actor
-from control.server.identity.assigned_roles import has_administrator, policies_of_actor
-from control.server.identity.permissions import Permission, Policy, first_beyond
+from clickhouse_byoc.server.api.access import OrganizationAccess
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.database.tables.organization import Organization
+from clickhouse_byoc.server.identity.actors import Actor
+from clickhouse_byoc.server.identity.assigned_roles import has_administrator, policies_of_actor
+from clickhouse_byoc.server.identity.permissions import Permission, Policy, first_beyond
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Final
 from uuid import UUID
 
-from control.server.database.tables.organization import ActorKind
+from clickhouse_byoc.server.database.tables.organization import ActorKind
 
 PREFIXES: Final = {ActorKind.USER: "user", ActorKind.KEY: "apiKey"}
 

@@ -11,11 +11,11 @@ from uuid import UUID
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from control.server.api.problems import ApiError, Problem
-from control.server.database.tables.organization import ActorKind, Assignment, Member, Role
-from control.server.identity.actors import Actor
-from control.server.identity.permissions import Policy
-from control.server.identity.system_roles import ADMIN, SYSTEM_ROLES, system_role
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.database.tables.organization import ActorKind, Assignment, Member, Role
+from clickhouse_byoc.server.identity.actors import Actor
+from clickhouse_byoc.server.identity.permissions import Policy
+from clickhouse_byoc.server.identity.system_roles import ADMIN, SYSTEM_ROLES, system_role
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -13,19 +13,19 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 from starlette.requests import Request
 
-from control.server.api.problems import ApiError, Problem
-from control.server.database.database import Database
-from control.server.database.tables.base import now
-from control.server.database.tables.organization import ActorKind, Key, Member, Person
-from control.server.database.tables.sign_in import BrowserSession
-from control.server.identity.actors import Actor
-from control.server.identity.assigned_roles import policies_of_actor
-from control.server.identity.caller import Caller
-from control.server.identity.permissions import Policy
-from control.server.identity.same_origin import refuse_other_sites
-from control.server.identity.secrets import digest
-from control.server.identity.sessions import session_cookie
-from control.server.settings import Settings
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.organization import ActorKind, Key, Member, Person
+from clickhouse_byoc.server.database.tables.sign_in import BrowserSession
+from clickhouse_byoc.server.identity.actors import Actor
+from clickhouse_byoc.server.identity.assigned_roles import policies_of_actor
+from clickhouse_byoc.server.identity.caller import Caller
+from clickhouse_byoc.server.identity.permissions import Policy
+from clickhouse_byoc.server.identity.same_origin import refuse_other_sites
+from clickhouse_byoc.server.identity.secrets import digest
+from clickhouse_byoc.server.identity.sessions import session_cookie
+from clickhouse_byoc.server.settings import Settings
 
 
 def authenticate(request: Request, database: Database, settings: Settings) -> Caller:

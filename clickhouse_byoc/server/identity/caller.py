@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from uuid import UUID
 
-from control.server.database.tables.organization import ActorKind
-from control.server.identity.permissions import Permission, Policy, granted
+from clickhouse_byoc.server.database.tables.organization import ActorKind
+from clickhouse_byoc.server.identity.permissions import Permission, Policy, granted
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -8,7 +8,7 @@ from uuid import UUID
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from control.server.database.tables.organization import (
+from clickhouse_byoc.server.database.tables.organization import (
     ActorKind,
     Assignment,
     Key,
@@ -16,8 +16,13 @@ from control.server.database.tables.organization import (
     Organization,
     Person,
 )
-from control.server.identity.secrets import digest, hash_password, new_key_id, new_key_secret
-from control.server.identity.system_roles import ADMIN
+from clickhouse_byoc.server.identity.secrets import (
+    digest,
+    hash_password,
+    new_key_id,
+    new_key_secret,
+)
+from clickhouse_byoc.server.identity.system_roles import ADMIN
 
 FIRST_KEY = "first key"
 

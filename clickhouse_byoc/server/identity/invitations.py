@@ -12,20 +12,20 @@ from uuid import UUID
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from control.operations.errors import UnreachableError
-from control.server.api.access import OrganizationAccess
-from control.server.api.problems import ApiError, Problem
-from control.server.database.tables.base import now
-from control.server.database.tables.organization import (
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.server.api.access import OrganizationAccess
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.organization import (
     ActorKind,
     Invitation,
     Member,
     Organization,
     Person,
 )
-from control.server.identity.access_change import access_change, lock_organization
-from control.server.identity.actors import Actor
-from control.server.identity.assigned_roles import (
+from clickhouse_byoc.server.identity.access_change import access_change, lock_organization
+from clickhouse_byoc.server.identity.actors import Actor
+from clickhouse_byoc.server.identity.assigned_roles import (
     AssignedRole,
     add_assignment,
     known_roles,
@@ -33,12 +33,12 @@ from control.server.identity.assigned_roles import (
     roles_by_actor,
     roles_by_id,
 )
-from control.server.identity.caller import Caller
-from control.server.identity.permissions import Permission
-from control.server.identity.recording import activity
-from control.server.identity.secrets import digest, new_token
-from control.server.mail import send_mail
-from control.server.settings import Mail, Settings
+from clickhouse_byoc.server.identity.caller import Caller
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.identity.recording import activity
+from clickhouse_byoc.server.identity.secrets import digest, new_token
+from clickhouse_byoc.server.mail import send_mail
+from clickhouse_byoc.server.settings import Mail, Settings
 
 JOIN_PAGE = "/join"
 TEXT = """\

@@ -11,22 +11,22 @@ from uuid import UUID
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from control.server.api.access import OrganizationAccess, changed
-from control.server.api.problems import ApiError, Problem
-from control.server.database.tables.base import now
-from control.server.database.tables.organization import ActorKind, Key
-from control.server.identity.access_change import AccessChange, access_change
-from control.server.identity.actors import Actor
-from control.server.identity.assigned_roles import (
+from clickhouse_byoc.server.api.access import OrganizationAccess, changed
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.organization import ActorKind, Key
+from clickhouse_byoc.server.identity.access_change import AccessChange, access_change
+from clickhouse_byoc.server.identity.actors import Actor
+from clickhouse_byoc.server.identity.assigned_roles import (
     AssignedRole,
     assign,
     policies_of_roles,
     roles_by_actor,
     roles_by_id,
 )
-from control.server.identity.permissions import Permission
-from control.server.identity.secrets import digest, new_key_id, new_key_secret
-from control.server.quotas import QuotaCode, count_keys, refuse_beyond_quota
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.identity.secrets import digest, new_key_id, new_key_secret
+from clickhouse_byoc.server.quotas import QuotaCode, count_keys, refuse_beyond_quota
 
 SUFFIX_LENGTH = 4
 

@@ -9,19 +9,19 @@ from uuid import UUID
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from control.server.api.access import OrganizationAccess
-from control.server.api.problems import ApiError, Problem
-from control.server.database.tables.organization import ActorKind, Member, Person
-from control.server.identity.access_change import access_change
-from control.server.identity.actors import Actor
-from control.server.identity.assigned_roles import (
+from clickhouse_byoc.server.api.access import OrganizationAccess
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.database.tables.organization import ActorKind, Member, Person
+from clickhouse_byoc.server.identity.access_change import access_change
+from clickhouse_byoc.server.identity.actors import Actor
+from clickhouse_byoc.server.identity.assigned_roles import (
     AssignedRole,
     assign,
     policies_of_roles,
     roles_by_actor,
     roles_by_id,
 )
-from control.server.identity.permissions import Permission
+from clickhouse_byoc.server.identity.permissions import Permission
 
 
 @dataclass(frozen=True, kw_only=True)

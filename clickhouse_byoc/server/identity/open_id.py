@@ -14,9 +14,9 @@ from joserfc.errors import JoseError
 from joserfc.jwk import KeySet
 from joserfc.jws import JWSRegistry
 
-from control.operations.errors import UnreachableError
-from control.server.api.problems import ApiError, Problem
-from control.server.settings import OpenIdProvider
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.settings import OpenIdProvider
 
 TIMEOUT_S = 10
 CLOCK_DIFFERENCE_S = 60

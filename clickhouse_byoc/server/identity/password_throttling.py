@@ -10,11 +10,11 @@ from sqlalchemy import delete
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from control.server.api.problems import ApiError, Problem
-from control.server.api.rate_limit import RESET
-from control.server.database.tables.base import now
-from control.server.database.tables.sign_in import FailedSignIns
-from control.server.identity.secrets import digest
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.rate_limit import RESET
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.sign_in import FailedSignIns
+from clickhouse_byoc.server.identity.secrets import digest
 
 FIRST_WAIT = timedelta(seconds=1)
 FORGOTTEN_AFTER = timedelta(days=1)

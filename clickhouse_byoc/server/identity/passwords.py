@@ -7,11 +7,15 @@ from functools import cache
 
 from sqlalchemy import select
 
-from control.operations.errors import InvalidRequestError
-from control.server.database.database import Database
-from control.server.database.tables.organization import Person
-from control.server.identity.password_throttling import count_attempt, count_success, subjects
-from control.server.identity.secrets import hash_password, new_token, password_matches
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.organization import Person
+from clickhouse_byoc.server.identity.password_throttling import (
+    count_attempt,
+    count_success,
+    subjects,
+)
+from clickhouse_byoc.server.identity.secrets import hash_password, new_token, password_matches
 
 SHORTEST_PASSWORD, LONGEST_PASSWORD = 12, 1000
 HASHING = threading.BoundedSemaphore(4)

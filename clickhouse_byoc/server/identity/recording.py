@@ -7,11 +7,11 @@ from uuid import UUID
 
 from pydantic.alias_generators import to_camel
 
-from control.operations.redaction import MASK
-from control.server.api.bodies import is_secret
-from control.server.api.responses import plain
-from control.server.database.tables.organization import Activity
-from control.server.identity.caller import Caller
+from clickhouse_byoc.operations.redaction import MASK
+from clickhouse_byoc.server.api.bodies import is_secret
+from clickhouse_byoc.server.api.responses import plain
+from clickhouse_byoc.server.database.tables.organization import Activity
+from clickhouse_byoc.server.identity.caller import Caller
 
 
 def activity(

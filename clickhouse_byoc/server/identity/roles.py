@@ -11,10 +11,10 @@ from uuid import UUID, uuid4, uuid5
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from control.server.api.access import OrganizationAccess
-from control.server.api.problems import ApiError, Problem
-from control.server.database.tables.base import now
-from control.server.database.tables.organization import (
+from clickhouse_byoc.server.api.access import OrganizationAccess
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.organization import (
     ActorKind,
     Assignment,
     Key,
@@ -22,17 +22,17 @@ from control.server.database.tables.organization import (
     Organization,
     Role,
 )
-from control.server.identity.access_change import AccessChange, access_change
-from control.server.identity.actors import Actor
-from control.server.identity.assigned_roles import (
+from clickhouse_byoc.server.identity.access_change import AccessChange, access_change
+from clickhouse_byoc.server.identity.actors import Actor
+from clickhouse_byoc.server.identity.assigned_roles import (
     actors_of,
     add_assignment,
     known_roles,
     policies_of_roles,
     stored_policy,
 )
-from control.server.identity.permissions import Permission, Policy
-from control.server.identity.system_roles import SYSTEM_ROLES, SystemRole, system_role
+from clickhouse_byoc.server.identity.permissions import Permission, Policy
+from clickhouse_byoc.server.identity.system_roles import SYSTEM_ROLES, SystemRole, system_role
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,8 +7,8 @@ from urllib.parse import urlsplit
 
 from starlette.requests import Request
 
-from control.server.api.problems import ApiError, Problem
-from control.server.identity.sessions import form_token
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.identity.sessions import form_token
 
 READING = frozenset(("GET", "HEAD", "OPTIONS"))
 FORM_HEADER = "X-Form-Token"

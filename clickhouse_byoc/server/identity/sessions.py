@@ -8,9 +8,9 @@ from uuid import UUID
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from control.server.database.tables.base import now
-from control.server.database.tables.sign_in import BrowserSession
-from control.server.identity.secrets import digest, new_token
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.sign_in import BrowserSession
+from clickhouse_byoc.server.identity.secrets import digest, new_token
 
 SESSION_COOKIE = "byoc_session"
 

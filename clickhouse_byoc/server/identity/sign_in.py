@@ -10,24 +10,24 @@ from uuid import UUID
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from control.server.api.problems import ApiError, Problem
-from control.server.control_plane import ControlPlane
-from control.server.database.tables.base import now
-from control.server.database.tables.organization import (
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.control_plane import ControlPlane
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.organization import (
     ActorKind,
     Invitation,
     Member,
     Organization,
     Person,
 )
-from control.server.database.tables.sign_in import OpenIdAttempt
-from control.server.identity.caller import Caller
-from control.server.identity.invitations import accept, open_invitation
-from control.server.identity.open_id import Checks, Identity, OpenIdClient
-from control.server.identity.passwords import new_password_hash, person_with_password
-from control.server.identity.recording import activity
-from control.server.identity.secrets import digest, new_token
-from control.server.identity.sessions import begin_session, end_session, end_sessions
+from clickhouse_byoc.server.database.tables.sign_in import OpenIdAttempt
+from clickhouse_byoc.server.identity.caller import Caller
+from clickhouse_byoc.server.identity.invitations import accept, open_invitation
+from clickhouse_byoc.server.identity.open_id import Checks, Identity, OpenIdClient
+from clickhouse_byoc.server.identity.passwords import new_password_hash, person_with_password
+from clickhouse_byoc.server.identity.recording import activity
+from clickhouse_byoc.server.identity.secrets import digest, new_token
+from clickhouse_byoc.server.identity.sessions import begin_session, end_session, end_sessions
 
 CALLBACK = "/sign-in/open-id"
 """The page of the console that people return to."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from uuid import UUID, uuid5
 
-from control.server.identity.permissions import (
+from clickhouse_byoc.server.identity.permissions import (
     ANY_SERVICE,
     Permission,
     Policy,

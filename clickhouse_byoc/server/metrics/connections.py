@@ -7,12 +7,12 @@ from collections.abc import Callable
 from typing import TypeVar
 from uuid import UUID
 
-from control.operations.cluster import Cluster
-from control.operations.errors import UnreachableError
-from control.operations.metrics import connect_prometheus
-from control.prometheus import MetricsError, Prometheus
-from control.server.clusters.clusters import Clusters
-from control.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.metrics import connect_prometheus
+from clickhouse_byoc.server.clusters.clusters import Clusters
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 
 Answer = TypeVar("Answer")
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from uuid import UUID
 
-from control.telemetry.service_samples import ServiceSamples, labels
+from clickhouse_byoc.telemetry.service_samples import ServiceSamples, labels
 
 INFO = "ClickHouse_ServiceInfo"
 

@@ -2,7 +2,7 @@
 
 import re
 
-from control.operations.clouds import CLOUDS
+from clickhouse_byoc.operations.clouds import CLOUDS
 
 AWS, GCP, AZURE = "aws", "gcp", "azure"
 CLOUD_FIELDS = {

@@ -14,34 +14,34 @@ from sqlalchemy import select
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from control.operations.deployments import program
-from control.operations.deployments.deployment import stack_file
-from control.operations.deployments.preflight import Preflight
-from control.operations.deployments.stack_facts import StackFacts
-from control.operations.errors import (
+from clickhouse_byoc.errors import (
     AlreadyExistsError,
     InvalidRequestError,
     NotFoundError,
     OperationError,
 )
-from control.server.database.database import Database
-from control.server.database.tables.base import now
-from control.server.database.tables.infrastructure import (
+from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.operations.deployments.deployment import stack_file
+from clickhouse_byoc.operations.deployments.preflight import Preflight
+from clickhouse_byoc.operations.deployments.stack_facts import StackFacts
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     InfrastructureState,
     RunOperation,
 )
-from control.server.database.tables.organization import Activity
-from control.server.provisioning.new_infrastructure import (
+from clickhouse_byoc.server.database.tables.organization import Activity
+from clickhouse_byoc.server.provisioning.new_infrastructure import (
     NewInfrastructure,
     check_account,
     denials,
     planned_stack_file,
     unsupported,
 )
-from control.server.provisioning.projects import Projects
-from control.server.provisioning.run_queue import cancel, enqueue, open_runs
-from control.server.provisioning.stack_file import Changes, changed_stack_file
+from clickhouse_byoc.server.provisioning.projects import Projects
+from clickhouse_byoc.server.provisioning.run_queue import cancel, enqueue, open_runs
+from clickhouse_byoc.server.provisioning.stack_file import Changes, changed_stack_file
 
 ENDING = (InfrastructureState.TERMINATING, InfrastructureState.TERMINATED)
 Recorded = Callable[[Infrastructure, Mapping[str, Any]], Activity]

@@ -8,20 +8,25 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from control.operations.deployments import program
-from control.operations.deployments.preflight import Check, Preflight, check_stack, configuration
-from control.operations.deployments.site import NewVpc, OwnVpc, Site
-from control.operations.errors import InvalidRequestError
-from control.server.provisioning.clouds import OPERATOR_SETTINGS, cloud_of
-from control.server.provisioning.projects import Projects
-from control.server.provisioning.stack_file import (
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.site import NewVpc, OwnVpc, Site
+from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.operations.deployments.preflight import (
+    Check,
+    Preflight,
+    check_stack,
+    configuration,
+)
+from clickhouse_byoc.server.provisioning.clouds import OPERATOR_SETTINGS, cloud_of
+from clickhouse_byoc.server.provisioning.projects import Projects
+from clickhouse_byoc.server.provisioning.stack_file import (
     NAMESPACE,
     filled,
     merged,
     new_stack_file,
     text_of,
 )
-from control.server.settings import Provisioning
+from clickhouse_byoc.server.settings import Provisioning
 
 
 @dataclass(frozen=True, kw_only=True)

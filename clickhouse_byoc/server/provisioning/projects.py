@@ -15,14 +15,18 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from control.operations.cluster import Cluster
-from control.operations.deployments import program
-from control.operations.deployments.deployment import Deployment, open_deployment, stack_file
-from control.operations.deployments.deployment_state import output_text
-from control.operations.deployments.environment import applied, read_environment
-from control.operations.errors import OperationError
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.settings import Settings
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.operations.deployments.deployment import (
+    Deployment,
+    open_deployment,
+    stack_file,
+)
+from clickhouse_byoc.operations.deployments.deployment_state import output_text
+from clickhouse_byoc.operations.deployments.environment import applied, read_environment
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.settings import Settings
 
 
 @dataclass(frozen=True, kw_only=True)

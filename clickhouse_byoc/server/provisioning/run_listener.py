@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from control.operations.deployments.listener import Listener
-from control.operations.deployments.operation import Operation
-from control.operations.deployments.progress import Progress
-from control.operations.redaction import redacted
-from control.server.database.tables.base import now
-from control.server.database.tables.infrastructure import RunOperation
-from control.server.provisioning.stages import (
+from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.deployments.operation import Operation
+from clickhouse_byoc.operations.deployments.progress import Progress
+from clickhouse_byoc.operations.redaction import redacted
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.infrastructure import RunOperation
+from clickhouse_byoc.server.provisioning.stages import (
     PREPARATION,
     Stage,
     Status,

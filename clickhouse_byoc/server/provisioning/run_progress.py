@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from typing import Any
 
-from control.server.database.database import Database
-from control.server.database.tables.infrastructure import (
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     InfrastructureState,
     Run,
     RunOperation,
     RunState,
 )
-from control.server.provisioning.run_queue import newest_run
-from control.server.provisioning.stages import Status, documents
+from clickhouse_byoc.server.provisioning.run_queue import newest_run
+from clickhouse_byoc.server.provisioning.stages import Status, documents
 
 STATUSES = {
     RunState.QUEUED: Status.PENDING,

@@ -15,16 +15,16 @@ from uuid import UUID, uuid4
 from sqlalchemy import func, select, text, update
 from sqlalchemy.orm import Session
 
-from control.server.database.database import Database
-from control.server.database.tables.base import now
-from control.server.database.tables.infrastructure import (
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     InfrastructureState,
     Run,
     RunOperation,
     RunState,
 )
-from control.server.settings import Provisioning
+from clickhouse_byoc.server.settings import Provisioning
 
 LEASE = timedelta(minutes=3)
 """Longer than a worker takes to start on a busy machine. A server notices at once when one of its

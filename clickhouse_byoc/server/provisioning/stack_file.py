@@ -9,7 +9,7 @@ from typing import Any
 
 import yaml
 
-from control.operations.deployments.stack_form import StackForm
+from clickhouse_byoc.infra.stack_form import StackForm
 
 Document = dict[str, Any]
 NAMESPACE = "byoc:"

@@ -9,9 +9,9 @@ from datetime import UTC, datetime
 from enum import StrEnum
 from typing import Any
 
-from control.operations.deployments.layers import LAYERS, OTHER, Resource
-from control.operations.deployments.progress import Progress
-from control.server.database.tables.infrastructure import RunOperation
+from clickhouse_byoc.infra.state_layers import LAYERS, OTHER, Resource
+from clickhouse_byoc.operations.deployments.progress import Progress
+from clickhouse_byoc.server.database.tables.infrastructure import RunOperation
 
 
 class Status(StrEnum):

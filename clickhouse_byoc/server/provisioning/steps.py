@@ -6,21 +6,21 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from control.operations.deployments import lifecycle, removal
-from control.operations.deployments.checks import check_account
-from control.operations.deployments.deployment import (
+from clickhouse_byoc.operations.deployments import lifecycle, removal
+from clickhouse_byoc.operations.deployments.checks import check_account
+from clickhouse_byoc.operations.deployments.deployment import (
     create_stack,
     open_deployment,
     remove_stack,
     stack_file,
 )
-from control.server.database.database import Database
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.provisioning.infrastructures import facts_of
-from control.server.provisioning.projects import Projects
-from control.server.provisioning.run_listener import RunListener
-from control.server.provisioning.stack_file import with_engine_keys
-from control.server.provisioning.stages import LEFTOVERS, SERVICES, Stage, Status
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.provisioning.infrastructures import facts_of
+from clickhouse_byoc.server.provisioning.projects import Projects
+from clickhouse_byoc.server.provisioning.run_listener import RunListener
+from clickhouse_byoc.server.provisioning.stack_file import with_engine_keys
+from clickhouse_byoc.server.provisioning.stages import LEFTOVERS, SERVICES, Stage, Status
 
 
 @dataclass(frozen=True, kw_only=True)

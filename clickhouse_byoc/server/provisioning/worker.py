@@ -1,4 +1,4 @@
-"""The process of one run: python -m control.server.provisioning.worker RUN WORKER SETTINGS
+"""The process of one run: python -m clickhouse_byoc.server.provisioning.worker RUN WORKER SETTINGS
 
 SIGTERM lets running operations of the engine finish. Then another worker continues the run.
 """
@@ -18,22 +18,22 @@ from uuid import UUID
 import structlog
 from sqlalchemy.exc import SQLAlchemyError
 
-from control.logs import configure_logs
-from control.operations.deployments.failure import DeploymentFailedError
-from control.operations.deployments.operation import Result
-from control.operations.errors import LockedError, OperationError
-from control.server.database.database import Database
-from control.server.database.tables.infrastructure import (
+from clickhouse_byoc.common.logs import configure_logs
+from clickhouse_byoc.errors import LockedError, OperationError
+from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
+from clickhouse_byoc.operations.deployments.operation import Result
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     Run,
     RunOperation,
     RunState,
 )
-from control.server.provisioning.projects import Projects
-from control.server.provisioning.run_listener import RunListener
-from control.server.provisioning.run_queue import LEASE, Hold, finish, hand_back, report
-from control.server.provisioning.steps import Steps
-from control.server.settings import Settings
+from clickhouse_byoc.server.provisioning.projects import Projects
+from clickhouse_byoc.server.provisioning.run_listener import RunListener
+from clickhouse_byoc.server.provisioning.run_queue import LEASE, Hold, finish, hand_back, report
+from clickhouse_byoc.server.provisioning.steps import Steps
+from clickhouse_byoc.server.settings import Settings
 
 REPORT_EVERY_S = 2.0
 LOCK_LOOK_EVERY_S = 5.0

@@ -12,10 +12,10 @@ import structlog
 from sqlalchemy import select
 from sqlalchemy.exc import SQLAlchemyError
 
-from control.server.database.database import Database
-from control.server.database.tables.infrastructure import Run
-from control.server.provisioning.run_queue import OPEN, Hold, claim, release_dead
-from control.server.settings import Settings
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.infrastructure import Run
+from clickhouse_byoc.server.provisioning.run_queue import OPEN, Hold, claim, release_dead
+from clickhouse_byoc.server.settings import Settings
 
 LOOK_EVERY_S = 1.0
 STOPS_WITHIN_S = 20.0
@@ -29,7 +29,7 @@ class Workers:
         self,
         database: Database,
         settings: Settings,
-        module: str = "control.server.provisioning.worker",
+        module: str = "clickhouse_byoc.server.provisioning.worker",
     ) -> None:
         self._database = database
         self._settings = settings

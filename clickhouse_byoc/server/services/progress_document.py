@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from control.contract.model import UNIT_GIB
-from control.operations.backup_view import restore_view
-from control.operations.copy_progress import describe_slowest
-from control.operations.service_view import ServiceView, service_view
-from control.server.services.service_state import ServiceState
+from clickhouse_byoc.contract.model import UNIT_GIB
+from clickhouse_byoc.operations.backups.view import restore_view
+from clickhouse_byoc.operations.services.copy_progress import describe_slowest
+from clickhouse_byoc.operations.services.view import ServiceView, service_view
+from clickhouse_byoc.server.services.service_state import ServiceState
 
 Document = dict[str, Any]
 AT_REST = (ServiceState.IDLE, ServiceState.STOPPING, ServiceState.STOPPED)

@@ -10,10 +10,10 @@ from functools import cached_property
 from typing import Any
 from uuid import UUID
 
-from control.operations.cluster import SERVICE, WAREHOUSE, Document
-from control.server.clusters.cluster_state import ClusterState
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.services.service_document import service_document
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Document
+from clickhouse_byoc.server.clusters.cluster_state import ClusterState
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.services.service_document import service_document
 
 
 @dataclass(frozen=True, eq=False)

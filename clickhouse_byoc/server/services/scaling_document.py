@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 from uuid import UUID, uuid5
 
-from control.operations.weekly_schedule import WeeklyEntry, weekly_entries
+from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry, weekly_entries
 
 Document = dict[str, Any]
 VERTICAL, HORIZONTAL = "vertical", "horizontal"

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
 
-from control.contract.names import WAKE
-from control.warehouses.admission import Refusal
-from control.warehouses.lifecycle.phases import RESTORE_FAILED, Phase
+from clickhouse_byoc.contract.names import WAKE
+from clickhouse_byoc.warehouses.admission import Refusal
+from clickhouse_byoc.warehouses.lifecycle.phases import RESTORE_FAILED, Phase
 
 
 class ServiceState(StrEnum):

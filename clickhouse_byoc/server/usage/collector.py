@@ -18,20 +18,23 @@ from sqlalchemy import ColumnElement, delete, func, or_, select
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
-from control.costs.prices import Prices, Rates
-from control.operations.deployments.program import document_reader
-from control.operations.errors import OperationError
-from control.server.clusters.clusters import WITH_CLUSTER, Clusters
-from control.server.database.database import Database
-from control.server.database.tables.base import now
-from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState
-from control.server.database.tables.usage import DailyCost, UsageHour
-from control.server.metrics.connections import MetricsConnections
-from control.server.settings import UsageRecords
-from control.server.usage.daily_costs import Cost, costs_of_day
-from control.server.usage.known_names import KnownNames
-from control.server.usage.sources import DAY, measured_hours, recorded_hours
-from control.telemetry.hourly_usage import (
+from clickhouse_byoc.costs.prices import Prices, Rates
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.deployments.program import document_reader
+from clickhouse_byoc.server.clusters.clusters import WITH_CLUSTER, Clusters
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.infrastructure import (
+    Infrastructure,
+    InfrastructureState,
+)
+from clickhouse_byoc.server.database.tables.usage import DailyCost, UsageHour
+from clickhouse_byoc.server.metrics.connections import MetricsConnections
+from clickhouse_byoc.server.settings import UsageRecords
+from clickhouse_byoc.server.usage.daily_costs import Cost, costs_of_day
+from clickhouse_byoc.server.usage.known_names import KnownNames
+from clickhouse_byoc.server.usage.sources import DAY, measured_hours, recorded_hours
+from clickhouse_byoc.telemetry.hourly_usage import (
     HourlyUsage,
     ServiceName,
     hour_of,

@@ -6,8 +6,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from control.costs.prices import Rates
-from control.telemetry.hourly_usage import HourlyUsage, ServiceName
+from clickhouse_byoc.costs.prices import Rates
+from clickhouse_byoc.telemetry.hourly_usage import HourlyUsage, ServiceName
 
 SECONDS_PER_HOUR = 3600
 DIGITS = 6

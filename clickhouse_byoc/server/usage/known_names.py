@@ -11,10 +11,10 @@ from uuid import UUID, uuid5
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from control.operations.cluster import SERVICE, WAREHOUSE
-from control.server.clusters.cluster_state import ClusterState, uid_of
-from control.server.database.tables.usage import DailyCost
-from control.telemetry.hourly_usage import ServiceName
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
+from clickhouse_byoc.server.clusters.cluster_state import ClusterState, uid_of
+from clickhouse_byoc.server.database.tables.usage import DailyCost
+from clickhouse_byoc.telemetry.hourly_usage import ServiceName
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterable, Iterator
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from control.prometheus import Prometheus
-from control.telemetry.hourly_usage import (
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.telemetry.hourly_usage import (
     GIB,
     HourlyUsage,
     ServiceName,

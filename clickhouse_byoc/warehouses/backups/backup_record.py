@@ -5,9 +5,9 @@ from dataclasses import asdict
 from datetime import datetime, timedelta
 from typing import Any
 
-from control.contract.moments import moment_from, moment_text, optional_text
-from control.contract.names import API_VERSION, FINALIZER, KEEP_FILES, WAREHOUSE_LABEL
-from control.warehouses.backups.backup import (
+from clickhouse_byoc.contract.moments import moment_from, moment_text, optional_text
+from clickhouse_byoc.contract.names import API_VERSION, FINALIZER, KEEP_FILES, WAREHOUSE_LABEL
+from clickhouse_byoc.warehouses.backups.backup import (
     Backup,
     BackupPhase,
     BackupPlan,

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 
-from control.warehouses.backups.backup import Backup, BackupLimits, Place, RequestedType
+from clickhouse_byoc.warehouses.backups.backup import Backup, BackupLimits, Place, RequestedType
 
 
 def choose_base(

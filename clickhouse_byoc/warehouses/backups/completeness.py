@@ -4,10 +4,10 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from control.warehouses.backups.statements import among
-from control.warehouses.backups.table_statistics import PartName
-from control.warehouses.server.config import AUTHENTICATION
-from control.warehouses.server.statements import identifier, literal
+from clickhouse_byoc.warehouses.backups.statements import among
+from clickhouse_byoc.warehouses.backups.table_statistics import PartName
+from clickhouse_byoc.warehouses.server.config import AUTHENTICATION
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 PART = re.compile(r"(?P<partition>[^_]+)_(?P<first>\d+)_\d+_\d+(?:_(?P<mutated>\d+))?")
 

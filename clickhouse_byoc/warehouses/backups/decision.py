@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from control.warehouses.backups.backup import (
+from clickhouse_byoc.warehouses.backups.backup import (
     Backup,
     BackupLimits,
     BackupPhase,
@@ -16,9 +16,9 @@ from control.warehouses.backups.backup import (
     Place,
     unapplied,
 )
-from control.warehouses.backups.chain import choose_base, dependents
-from control.warehouses.backups.retention import expired
-from control.warehouses.backups.schedule import next_due
+from clickhouse_byoc.warehouses.backups.chain import choose_base, dependents
+from clickhouse_byoc.warehouses.backups.retention import expired
+from clickhouse_byoc.warehouses.backups.schedule import next_due
 
 
 class BackupAction(StrEnum):

@@ -4,16 +4,16 @@ import hashlib
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from control.warehouses.backups.definition import TOKEN, Definition, Item, items, unquoted
-from control.warehouses.backups.isolation import (
+from clickhouse_byoc.warehouses.backups.definition import TOKEN, Definition, Item, items, unquoted
+from clickhouse_byoc.warehouses.backups.isolation import (
     MATERIALIZED_VIEW,
     Isolated,
     Treatment,
     own_disk,
     writes_to,
 )
-from control.warehouses.server.statements import identifier, literal
-from control.warehouses.server.storage_profiles import POLICY
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
+from clickhouse_byoc.warehouses.server.storage_profiles import POLICY
 
 MARK = "inactive_after_restore_"
 """A paused view depends on a view of such a name, which never exists. Unlike SYSTEM STOP VIEW, that

@@ -8,8 +8,8 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 
-from control.warehouses.backups.definition import Definition, Item
-from control.warehouses.backups.statements import SYSTEM_TABLES
+from clickhouse_byoc.warehouses.backups.definition import Definition, Item
+from clickhouse_byoc.warehouses.backups.statements import SYSTEM_TABLES
 
 OWN_DATA = frozenset(
     {

@@ -8,11 +8,11 @@ import gzip
 import json
 from collections.abc import Iterable, Mapping
 
-from control.contract.model import Warehouse
-from control.contract.names import WAREHOUSE_LABEL
-from control.warehouses.backups.definition import Definition
-from control.warehouses.backups.isolation import Isolated, Treatment
-from control.warehouses.manifests.parts import Manifest, metadata
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.names import WAREHOUSE_LABEL
+from clickhouse_byoc.warehouses.backups.definition import Definition
+from clickhouse_byoc.warehouses.backups.isolation import Isolated, Treatment
+from clickhouse_byoc.warehouses.manifests.parts import Manifest, metadata
 
 KEY = "objects.json.gz"
 

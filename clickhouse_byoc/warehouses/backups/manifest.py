@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from urllib.parse import unquote
 
-from control.warehouses.backups.table_statistics import matches
+from clickhouse_byoc.warehouses.backups.table_statistics import matches
 
 DEFINITIONS = rb"metadata/[^/<]+/[^/<]+\.sql"
 MUTATIONS = rb"data/[^/<]+/[^/<]+/mutations/[^/<]+"

@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from control.warehouses.backups.backup import Backup, Place, TableFigures
-from control.warehouses.backups.chain import bases
+from clickhouse_byoc.warehouses.backups.backup import Backup, Place, TableFigures
+from clickhouse_byoc.warehouses.backups.chain import bases
 
 MOST_NAMED = 20
 ATTEMPTS = 5

@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
-from control.contract.model import Warehouse
-from control.warehouses.backups.restore import Restore, RestorePhase
-from control.warehouses.lifecycle.phases import RESTORE_FAILED, Phase
-from control.warehouses.lifecycle.status import Condition
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.warehouses.backups.restore import Restore, RestorePhase
+from clickhouse_byoc.warehouses.lifecycle.phases import RESTORE_FAILED, Phase
+from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
 SERVING = (Phase.RUNNING, Phase.SCALING)
 

@@ -3,10 +3,10 @@
 from collections.abc import Mapping
 from typing import Any
 
-from control.contract.moments import optional_text
-from control.warehouses.backups.backup import MOST_MISSING
-from control.warehouses.backups.backup_record import moment_in, place_from, place_status
-from control.warehouses.backups.restore import (
+from clickhouse_byoc.contract.moments import optional_text
+from clickhouse_byoc.warehouses.backups.backup import MOST_MISSING
+from clickhouse_byoc.warehouses.backups.backup_record import moment_in, place_from, place_status
+from clickhouse_byoc.warehouses.backups.restore import (
     MOST_NAMED,
     Restore,
     RestoreFrom,

@@ -4,8 +4,8 @@ restored."""
 from collections.abc import Collection, Iterable
 from datetime import datetime
 
-from control.warehouses.backups.backup import Backup, BackupLimits, BackupPhase
-from control.warehouses.backups.chain import bases, finished
+from clickhouse_byoc.warehouses.backups.backup import Backup, BackupLimits, BackupPhase
+from clickhouse_byoc.warehouses.backups.chain import bases, finished
 
 
 def expired(

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from control.warehouses.server.statements import (
+from clickhouse_byoc.warehouses.server.statements import (
     FOR_BROKEN_TABLES,
     WITH_BROKEN_TABLES,
     identifier,

@@ -2,11 +2,11 @@
 
 from collections.abc import Mapping
 
-from control.contract.model import Deployment, Warehouse
-from control.warehouses.backups.backup import Place
-from control.warehouses.manifests.parts import Manifest, env_from_secret
-from control.warehouses.server.cloud import ObjectStorage
-from control.warehouses.server.xml_document import FromEnv, Node
+from clickhouse_byoc.contract.model import Deployment, Warehouse
+from clickhouse_byoc.warehouses.backups.backup import Place
+from clickhouse_byoc.warehouses.manifests.parts import Manifest, env_from_secret
+from clickhouse_byoc.warehouses.server.cloud import ObjectStorage
+from clickhouse_byoc.warehouses.server.xml_document import FromEnv, Node
 
 KEY_ID, KEY = "access_key_id", "secret_access_key"
 

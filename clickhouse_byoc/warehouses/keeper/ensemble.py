@@ -6,7 +6,7 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Any
 
-from control.contract.moments import moment_from, moment_text
+from clickhouse_byoc.contract.moments import moment_from, moment_text
 
 FIRST_MEMBER = 1
 

@@ -3,12 +3,17 @@
 import hashlib
 from dataclasses import replace
 
-from control.contract.model import Deployment, Warehouse, keeper_image
-from control.contract.names import GROUP
-from control.contract.ports import KEEPER_CONTROL_PORT, KEEPER_PORT, KEEPER_RAFT_PORT, METRICS_PORT
-from control.warehouses.keeper.config import READY_PATH, ROOT, config_files, keeper_config
-from control.warehouses.keeper.ensemble import FIRST_MEMBER, Ensemble
-from control.warehouses.manifests.parts import (
+from clickhouse_byoc.contract.model import Deployment, Warehouse, keeper_image
+from clickhouse_byoc.contract.names import GROUP
+from clickhouse_byoc.contract.ports import (
+    KEEPER_CONTROL_PORT,
+    KEEPER_PORT,
+    KEEPER_RAFT_PORT,
+    METRICS_PORT,
+)
+from clickhouse_byoc.warehouses.keeper.config import READY_PATH, ROOT, config_files, keeper_config
+from clickhouse_byoc.warehouses.keeper.ensemble import FIRST_MEMBER, Ensemble
+from clickhouse_byoc.warehouses.manifests.parts import (
     LISTENING,
     NO_WATCHDOG,
     STAYS,
@@ -23,7 +28,10 @@ from control.warehouses.manifests.parts import (
     volume_claim,
     warehouse_labels,
 )
-from control.warehouses.manifests.security_context import restricted_container, restricted_pod
+from clickhouse_byoc.warehouses.manifests.security_context import (
+    restricted_container,
+    restricted_pod,
+)
 
 CONFIG_FOLDER = "/etc/clickhouse-keeper"
 CONFIG_HASH = f"{GROUP}/config-hash"

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import groupby
 
-from control.warehouses.server.parts import Part, part_from, uncovered
+from clickhouse_byoc.warehouses.server.parts import Part, part_from, uncovered
 
 PATCH = "patch-"
 SHOWN = 3

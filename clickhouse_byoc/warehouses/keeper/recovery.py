@@ -6,7 +6,12 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Any
 
-from control.contract.moments import moment_from, moment_text, optional_moment, optional_text
+from clickhouse_byoc.contract.moments import (
+    moment_from,
+    moment_text,
+    optional_moment,
+    optional_text,
+)
 
 MAX_NOTES, MAX_NOTE_LENGTH = 200, 1000
 

@@ -5,9 +5,9 @@ import re
 from collections.abc import Sequence
 from datetime import datetime
 
-from control.contract.ports import TCP_PORT
-from control.warehouses.server.parts import part_from
-from control.warehouses.server.statements import identifier, literal
+from clickhouse_byoc.contract.ports import TCP_PORT
+from clickhouse_byoc.warehouses.server.parts import part_from
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 SCRATCH = "byoc_recovery"
 """Prefix of the database in which one replica holds the tables of a recovery."""

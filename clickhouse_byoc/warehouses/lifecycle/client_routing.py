@@ -3,15 +3,15 @@
 import hashlib
 from collections.abc import Sequence
 
-from control.contract.model import Desired, Front, Service
-from control.contract.ports import (
+from clickhouse_byoc.contract.model import Desired, Front, Service
+from clickhouse_byoc.contract.ports import (
     ACTIVATOR_PORTS_PER_SERVICE,
     FIRST_ACTIVATOR_PORT,
     LAST_ACTIVATOR_PORT,
 )
-from control.warehouses.admission import is_older
-from control.warehouses.lifecycle.idle_state import IdleMemory
-from control.warehouses.lifecycle.phases import Phase
+from clickhouse_byoc.warehouses.admission import is_older
+from clickhouse_byoc.warehouses.lifecycle.idle_state import IdleMemory
+from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 
 
 def front_of(

@@ -1,8 +1,8 @@
 """Condition of a service for databases that exist only on one of its replicas."""
 
-from control.scaling.replicas import ObservedReplicas, ReplicaSeen
-from control.warehouses.lifecycle.status import Condition
-from control.warehouses.server.sharing_statements import drop_everywhere
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, ReplicaSeen
+from clickhouse_byoc.warehouses.lifecycle.status import Condition
+from clickhouse_byoc.warehouses.server.sharing_statements import drop_everywhere
 
 WAITS_FOR_QUERIES = "it will be shared once no long queries are running on that replica"
 

@@ -2,13 +2,13 @@
 
 from datetime import datetime
 
-from control.contract.model import Warehouse
-from control.contract.moments import moment_text
-from control.scaling.renewal import defer, deferred, is_due
-from control.scaling.replicas import ObservedReplicas
-from control.scaling.upgrading import Currency
-from control.warehouses.lifecycle.phases import ASLEEP, Phase
-from control.warehouses.lifecycle.status import Condition
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.scaling.renewal import defer, deferred, is_due
+from clickhouse_byoc.scaling.replicas import ObservedReplicas
+from clickhouse_byoc.scaling.upgrading import Currency
+from clickhouse_byoc.warehouses.lifecycle.phases import ASLEEP, Phase
+from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
 
 def within_window(

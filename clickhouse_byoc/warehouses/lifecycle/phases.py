@@ -2,8 +2,8 @@
 
 from enum import StrEnum
 
-from control.scaling.replicas import ObservedReplicas
-from control.scaling.selection import capacity, matching
+from clickhouse_byoc.scaling.replicas import ObservedReplicas
+from clickhouse_byoc.scaling.selection import capacity, matching
 
 
 class Phase(StrEnum):

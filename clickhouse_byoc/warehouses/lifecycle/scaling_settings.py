@@ -8,11 +8,11 @@ from datetime import date, time
 from functools import lru_cache
 from typing import Any
 
-from control.contract.model import UNIT_GIB
-from control.contract.scaling_schema import DAYS
-from control.scaling.schedule import Entry, Target, Weekday, entry_problems, problems
-from control.scaling.sizing import Policy
-from control.scaling.vertical import Mode
+from clickhouse_byoc.contract.model import UNIT_GIB
+from clickhouse_byoc.contract.scaling_schema import DAYS
+from clickhouse_byoc.scaling.schedule import Entry, Target, Weekday, entry_problems, problems
+from clickhouse_byoc.scaling.sizing import Policy
+from clickhouse_byoc.scaling.vertical import Mode
 
 STRENGTH = (Mode.OFF, Mode.RECOMMEND, Mode.APPLY)
 WEEKDAYS = dict(zip(DAYS, Weekday, strict=True))

@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from control.contract.model import UNIT_GIB
-from control.contract.moments import moment_text, optional_moment, optional_text
-from control.contract.names import GROUP
-from control.scaling.precedence import By, Held, Memory, TargetChange
+from clickhouse_byoc.contract.model import UNIT_GIB
+from clickhouse_byoc.contract.moments import moment_text, optional_moment, optional_text
+from clickhouse_byoc.contract.names import GROUP
+from clickhouse_byoc.scaling.precedence import By, Held, Memory, TargetChange
 
 MIB = 1024**2
 

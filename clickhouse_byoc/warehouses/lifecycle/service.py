@@ -3,24 +3,24 @@
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from control.contract.model import Desired, Retention, Service, Warehouse
-from control.scaling.database_changes import record_changes, tidy
-from control.scaling.removal import next_removal, parting
-from control.scaling.replacement import next_step, record
-from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
-from control.scaling.selection import rids
-from control.scaling.steps import Action, Operation, Reason, Step
-from control.warehouses.admission import Verdict
-from control.warehouses.lifecycle.maintenance import wakes_for_window
-from control.warehouses.lifecycle.phases import Phase, running_phase
-from control.warehouses.lifecycle.sleep_steps import (
+from clickhouse_byoc.contract.model import Desired, Retention, Service, Warehouse
+from clickhouse_byoc.scaling.database_changes import record_changes, tidy
+from clickhouse_byoc.scaling.removal import next_removal, parting
+from clickhouse_byoc.scaling.replacement import next_step, record
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.selection import rids
+from clickhouse_byoc.scaling.steps import Action, Operation, Reason, Step
+from clickhouse_byoc.warehouses.admission import Verdict
+from clickhouse_byoc.warehouses.lifecycle.maintenance import wakes_for_window
+from clickhouse_byoc.warehouses.lifecycle.phases import Phase, running_phase
+from clickhouse_byoc.warehouses.lifecycle.sleep_steps import (
     Rest,
     follow_sleep_request,
     rest_step,
     resume,
     wait_for_primary,
 )
-from control.warehouses.lifecycle.steps import act, guard, halt, wait
+from clickhouse_byoc.warehouses.lifecycle.steps import act, guard, halt, wait
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 from typing import Any
 
-from control.warehouses.lifecycle.scaling_settings import schedule_problems
-from control.warehouses.lifecycle.status import Condition
+from clickhouse_byoc.warehouses.lifecycle.scaling_settings import schedule_problems
+from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
 IDLE_SIZING = frozenset({"mode_off", "no_metrics", "not_running", "single_primary"})
 """Reasons that mean autoscaling is not active."""

@@ -6,13 +6,13 @@ Waking needs no steps of its own: a service that is no longer asleep starts its 
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
 
-from control.scaling.idling import Awake
-from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
-from control.scaling.selection import rids
-from control.scaling.steps import Action, Reason, State, Step
-from control.warehouses.lifecycle.idle_state import IdleMemory
-from control.warehouses.lifecycle.phases import Phase, running_phase
-from control.warehouses.lifecycle.steps import act, halt, wait
+from clickhouse_byoc.scaling.idling import Awake
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.selection import rids
+from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.warehouses.lifecycle.idle_state import IdleMemory
+from clickhouse_byoc.warehouses.lifecycle.phases import Phase, running_phase
+from clickhouse_byoc.warehouses.lifecycle.steps import act, halt, wait
 
 AT_ONCE = timedelta(0)
 FOR_GOOD = frozenset({Awake.IDLING_OFF, Awake.PRIMARY_OF_SECONDARIES})

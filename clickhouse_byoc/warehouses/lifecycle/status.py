@@ -5,19 +5,23 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
-from control.contract.model import UNIT_GIB, Service, Warehouse, tag_of
-from control.contract.objects import moment_from, moment_text
-from control.scaling.idling import Awake
-from control.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
-from control.scaling.selection import capacity
-from control.scaling.steps import Operation, Reason, State, Step
-from control.warehouses.admission import Verdict
-from control.warehouses.keeper.ensemble import ensemble_rows
-from control.warehouses.keeper.recovery import recovery_status
-from control.warehouses.lifecycle.idle_state import IdleMemory, idle_memory_from, idle_status
-from control.warehouses.lifecycle.phases import Phase
-from control.warehouses.manifests.service import endpoints
-from control.warehouses.server.storage_profiles import PROFILES
+from clickhouse_byoc.contract.model import UNIT_GIB, Service, Warehouse, tag_of
+from clickhouse_byoc.contract.objects import moment_from, moment_text
+from clickhouse_byoc.scaling.idling import Awake
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.selection import capacity
+from clickhouse_byoc.scaling.steps import Operation, Reason, State, Step
+from clickhouse_byoc.warehouses.admission import Verdict
+from clickhouse_byoc.warehouses.keeper.ensemble import ensemble_rows
+from clickhouse_byoc.warehouses.keeper.recovery import recovery_status
+from clickhouse_byoc.warehouses.lifecycle.idle_state import (
+    IdleMemory,
+    idle_memory_from,
+    idle_status,
+)
+from clickhouse_byoc.warehouses.lifecycle.phases import Phase
+from clickhouse_byoc.warehouses.manifests.service import endpoints
+from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
 
 Status = dict[str, Any]
 PHASES = frozenset(phase.value for phase in Phase)

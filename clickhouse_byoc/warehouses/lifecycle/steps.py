@@ -2,9 +2,9 @@
 
 from datetime import timedelta
 
-from control.scaling.replicas import PodPhase, ReplicaSeen
-from control.scaling.selection import rids
-from control.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.selection import rids
+from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
 
 
 def halt(replicas: tuple[ReplicaSeen, ...], reason: Reason, soon: timedelta) -> Step | None:

@@ -3,10 +3,10 @@
 import base64
 from collections.abc import Sequence
 
-from control.contract.model import Deployment, Warehouse
-from control.warehouses.manifests.parts import Manifest, warehouse_labels
-from control.warehouses.manifests.security_context import restricted_container
-from control.warehouses.server.data_keys import (
+from clickhouse_byoc.contract.model import Deployment, Warehouse
+from clickhouse_byoc.warehouses.manifests.parts import Manifest, warehouse_labels
+from clickhouse_byoc.warehouses.manifests.security_context import restricted_container
+from clickhouse_byoc.warehouses.server.data_keys import (
     KEYS_FILE,
     KEYS_FOLDER,
     WRAPPED_FILE,

@@ -1,8 +1,8 @@
 """The init container that waits until a pod has its identity in the cloud."""
 
-from control.contract.model import Deployment
-from control.warehouses.manifests.parts import Manifest
-from control.warehouses.manifests.security_context import restricted_container
+from clickhouse_byoc.contract.model import Deployment
+from clickhouse_byoc.warehouses.manifests.parts import Manifest
+from clickhouse_byoc.warehouses.manifests.security_context import restricted_container
 
 
 def awaiting_identity(deployment: Deployment) -> list[Manifest]:

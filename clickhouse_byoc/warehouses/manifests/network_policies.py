@@ -5,10 +5,15 @@ Policies only add access. Without them, only the sources declared by the platfor
 
 import hashlib
 
-from control.contract.model import Service
-from control.contract.names import GROUP
-from control.contract.ports import HTTP_PORT, HTTPS_PORT, NATIVE_TLS_PORT, TCP_PORT
-from control.warehouses.manifests.parts import Manifest, metadata, service_labels, service_selector
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.names import GROUP
+from clickhouse_byoc.contract.ports import HTTP_PORT, HTTPS_PORT, NATIVE_TLS_PORT, TCP_PORT
+from clickhouse_byoc.warehouses.manifests.parts import (
+    Manifest,
+    metadata,
+    service_labels,
+    service_selector,
+)
 
 TLS_PORTS = (HTTPS_PORT, NATIVE_TLS_PORT)
 DIGEST = f"{GROUP}/digest"

@@ -3,8 +3,8 @@
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from control.contract.model import Service, Warehouse
-from control.contract.names import (
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.names import (
     API_VERSION,
     APP_LABEL,
     MANAGER,

@@ -5,13 +5,19 @@ import json
 from dataclasses import replace
 from datetime import timedelta
 
-from control.contract.model import Deployment, Service, Warehouse, server_image
-from control.contract.names import GROUP, REPLICA_LABEL, REQUEST, SIZE_LABEL, SPEC_HASH_LABEL
-from control.contract.ports import HTTP_PORT, INTERSERVER_PORT, METRICS_PORT, TCP_PORT
-from control.warehouses.backups.storage import backup_environment
-from control.warehouses.manifests.data_keys import key_mount, key_volumes, opening_keys
-from control.warehouses.manifests.identity_check import awaiting_identity
-from control.warehouses.manifests.parts import (
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
+from clickhouse_byoc.contract.names import (
+    GROUP,
+    REPLICA_LABEL,
+    REQUEST,
+    SIZE_LABEL,
+    SPEC_HASH_LABEL,
+)
+from clickhouse_byoc.contract.ports import HTTP_PORT, INTERSERVER_PORT, METRICS_PORT, TCP_PORT
+from clickhouse_byoc.warehouses.backups.storage import backup_environment
+from clickhouse_byoc.warehouses.manifests.data_keys import key_mount, key_volumes, opening_keys
+from clickhouse_byoc.warehouses.manifests.identity_check import awaiting_identity
+from clickhouse_byoc.warehouses.manifests.parts import (
     LISTENING,
     NO_WATCHDOG,
     STAYS,
@@ -26,12 +32,15 @@ from control.warehouses.manifests.parts import (
     spread,
     volume_claim,
 )
-from control.warehouses.manifests.request import digest_of, requested
-from control.warehouses.manifests.security_context import restricted_container, restricted_pod
-from control.warehouses.manifests.service import TLS_PORTS
-from control.warehouses.server.config import TLS_FOLDER, UNFINISHED_QUERIES, server_config
-from control.warehouses.server.passwords import COLLECTIONS_KEY, file_for, secret_of
-from control.warehouses.server.users import users_config
+from clickhouse_byoc.warehouses.manifests.request import digest_of, requested
+from clickhouse_byoc.warehouses.manifests.security_context import (
+    restricted_container,
+    restricted_pod,
+)
+from clickhouse_byoc.warehouses.manifests.service import TLS_PORTS
+from clickhouse_byoc.warehouses.server.config import TLS_FOLDER, UNFINISHED_QUERIES, server_config
+from clickhouse_byoc.warehouses.server.passwords import COLLECTIONS_KEY, file_for, secret_of
+from clickhouse_byoc.warehouses.server.users import users_config
 
 CONFIG_FOLDER = "/etc/clickhouse-server"
 DATA_FOLDER = "/var/lib/clickhouse"

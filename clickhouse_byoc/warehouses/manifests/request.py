@@ -10,10 +10,10 @@ from collections.abc import Mapping
 from typing import Any
 from xml.etree import ElementTree
 
-from control.contract.model import Deployment, Service, Warehouse, server_image
-from control.contract.names import SIZE_LABEL
-from control.warehouses.backups.storage import backup_place
-from control.warehouses.manifests.parts import Manifest
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
+from clickhouse_byoc.contract.names import SIZE_LABEL
+from clickhouse_byoc.warehouses.backups.storage import backup_place
+from clickhouse_byoc.warehouses.manifests.parts import Manifest
 
 Request = dict[str, Any]
 

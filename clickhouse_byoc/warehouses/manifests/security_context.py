@@ -1,6 +1,6 @@
 """Security contexts for the pods of servers and Keeper."""
 
-from control.warehouses.manifests.parts import Manifest
+from clickhouse_byoc.warehouses.manifests.parts import Manifest
 
 CLICKHOUSE_UID = 101
 

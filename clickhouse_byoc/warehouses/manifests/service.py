@@ -1,9 +1,9 @@
 """Kubernetes objects of a service, other than its replicas."""
 
-from control.contract.ingress import MIGRATIONS
-from control.contract.model import Front, Service
-from control.contract.names import APP_LABEL, SERVING_LABEL
-from control.contract.ports import (
+from clickhouse_byoc.contract.ingress import MIGRATIONS
+from clickhouse_byoc.contract.model import Front, Service
+from clickhouse_byoc.contract.names import APP_LABEL, SERVING_LABEL
+from clickhouse_byoc.contract.ports import (
     HTTP_PORT,
     HTTPS_PORT,
     INTERSERVER_PORT,
@@ -11,8 +11,8 @@ from control.contract.ports import (
     NATIVE_TLS_PORT,
     TCP_PORT,
 )
-from control.warehouses.manifests.network_policies import allowlist_manifests
-from control.warehouses.manifests.parts import (
+from clickhouse_byoc.warehouses.manifests.network_policies import allowlist_manifests
+from clickhouse_byoc.warehouses.manifests.parts import (
     SERVER_APP,
     Manifest,
     metadata,

@@ -3,8 +3,8 @@
 import re
 from datetime import datetime
 
-from control.warehouses.server.inventory_statements import LOGGED_HERE
-from control.warehouses.server.statements import identifier, literal
+from clickhouse_byoc.warehouses.server.inventory_statements import LOGGED_HERE
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 FLUSH_LOGS = "SYSTEM FLUSH LOGS"
 CREATED = re.compile(

@@ -1,8 +1,8 @@
-"""How servers use the cloud. The cloud's folder in `control.clouds` creates these values."""
+"""How servers use the cloud. The cloud's folder in `clouds` creates these values."""
 
 from dataclasses import dataclass, field
 
-from control.warehouses.server.xml_document import Node
+from clickhouse_byoc.warehouses.server.xml_document import Node
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from datetime import timedelta
 
-from control.contract.model import Deployment, Service, Size, Warehouse, server_image
-from control.contract.ports import (
+from clickhouse_byoc.contract.model import Deployment, Service, Size, Warehouse, server_image
+from clickhouse_byoc.contract.ports import (
     HTTP_PORT,
     HTTPS_PORT,
     INTERSERVER_PORT,
@@ -13,13 +13,21 @@ from control.contract.ports import (
     NATIVE_TLS_PORT,
     TCP_PORT,
 )
-from control.warehouses.backups.storage import allowed_disks
-from control.warehouses.keeper.config import keeper_hosts
-from control.warehouses.manifests.parts import LISTEN_ADDRESS
-from control.warehouses.server.data_keys import KEYS_FILE, KEYS_FOLDER
-from control.warehouses.server.shared_database import DATABASE_SETTINGS, TABLE_SETTINGS, known_to
-from control.warehouses.server.storage_profiles import POLICY, PROFILES, storage_configuration
-from control.warehouses.server.xml_document import FromEnv, Node, xml_document
+from clickhouse_byoc.warehouses.backups.storage import allowed_disks
+from clickhouse_byoc.warehouses.keeper.config import keeper_hosts
+from clickhouse_byoc.warehouses.manifests.parts import LISTEN_ADDRESS
+from clickhouse_byoc.warehouses.server.data_keys import KEYS_FILE, KEYS_FOLDER
+from clickhouse_byoc.warehouses.server.shared_database import (
+    DATABASE_SETTINGS,
+    TABLE_SETTINGS,
+    known_to,
+)
+from clickhouse_byoc.warehouses.server.storage_profiles import (
+    POLICY,
+    PROFILES,
+    storage_configuration,
+)
+from clickhouse_byoc.warehouses.server.xml_document import FromEnv, Node, xml_document
 
 TLS_FOLDER = "/etc/clickhouse-tls"
 OLD_PROTOCOLS = "sslv2,sslv3,tlsv1,tlsv1_1"

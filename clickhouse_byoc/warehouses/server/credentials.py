@@ -5,8 +5,8 @@ import hashlib
 import secrets
 from collections.abc import Callable
 
-from control.contract.model import Warehouse
-from control.warehouses.manifests.parts import Manifest, metadata, warehouse_labels
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.warehouses.manifests.parts import Manifest, metadata, warehouse_labels
 
 PasswordSource = Callable[[], str]
 

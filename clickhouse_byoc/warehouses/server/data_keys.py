@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
-from control.warehouses.server.xml_document import Node, Numbered, xml_document
+from clickhouse_byoc.warehouses.server.xml_document import Node, Numbered, xml_document
 
 MOST_DATA_KEYS = 50
 KEY_BYTES = 32

@@ -2,7 +2,7 @@
 
 from datetime import timedelta
 
-from control.contract.ingress import HELPER_QUERY
+from clickhouse_byoc.contract.ingress import HELPER_QUERY
 
 QUIESCE = ("SYSTEM STOP MERGES", "SYSTEM STOP VIEWS")
 RESUME = ("SYSTEM START MERGES", "SYSTEM START VIEWS")

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
-from control.warehouses.server.parts import uncovered
-from control.warehouses.server.statements import identifier, literal
+from clickhouse_byoc.warehouses.server.parts import uncovered
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 SHOWN = 3
 WITHOUT_LOCAL_ROWS = re.compile(

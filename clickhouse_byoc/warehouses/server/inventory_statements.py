@@ -1,6 +1,6 @@
 """SQL that lists what users have made on one replica."""
 
-from control.warehouses.server.statements import FOR_BROKEN_TABLES, identifier, literal
+from clickhouse_byoc.warehouses.server.statements import FOR_BROKEN_TABLES, identifier, literal
 
 DATABASES = f"""
 SELECT name, engine, toString(uuid) AS uuid FROM system.databases

@@ -7,8 +7,8 @@ They are copied into the same tables; `hostname` shows which replica wrote a row
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from control.warehouses.server.config import LOG_DAYS, SYSTEM_LOGS
-from control.warehouses.server.statements import DEFAULT_DATABASE, identifier, literal
+from clickhouse_byoc.warehouses.server.config import LOG_DAYS, SYSTEM_LOGS
+from clickhouse_byoc.warehouses.server.statements import DEFAULT_DATABASE, identifier, literal
 
 Columns = Mapping[str, Sequence[str]]
 """The columns of each log table."""

@@ -13,11 +13,11 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from datetime import datetime, timedelta
 
-from control.contract.model import Warehouse, release_of
-from control.contract.moments import moment_from, moment_text
-from control.contract.names import GROUP
-from control.warehouses.manifests.parts import Manifest, metadata, warehouse_labels
-from control.warehouses.server.xml_document import Node, xml_document
+from clickhouse_byoc.contract.model import Warehouse, release_of
+from clickhouse_byoc.contract.moments import moment_from, moment_text
+from clickhouse_byoc.contract.names import GROUP
+from clickhouse_byoc.warehouses.manifests.parts import Manifest, metadata, warehouse_labels
+from clickhouse_byoc.warehouses.server.xml_document import Node, xml_document
 
 DEFAULT_USER = "default"
 OPERATOR_USER = "byoc_operator"

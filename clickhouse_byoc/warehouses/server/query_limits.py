@@ -1,6 +1,6 @@
 """Default limits of one query: memory and threads. A service's own settings override them."""
 
-from control.contract.model import Size
+from clickhouse_byoc.contract.model import Size
 
 MEMORY_PERCENT = 80
 """Share of the replica's memory that one query may use."""

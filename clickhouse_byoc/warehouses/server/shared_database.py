@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from control.contract.model import release_of
-from control.warehouses.server.xml_document import Node
+from clickhouse_byoc.contract.model import release_of
+from clickhouse_byoc.warehouses.server.xml_document import Node
 
 
 class Setting(NamedTuple):

@@ -4,7 +4,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from control.warehouses.server.sharing_statements import INNER, MOVING
+from clickhouse_byoc.warehouses.server.sharing_statements import INNER, MOVING
 
 HIDDEN = "[HIDDEN]"
 

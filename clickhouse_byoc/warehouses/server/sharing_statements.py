@@ -2,8 +2,8 @@
 
 import re
 
-from control.sql.refusals import keeping_repeats
-from control.warehouses.server.statements import identifier, literal
+from clickhouse_byoc.sql.refusals import keeping_repeats
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 ASIDE = re.compile(r" \(being shared [0-9a-f]{8}\)$")
 MOVING = re.compile(r" \(moving(?: from (\w+))?\)$")

@@ -3,8 +3,8 @@
 import re
 import uuid
 
-from control.contract.model import Warehouse
-from control.warehouses.server.config import AUTHENTICATION, SHARD
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.warehouses.server.config import AUTHENTICATION, SHARD
 
 DEFAULT_DATABASE = "default"
 NAMESPACE = uuid.UUID("5b1e0c52-6d0f-4d0e-9a53-1c6a2f0b7a11")

@@ -2,10 +2,10 @@
 
 from dataclasses import dataclass
 
-from control.contract.model import Deployment, Disk, Warehouse, repository_of
-from control.warehouses.backups.storage import backup_disks
-from control.warehouses.server.data_keys import KEYS_SECTION
-from control.warehouses.server.xml_document import Including, Node
+from clickhouse_byoc.contract.model import Deployment, Disk, Warehouse, repository_of
+from clickhouse_byoc.warehouses.backups.storage import backup_disks
+from clickhouse_byoc.warehouses.server.data_keys import KEYS_SECTION
+from clickhouse_byoc.warehouses.server.xml_document import Including, Node
 
 POLICY = "warehouse"
 ENCRYPTED_OBJECTS, ENCRYPTED_VOLUME = "encrypted_objects", "encrypted_volume"

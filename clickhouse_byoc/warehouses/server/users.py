@@ -5,19 +5,19 @@ The passwords are in a separate file, which follows a Secret.
 
 from collections.abc import Mapping
 
-from control.contract.model import Service, Size
-from control.contract.query_settings import own_defaults
-from control.sql.refusals import DISTRIBUTED_PROFILE
-from control.warehouses.server.passwords import DEFAULT_USER, OPERATOR_USER
-from control.warehouses.server.query_limits import query_limits
-from control.warehouses.server.shared_database import (
+from clickhouse_byoc.contract.model import Service, Size
+from clickhouse_byoc.contract.query_settings import own_defaults
+from clickhouse_byoc.sql.refusals import DISTRIBUTED_PROFILE
+from clickhouse_byoc.warehouses.server.passwords import DEFAULT_USER, OPERATOR_USER
+from clickhouse_byoc.warehouses.server.query_limits import query_limits
+from clickhouse_byoc.warehouses.server.shared_database import (
     DATABASE_SETTINGS,
     PINNED_SETTINGS,
     QUERY_SETTINGS,
     known_to,
 )
-from control.warehouses.server.storage_profiles import PROFILES
-from control.warehouses.server.xml_document import Node, xml_document
+from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
+from clickhouse_byoc.warehouses.server.xml_document import Node, xml_document
 
 ANY_ENGINE = {"database_replicated_allow_only_replicated_engine": False}
 PRIVATE_NETWORKS = (

@@ -1,4 +1,4 @@
-from components.kubernetes.logs.args import LogsArgs
-from components.kubernetes.logs.layer import Logs
+from clickhouse_byoc.components.kubernetes.logs.args import LogsArgs
+from clickhouse_byoc.components.kubernetes.logs.layer import Logs
 
 __all__ = ["Logs", "LogsArgs"]

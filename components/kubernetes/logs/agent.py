@@ -5,11 +5,17 @@ from typing import Any
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.containers import Compute, Container, Mount, Probe, SecretKey
-from components.kubernetes.images import image
-from components.kubernetes.labels import metadata, selector
-from components.kubernetes.logs.args import LogsArgs
-from components.kubernetes.logs.collector_config import (
+from clickhouse_byoc.components.kubernetes.containers import (
+    Compute,
+    Container,
+    Mount,
+    Probe,
+    SecretKey,
+)
+from clickhouse_byoc.components.kubernetes.images import image
+from clickhouse_byoc.components.kubernetes.labels import metadata, selector
+from clickhouse_byoc.components.kubernetes.logs.args import LogsArgs
+from clickhouse_byoc.components.kubernetes.logs.collector_config import (
     HEALTH_PORT,
     LOG_FOLDER,
     METRICS_PORT,
@@ -18,12 +24,20 @@ from components.kubernetes.logs.collector_config import (
     SYNCHRONOUS,
     collector_config,
 )
-from components.kubernetes.names import ImageName, Namespace, Priority, ServiceAccount
-from components.kubernetes.pods import pod_template
-from components.kubernetes.volumes import config_map_volume
-from components.kubernetes.workload import Children, Metrics, Workload
-from components.kubernetes.workloads import create_service_account, workload_metadata
-from control.contract.log_store import AGENT_SECRET, PASSWORD_KEY
+from clickhouse_byoc.components.kubernetes.names import (
+    ImageName,
+    Namespace,
+    Priority,
+    ServiceAccount,
+)
+from clickhouse_byoc.components.kubernetes.pods import pod_template
+from clickhouse_byoc.components.kubernetes.volumes import config_map_volume
+from clickhouse_byoc.components.kubernetes.workload import Children, Metrics, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_service_account,
+    workload_metadata,
+)
+from clickhouse_byoc.contract.log_store import AGENT_SECRET, PASSWORD_KEY
 
 APP = "log-agent"
 ROOT = 0

@@ -4,9 +4,9 @@ from dataclasses import dataclass
 
 import pulumi
 
-from components.errors import ConfigError
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.names import LogScope
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.names import LogScope
 
 
 @dataclass(frozen=True, kw_only=True)

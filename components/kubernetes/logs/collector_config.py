@@ -8,13 +8,13 @@ from typing import Any
 
 import yaml
 
-from components.kubernetes.containers import LISTEN_ADDRESS
-from components.kubernetes.logs.args import LogsArgs
-from components.kubernetes.names import WITH_PODS, LogScope, Namespace
-from control.contract.log_store import ADDRESS, AGENT, TABLE
-from control.contract.names import LOG_STORE
-from control.contract.ports import TCP_PORT
-from control.redaction import HIDDEN, RE2_SECRET_TEXT
+from clickhouse_byoc.common.redaction import HIDDEN, RE2_SECRET_TEXT
+from clickhouse_byoc.components.kubernetes.containers import LISTEN_ADDRESS
+from clickhouse_byoc.components.kubernetes.logs.args import LogsArgs
+from clickhouse_byoc.components.kubernetes.names import WITH_PODS, LogScope, Namespace
+from clickhouse_byoc.contract.log_store import ADDRESS, AGENT, TABLE
+from clickhouse_byoc.contract.names import LOG_STORE
+from clickhouse_byoc.contract.ports import TCP_PORT
 
 LOG_FOLDER = "/var/log/pods"
 STATE_FOLDER = "/var/lib/byoc-logs"

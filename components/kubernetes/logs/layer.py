@@ -4,20 +4,20 @@ from dataclasses import replace
 
 import pulumi
 
-from components.kubernetes.flows import declared_flows
-from components.kubernetes.logs.agent import create_agent
-from components.kubernetes.logs.args import LogsArgs
-from components.kubernetes.logs.manager import create_manager
-from components.kubernetes.names import Feature, Namespace, ServiceAccount
-from components.kubernetes.network_policies import (
+from clickhouse_byoc.components.kubernetes.flows import declared_flows
+from clickhouse_byoc.components.kubernetes.logs.agent import create_agent
+from clickhouse_byoc.components.kubernetes.logs.args import LogsArgs
+from clickhouse_byoc.components.kubernetes.logs.manager import create_manager
+from clickhouse_byoc.components.kubernetes.names import Feature, Namespace, ServiceAccount
+from clickhouse_byoc.components.kubernetes.network_policies import (
     Surroundings,
     create_default_deny,
     create_flow_policies,
 )
-from components.kubernetes.platform.foundation import create_namespace
-from components.kubernetes.platform.readers import LOG_READER_RIGHTS, create_readers
-from components.kubernetes.rights import Holder, Right, bind
-from components.kubernetes.workload import Children
+from clickhouse_byoc.components.kubernetes.platform.foundation import create_namespace
+from clickhouse_byoc.components.kubernetes.platform.readers import LOG_READER_RIGHTS, create_readers
+from clickhouse_byoc.components.kubernetes.rights import Holder, Right, bind
+from clickhouse_byoc.components.kubernetes.workload import Children
 
 POD_SECURITY_LEVEL = "privileged"
 """The other levels forbid folders of the node. Admission policies forbid everything else."""

@@ -1,13 +1,26 @@
 """The program that creates the table for logs and adds Kubernetes events."""
 
-from components.kubernetes.containers import Compute
-from components.kubernetes.control_program import CONTROL_UID, METRICS, VOLUMES, control_container
-from components.kubernetes.logs.args import LogsArgs
-from components.kubernetes.names import API_GROUP, Namespace, Priority, ServiceAccount
-from components.kubernetes.rights import Right, grant
-from components.kubernetes.workload import Children, Workload
-from components.kubernetes.workloads import create_deployment, create_service_account
-from control.contract.log_store import (
+from clickhouse_byoc.components.kubernetes.containers import Compute
+from clickhouse_byoc.components.kubernetes.control_program import (
+    CONTROL_UID,
+    METRICS,
+    VOLUMES,
+    control_container,
+)
+from clickhouse_byoc.components.kubernetes.logs.args import LogsArgs
+from clickhouse_byoc.components.kubernetes.names import (
+    API_GROUP,
+    Namespace,
+    Priority,
+    ServiceAccount,
+)
+from clickhouse_byoc.components.kubernetes.rights import Right, grant
+from clickhouse_byoc.components.kubernetes.workload import Children, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_deployment,
+    create_service_account,
+)
+from clickhouse_byoc.contract.log_store import (
     AGENT_SECRET,
     CREDENTIALS,
     EVENTS_VARIABLE,

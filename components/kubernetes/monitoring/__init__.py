@@ -1,5 +1,5 @@
-from components.earlier_arguments import earlier_name
-from components.kubernetes.monitoring.args import (
+from clickhouse_byoc.components.earlier_arguments import earlier_name
+from clickhouse_byoc.components.kubernetes.monitoring.args import (
     AlertmanagerArgs,
     EmailArgs,
     GrafanaArgs,
@@ -8,7 +8,7 @@ from components.kubernetes.monitoring.args import (
     PrometheusArgs,
     TelemetryArgs,
 )
-from components.kubernetes.monitoring.layer import Monitoring
+from clickhouse_byoc.components.kubernetes.monitoring.layer import Monitoring
 
 __all__ = [
     "AlertmanagerArgs",

@@ -7,17 +7,25 @@ import pulumi
 import pulumi_kubernetes as k8s
 import yaml
 
-from components.kubernetes.containers import Compute, Container, Mount, Probe
-from components.kubernetes.images import image
-from components.kubernetes.labels import metadata, selector
-from components.kubernetes.monitoring.args import EmailArgs, MonitoringArgs
-from components.kubernetes.monitoring.rules import Severity
-from components.kubernetes.names import ImageName, Namespace, Priority, ServiceAccount
-from components.kubernetes.services import create_service
-from components.kubernetes.volumes import secret_volume, volume_claim
-from components.kubernetes.workload import Children, Metrics, Workload
-from components.kubernetes.workloads import create_service_account, create_stateful_set
-from control.contract.ports import MONITORING_PORTS
+from clickhouse_byoc.components.kubernetes.containers import Compute, Container, Mount, Probe
+from clickhouse_byoc.components.kubernetes.images import image
+from clickhouse_byoc.components.kubernetes.labels import metadata, selector
+from clickhouse_byoc.components.kubernetes.monitoring.args import EmailArgs, MonitoringArgs
+from clickhouse_byoc.components.kubernetes.monitoring.rules import Severity
+from clickhouse_byoc.components.kubernetes.names import (
+    ImageName,
+    Namespace,
+    Priority,
+    ServiceAccount,
+)
+from clickhouse_byoc.components.kubernetes.services import create_service
+from clickhouse_byoc.components.kubernetes.volumes import secret_volume, volume_claim
+from clickhouse_byoc.components.kubernetes.workload import Children, Metrics, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_service_account,
+    create_stateful_set,
+)
+from clickhouse_byoc.contract.ports import MONITORING_PORTS
 
 APP = "alertmanager"
 PEERS = f"{APP}-peers"

@@ -6,10 +6,14 @@ from typing import Any
 
 import pulumi
 
-from components.earlier_arguments import accepts_earlier, earlier_name, resolve_fields
-from components.errors import ConfigError
-from components.kubernetes.cloud import ObjectStore
-from components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.earlier_arguments import (
+    accepts_earlier,
+    earlier_name,
+    resolve_fields,
+)
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.cloud import ObjectStore
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
 
 
 def __getattr__(name: str) -> Any:

@@ -5,8 +5,8 @@ from typing import Any
 
 import yaml
 
-from components.kubernetes.names import API_GROUP
-from control.contract import service_schema, warehouse_schema
+from clickhouse_byoc.components.kubernetes.names import API_GROUP
+from clickhouse_byoc.contract import service_schema, warehouse_schema
 
 VERSION = "v1alpha1"
 

@@ -1,9 +1,9 @@
-"""The dashboards of Grafana: the boards of control/panels, with addresses that never change."""
+"""The dashboards of Grafana: the boards of `panels`, with addresses that never change."""
 
-from components.kubernetes.monitoring.dashboards import Choice, Dashboard
-from control.panels.deployment import DEPLOYMENT, NODES
-from control.panels.service import SERVICE
-from control.panels.warehouse import KEEPERS, WAREHOUSE
+from clickhouse_byoc.components.kubernetes.monitoring.dashboards import Choice, Dashboard
+from clickhouse_byoc.panels.deployment import DEPLOYMENT, NODES
+from clickhouse_byoc.panels.service import SERVICE
+from clickhouse_byoc.panels.warehouse import KEEPERS, WAREHOUSE
 
 A_WAREHOUSE = Choice(name="warehouse", values_of="label_values(byoc:replica_info, warehouse)")
 A_SERVICE = Choice(

@@ -7,7 +7,7 @@ from itertools import groupby
 from string import ascii_uppercase
 from typing import Any
 
-from control.panels.panel import SCRAPE, Board, Limit, Line, Panel, filled
+from clickhouse_byoc.panels.panel import SCRAPE, Board, Limit, Line, Panel, filled
 
 DATASOURCE = {"type": "prometheus", "uid": "prometheus"}
 GRID_WIDTH = 24

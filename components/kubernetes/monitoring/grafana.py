@@ -6,21 +6,36 @@ import pulumi
 import pulumi_kubernetes as k8s
 import yaml
 
-from components.kubernetes.containers import Compute, Container, Mount, Probe
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.images import image
-from components.kubernetes.labels import metadata
-from components.kubernetes.monitoring.args import GrafanaArgs, MonitoringArgs
-from components.kubernetes.monitoring.dashboard_rows import DASHBOARDS
-from components.kubernetes.monitoring.dashboards import DATASOURCE, dashboard_document
-from components.kubernetes.monitoring.long_term import URL as THANOS_URL
-from components.kubernetes.monitoring.prometheus import URL as PROMETHEUS_URL
-from components.kubernetes.names import ImageName, Namespace, Priority, ServiceAccount
-from components.kubernetes.services import create_service
-from components.kubernetes.volumes import config_map_volume, scratch_volume, secret_volume
-from components.kubernetes.workload import Children, Metrics, Workload
-from components.kubernetes.workloads import create_deployment, create_service_account
-from control.contract.ports import MONITORING_PORTS
+from clickhouse_byoc.components.kubernetes.containers import Compute, Container, Mount, Probe
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.images import image
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.monitoring.args import GrafanaArgs, MonitoringArgs
+from clickhouse_byoc.components.kubernetes.monitoring.dashboard_rows import DASHBOARDS
+from clickhouse_byoc.components.kubernetes.monitoring.dashboards import (
+    DATASOURCE,
+    dashboard_document,
+)
+from clickhouse_byoc.components.kubernetes.monitoring.long_term import URL as THANOS_URL
+from clickhouse_byoc.components.kubernetes.monitoring.prometheus import URL as PROMETHEUS_URL
+from clickhouse_byoc.components.kubernetes.names import (
+    ImageName,
+    Namespace,
+    Priority,
+    ServiceAccount,
+)
+from clickhouse_byoc.components.kubernetes.services import create_service
+from clickhouse_byoc.components.kubernetes.volumes import (
+    config_map_volume,
+    scratch_volume,
+    secret_volume,
+)
+from clickhouse_byoc.components.kubernetes.workload import Children, Metrics, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_deployment,
+    create_service_account,
+)
+from clickhouse_byoc.contract.ports import MONITORING_PORTS
 
 APP = "grafana"
 PORT = MONITORING_PORTS["grafana"]

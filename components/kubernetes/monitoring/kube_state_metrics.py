@@ -2,12 +2,15 @@
 
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.containers import Compute, Container, Mount, Probe
-from components.kubernetes.images import image
-from components.kubernetes.labels import metadata
-from components.kubernetes.monitoring.args import MonitoringArgs
-from components.kubernetes.monitoring.custom_series import CUSTOM_KINDS, custom_series_document
-from components.kubernetes.names import (
+from clickhouse_byoc.components.kubernetes.containers import Compute, Container, Mount, Probe
+from clickhouse_byoc.components.kubernetes.images import image
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.monitoring.args import MonitoringArgs
+from clickhouse_byoc.components.kubernetes.monitoring.custom_series import (
+    CUSTOM_KINDS,
+    custom_series_document,
+)
+from clickhouse_byoc.components.kubernetes.names import (
     API_GROUP,
     WITH_PODS,
     ImageName,
@@ -15,10 +18,13 @@ from components.kubernetes.names import (
     Priority,
     ServiceAccount,
 )
-from components.kubernetes.rights import Right, grant
-from components.kubernetes.volumes import config_map_volume
-from components.kubernetes.workload import Children, Metrics, Workload
-from components.kubernetes.workloads import create_deployment, create_service_account
+from clickhouse_byoc.components.kubernetes.rights import Right, grant
+from clickhouse_byoc.components.kubernetes.volumes import config_map_volume
+from clickhouse_byoc.components.kubernetes.workload import Children, Metrics, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_deployment,
+    create_service_account,
+)
 
 APP = "kube-state-metrics"
 PORT = 8080

@@ -2,17 +2,22 @@
 
 import pulumi
 
-from components.kubernetes.flows import declared_flows
-from components.kubernetes.monitoring.alertmanager import create_alertmanager
-from components.kubernetes.monitoring.args import MonitoringArgs
-from components.kubernetes.monitoring.grafana import create_grafana
-from components.kubernetes.monitoring.kube_state_metrics import create_kube_state_metrics
-from components.kubernetes.monitoring.long_term import create_long_term
-from components.kubernetes.monitoring.prometheus import URL, create_prometheus
-from components.kubernetes.monitoring.telemetry import create_exporters
-from components.kubernetes.names import Feature, Namespace
-from components.kubernetes.network_policies import Surroundings, create_flow_policies
-from components.kubernetes.workload import Children
+from clickhouse_byoc.components.kubernetes.flows import declared_flows
+from clickhouse_byoc.components.kubernetes.monitoring.alertmanager import create_alertmanager
+from clickhouse_byoc.components.kubernetes.monitoring.args import MonitoringArgs
+from clickhouse_byoc.components.kubernetes.monitoring.grafana import create_grafana
+from clickhouse_byoc.components.kubernetes.monitoring.kube_state_metrics import (
+    create_kube_state_metrics,
+)
+from clickhouse_byoc.components.kubernetes.monitoring.long_term import create_long_term
+from clickhouse_byoc.components.kubernetes.monitoring.prometheus import URL, create_prometheus
+from clickhouse_byoc.components.kubernetes.monitoring.telemetry import create_exporters
+from clickhouse_byoc.components.kubernetes.names import Feature, Namespace
+from clickhouse_byoc.components.kubernetes.network_policies import (
+    Surroundings,
+    create_flow_policies,
+)
+from clickhouse_byoc.components.kubernetes.workload import Children
 
 
 class Monitoring(pulumi.ComponentResource):

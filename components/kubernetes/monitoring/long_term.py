@@ -13,24 +13,39 @@ import pulumi
 import pulumi_kubernetes as k8s
 import yaml
 
-from components.kubernetes.cloud import ObjectStore
-from components.kubernetes.containers import LISTEN_ADDRESS, Compute, Container, Mount, Probe
-from components.kubernetes.images import image
-from components.kubernetes.labels import metadata, selector
-from components.kubernetes.monitoring.args import LongTermArgs, MonitoringArgs
-from components.kubernetes.monitoring.memory import mebibytes
-from components.kubernetes.monitoring.rules import duration
-from components.kubernetes.monitoring.thanos import (
+from clickhouse_byoc.components.kubernetes.cloud import ObjectStore
+from clickhouse_byoc.components.kubernetes.containers import (
+    LISTEN_ADDRESS,
+    Compute,
+    Container,
+    Mount,
+    Probe,
+)
+from clickhouse_byoc.components.kubernetes.images import image
+from clickhouse_byoc.components.kubernetes.labels import metadata, selector
+from clickhouse_byoc.components.kubernetes.monitoring.args import LongTermArgs, MonitoringArgs
+from clickhouse_byoc.components.kubernetes.monitoring.memory import mebibytes
+from clickhouse_byoc.components.kubernetes.monitoring.rules import duration
+from clickhouse_byoc.components.kubernetes.monitoring.thanos import (
     CONFIG_FILE,
     GRPC_PORT,
     HTTP_PORT,
     object_storage_document,
 )
-from components.kubernetes.names import ImageName, Namespace, Priority, ServiceAccount
-from components.kubernetes.services import create_service
-from components.kubernetes.volumes import config_map_volume, scratch_volume, volume_claim
-from components.kubernetes.workload import Children, Metrics, Workload
-from components.kubernetes.workloads import (
+from clickhouse_byoc.components.kubernetes.names import (
+    ImageName,
+    Namespace,
+    Priority,
+    ServiceAccount,
+)
+from clickhouse_byoc.components.kubernetes.services import create_service
+from clickhouse_byoc.components.kubernetes.volumes import (
+    config_map_volume,
+    scratch_volume,
+    volume_claim,
+)
+from clickhouse_byoc.components.kubernetes.workload import Children, Metrics, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
     create_deployment,
     create_service_account,
     create_stateful_set,

@@ -2,8 +2,8 @@
 
 from datetime import timedelta
 
-from components.kubernetes.monitoring.rules import Alert, Severity
-from control.panels import limits
+from clickhouse_byoc.components.kubernetes.monitoring.rules import Alert, Severity
+from clickhouse_byoc.panels import limits
 
 MINUTE = timedelta(minutes=1)
 

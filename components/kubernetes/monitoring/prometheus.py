@@ -5,27 +5,46 @@ from datetime import timedelta
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.containers import LISTEN_ADDRESS, Compute, Container, Mount, Probe
-from components.kubernetes.kept_versions import kept_image
-from components.kubernetes.labels import metadata
-from components.kubernetes.monitoring.alerts import ALERTS
-from components.kubernetes.monitoring.args import MonitoringArgs
-from components.kubernetes.monitoring.recordings import RECORDINGS, STEP
-from components.kubernetes.monitoring.rules import rules_document
-from components.kubernetes.monitoring.scrape_config import prometheus_document
-from components.kubernetes.monitoring.thanos import (
+from clickhouse_byoc.components.kubernetes.containers import (
+    LISTEN_ADDRESS,
+    Compute,
+    Container,
+    Mount,
+    Probe,
+)
+from clickhouse_byoc.components.kubernetes.kept_versions import kept_image
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.monitoring.alerts import ALERTS
+from clickhouse_byoc.components.kubernetes.monitoring.args import MonitoringArgs
+from clickhouse_byoc.components.kubernetes.monitoring.recordings import RECORDINGS, STEP
+from clickhouse_byoc.components.kubernetes.monitoring.rules import rules_document
+from clickhouse_byoc.components.kubernetes.monitoring.scrape_config import prometheus_document
+from clickhouse_byoc.components.kubernetes.monitoring.thanos import (
     CONFIG_FILE,
     GRPC_PORT,
     object_storage_document,
     thanos_container,
 )
-from components.kubernetes.names import WITH_PODS, ImageName, Namespace, Priority, ServiceAccount
-from components.kubernetes.rights import Right, grant
-from components.kubernetes.services import create_service
-from components.kubernetes.volumes import config_map_volume, scratch_volume, volume_claim
-from components.kubernetes.workload import Children, Metrics, Workload
-from components.kubernetes.workloads import create_service_account, create_stateful_set
-from control.contract.ports import MONITORING_PORTS
+from clickhouse_byoc.components.kubernetes.names import (
+    WITH_PODS,
+    ImageName,
+    Namespace,
+    Priority,
+    ServiceAccount,
+)
+from clickhouse_byoc.components.kubernetes.rights import Right, grant
+from clickhouse_byoc.components.kubernetes.services import create_service
+from clickhouse_byoc.components.kubernetes.volumes import (
+    config_map_volume,
+    scratch_volume,
+    volume_claim,
+)
+from clickhouse_byoc.components.kubernetes.workload import Children, Metrics, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_service_account,
+    create_stateful_set,
+)
+from clickhouse_byoc.contract.ports import MONITORING_PORTS
 
 APP = "prometheus"
 PORT = MONITORING_PORTS["prometheus"]

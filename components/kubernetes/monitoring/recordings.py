@@ -2,7 +2,7 @@
 
 from datetime import timedelta
 
-from components.kubernetes.monitoring.rules import Recording
+from clickhouse_byoc.components.kubernetes.monitoring.rules import Recording
 
 STEP = timedelta(seconds=60)
 """Autoscaling uses one sample per minute."""

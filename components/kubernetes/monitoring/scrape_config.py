@@ -7,10 +7,10 @@ from typing import Any
 
 import yaml
 
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.monitoring.args import PrometheusArgs
-from components.kubernetes.monitoring.rules import duration
-from components.kubernetes.names import PART_OF, WITH_PODS, Feature, Namespace
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.monitoring.args import PrometheusArgs
+from clickhouse_byoc.components.kubernetes.monitoring.rules import duration
+from clickhouse_byoc.components.kubernetes.names import PART_OF, WITH_PODS, Feature, Namespace
 
 SCRAPE_INTERVAL = timedelta(seconds=15)
 RULES_FILE = "rules.yaml"

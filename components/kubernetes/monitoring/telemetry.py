@@ -5,21 +5,29 @@ from dataclasses import dataclass
 
 import pulumi
 
-from components.kubernetes.containers import Compute
-from components.kubernetes.control_program import CONTROL_UID, METRICS, VOLUMES, control_container
-from components.kubernetes.monitoring.args import MonitoringArgs, TelemetryArgs
-from components.kubernetes.monitoring.long_term import URL as THANOS_URL
-from components.kubernetes.monitoring.prometheus import URL as PROMETHEUS_URL
-from components.kubernetes.names import (
+from clickhouse_byoc.components.kubernetes.containers import Compute
+from clickhouse_byoc.components.kubernetes.control_program import (
+    CONTROL_UID,
+    METRICS,
+    VOLUMES,
+    control_container,
+)
+from clickhouse_byoc.components.kubernetes.monitoring.args import MonitoringArgs, TelemetryArgs
+from clickhouse_byoc.components.kubernetes.monitoring.long_term import URL as THANOS_URL
+from clickhouse_byoc.components.kubernetes.monitoring.prometheus import URL as PROMETHEUS_URL
+from clickhouse_byoc.components.kubernetes.names import (
     API_GROUP,
     DEPLOYMENT_CONFIG_MAP,
     Namespace,
     Priority,
     ServiceAccount,
 )
-from components.kubernetes.rights import Right, grant
-from components.kubernetes.workload import Children, Workload
-from components.kubernetes.workloads import create_deployment, create_service_account
+from clickhouse_byoc.components.kubernetes.rights import Right, grant
+from clickhouse_byoc.components.kubernetes.workload import Children, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_deployment,
+    create_service_account,
+)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,15 +7,15 @@ It is a regular container, not a native sidecar, so that Prometheus also runs if
 import pulumi
 import yaml
 
-from components.kubernetes.cloud import ObjectStore
-from components.kubernetes.containers import Compute, Container, Mount, Probe
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.images import image
-from components.kubernetes.monitoring.args import LongTermArgs
-from components.kubernetes.monitoring.memory import mebibytes
-from components.kubernetes.monitoring.scrape_config import THANOS_PORT_NAME
-from components.kubernetes.names import ImageName
-from control.contract.ports import MONITORING_PORTS
+from clickhouse_byoc.components.kubernetes.cloud import ObjectStore
+from clickhouse_byoc.components.kubernetes.containers import Compute, Container, Mount, Probe
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.images import image
+from clickhouse_byoc.components.kubernetes.monitoring.args import LongTermArgs
+from clickhouse_byoc.components.kubernetes.monitoring.memory import mebibytes
+from clickhouse_byoc.components.kubernetes.monitoring.scrape_config import THANOS_PORT_NAME
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.contract.ports import MONITORING_PORTS
 
 CONFIG_FILE = "objstore.yaml"
 HTTP_PORT = MONITORING_PORTS["thanos-query"]

@@ -1,5 +1,5 @@
-from components.earlier_arguments import earlier_name
-from components.kubernetes.platform.args import (
+from clickhouse_byoc.components.earlier_arguments import earlier_name
+from clickhouse_byoc.components.kubernetes.platform.args import (
     AdmissionArgs,
     Buckets,
     CertificatesArgs,
@@ -10,7 +10,7 @@ from components.kubernetes.platform.args import (
     PlatformArgs,
     Route,
 )
-from components.kubernetes.platform.layer import Platform
+from clickhouse_byoc.components.kubernetes.platform.layer import Platform
 
 __all__ = [
     "AdmissionArgs",

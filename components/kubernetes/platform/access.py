@@ -3,15 +3,15 @@
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.labels import metadata
-from components.kubernetes.names import API_GROUP, Namespace
-from components.kubernetes.platform.admission import create_policy
-from components.kubernetes.platform.args import AdmissionArgs
-from components.kubernetes.rights import RBAC, Holder, Right, bind, policy_rules
-from components.kubernetes.workload import Children
-from control.contract.access_scopes import Permission, RoleName, roles
-from control.contract.names import ACCESS_APPROVERS, ACCESS_REQUESTERS, VERSION
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.names import API_GROUP, Namespace
+from clickhouse_byoc.components.kubernetes.platform.admission import create_policy
+from clickhouse_byoc.components.kubernetes.platform.args import AdmissionArgs
+from clickhouse_byoc.components.kubernetes.rights import RBAC, Holder, Right, bind, policy_rules
+from clickhouse_byoc.components.kubernetes.workload import Children
+from clickhouse_byoc.contract.access_scopes import Permission, RoleName, roles
+from clickhouse_byoc.contract.names import ACCESS_APPROVERS, ACCESS_REQUESTERS, VERSION
 
 COMPONENT = "access"
 PREFIX = "byoc:"

@@ -6,15 +6,29 @@ from typing import Any
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.containers import Compute
-from components.kubernetes.control_program import CONTROL_UID, METRICS, VOLUMES, control_container
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.flows import CLIENT_PORTS, SLEEPERS
-from components.kubernetes.labels import metadata
-from components.kubernetes.names import API_GROUP, Feature, Namespace, Priority, ServiceAccount
-from components.kubernetes.rights import Right, grant, rights_with
-from components.kubernetes.workload import Children, Workload
-from components.kubernetes.workloads import create_deployment, create_service_account
+from clickhouse_byoc.components.kubernetes.containers import Compute
+from clickhouse_byoc.components.kubernetes.control_program import (
+    CONTROL_UID,
+    METRICS,
+    VOLUMES,
+    control_container,
+)
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.flows import CLIENT_PORTS, SLEEPERS
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.names import (
+    API_GROUP,
+    Feature,
+    Namespace,
+    Priority,
+    ServiceAccount,
+)
+from clickhouse_byoc.components.kubernetes.rights import Right, grant, rights_with
+from clickhouse_byoc.components.kubernetes.workload import Children, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_deployment,
+    create_service_account,
+)
 
 APP = "activator"
 WAKE_ANNOTATION = f"{API_GROUP}/wake"

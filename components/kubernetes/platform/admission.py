@@ -3,10 +3,10 @@
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.labels import metadata
-from components.kubernetes.platform.args import AdmissionArgs
-from components.kubernetes.workload import Children
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.platform.args import AdmissionArgs
+from clickhouse_byoc.components.kubernetes.workload import Children
 
 COMPONENT = "admission"
 

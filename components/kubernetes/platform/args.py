@@ -7,18 +7,26 @@ from typing import Any
 
 import pulumi
 
-from components.earlier_arguments import accepts_earlier, earlier_name, resolve_fields
-from components.errors import ConfigError
-from components.kubernetes.cloud import (
+from clickhouse_byoc.components.earlier_arguments import (
+    accepts_earlier,
+    earlier_name,
+    resolve_fields,
+)
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.cloud import (
     DnsSolver,
     KeyService,
     LoadBalancers,
     NodeGroups,
     StorageClass,
 )
-from components.kubernetes.deployment import Deployment, require_cidr
-from components.kubernetes.images import AUTOSCALER_RELEASES
-from components.kubernetes.names import DEFAULT_TLS_SECRET, LETS_ENCRYPT, Autoscaling
+from clickhouse_byoc.components.kubernetes.deployment import Deployment, require_cidr
+from clickhouse_byoc.components.kubernetes.images import AUTOSCALER_RELEASES
+from clickhouse_byoc.components.kubernetes.names import (
+    DEFAULT_TLS_SECRET,
+    LETS_ENCRYPT,
+    Autoscaling,
+)
 
 
 def __getattr__(name: str) -> Any:

@@ -4,11 +4,11 @@ from typing import Any
 
 from pulumi_kubernetes.apiextensions import CustomResource
 
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.labels import metadata
-from components.kubernetes.names import Namespace
-from components.kubernetes.platform.args import CertificatesArgs
-from components.kubernetes.workload import Children
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.names import Namespace
+from clickhouse_byoc.components.kubernetes.platform.args import CertificatesArgs
+from clickhouse_byoc.components.kubernetes.workload import Children
 
 API_VERSION = "cert-manager.io/v1"
 ISSUER = "byoc-acme"

@@ -4,18 +4,26 @@ from datetime import timedelta
 
 import pulumi
 
-from components.kubernetes.containers import Compute, Container, Probe
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.images import autoscaler_release, image
-from components.kubernetes.names import ImageName, Namespace, Priority, ServiceAccount
-from components.kubernetes.platform.args import ClusterAutoscalerArgs
-from components.kubernetes.platform.cluster_autoscaler_rights import (
+from clickhouse_byoc.components.kubernetes.containers import Compute, Container, Probe
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.images import autoscaler_release, image
+from clickhouse_byoc.components.kubernetes.names import (
+    ImageName,
+    Namespace,
+    Priority,
+    ServiceAccount,
+)
+from clickhouse_byoc.components.kubernetes.platform.args import ClusterAutoscalerArgs
+from clickhouse_byoc.components.kubernetes.platform.cluster_autoscaler_rights import (
     CLUSTER_AUTOSCALER_RIGHTS,
     LEASE,
 )
-from components.kubernetes.rights import grant
-from components.kubernetes.workload import Children, Metrics, Workload
-from components.kubernetes.workloads import create_deployment, create_service_account
+from clickhouse_byoc.components.kubernetes.rights import grant
+from clickhouse_byoc.components.kubernetes.workload import Children, Metrics, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_deployment,
+    create_service_account,
+)
 
 APP = "cluster-autoscaler"
 PORT = 8085

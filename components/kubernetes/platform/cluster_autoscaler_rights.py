@@ -2,8 +2,8 @@
 
 from collections.abc import Mapping
 
-from components.kubernetes.names import Namespace
-from components.kubernetes.rights import Right
+from clickhouse_byoc.components.kubernetes.names import Namespace
+from clickhouse_byoc.components.kubernetes.rights import Right
 
 LEASE = "cluster-autoscaler"
 

@@ -7,15 +7,20 @@ from datetime import date, timedelta
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.cloud import KeyService
-from components.kubernetes.containers import Compute
-from components.kubernetes.control_program import CONTROL_UID, METRICS, VOLUMES, control_container
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.images import image
-from components.kubernetes.kept_versions import kept_image
-from components.kubernetes.labels import metadata
-from components.kubernetes.monitoring.prometheus import URL
-from components.kubernetes.names import (
+from clickhouse_byoc.components.kubernetes.cloud import KeyService
+from clickhouse_byoc.components.kubernetes.containers import Compute
+from clickhouse_byoc.components.kubernetes.control_program import (
+    CONTROL_UID,
+    METRICS,
+    VOLUMES,
+    control_container,
+)
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.images import image
+from clickhouse_byoc.components.kubernetes.kept_versions import kept_image
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.monitoring.prometheus import URL
+from clickhouse_byoc.components.kubernetes.names import (
     DEPLOYMENT_CONFIG_MAP,
     Autoscaling,
     Feature,
@@ -24,15 +29,18 @@ from components.kubernetes.names import (
     Priority,
     ServiceAccount,
 )
-from components.kubernetes.platform.args import Buckets, IngressArgs
-from components.kubernetes.platform.controller_rights import (
+from clickhouse_byoc.components.kubernetes.platform.args import Buckets, IngressArgs
+from clickhouse_byoc.components.kubernetes.platform.controller_rights import (
     ACCESS_RIGHTS,
     CONTROLLER_RIGHTS,
     TAILNET_RIGHTS,
 )
-from components.kubernetes.rights import Right, grant, rights_with
-from components.kubernetes.workload import Children, Workload
-from components.kubernetes.workloads import create_deployment, create_service_account
+from clickhouse_byoc.components.kubernetes.rights import Right, grant, rights_with
+from clickhouse_byoc.components.kubernetes.workload import Children, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_deployment,
+    create_service_account,
+)
 
 LEASE_RIGHTS = (
     Right(

@@ -2,15 +2,15 @@
 
 from collections.abc import Mapping
 
-from components.kubernetes.names import (
+from clickhouse_byoc.access.tailnet_path import PATH_NAMESPACES
+from clickhouse_byoc.components.kubernetes.names import (
     API_GROUP,
     DEPLOYMENT_CONFIG_MAP,
     Namespace,
 )
-from components.kubernetes.rights import RBAC, Right
-from control.access.tailnet_path import PATH_NAMESPACES
-from control.contract.access_scopes import roles
-from control.contract.ports import MONITORING_PORTS
+from clickhouse_byoc.components.kubernetes.rights import RBAC, Right
+from clickhouse_byoc.contract.access_scopes import roles
+from clickhouse_byoc.contract.ports import MONITORING_PORTS
 
 GET = {"get": "compares the current state with the desired state"}
 LIST = {"list": "reads all objects at startup, and after missed events"}

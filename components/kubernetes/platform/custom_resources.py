@@ -6,9 +6,9 @@ from typing import Any
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.labels import labels
-from components.kubernetes.workload import Children
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.labels import labels
+from clickhouse_byoc.components.kubernetes.workload import Children
 
 
 def create_custom_resources(

@@ -5,12 +5,12 @@ from dataclasses import dataclass
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes import kept_versions
-from components.kubernetes.cloud import StorageClass
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.labels import metadata
-from components.kubernetes.names import PERMANENT, Namespace, Priority
-from components.kubernetes.workload import Children
+from clickhouse_byoc.components.kubernetes import kept_versions
+from clickhouse_byoc.components.kubernetes.cloud import StorageClass
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.names import PERMANENT, Namespace, Priority
+from clickhouse_byoc.components.kubernetes.workload import Children
 
 COMPONENT = "platform"
 POD_SECURITY = "pod-security.kubernetes.io"

@@ -11,32 +11,50 @@ from datetime import timedelta
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.containers import LISTEN_ADDRESS, Compute, Container, Mount, Probe
-from components.kubernetes.control_program import CONTROL_UID
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.images import image
-from components.kubernetes.labels import metadata
-from components.kubernetes.names import API_GROUP, ImageName, Namespace, Priority, ServiceAccount
-from components.kubernetes.platform.args import IngressArgs, MetricsEndpointArgs
-from components.kubernetes.platform.load_balancers import Exposure, create_load_balancer
-from components.kubernetes.platform.metrics_endpoint import create_metrics_endpoint
-from components.kubernetes.platform.proxy_config import (
+from clickhouse_byoc.components.kubernetes.containers import (
+    LISTEN_ADDRESS,
+    Compute,
+    Container,
+    Mount,
+    Probe,
+)
+from clickhouse_byoc.components.kubernetes.control_program import CONTROL_UID
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.images import image
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.names import (
+    API_GROUP,
+    ImageName,
+    Namespace,
+    Priority,
+    ServiceAccount,
+)
+from clickhouse_byoc.components.kubernetes.platform.args import IngressArgs, MetricsEndpointArgs
+from clickhouse_byoc.components.kubernetes.platform.load_balancers import (
+    Exposure,
+    create_load_balancer,
+)
+from clickhouse_byoc.components.kubernetes.platform.metrics_endpoint import create_metrics_endpoint
+from clickhouse_byoc.components.kubernetes.platform.proxy_config import (
     ENTRANCES,
     LONGEST_DRAIN,
     FixedRoute,
     ProxyConfig,
 )
-from components.kubernetes.rights import Right, grant
-from components.kubernetes.volumes import (
+from clickhouse_byoc.components.kubernetes.rights import Right, grant
+from clickhouse_byoc.components.kubernetes.volumes import (
     account_token_volume,
     config_map_volume,
     scratch_volume,
     secret_volume,
 )
-from components.kubernetes.workload import Children, Metrics, Workload
-from components.kubernetes.workloads import create_deployment, create_service_account
-from control.contract.ingress import CERTIFICATE_FOLDER, NOTICED_AFTER, IngressFiles
-from control.contract.ports import (
+from clickhouse_byoc.components.kubernetes.workload import Children, Metrics, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_deployment,
+    create_service_account,
+)
+from clickhouse_byoc.contract.ingress import CERTIFICATE_FOLDER, NOTICED_AFTER, IngressFiles
+from clickhouse_byoc.contract.ports import (
     INGRESS_HEALTH_PORT,
     INGRESS_METRICS_PORT,
     METRICS_ENDPOINT_PORT,

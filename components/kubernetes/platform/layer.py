@@ -2,27 +2,29 @@
 
 import pulumi
 
-from components.kubernetes.flows import declared_flows
-from components.kubernetes.names import Feature, Namespace
-from components.kubernetes.network_policies import (
+from clickhouse_byoc.components.kubernetes.flows import declared_flows
+from clickhouse_byoc.components.kubernetes.names import Feature, Namespace
+from clickhouse_byoc.components.kubernetes.network_policies import (
     Clients,
     Surroundings,
     create_default_deny,
     create_flow_policies,
 )
-from components.kubernetes.platform.access import create_access
-from components.kubernetes.platform.activator import create_activator
-from components.kubernetes.platform.admission import create_admission
-from components.kubernetes.platform.args import IngressArgs, PlatformArgs
-from components.kubernetes.platform.certificates import create_certificates
-from components.kubernetes.platform.cluster_autoscaler import create_cluster_autoscaler
-from components.kubernetes.platform.controller import create_controller
-from components.kubernetes.platform.custom_resources import create_custom_resources
-from components.kubernetes.platform.foundation import create_foundation
-from components.kubernetes.platform.ingress import create_ingress
-from components.kubernetes.platform.load_balancers import Exposure
-from components.kubernetes.platform.readers import create_readers
-from components.kubernetes.workload import Children
+from clickhouse_byoc.components.kubernetes.platform.access import create_access
+from clickhouse_byoc.components.kubernetes.platform.activator import create_activator
+from clickhouse_byoc.components.kubernetes.platform.admission import create_admission
+from clickhouse_byoc.components.kubernetes.platform.args import IngressArgs, PlatformArgs
+from clickhouse_byoc.components.kubernetes.platform.certificates import create_certificates
+from clickhouse_byoc.components.kubernetes.platform.cluster_autoscaler import (
+    create_cluster_autoscaler,
+)
+from clickhouse_byoc.components.kubernetes.platform.controller import create_controller
+from clickhouse_byoc.components.kubernetes.platform.custom_resources import create_custom_resources
+from clickhouse_byoc.components.kubernetes.platform.foundation import create_foundation
+from clickhouse_byoc.components.kubernetes.platform.ingress import create_ingress
+from clickhouse_byoc.components.kubernetes.platform.load_balancers import Exposure
+from clickhouse_byoc.components.kubernetes.platform.readers import create_readers
+from clickhouse_byoc.components.kubernetes.workload import Children
 
 OWN_NAMESPACES = (Namespace.SYSTEM, Namespace.INGRESS, Namespace.CLICKHOUSE)
 

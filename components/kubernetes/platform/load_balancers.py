@@ -5,13 +5,13 @@ from enum import StrEnum
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.cloud import LoadBalancers
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.labels import metadata, selector
-from components.kubernetes.names import Namespace
-from components.kubernetes.platform.args import LoadBalancerArgs
-from components.kubernetes.platform.proxy_config import ENTRANCES
-from components.kubernetes.workload import Children
+from clickhouse_byoc.components.kubernetes.cloud import LoadBalancers
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.labels import metadata, selector
+from clickhouse_byoc.components.kubernetes.names import Namespace
+from clickhouse_byoc.components.kubernetes.platform.args import LoadBalancerArgs
+from clickhouse_byoc.components.kubernetes.platform.proxy_config import ENTRANCES
+from clickhouse_byoc.components.kubernetes.workload import Children
 
 HOSTS_ANNOTATIONS = (
     "external-dns.alpha.kubernetes.io/hostname",

@@ -5,26 +5,26 @@ from dataclasses import replace
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.containers import Compute, Mount
-from components.kubernetes.control_program import (
+from clickhouse_byoc.components.kubernetes.containers import Compute, Mount
+from clickhouse_byoc.components.kubernetes.control_program import (
     CONTROL_UID,
     METRICS,
     VOLUMES,
     control_container,
 )
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.labels import metadata, selector
-from components.kubernetes.monitoring.prometheus import URL as PROMETHEUS_URL
-from components.kubernetes.names import Namespace, Priority, ServiceAccount
-from components.kubernetes.platform.args import MetricsEndpointArgs
-from components.kubernetes.volumes import secret_volume
-from components.kubernetes.workload import Children, Workload
-from components.kubernetes.workloads import (
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.labels import metadata, selector
+from clickhouse_byoc.components.kubernetes.monitoring.prometheus import URL as PROMETHEUS_URL
+from clickhouse_byoc.components.kubernetes.names import Namespace, Priority, ServiceAccount
+from clickhouse_byoc.components.kubernetes.platform.args import MetricsEndpointArgs
+from clickhouse_byoc.components.kubernetes.volumes import secret_volume
+from clickhouse_byoc.components.kubernetes.workload import Children, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
     create_deployment,
     create_service_account,
     workload_metadata,
 )
-from control.contract.ports import METRICS_ENDPOINT_PORT
+from clickhouse_byoc.contract.ports import METRICS_ENDPOINT_PORT
 
 APP = "metrics-endpoint"
 TOKENS = Mount(volume="tokens", path="/etc/metrics-endpoint")

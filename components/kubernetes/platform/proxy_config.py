@@ -1,12 +1,16 @@
 """HAProxy's configuration. It is the same for all services: they are rows of tables, which
-`control.ingress` changes while the proxy runs."""
+`clickhouse_byoc.ingress` changes while the proxy runs."""
 
 from dataclasses import dataclass, field
 from datetime import timedelta
 from pathlib import Path
 
-from components.kubernetes.platform.proxy_routing import choose_replica, destination, http_rules
-from control.contract.ingress import (
+from clickhouse_byoc.components.kubernetes.platform.proxy_routing import (
+    choose_replica,
+    destination,
+    http_rules,
+)
+from clickhouse_byoc.contract.ingress import (
     ADDRESS_HEADER,
     DIRECT,
     FILLED,
@@ -16,7 +20,7 @@ from control.contract.ingress import (
     IngressFiles,
     Table,
 )
-from control.contract.ports import (
+from clickhouse_byoc.contract.ports import (
     HTTP_PORT,
     HTTPS_PORT,
     INGRESS_HEALTH_PORT,

@@ -1,7 +1,7 @@
 """HAProxy's rules that choose a replica for each HTTP request, and recognize schema statements."""
 
-from control.contract.ingress import IngressFiles, Table
-from control.sql.refusals import SCHEMA_VERBS
+from clickhouse_byoc.contract.ingress import IngressFiles, Table
+from clickhouse_byoc.sql.refusals import SCHEMA_VERBS
 
 BLOCK_COMMENT = r"(?<comment>/\*(?:[^*/]++|(?&comment)|\*(?!/)|/(?!\*))*+\*/)"
 BLANKS = rf"(?:\s|\xef\xbb\xbf|(?:--|//|#)[^\n]*+\n|{BLOCK_COMMENT})*+"

@@ -2,10 +2,10 @@
 the stack, and the pods that determine whether a Deployment is healthy. Secrets are excluded,
 because planning does not need them and they are not checked for drift."""
 
-from components.kubernetes.deployment import Deployment
-from components.kubernetes.names import API_GROUP, PERMANENT, Namespace
-from components.kubernetes.rights import RBAC, Holder, Right, bind
-from components.kubernetes.workload import Children
+from clickhouse_byoc.components.kubernetes.deployment import Deployment
+from clickhouse_byoc.components.kubernetes.names import API_GROUP, PERMANENT, Namespace
+from clickhouse_byoc.components.kubernetes.rights import RBAC, Holder, Right, bind
+from clickhouse_byoc.components.kubernetes.workload import Children
 
 READERS = "readers"
 GET = {"get": "compares an object with its recorded state"}

@@ -1,4 +1,4 @@
-from components.kubernetes.tailscale.args import SubnetRouterArgs
-from components.kubernetes.tailscale.subnet_router import SubnetRouter
+from clickhouse_byoc.components.kubernetes.tailscale.args import SubnetRouterArgs
+from clickhouse_byoc.components.kubernetes.tailscale.subnet_router import SubnetRouter
 
 __all__ = ["SubnetRouter", "SubnetRouterArgs"]

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 
 import pulumi
 
-from components.errors import ConfigError
-from components.kubernetes.deployment import Deployment, require_cidr
-from components.kubernetes.names import LOGIN_SERVER
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.deployment import Deployment, require_cidr
+from clickhouse_byoc.components.kubernetes.names import LOGIN_SERVER
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -3,18 +3,36 @@
 import pulumi
 import pulumi_kubernetes as k8s
 
-from components.kubernetes.containers import Compute, Container, Mount, Probe, SecretKey
-from components.kubernetes.flows import declared_flows
-from components.kubernetes.images import image
-from components.kubernetes.labels import metadata
-from components.kubernetes.names import Feature, ImageName, Namespace, Priority, ServiceAccount
-from components.kubernetes.network_policies import Surroundings, create_flow_policies
-from components.kubernetes.rights import Right, grant
-from components.kubernetes.tailscale.args import SubnetRouterArgs
-from components.kubernetes.tailscale.auth_key import joining_key
-from components.kubernetes.volumes import scratch_volume
-from components.kubernetes.workload import Children, Workload
-from components.kubernetes.workloads import create_deployment, create_service_account
+from clickhouse_byoc.components.kubernetes.containers import (
+    Compute,
+    Container,
+    Mount,
+    Probe,
+    SecretKey,
+)
+from clickhouse_byoc.components.kubernetes.flows import declared_flows
+from clickhouse_byoc.components.kubernetes.images import image
+from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.names import (
+    Feature,
+    ImageName,
+    Namespace,
+    Priority,
+    ServiceAccount,
+)
+from clickhouse_byoc.components.kubernetes.network_policies import (
+    Surroundings,
+    create_flow_policies,
+)
+from clickhouse_byoc.components.kubernetes.rights import Right, grant
+from clickhouse_byoc.components.kubernetes.tailscale.args import SubnetRouterArgs
+from clickhouse_byoc.components.kubernetes.tailscale.auth_key import joining_key
+from clickhouse_byoc.components.kubernetes.volumes import scratch_volume
+from clickhouse_byoc.components.kubernetes.workload import Children, Workload
+from clickhouse_byoc.components.kubernetes.workloads import (
+    create_deployment,
+    create_service_account,
+)
 
 APP = "tailscale"
 ROUTER_UID = 1000

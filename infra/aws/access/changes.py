@@ -12,12 +12,12 @@ from typing import Any
 
 from botocore.exceptions import ClientError
 
-from control.operations.deployments.operator_access import Level
-from permissions.aws.names import Scope
-from permissions.aws.operator.access_roles import phase_roles
-from permissions.aws.operator.cluster import ADMIN_POLICY
-from permissions.aws.reading import READERS, reading_role_arn, reading_role_name
-from permissions.phases import Phase
+from clickhouse_byoc.operations.deployments.operator_access import Level
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_roles
+from clickhouse_byoc.permissions.aws.operator.cluster import ADMIN_POLICY
+from clickhouse_byoc.permissions.aws.reading import READERS, reading_role_arn, reading_role_name
+from clickhouse_byoc.permissions.phases import Phase
 
 SILENCE = "byoc-access-ended"
 DENY_ALL = json.dumps(

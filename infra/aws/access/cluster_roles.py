@@ -1,9 +1,9 @@
 """The operator's roles that a deployment admits to its cluster, and their permissions there."""
 
-from infra.aws.access.changes import Entrance
-from infra.aws.scope import entering_roles, scope
-from infra.config.stack import StackConfig
-from permissions.aws.reading import reading_role_arn
+from clickhouse_byoc.infra.aws.access.changes import Entrance
+from clickhouse_byoc.infra.aws.scope import entering_roles, scope
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.permissions.aws.reading import reading_role_arn
 
 
 def entrances(config: StackConfig) -> dict[str, Entrance]:

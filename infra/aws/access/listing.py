@@ -2,12 +2,12 @@
 
 from typing import Any
 
-from control.operations.deployments.operator_access import OperatorAccess, Permission, Role
-from infra.aws.access.onboarding_settings import planned
-from infra.config.stack import StackConfig
-from permissions.aws.onboarding.plan import AccessPlan
-from permissions.aws.rows import Condition, Grant
-from permissions.phases import Phase
+from clickhouse_byoc.infra.aws.access.onboarding_settings import planned
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.operations.deployments.operator_access import OperatorAccess, Permission, Role
+from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan
+from clickhouse_byoc.permissions.aws.rows import Condition, Grant
+from clickhouse_byoc.permissions.phases import Phase
 
 
 def operator_access(config: StackConfig) -> OperatorAccess:

@@ -2,15 +2,15 @@
 
 from datetime import timedelta
 
-from control.operations.errors import InvalidRequestError
-from infra.aws import scope
-from infra.config.aws.access import RolesMadeBy
-from infra.config.stack import StackConfig
-from permissions.aws.deployment.roles import RoleFeature
-from permissions.aws.documents import selected
-from permissions.aws.onboarding.plan import AccessPlan, Wanted, access_plan
-from permissions.aws.operator import OPERATOR_ROWS
-from permissions.aws.rows import Grant
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.aws import scope
+from clickhouse_byoc.infra.config.aws.access import RolesMadeBy
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature
+from clickhouse_byoc.permissions.aws.documents import selected
+from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan, Wanted, access_plan
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.aws.rows import Grant
 
 
 def planned(config: StackConfig) -> tuple[AccessPlan, tuple[Grant, ...]]:

@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from infra.aws.scope import scope, taking_down
-from infra.config.stack import StackConfig
-from permissions.aws.reading import reading_role_arn
+from clickhouse_byoc.infra.aws.scope import scope, taking_down
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.permissions.aws.reading import reading_role_arn
 
 
 def profile(config: StackConfig) -> dict[str, Any] | None:

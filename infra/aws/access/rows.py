@@ -1,11 +1,11 @@
-"""A script that prints the permissions on AWS of the version in a folder."""
+"""A script that prints the permissions on AWS of the version in the current folder.
+It uses the name `permissions`, which every version has."""
 
 READER = """
 import json, sys
 from importlib import import_module
 from pathlib import Path
-sys.path.insert(0, sys.argv[1])
-package = "permissions.aws" if Path(sys.argv[1], "permissions", "aws").is_dir() else "permissions"
+package = "permissions.aws" if Path("permissions", "aws").is_dir() else "permissions"
 DEPLOYMENT_ROLES = import_module(f"{package}.deployment.roles").DEPLOYMENT_ROLES
 OPERATOR_ROWS = import_module(f"{package}.operator").OPERATOR_ROWS
 rows = [("operator", row) for row in OPERATOR_ROWS]

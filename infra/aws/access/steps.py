@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from control.operations.aws.clients import Environment, clients
-from control.operations.deployments.operator_access import Level, Step
-from control.operations.errors import InvalidRequestError, OperationError
-from infra.aws.access.changes import RoleChange, apply, decide, find_seen, targets
-from infra.aws.access.cluster_roles import entrances
-from infra.aws.scope import scope
-from infra.config.stack import StackConfig
+from clickhouse_byoc.errors import InvalidRequestError, OperationError
+from clickhouse_byoc.infra.aws.access.changes import RoleChange, apply, decide, find_seen, targets
+from clickhouse_byoc.infra.aws.access.cluster_roles import entrances
+from clickhouse_byoc.infra.aws.clients import Environment, clients
+from clickhouse_byoc.infra.aws.scope import scope
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.operations.deployments.operator_access import Level, Step
 
 
 def access_steps(config: StackConfig, level: Level, environment: Environment) -> tuple[Step, ...]:

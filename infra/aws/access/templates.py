@@ -3,12 +3,12 @@
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from control.operations.errors import InvalidRequestError
-from infra.aws.access.onboarding_settings import planned
-from infra.config.stack import StackConfig
-from permissions.aws.onboarding.cloudformation import cloudformation
-from permissions.aws.onboarding.plan import AccessPlan
-from permissions.aws.onboarding.terraform import terraform
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.aws.access.onboarding_settings import planned
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.permissions.aws.onboarding.cloudformation import cloudformation
+from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan
+from clickhouse_byoc.permissions.aws.onboarding.terraform import terraform
 
 TOOLS: Mapping[str, Callable[[AccessPlan], dict[str, Any]]] = {
     "cloudformation": cloudformation,

@@ -3,16 +3,16 @@ anything is planned."""
 
 from collections.abc import Iterator
 
-from components.aws.eks_releases import ADDON_VERSIONS, minor
-from infra.aws import scope
-from infra.aws.fixed.recorded import LOG_BUCKET, REPLICA_BUCKET, Recorded
-from infra.config.problem import Problem
-from infra.config.stack import StackConfig
-from infra.fixed.deletions import Holder, bucket_holder, unconfirmed
-from infra.fixed.keys import key_changes
-from infra.fixed.refusal import ANEW, problem
-from infra.fixed.state import values_of
-from permissions.names import BucketPurpose
+from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, minor
+from clickhouse_byoc.infra.aws import scope
+from clickhouse_byoc.infra.aws.fixed.recorded import LOG_BUCKET, REPLICA_BUCKET, Recorded
+from clickhouse_byoc.infra.config.problem import Problem
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.fixed.deletions import Holder, bucket_holder, unconfirmed
+from clickhouse_byoc.infra.fixed.keys import key_changes
+from clickhouse_byoc.infra.fixed.refusal import ANEW, problem
+from clickhouse_byoc.infra.fixed.state import values_of
+from clickhouse_byoc.permissions.names import BucketPurpose
 
 
 def changed(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
@@ -123,7 +123,7 @@ def version(running: str, wanted: str) -> Iterator[Problem]:
 
 
 def skipping(running: str, wanted: str) -> Iterator[Problem]:
-    from infra.aws.upgrade.plan import skipped
+    from clickhouse_byoc.infra.aws.upgrade.plan import skipped
 
     if first := skipped(running, wanted):
         yield problem(

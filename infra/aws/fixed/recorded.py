@@ -4,9 +4,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from ipaddress import ip_network
 
-from components.aws.inventory import CLUSTER, ENDPOINT_SERVICE, KEY, SUBNET, VPC
-from infra.fixed.keys import TDE, RecordedKey, recorded_keys
-from infra.fixed.state import (
+from clickhouse_byoc.components.aws.inventory import CLUSTER, ENDPOINT_SERVICE, KEY, SUBNET, VPC
+from clickhouse_byoc.infra.fixed.keys import TDE, RecordedKey, recorded_keys
+from clickhouse_byoc.infra.fixed.state import (
     STACK,
     STORAGE_CLASS,
     Resource,
@@ -16,7 +16,7 @@ from infra.fixed.state import (
     text_at,
     values_of,
 )
-from permissions.names import DEPLOYMENT_TAG
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
 BUCKET = "aws:s3/bucket:Bucket"
 BUCKET_KEY = (

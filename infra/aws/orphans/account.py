@@ -3,15 +3,15 @@
 from collections.abc import Sequence
 from typing import Any
 
-from control.operations.aws.clients import ClientOf, Environment, clients
-from infra.aws.orphans.expected import of_onboarding
-from infra.aws.orphans.recorded import Resource, of_state
-from infra.aws.orphans.scan import look
-from infra.aws.scope import scope
-from infra.config.stack import StackConfig
-from infra.orphans.scan import Scan, Unknown
-from permissions.aws.audit import AUDIT, ORPHANS
-from permissions.aws.documents import document
+from clickhouse_byoc.infra.aws.clients import ClientOf, Environment, clients
+from clickhouse_byoc.infra.aws.orphans.expected import of_onboarding
+from clickhouse_byoc.infra.aws.orphans.recorded import Resource, of_state
+from clickhouse_byoc.infra.aws.orphans.scan import look
+from clickhouse_byoc.infra.aws.scope import scope
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.orphans.scan import Scan, Unknown
+from clickhouse_byoc.permissions.aws.audit import AUDIT, ORPHANS
+from clickhouse_byoc.permissions.aws.documents import document
 
 
 def scan(config: StackConfig, environment: Environment, standing: Sequence[Resource]) -> Scan:

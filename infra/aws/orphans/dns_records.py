@@ -5,11 +5,11 @@ import json
 import shlex
 from collections.abc import Iterator, Sequence
 
-from control.operations.aws.clients import ClientOf
-from infra.aws.listing import entries
-from infra.aws.orphans.item import DNS_OWNER
-from infra.aws.orphans.kind import LeftoverKind, Raw
-from permissions.aws.names import Scope
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.infra.aws.listing import entries
+from clickhouse_byoc.infra.aws.orphans.item import DNS_OWNER
+from clickhouse_byoc.infra.aws.orphans.kind import LeftoverKind, Raw
+from clickhouse_byoc.permissions.aws.names import Scope
 
 OWNED_TYPES = ("A", "AAAA", "CNAME")
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from components.aws.inventory import (
+from clickhouse_byoc.components.aws.inventory import (
     ADDRESS,
     ENDPOINT_SERVICE,
     FLOW_LOG,
@@ -21,9 +21,9 @@ from components.aws.inventory import (
     VPC_ENDPOINT,
     VPC_PEERING,
 )
-from control.operations.aws.clients import ClientOf
-from infra.aws.orphans.kind import Raw, of_type, paged, state_is_not
-from permissions.aws.names import Scope
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.infra.aws.orphans.kind import Raw, of_type, paged, state_is_not
+from clickhouse_byoc.permissions.aws.names import Scope
 
 
 def instances(client: ClientOf, scope: Scope) -> Iterator[Raw]:

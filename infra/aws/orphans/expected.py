@@ -1,11 +1,11 @@
 """Resources that remain after a deployment is deleted, because onboarding or the account's owner
 created them."""
 
-from infra.aws.access.onboarding_settings import wanted
-from infra.aws.orphans.item import Item
-from infra.aws.orphans.scan import Expected, nothing
-from infra.config.stack import StackConfig
-from permissions.aws.onboarding.plan import access_plan
+from clickhouse_byoc.infra.aws.access.onboarding_settings import wanted
+from clickhouse_byoc.infra.aws.orphans.item import Item
+from clickhouse_byoc.infra.aws.orphans.scan import Expected, nothing
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.permissions.aws.onboarding.plan import access_plan
 
 
 def of_onboarding(config: StackConfig) -> Expected:

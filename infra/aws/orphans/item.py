@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from permissions.aws.names import Scope
-from permissions.names import DEPLOYMENT_TAG
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
 DNS_OWNER = "external-dns/owner"
 OWNED = "owned"

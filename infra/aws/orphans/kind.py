@@ -4,11 +4,11 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from components.aws.inventory import ResourceType
-from control.operations.aws.clients import ClientOf
-from infra.aws.listing import entries, pairs
-from infra.aws.orphans.item import Item
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.inventory import ResourceType
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.infra.aws.listing import entries, pairs
+from clickhouse_byoc.infra.aws.orphans.item import Item
+from clickhouse_byoc.permissions.aws.names import Scope
 
 Raw = Mapping[str, Any]
 List = Callable[[ClientOf, Scope], Iterable[Raw]]

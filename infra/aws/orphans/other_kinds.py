@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from components.aws.inventory import (
+from clickhouse_byoc.components.aws.inventory import (
     BUCKET,
     CLASSIC_LOAD_BALANCER,
     INSTANCE_PROFILE,
@@ -14,12 +14,12 @@ from components.aws.inventory import (
     SCALING_GROUP,
     TARGET_GROUP,
 )
-from control.operations.aws.clients import ClientOf
-from infra.aws.listing import entries, pairs
-from infra.aws.orphans.item import is_own_name
-from infra.aws.orphans.kind import LeftoverKind, List, Raw, Tags, of_type, paged
-from permissions.aws.names import Scope
-from permissions.names import DEPLOYMENT_TAG
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.infra.aws.listing import entries, pairs
+from clickhouse_byoc.infra.aws.orphans.item import is_own_name
+from clickhouse_byoc.infra.aws.orphans.kind import LeftoverKind, List, Raw, Tags, of_type, paged
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
 MOST_TAGGED_AT_ONCE = 20
 DYING_KEYS = ("PendingDeletion", "PendingReplicaDeletion")

@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from components.aws.inventory import CLUSTER
-from infra.aws.orphans.item import Item, cluster_tags
-from infra.aws.orphans.scan import Expected
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.inventory import CLUSTER
+from clickhouse_byoc.infra.aws.orphans.item import Item, cluster_tags
+from clickhouse_byoc.infra.aws.orphans.scan import Expected
+from clickhouse_byoc.permissions.aws.names import Scope
 
 Resource = Mapping[str, Any]
 

@@ -3,14 +3,14 @@
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
-from control.operations.aws.clients import ClientOf
-from infra.aws.orphans.dns_records import DNS_RECORDS
-from infra.aws.orphans.ec2_kinds import EC2_KINDS
-from infra.aws.orphans.item import Item, belonging
-from infra.aws.orphans.kind import LeftoverKind
-from infra.aws.orphans.other_kinds import ACCOUNT_KINDS, CLUSTER_KINDS
-from infra.orphans.scan import Orphan, Scan, Unknown
-from permissions.aws.names import Scope
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.infra.aws.orphans.dns_records import DNS_RECORDS
+from clickhouse_byoc.infra.aws.orphans.ec2_kinds import EC2_KINDS
+from clickhouse_byoc.infra.aws.orphans.item import Item, belonging
+from clickhouse_byoc.infra.aws.orphans.kind import LeftoverKind
+from clickhouse_byoc.infra.aws.orphans.other_kinds import ACCOUNT_KINDS, CLUSTER_KINDS
+from clickhouse_byoc.infra.orphans.scan import Orphan, Scan, Unknown
+from clickhouse_byoc.permissions.aws.names import Scope
 
 KINDS = (DNS_RECORDS, *CLUSTER_KINDS, *EC2_KINDS, *ACCOUNT_KINDS)
 """In the order in which they can be deleted."""

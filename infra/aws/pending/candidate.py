@@ -6,9 +6,9 @@ from datetime import UTC, datetime
 from enum import StrEnum
 from typing import Any
 
-from components.aws.inventory import INVENTORY, Mark
-from permissions.aws.names import partition_of
-from permissions.names import DEPLOYMENT_TAG
+from clickhouse_byoc.components.aws.inventory import INVENTORY, Mark
+from clickhouse_byoc.permissions.aws.names import partition_of
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
 Props = Mapping[str, Any]
 

@@ -3,7 +3,7 @@
 import zlib
 from collections.abc import Callable, Iterator
 
-from components.aws.inventory import (
+from clickhouse_byoc.components.aws.inventory import (
     ADDRESS,
     ENDPOINT_SERVICE,
     FLOW_LOG,
@@ -19,8 +19,8 @@ from components.aws.inventory import (
     VPC_PEERING,
     ResourceType,
 )
-from infra.aws.listing import entries, pairs
-from infra.aws.pending.candidate import (
+from clickhouse_byoc.infra.aws.listing import entries, pairs
+from clickhouse_byoc.infra.aws.pending.candidate import (
     Candidate,
     Look,
     PendingKind,

@@ -4,14 +4,14 @@ import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from components.aws.inventory import INVENTORY, Mark
-from control.operations.aws.clients import ClientOf, Environment, assume_role, clients
-from control.operations.deployments.pending_plan import Fate, Pending, Sight
-from infra.aws.pending.candidate import PendingKind, Place
-from infra.aws.pending.kinds import KINDS
+from clickhouse_byoc.components.aws.inventory import INVENTORY, Mark
+from clickhouse_byoc.infra.aws.clients import ClientOf, Environment, assume_role, clients
+from clickhouse_byoc.infra.aws.pending.candidate import PendingKind, Place
+from clickhouse_byoc.infra.aws.pending.kinds import KINDS
+from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 SETTINGS = {each.type for each in INVENTORY.values() if each.mark is Mark.SETTING}
 ABSENT = ("404", "NoSuchBucket", "NoSuchEntity")
@@ -40,7 +40,7 @@ def guarded(
 ) -> Sight:
     from botocore.exceptions import BotoCoreError, ClientError
 
-    from infra.aws.pending.ownership import sight
+    from clickhouse_byoc.infra.aws.pending.ownership import sight
 
     try:
         place = clients.place(pending, config)

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Any
 
-from components.aws.inventory import (
+from clickhouse_byoc.components.aws.inventory import (
     BUCKET,
     CLUSTER,
     INSTANCE_PROFILE,
@@ -14,8 +14,8 @@ from components.aws.inventory import (
     POLICY,
     ROLE,
 )
-from infra.aws.listing import pairs
-from infra.aws.pending.candidate import (
+from clickhouse_byoc.infra.aws.listing import pairs
+from clickhouse_byoc.infra.aws.pending.candidate import (
     Candidate,
     PendingKind,
     Place,

@@ -3,10 +3,10 @@
 from collections.abc import Collection, Iterable
 from datetime import datetime
 
-from components.aws.inventory import Mark
-from control.operations.deployments.pending_plan import Fate, Sight, is_older
-from infra.aws.pending.candidate import Candidate, Life
-from permissions.names import DEPLOYMENT_TAG
+from clickhouse_byoc.components.aws.inventory import Mark
+from clickhouse_byoc.infra.aws.pending.candidate import Candidate, Life
+from clickhouse_byoc.infra.pending.plan import Fate, Sight, is_older
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
 FATES = {Life.READY: Fate.THERE, Life.MAKING: Fate.MAKING, Life.FAILED: Fate.FAILED}
 

@@ -4,18 +4,18 @@ from collections.abc import Iterator, Mapping
 from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
-from components.aws.addon_fit import addon_set
-from components.aws.eks_releases import Addon, Support, support_of, today
-from control.operations.aws.clients import (
+from clickhouse_byoc.common.this_machine import is_on_this_machine
+from clickhouse_byoc.components.aws.addon_fit import addon_set
+from clickhouse_byoc.components.aws.eks_releases import Addon, Support, support_of, today
+from clickhouse_byoc.infra.aws.clients import (
     ClientOf,
     Environment,
     is_emulated,
 )
-from control.operations.deployments.account_check import CheckResult
-from control.operations.this_machine import is_on_this_machine
-from infra.aws.scope import api_networks, scope
-from infra.config.stack import StackConfig
-from infra.preflight.finding import ok, problem
+from clickhouse_byoc.infra.aws.scope import api_networks, scope
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem
 
 AREA = "cluster"
 OPTIONAL = {Addon.CERT_MANAGER, Addon.EXTERNAL_DNS}

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from control.operations.aws.clients import ClientOf
-from control.operations.deployments.account_check import CheckResult
-from infra.aws.orphans.dns_records import in_zone
-from infra.config.stack import StackConfig
-from infra.preflight.finding import ok, problem
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.infra.aws.orphans.dns_records import in_zone
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem
 
 AREA, SUBJECT = "DNS", "endpoints.hostedZoneId"
 

@@ -6,10 +6,10 @@ from datetime import UTC, datetime, timedelta
 from email.utils import parsedate_to_datetime
 from typing import Any
 
-from control.operations.aws.clients import ClientOf, assume_role
-from control.operations.deployments.account_check import AccountCheck, CheckResult, Group
-from infra.config.stack import StackConfig
-from infra.preflight.finding import ok, problem, unknown
+from clickhouse_byoc.infra.aws.clients import ClientOf, assume_role
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult, Group
+from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
 
 AREA = "credentials"
 ACTIONS = {"access role": "sts:AssumeRole"}

@@ -4,15 +4,20 @@ import json
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from components.aws.key_policies import KeyPurpose, Need, needs, statement
-from control.operations.aws.clients import ClientOf
-from control.operations.deployments.account_check import CheckResult
-from infra.aws import scope
-from infra.aws.preflight.key_policy import Caller, UnclearPolicyError, listed, refused
-from infra.config.stack import StackConfig
-from infra.preflight.finding import ok, problem, unknown
-from permissions.aws.names import Scope
-from permissions.names import PROVENANCE_TAG
+from clickhouse_byoc.components.aws.key_policies import KeyPurpose, Need, needs, statement
+from clickhouse_byoc.infra.aws import scope
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.infra.aws.preflight.key_policy import (
+    Caller,
+    UnclearPolicyError,
+    listed,
+    refused,
+)
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.names import PROVENANCE_TAG
 
 AREA = "keys"
 KEY_NAME = "default"

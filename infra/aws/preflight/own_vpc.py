@@ -4,14 +4,17 @@ from collections.abc import Iterator, Mapping
 from ipaddress import ip_network
 from typing import Any
 
-from components.aws.zone import is_zone_id
-from control.operations.aws.clients import ClientOf
-from control.operations.deployments.account_check import CheckResult
-from infra.config.aws.interface_endpoints import InterfaceEndpoint, needed_without_egress
-from infra.config.aws.own_vpc import OwnVpcConfig
-from infra.config.stack import StackConfig
-from infra.preflight.finding import ok, problem, unknown
-from permissions.names import PROVENANCE_TAG
+from clickhouse_byoc.components.aws.zone import is_zone_id
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.infra.config.aws.interface_endpoints import (
+    InterfaceEndpoint,
+    needed_without_egress,
+)
+from clickhouse_byoc.infra.config.aws.own_vpc import OwnVpcConfig
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
+from clickhouse_byoc.permissions.names import PROVENANCE_TAG
 
 AREA = "own VPC"
 FEWEST_FREE_ADDRESSES, SMALLEST_PREFIX = 250, 23

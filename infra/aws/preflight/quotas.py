@@ -5,17 +5,17 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from control.operations.aws.clients import ClientOf
-from control.operations.deployments.account_check import CheckResult, Group
-from infra.aws.scope import api_networks
-from infra.config.aws.egress import Egress, HubSubnets, needs_public_subnets
-from infra.config.aws.node_fit import shape
-from infra.config.node_autoscaler import NodeAutoscaler
-from infra.config.platform import LoadBalancers
-from infra.config.stack import StackConfig
-from infra.log_store import all_warehouses
-from infra.preflight.finding import ok, problem, unknown
-from infra.preflight.volumes import volumes_gib
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.infra.aws.scope import api_networks
+from clickhouse_byoc.infra.config.aws.egress import Egress, HubSubnets, needs_public_subnets
+from clickhouse_byoc.infra.config.aws.node_fit import shape
+from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
+from clickhouse_byoc.infra.config.platform import LoadBalancers
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.log_store import all_warehouses
+from clickhouse_byoc.infra.preflight.account_check import CheckResult, Group
+from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
+from clickhouse_byoc.infra.preflight.volumes import volumes_gib
 
 AREA = "quotas"
 SPARE_CPUS = 100

@@ -6,18 +6,18 @@ from dataclasses import replace
 from itertools import groupby
 from typing import Any
 
-from control.operations.aws.clients import ClientOf
-from control.operations.deployments.account_check import CheckResult, Group, Permission
-from infra.aws import scope
-from infra.aws.preflight.action_names import in_words
-from infra.config.stack import StackConfig
-from infra.preflight.finding import ok, problem, unknown
-from permissions.aws.documents import selected
-from permissions.aws.names import Scope
-from permissions.aws.operator import OPERATOR_ROWS
-from permissions.aws.operator.access_roles import phase_roles
-from permissions.aws.rows import Condition, Grant
-from permissions.phases import Phase
+from clickhouse_byoc.infra.aws import scope
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.infra.aws.preflight.action_names import in_words
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.preflight.account_check import CheckResult, Group, Permission
+from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
+from clickhouse_byoc.permissions.aws.documents import selected
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_roles
+from clickhouse_byoc.permissions.aws.rows import Condition, Grant
+from clickhouse_byoc.permissions.phases import Phase
 
 AREA = "rights"
 SHOWN = 5

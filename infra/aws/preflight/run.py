@@ -4,9 +4,8 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
-from control.operations.aws.clients import THREADS, ClientOf, Environment, clients
-from control.operations.deployments.account_check import AccountCheck, CheckResult, Group
-from infra.aws.preflight.cluster import (
+from clickhouse_byoc.infra.aws.clients import THREADS, ClientOf, Environment, clients
+from clickhouse_byoc.infra.aws.preflight.cluster import (
     check_addon_versions,
     check_administrators,
     check_reach,
@@ -14,21 +13,22 @@ from infra.aws.preflight.cluster import (
     names_administrators,
     reach_in_doubt,
 )
-from infra.aws.preflight.hosted_zone import check_hosted_zone
-from infra.aws.preflight.identity import AREA, enter
-from infra.aws.preflight.own_keys import check_own_keys, has_own_keys
-from infra.aws.preflight.own_vpc import check_own_vpc
-from infra.aws.preflight.quotas import QUOTAS, Quota, check_quota
-from infra.aws.preflight.rights import check_rights
-from infra.aws.preflight.zones import (
+from clickhouse_byoc.infra.aws.preflight.hosted_zone import check_hosted_zone
+from clickhouse_byoc.infra.aws.preflight.identity import AREA, enter
+from clickhouse_byoc.infra.aws.preflight.own_keys import check_own_keys, has_own_keys
+from clickhouse_byoc.infra.aws.preflight.own_vpc import check_own_vpc
+from clickhouse_byoc.infra.aws.preflight.quotas import QUOTAS, Quota, check_quota
+from clickhouse_byoc.infra.aws.preflight.rights import check_rights
+from clickhouse_byoc.infra.aws.preflight.zones import (
     check_instance_types,
     check_interface_endpoints,
     check_zones,
     may_be_closed,
 )
-from infra.config.stack import StackConfig
-from infra.preflight.finding import unknown
-from infra.preflight.images import check_images
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult, Group
+from clickhouse_byoc.infra.preflight.finding import unknown
+from clickhouse_byoc.infra.preflight.images import check_images
 
 Look = Callable[[StackConfig, ClientOf], Iterable[CheckResult]]
 Applies = Callable[[StackConfig, Environment], bool]

@@ -3,18 +3,18 @@
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from components.aws.eks_releases import CLOSED_ZONE_IDS
-from control.operations.aws.clients import ClientOf, Environment, clients
-from control.operations.deployments.site import NewVpc, OwnVpc, Site
-from control.operations.errors import InvalidRequestError
-from infra.aws.preflight.identity import enter
-from infra.config import parse
-from infra.config.aws.regions import zone_names
-from infra.config.aws.zones import FEWEST_ZONES
-from infra.config.stack import StackConfig
-from permissions.aws.names import Scope, partition_of
-from permissions.aws.operator.access_roles import phase_roles
-from permissions.phases import Phase
+from clickhouse_byoc.components.aws.eks_releases import CLOSED_ZONE_IDS
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.aws.clients import ClientOf, Environment, clients
+from clickhouse_byoc.infra.aws.preflight.identity import enter
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.config.aws.regions import zone_names
+from clickhouse_byoc.infra.config.aws.zones import FEWEST_ZONES
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.site import NewVpc, OwnVpc, Site
+from clickhouse_byoc.permissions.aws.names import Scope, partition_of
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_roles
+from clickhouse_byoc.permissions.phases import Phase
 
 Document = dict[str, Any]
 

@@ -2,14 +2,14 @@
 
 from collections.abc import Iterator, Mapping
 
-from components.aws.eks_releases import CLOSED_ZONE_IDS
-from components.aws.zone import is_zone_id
-from control.operations.aws.clients import ClientOf
-from control.operations.deployments.account_check import CheckResult
-from infra.config.aws.node_pools import NodePoolConfig
-from infra.config.aws.regions import ZONES_WITH_EKS
-from infra.config.stack import StackConfig
-from infra.preflight.finding import ok, problem
+from clickhouse_byoc.components.aws.eks_releases import CLOSED_ZONE_IDS
+from clickhouse_byoc.components.aws.zone import is_zone_id
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.infra.config.aws.node_pools import NodePoolConfig
+from clickhouse_byoc.infra.config.aws.regions import ZONES_WITH_EKS
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem
 
 AREA = "zones"
 

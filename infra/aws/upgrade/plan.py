@@ -10,10 +10,10 @@ ones can wait.
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from components.aws.addon_fit import Misfit, addon_set, misfits
-from components.aws.addons import ADDONS
-from components.aws.eks_releases import ADDON_VERSIONS, Addon, minor
-from infra.upgrade.step import Part, Step, UpgradeError
+from clickhouse_byoc.components.aws.addon_fit import Misfit, addon_set, misfits
+from clickhouse_byoc.components.aws.addons import ADDONS
+from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, Addon, minor
+from clickhouse_byoc.infra.upgrade.step import Part, Step, UpgradeError
 
 OLDEST_NODES = 3
 """How many minor versions a kubelet may be behind the API server. It is never ahead of it."""

@@ -2,14 +2,14 @@
 
 from typing import Any
 
-from components.aws.eks_releases import Addon
-from components.aws.node_pool import POOL_LABEL, PoolPurpose
-from control.operations.aws.clients import Environment, clients
-from infra.aws.preflight.identity import enter
-from infra.aws.scope import scope
-from infra.aws.upgrade.plan import Pool, Running, TargetVersions, plan
-from infra.config.stack import StackConfig
-from infra.upgrade.step import Step, UpgradeError
+from clickhouse_byoc.components.aws.eks_releases import Addon
+from clickhouse_byoc.components.aws.node_pool import POOL_LABEL, PoolPurpose
+from clickhouse_byoc.infra.aws.clients import Environment, clients
+from clickhouse_byoc.infra.aws.preflight.identity import enter
+from clickhouse_byoc.infra.aws.scope import scope
+from clickhouse_byoc.infra.aws.upgrade.plan import Pool, Running, TargetVersions, plan
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.upgrade.step import Step, UpgradeError
 
 
 def upgrade_steps(config: StackConfig, environment: Environment, version: str) -> tuple[Step, ...]:

@@ -5,12 +5,12 @@ import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from components.aws.addon_fit import addon_set, misfits
-from components.aws.eks_releases import ADDON_VERSIONS, Addon
-from infra.config.section import Finding
+from clickhouse_byoc.components.aws.addon_fit import addon_set, misfits
+from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, Addon
+from clickhouse_byoc.infra.config.section import Finding
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 ADDON_VERSION = re.compile(r"v\d+\.\d+\.\d+-eksbuild\.\d+")
 

@@ -3,31 +3,35 @@
 import re
 from collections.abc import Callable, Iterator
 
-from infra.config.alert_email import check_alert_email
-from infra.config.aws.access import check_operator, check_role_makers
-from infra.config.aws.addons import check_addons
-from infra.config.aws.egress import check_egress, check_hub
-from infra.config.aws.encryption import check_data_keys, check_encryption
-from infra.config.aws.interface_endpoints import check_interface_endpoints
-from infra.config.aws.network import check_service_cidr
-from infra.config.aws.node_fit import check_node_fit
-from infra.config.aws.node_groups import check_node_groups
-from infra.config.aws.node_pools import check_pools
-from infra.config.aws.own_vpc import check_own_vpc
-from infra.config.aws.peering import check_peering
-from infra.config.aws.private_link import check_private_link
-from infra.config.aws.regions import REGION_ZONES, nearest_regions
-from infra.config.aws.storage import check_storage
-from infra.config.aws.zones import check_zones
-from infra.config.logs import check_logs
-from infra.config.monitoring import check_long_term, check_scrape_tokens, check_telemetry
-from infra.config.pipelines import check_pipelines
-from infra.config.platform import check_endpoints, check_images
-from infra.config.section import Finding
-from infra.config.stack import StackConfig, check_onboarding
-from infra.config.tailscale import check_tailscale
-from infra.config.warehouses import check_warehouses
-from permissions.aws.names import longest_name
+from clickhouse_byoc.infra.config.alert_email import check_alert_email
+from clickhouse_byoc.infra.config.aws.access import check_operator, check_role_makers
+from clickhouse_byoc.infra.config.aws.addons import check_addons
+from clickhouse_byoc.infra.config.aws.egress import check_egress, check_hub
+from clickhouse_byoc.infra.config.aws.encryption import check_data_keys, check_encryption
+from clickhouse_byoc.infra.config.aws.interface_endpoints import check_interface_endpoints
+from clickhouse_byoc.infra.config.aws.network import check_service_cidr
+from clickhouse_byoc.infra.config.aws.node_fit import check_node_fit
+from clickhouse_byoc.infra.config.aws.node_groups import check_node_groups
+from clickhouse_byoc.infra.config.aws.node_pools import check_pools
+from clickhouse_byoc.infra.config.aws.own_vpc import check_own_vpc
+from clickhouse_byoc.infra.config.aws.peering import check_peering
+from clickhouse_byoc.infra.config.aws.private_link import check_private_link
+from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, nearest_regions
+from clickhouse_byoc.infra.config.aws.storage import check_storage
+from clickhouse_byoc.infra.config.aws.zones import check_zones
+from clickhouse_byoc.infra.config.logs import check_logs
+from clickhouse_byoc.infra.config.monitoring import (
+    check_long_term,
+    check_scrape_tokens,
+    check_telemetry,
+)
+from clickhouse_byoc.infra.config.pipelines import check_pipelines
+from clickhouse_byoc.infra.config.platform import check_endpoints, check_images
+from clickhouse_byoc.infra.config.section import Finding
+from clickhouse_byoc.infra.config.stack import StackConfig, check_onboarding
+from clickhouse_byoc.infra.config.tailscale import check_tailscale
+from clickhouse_byoc.infra.config.warehouses import check_warehouses
+from clickhouse_byoc.permissions.aws.names import longest_name
 
 OWN_TAG_PREFIX = "clickhouse-byoc"
 MOST_OWNER_TAGS = 40

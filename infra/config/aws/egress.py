@@ -6,13 +6,13 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.aws.identifiers import ARN, RoleArn
-from infra.config.aws.interface_endpoints import needed_without_egress
-from infra.config.aws.own_vpc import OWN_EGRESS
-from infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.aws.identifiers import ARN, RoleArn
+from clickhouse_byoc.infra.config.aws.interface_endpoints import needed_without_egress
+from clickhouse_byoc.infra.config.aws.own_vpc import OWN_EGRESS
+from clickhouse_byoc.infra.config.section import Finding, Section, matching
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 
 class Egress(StrEnum):

@@ -5,12 +5,12 @@ from typing import TYPE_CHECKING
 
 from pydantic import Field
 
-from infra.config.aws.identifiers import KeyArn
-from infra.config.data_keys import check_encrypted_warehouses
-from infra.config.section import Finding, Section
+from clickhouse_byoc.infra.config.aws.identifiers import KeyArn
+from clickhouse_byoc.infra.config.data_keys import check_encrypted_warehouses
+from clickhouse_byoc.infra.config.section import Finding, Section
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 
 PURPOSES = ("secrets", "buckets", "volumes", "logs", "tde")

@@ -5,7 +5,7 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator, BeforeValidator, WithJsonSchema
 
-from infra.config.section import AnyCase, matching, rewritten
+from clickhouse_byoc.infra.config.section import AnyCase, matching, rewritten
 
 GROUPED_ACCOUNT = re.compile(r"^(\d{4})[- ](\d{4})[- ](\d{4})$")
 """As the AWS console shows it."""

@@ -5,11 +5,11 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
-from infra.config.node_autoscaler import NodeAutoscaler
-from infra.config.section import Finding
+from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
+from clickhouse_byoc.infra.config.section import Finding
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 
 class InterfaceEndpoint(StrEnum):

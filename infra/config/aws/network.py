@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.aws.egress import Egress, HubConfig
-from infra.config.aws.interface_endpoints import InterfaceEndpoint
-from infra.config.aws.own_vpc import OwnVpcConfig
-from infra.config.cidr import Cidr, private_network
-from infra.config.section import AnyCase, Finding, Section, wrong
+from clickhouse_byoc.infra.config.aws.egress import Egress, HubConfig
+from clickhouse_byoc.infra.config.aws.interface_endpoints import InterfaceEndpoint
+from clickhouse_byoc.infra.config.aws.own_vpc import OwnVpcConfig
+from clickhouse_byoc.infra.config.cidr import Cidr, private_network
+from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, wrong
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 SERVICE_NETWORKS = (IPv4Network("172.20.0.0/16"), IPv4Network("10.100.0.0/16"))
 """The ranges that EKS itself chooses from."""

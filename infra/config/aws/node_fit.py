@@ -4,13 +4,13 @@ import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, NamedTuple
 
-from control.contract.scaling_schema import STEP_GIB
-from infra.config.aws.node_pools import INSTANCE_TYPE, PoolPurpose
-from infra.config.logs import check_log_store_fits
-from infra.config.section import Finding
+from clickhouse_byoc.contract.scaling_schema import STEP_GIB
+from clickhouse_byoc.infra.config.aws.node_pools import INSTANCE_TYPE, PoolPurpose
+from clickhouse_byoc.infra.config.logs import check_log_store_fits
+from clickhouse_byoc.infra.config.section import Finding
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 GIB_PER_CPU = {"c": 2, "m": 4, "r": 8}
 CPUS = {"medium": 1, "large": 2, "xlarge": 4}

@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from components.aws.zonal_groups import group_name, zonal_groups
-from infra.config.node_autoscaler import NodeAutoscaler
-from infra.config.section import Finding
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.zonal_groups import group_name, zonal_groups
+from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
+from clickhouse_byoc.infra.config.section import Finding
+from clickhouse_byoc.permissions.aws.names import Scope
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 LONGEST_GROUP_NAME = 63
 

@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.node_pools import Architecture as Architecture
-from infra.config.node_pools import LabelValue, PoolName, own_name, pool_findings
-from infra.config.node_pools import PoolPurpose as PoolPurpose
-from infra.config.node_pools import TaintEffect as TaintEffect
-from infra.config.section import AnyCase, Finding, Section, wrong
+from clickhouse_byoc.infra.config.node_pools import Architecture as Architecture
+from clickhouse_byoc.infra.config.node_pools import LabelValue, PoolName, own_name, pool_findings
+from clickhouse_byoc.infra.config.node_pools import PoolPurpose as PoolPurpose
+from clickhouse_byoc.infra.config.node_pools import TaintEffect as TaintEffect
+from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, wrong
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 
 class Replacement(StrEnum):

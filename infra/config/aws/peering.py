@@ -5,15 +5,15 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.aws.identifiers import AccountId, RoleArn
-from infra.config.aws.own_vpc import VpcId
-from infra.config.aws.regions import REGION_ZONES, nearest_regions
-from infra.config.cidr import Cidr
-from infra.config.networks import TAILNET, Taken, overlaps
-from infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.aws.identifiers import AccountId, RoleArn
+from clickhouse_byoc.infra.config.aws.own_vpc import VpcId
+from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, nearest_regions
+from clickhouse_byoc.infra.config.cidr import Cidr
+from clickhouse_byoc.infra.config.networks import TAILNET, Taken, overlaps
+from clickhouse_byoc.infra.config.section import Finding, Section, matching
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 PeeringName = Annotated[
     str,

@@ -4,8 +4,8 @@ from enum import StrEnum
 
 from pydantic import Field
 
-from infra.config.aws.identifiers import KeyArn
-from infra.config.pipelines import BucketName, JobsConfig
+from clickhouse_byoc.infra.config.aws.identifiers import KeyArn
+from clickhouse_byoc.infra.config.pipelines import BucketName, JobsConfig
 
 
 class IdentityProvider(StrEnum):

@@ -5,12 +5,12 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.aws.identifiers import ARN
-from infra.config.aws.regions import REGION_ZONES, nearest_regions
-from infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.aws.identifiers import ARN
+from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, nearest_regions
+from clickhouse_byoc.infra.config.section import Finding, Section, matching
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 PATH = ("endpoints", "privateLink")
 SUBDOMAIN = "vpce"

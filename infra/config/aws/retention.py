@@ -4,7 +4,7 @@ from typing import Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.section import Section, wrong
+from clickhouse_byoc.infra.config.section import Section, wrong
 
 _MONTHS = (30, 60, 90, 120, 150, 180)
 _YEARS = (365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)

@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING
 
 from pydantic import Field
 
-from infra.config.aws.identifiers import KeyArn, Region, RoleArn
-from infra.config.aws.regions import REGION_ZONES, nearest_regions
-from infra.config.section import Finding, Section
+from clickhouse_byoc.infra.config.aws.identifiers import KeyArn, Region, RoleArn
+from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, nearest_regions
+from clickhouse_byoc.infra.config.section import Finding, Section
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 
 class Removal(StrEnum):

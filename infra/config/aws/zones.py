@@ -3,19 +3,19 @@
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from components.aws.eks_releases import CLOSED_ZONE_IDS
-from components.aws.zone import is_zone_id
-from infra.config.aws.regions import (
+from clickhouse_byoc.components.aws.eks_releases import CLOSED_ZONE_IDS
+from clickhouse_byoc.components.aws.zone import is_zone_id
+from clickhouse_byoc.infra.config.aws.regions import (
     REGION_ZONES,
     ZONES_WITH_EKS,
     zone_id_prefix,
     zone_names,
     zones_per_account,
 )
-from infra.config.section import Finding
+from clickhouse_byoc.infra.config.section import Finding
 
 if TYPE_CHECKING:
-    from infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import StackConfig
 
 FEWEST_ZONES, MOST_ZONES = 3, 6
 

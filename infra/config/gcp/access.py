@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING
 
 from pydantic import Field
 
-from infra.config.gcp.identifiers import Member, ServiceAccountEmail
-from infra.config.section import Finding, Section
-from permissions.gcp.deployment import IdentityKind
+from clickhouse_byoc.infra.config.gcp.identifiers import Member, ServiceAccountEmail
+from clickhouse_byoc.infra.config.section import Finding, Section
+from clickhouse_byoc.permissions.gcp.deployment import IdentityKind
 
 if TYPE_CHECKING:
-    from infra.config.gcp.stack import GcpStackConfig
+    from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 
 class Granted(StrEnum):

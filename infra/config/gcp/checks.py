@@ -3,27 +3,31 @@
 import re
 from collections.abc import Callable, Iterator
 
-from infra.config.alert_email import check_alert_email
-from infra.config.gcp.access import check_access
-from infra.config.gcp.cluster import check_arm_version, check_maintenance
-from infra.config.gcp.encryption import check_data_keys, check_encryption
-from infra.config.gcp.endpoints import check_endpoints
-from infra.config.gcp.maintenance_limits import check_maintenance_limits
-from infra.config.gcp.network import check_ranges, check_room, check_zones
-from infra.config.gcp.node_pools import check_pools, check_replicas_fit, check_volume_sizes
-from infra.config.gcp.peering import check_peering
-from infra.config.gcp.private_service_connect import check_private_service_connect
-from infra.config.gcp.regions import REGION_ZONES, nearest_regions
-from infra.config.gcp.stack import GcpStackConfig
-from infra.config.gcp.storage import check_storage, check_warehouse_buckets
-from infra.config.logs import check_logs
-from infra.config.monitoring import check_long_term, check_scrape_tokens
-from infra.config.pipelines import check_pipelines
-from infra.config.platform import check_images
-from infra.config.section import Finding
-from infra.config.stack import onboarding_findings
-from infra.config.tailscale import check_tailscale
-from infra.config.warehouses import check_warehouses
+from clickhouse_byoc.infra.config.alert_email import check_alert_email
+from clickhouse_byoc.infra.config.gcp.access import check_access
+from clickhouse_byoc.infra.config.gcp.cluster import check_arm_version, check_maintenance
+from clickhouse_byoc.infra.config.gcp.encryption import check_data_keys, check_encryption
+from clickhouse_byoc.infra.config.gcp.endpoints import check_endpoints
+from clickhouse_byoc.infra.config.gcp.maintenance_limits import check_maintenance_limits
+from clickhouse_byoc.infra.config.gcp.network import check_ranges, check_room, check_zones
+from clickhouse_byoc.infra.config.gcp.node_pools import (
+    check_pools,
+    check_replicas_fit,
+    check_volume_sizes,
+)
+from clickhouse_byoc.infra.config.gcp.peering import check_peering
+from clickhouse_byoc.infra.config.gcp.private_service_connect import check_private_service_connect
+from clickhouse_byoc.infra.config.gcp.regions import REGION_ZONES, nearest_regions
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.gcp.storage import check_storage, check_warehouse_buckets
+from clickhouse_byoc.infra.config.logs import check_logs
+from clickhouse_byoc.infra.config.monitoring import check_long_term, check_scrape_tokens
+from clickhouse_byoc.infra.config.pipelines import check_pipelines
+from clickhouse_byoc.infra.config.platform import check_images
+from clickhouse_byoc.infra.config.section import Finding
+from clickhouse_byoc.infra.config.stack import onboarding_findings
+from clickhouse_byoc.infra.config.tailscale import check_tailscale
+from clickhouse_byoc.infra.config.warehouses import check_warehouses
 
 MOST_OWNER_LABELS = 50
 LABEL_KEY = re.compile(r"[a-z][a-z0-9_-]{0,62}")

@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.gcp.node_pools import DEFAULT_POOLS, NodePoolConfig
-from infra.config.node_pools import Architecture
-from infra.config.section import Finding, Section, matching
-from infra.config.warehouses import Day
+from clickhouse_byoc.infra.config.gcp.node_pools import DEFAULT_POOLS, NodePoolConfig
+from clickhouse_byoc.infra.config.node_pools import Architecture
+from clickhouse_byoc.infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.warehouses import Day
 
 if TYPE_CHECKING:
-    from infra.config.gcp.stack import GcpStackConfig
+    from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 MOST_EXCLUSIONS = 20
 FIRST_FOR_ARM = (1, 35, 0, 2141000)

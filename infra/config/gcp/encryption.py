@@ -5,12 +5,12 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.data_keys import check_encrypted_warehouses
-from infra.config.gcp.identifiers import KeyName
-from infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.data_keys import check_encrypted_warehouses
+from clickhouse_byoc.infra.config.gcp.identifiers import KeyName
+from clickhouse_byoc.infra.config.section import Finding, Section, matching
 
 if TYPE_CHECKING:
-    from infra.config.gcp.stack import GcpStackConfig
+    from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 PURPOSES = ("secrets", "buckets", "volumes", "tde")
 

@@ -5,13 +5,13 @@ from typing import TYPE_CHECKING
 
 from pydantic import Field
 
-from infra.config.gcp.identifiers import ResourceName
-from infra.config.gcp.private_service_connect import PrivateServiceConnectConfig
-from infra.config.platform import SharedEndpointsConfig, endpoint_findings
-from infra.config.section import Finding
+from clickhouse_byoc.infra.config.gcp.identifiers import ResourceName
+from clickhouse_byoc.infra.config.gcp.private_service_connect import PrivateServiceConnectConfig
+from clickhouse_byoc.infra.config.platform import SharedEndpointsConfig, endpoint_findings
+from clickhouse_byoc.infra.config.section import Finding
 
 if TYPE_CHECKING:
-    from infra.config.gcp.stack import GcpStackConfig
+    from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 ZONE = ("dnsZone", "Set it to the name of the domain's zone in Cloud DNS")
 

@@ -4,7 +4,7 @@ from typing import Annotated
 
 from pydantic import AfterValidator
 
-from infra.config.section import AnyCase, matching
+from clickhouse_byoc.infra.config.section import AnyCase, matching
 
 PROJECT = r"[a-z][a-z0-9-]{4,28}[a-z0-9]"
 RESOURCE_NAME = r"[a-z]([-a-z0-9]{0,61}[a-z0-9])?"

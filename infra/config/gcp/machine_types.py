@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple
 
-from control.contract.scaling_schema import STEP_GIB
-from infra.config.node_pools import Architecture
+from clickhouse_byoc.contract.scaling_schema import STEP_GIB
+from clickhouse_byoc.infra.config.node_pools import Architecture
 
 
 class DiskType(StrEnum):

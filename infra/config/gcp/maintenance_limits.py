@@ -7,12 +7,12 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import TYPE_CHECKING
 
-from infra.config.gcp.cluster import ExclusionScope, MaintenanceWindowConfig
-from infra.config.section import Finding
-from infra.config.warehouses import Day
+from clickhouse_byoc.infra.config.gcp.cluster import ExclusionScope, MaintenanceWindowConfig
+from clickhouse_byoc.infra.config.section import Finding
+from clickhouse_byoc.infra.config.warehouses import Day
 
 if TYPE_CHECKING:
-    from infra.config.gcp.stack import GcpStackConfig
+    from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 MAX_EXCLUSIONS, MAX_DAYS = 3, 90
 PERIOD_DAYS, MIN_HOURS, MIN_BLOCK_HOURS = 92, 48, 4

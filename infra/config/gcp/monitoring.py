@@ -4,9 +4,9 @@ from typing import Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.gcp.identifiers import PROJECT, ServiceAccountEmail
-from infra.config.monitoring import SharedMonitoringConfig
-from infra.config.section import matching
+from clickhouse_byoc.infra.config.gcp.identifiers import PROJECT, ServiceAccountEmail
+from clickhouse_byoc.infra.config.monitoring import SharedMonitoringConfig
+from clickhouse_byoc.infra.config.section import matching
 
 Topic = Annotated[
     str,

@@ -8,14 +8,18 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.cidr import Cidr, private_network
-from infra.config.gcp.addresses import nodes_for_machines, nodes_for_pods, prefix_for
-from infra.config.gcp.identifiers import ProjectId, ResourceName
-from infra.config.gcp.regions import REGION_ZONES, zone_names
-from infra.config.section import AnyCase, Finding, Section, wrong
+from clickhouse_byoc.infra.config.cidr import Cidr, private_network
+from clickhouse_byoc.infra.config.gcp.addresses import (
+    nodes_for_machines,
+    nodes_for_pods,
+    prefix_for,
+)
+from clickhouse_byoc.infra.config.gcp.identifiers import ProjectId, ResourceName
+from clickhouse_byoc.infra.config.gcp.regions import REGION_ZONES, zone_names
+from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, wrong
 
 if TYPE_CHECKING:
-    from infra.config.gcp.stack import GcpStackConfig
+    from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 FEWEST_ZONES = 3
 DOCKER = IPv4Network("172.17.0.0/16")

@@ -5,10 +5,16 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from control.contract.scaling_schema import SMALLEST_GIB
-from infra.config.gcp.machine_types import FAMILIES, MIN_HYPERDISK_GIB, DiskType, Shape, shape
-from infra.config.logs import check_log_store_fits
-from infra.config.node_pools import (
+from clickhouse_byoc.contract.scaling_schema import SMALLEST_GIB
+from clickhouse_byoc.infra.config.gcp.machine_types import (
+    FAMILIES,
+    MIN_HYPERDISK_GIB,
+    DiskType,
+    Shape,
+    shape,
+)
+from clickhouse_byoc.infra.config.logs import check_log_store_fits
+from clickhouse_byoc.infra.config.node_pools import (
     Architecture,
     LabelValue,
     PoolName,
@@ -17,10 +23,10 @@ from infra.config.node_pools import (
     own_name,
     pool_findings,
 )
-from infra.config.section import AnyCase, Finding, Section, wrong
+from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, wrong
 
 if TYPE_CHECKING:
-    from infra.config.gcp.stack import GcpStackConfig
+    from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 LabelName = Annotated[str, AfterValidator(own_name("cloud.google.com", "gke.io"))]
 

@@ -5,13 +5,13 @@ from typing import TYPE_CHECKING
 
 from pydantic import Field
 
-from infra.config.cidr import Cidr
-from infra.config.gcp.identifiers import ProjectId, ResourceName
-from infra.config.networks import TAILNET, Taken, overlaps
-from infra.config.section import Finding, Section
+from clickhouse_byoc.infra.config.cidr import Cidr
+from clickhouse_byoc.infra.config.gcp.identifiers import ProjectId, ResourceName
+from clickhouse_byoc.infra.config.networks import TAILNET, Taken, overlaps
+from clickhouse_byoc.infra.config.section import Finding, Section
 
 if TYPE_CHECKING:
-    from infra.config.gcp.stack import GcpStackConfig
+    from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 
 class PeeringConfig(Section):

@@ -2,8 +2,8 @@
 
 from pydantic import Field
 
-from infra.config.gcp.identifiers import KeyName
-from infra.config.pipelines import BucketName, JobsConfig
+from clickhouse_byoc.infra.config.gcp.identifiers import KeyName
+from clickhouse_byoc.infra.config.pipelines import BucketName, JobsConfig
 
 
 class PipelinesConfig(JobsConfig):

@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.cidr import Cidr, private_network
-from infra.config.gcp.identifiers import ProjectId, ResourceName
-from infra.config.section import Finding, Section, wrong
+from clickhouse_byoc.infra.config.cidr import Cidr, private_network
+from clickhouse_byoc.infra.config.gcp.identifiers import ProjectId, ResourceName
+from clickhouse_byoc.infra.config.section import Finding, Section, wrong
 
 if TYPE_CHECKING:
-    from infra.config.gcp.stack import GcpStackConfig
+    from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 PATH = ("endpoints", "privateServiceConnect")
 SUBDOMAIN = "psc"

@@ -4,23 +4,23 @@ from typing import Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config import deletions
-from infra.config.gcp.access import AccessConfig
-from infra.config.gcp.cluster import ClusterConfig
-from infra.config.gcp.encryption import EncryptionConfig
-from infra.config.gcp.endpoints import EndpointsConfig
-from infra.config.gcp.identifiers import ProjectId
-from infra.config.gcp.monitoring import MonitoringConfig
-from infra.config.gcp.network import NetworkConfig
-from infra.config.gcp.peering import PeeringConfig
-from infra.config.gcp.pipelines import PipelinesConfig
-from infra.config.gcp.storage import RetentionConfig, StorageConfig
-from infra.config.platform import PlatformConfig
-from infra.config.section import AnyCase, Section, matching
-from infra.config.stack import Cloud, StackKind
-from infra.config.tailscale import TailscaleConfig
-from infra.config.warehouses import WarehouseConfig
-from permissions.gcp.names import LONGEST_NAME
+from clickhouse_byoc.infra.config import deletions
+from clickhouse_byoc.infra.config.gcp.access import AccessConfig
+from clickhouse_byoc.infra.config.gcp.cluster import ClusterConfig
+from clickhouse_byoc.infra.config.gcp.encryption import EncryptionConfig
+from clickhouse_byoc.infra.config.gcp.endpoints import EndpointsConfig
+from clickhouse_byoc.infra.config.gcp.identifiers import ProjectId
+from clickhouse_byoc.infra.config.gcp.monitoring import MonitoringConfig
+from clickhouse_byoc.infra.config.gcp.network import NetworkConfig
+from clickhouse_byoc.infra.config.gcp.peering import PeeringConfig
+from clickhouse_byoc.infra.config.gcp.pipelines import PipelinesConfig
+from clickhouse_byoc.infra.config.gcp.storage import RetentionConfig, StorageConfig
+from clickhouse_byoc.infra.config.platform import PlatformConfig
+from clickhouse_byoc.infra.config.section import AnyCase, Section, matching
+from clickhouse_byoc.infra.config.stack import Cloud, StackKind
+from clickhouse_byoc.infra.config.tailscale import TailscaleConfig
+from clickhouse_byoc.infra.config.warehouses import WarehouseConfig
+from clickhouse_byoc.permissions.gcp.names import LONGEST_NAME
 
 SpokenName = Annotated[
     str,

@@ -6,13 +6,13 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from infra.config.gcp.access import AccountsMadeBy
-from infra.config.section import Finding, Section, wrong
-from infra.config.warehouses import WarehouseName
-from permissions.gcp.deployment import IdentityKind
+from clickhouse_byoc.infra.config.gcp.access import AccountsMadeBy
+from clickhouse_byoc.infra.config.section import Finding, Section, wrong
+from clickhouse_byoc.infra.config.warehouses import WarehouseName
+from clickhouse_byoc.permissions.gcp.deployment import IdentityKind
 
 if TYPE_CHECKING:
-    from infra.config.gcp.stack import GcpStackConfig
+    from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
 
 class Removal(StrEnum):

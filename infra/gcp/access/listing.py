@@ -2,18 +2,18 @@
 
 from typing import Any
 
-from control.operations.deployments.operator_access import OperatorAccess, Permission, Role
-from control.operations.errors import InvalidRequestError
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.access.onboarding_settings import pipelines, planned, wanted
-from infra.gcp.scope import features, makes_accounts, scope
-from permissions.gcp.deployment import created_accounts
-from permissions.gcp.onboarding.gcloud import gcloud
-from permissions.gcp.onboarding.plan import AccessAccount, condition
-from permissions.gcp.onboarding.terraform import terraform
-from permissions.gcp.operator import OPERATOR_ROWS
-from permissions.gcp.rows import Grant, Limit
-from permissions.phases import Phase
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.access.onboarding_settings import pipelines, planned, wanted
+from clickhouse_byoc.infra.gcp.scope import features, makes_accounts, scope
+from clickhouse_byoc.operations.deployments.operator_access import OperatorAccess, Permission, Role
+from clickhouse_byoc.permissions.gcp.deployment import created_accounts
+from clickhouse_byoc.permissions.gcp.onboarding.gcloud import gcloud
+from clickhouse_byoc.permissions.gcp.onboarding.plan import AccessAccount, condition
+from clickhouse_byoc.permissions.gcp.onboarding.terraform import terraform
+from clickhouse_byoc.permissions.gcp.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.gcp.rows import Grant, Limit
+from clickhouse_byoc.permissions.phases import Phase
 
 TOOLS = {"terraform": terraform, "gcloud": gcloud}
 NO_RESOURCE = "custom roles are granted on the project"

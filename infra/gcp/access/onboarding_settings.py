@@ -1,13 +1,13 @@
 """The onboarding settings in a stack's configuration."""
 
-from control.operations.errors import InvalidRequestError
-from infra.config.gcp.access import Granted
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.scope import scope
-from permissions.gcp.ci import Pipelines
-from permissions.gcp.onboarding.plan import AccessAccount, Wanted, access_accounts
-from permissions.gcp.rows import Feature
-from permissions.phases import Phase
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.config.gcp.access import Granted
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.scope import scope
+from clickhouse_byoc.permissions.gcp.ci import Pipelines
+from clickhouse_byoc.permissions.gcp.onboarding.plan import AccessAccount, Wanted, access_accounts
+from clickhouse_byoc.permissions.gcp.rows import Feature
+from clickhouse_byoc.permissions.phases import Phase
 
 GRANTED = {
     Granted.ALL: frozenset(Phase),

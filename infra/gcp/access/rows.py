@@ -1,12 +1,12 @@
-"""A script that prints the permissions on Google Cloud of the version in a folder."""
+"""A script that prints the permissions on Google Cloud of the version in the current
+folder. It uses the name `permissions`, which every version has."""
 
 READER = """
 import json, sys
 from pathlib import Path
-if not Path(sys.argv[1], "permissions", "gcp").is_dir():
+if not Path("permissions", "gcp").is_dir():
     print("[]")
     sys.exit()
-sys.path.insert(0, sys.argv[1])
 from permissions.gcp.deployment import BUCKET_ROLES, DEPLOYMENT_ACCOUNTS
 from permissions.gcp.names import Scope
 from permissions.gcp.onboarding.plan import condition

@@ -8,15 +8,15 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from control.operations.deployments.operator_access import Level, Step
-from control.operations.deployments.program import Environment
-from control.operations.errors import OperationError
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.google import LOG_IN, Google, GoogleError, google_in
-from infra.gcp.scope import scope
-from permissions.gcp.ci import CiAccount
-from permissions.gcp.onboarding.plan import READ
-from permissions.phases import Phase
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.google import LOG_IN, Google, GoogleError, google_in
+from clickhouse_byoc.infra.gcp.scope import scope
+from clickhouse_byoc.operations.deployments.operator_access import Level, Step
+from clickhouse_byoc.operations.deployments.program import Environment
+from clickhouse_byoc.permissions.gcp.ci import CiAccount
+from clickhouse_byoc.permissions.gcp.onboarding.plan import READ
+from clickhouse_byoc.permissions.phases import Phase
 
 PIPELINES = tuple(account.value for account in CiAccount)
 EVERY = (*(phase.value for phase in Phase), READ, *PIPELINES)

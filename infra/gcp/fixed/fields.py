@@ -3,17 +3,17 @@ anything is planned."""
 
 from collections.abc import Iterator
 
-from infra.config.gcp.machine_types import FAMILIES
-from infra.config.gcp.network import zones_of
-from infra.config.gcp.node_pools import disk_type
-from infra.config.gcp.stack import GcpStackConfig
-from infra.config.problem import Problem
-from infra.fixed.deletions import Holder, bucket_holder, unconfirmed
-from infra.fixed.keys import key_changes
-from infra.fixed.refusal import ANEW, problem
-from infra.fixed.state import name_of, values_of
-from infra.gcp import scope
-from infra.gcp.fixed.recorded import Recorded
+from clickhouse_byoc.infra.config.gcp.machine_types import FAMILIES
+from clickhouse_byoc.infra.config.gcp.network import zones_of
+from clickhouse_byoc.infra.config.gcp.node_pools import disk_type
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.problem import Problem
+from clickhouse_byoc.infra.fixed.deletions import Holder, bucket_holder, unconfirmed
+from clickhouse_byoc.infra.fixed.keys import key_changes
+from clickhouse_byoc.infra.fixed.refusal import ANEW, problem
+from clickhouse_byoc.infra.fixed.state import name_of, values_of
+from clickhouse_byoc.infra.gcp import scope
+from clickhouse_byoc.infra.gcp.fixed.recorded import Recorded
 
 OF_WAREHOUSE = "warehouse-"
 

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
 
-from infra.fixed.keys import TDE, RecordedKey, recorded_keys
-from infra.fixed.state import (
+from clickhouse_byoc.infra.fixed.keys import TDE, RecordedKey, recorded_keys
+from clickhouse_byoc.infra.fixed.state import (
     STACK,
     STORAGE_CLASS,
     Resource,
@@ -15,8 +15,8 @@ from infra.fixed.state import (
     text_at,
     values_of,
 )
-from permissions.gcp.deployment import SERVER, IdentityKind
-from permissions.names import DEPLOYMENT_TAG
+from clickhouse_byoc.permissions.gcp.deployment import SERVER, IdentityKind
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
 SUBNETWORK = "gcp:compute/subnetwork:Subnetwork"
 CLUSTER = "gcp:container/cluster:Cluster"

@@ -3,13 +3,13 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from control.operations.deployments.account_check import CheckResult
-from infra.config.gcp.network import zones_of
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.google import Google
-from infra.gcp.scope import scope
-from infra.preflight.finding import ok, problem
-from permissions.names import DEPLOYMENT_TAG
+from clickhouse_byoc.infra.config.gcp.network import zones_of
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.google import Google
+from clickhouse_byoc.infra.gcp.scope import scope
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
 DESTROYED = ("DESTROY_SCHEDULED", "DESTROYED")
 

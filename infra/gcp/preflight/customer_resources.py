@@ -3,14 +3,14 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from control.operations.deployments.account_check import CheckResult
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.google import Google, GoogleError
-from infra.gcp.registries import registry_projects
-from infra.gcp.scope import owner_admits_to_keys, scope
-from infra.preflight.finding import ok, problem, unknown
-from permissions.gcp.agents import GKE, KEY_AGENTS, agent_email, instances_email
-from permissions.gcp.deployment import KEY_ROLE, NODE, REGISTRY_ROLE
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.google import Google, GoogleError
+from clickhouse_byoc.infra.gcp.registries import registry_projects
+from clickhouse_byoc.infra.gcp.scope import owner_admits_to_keys, scope
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
+from clickhouse_byoc.permissions.gcp.agents import GKE, KEY_AGENTS, agent_email, instances_email
+from clickhouse_byoc.permissions.gcp.deployment import KEY_ROLE, NODE, REGISTRY_ROLE
 
 HOST_ROLE = "roles/container.hostServiceAgentUser"
 NETWORK_ROLE = "roles/compute.networkUser"

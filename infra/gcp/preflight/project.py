@@ -2,17 +2,17 @@
 
 from collections.abc import Iterator
 
-from control.operations.deployments.account_check import CheckResult
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.access.onboarding_settings import wanted
-from infra.gcp.google import Google, GoogleError
-from infra.gcp.scope import scope
-from infra.preflight.finding import ok, problem, unknown
-from permissions.gcp.onboarding.plan import APIS
-from permissions.gcp.operator import OPERATOR_ROWS
-from permissions.gcp.rows import Limit
-from permissions.names import DEPLOYMENT_TAG
-from permissions.phases import Phase
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.access.onboarding_settings import wanted
+from clickhouse_byoc.infra.gcp.google import Google, GoogleError
+from clickhouse_byoc.infra.gcp.scope import scope
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
+from clickhouse_byoc.permissions.gcp.onboarding.plan import APIS
+from clickhouse_byoc.permissions.gcp.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.gcp.rows import Limit
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
+from clickhouse_byoc.permissions.phases import Phase
 
 ON_OWN_BUCKETS = {f"storage.buckets.{verb}" for verb in ("get", "getIamPolicy", "update")}
 """Owners of a project do not have them there, but get them on each bucket that is created."""

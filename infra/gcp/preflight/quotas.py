@@ -4,14 +4,14 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from control.operations.deployments.account_check import CheckResult
-from infra.config.gcp.machine_types import MACHINE_TYPE, DiskType
-from infra.config.gcp.node_pools import disk_type
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.emulated import is_emulated
-from infra.gcp.google import Google, GoogleError
-from infra.preflight.finding import ok, problem, unknown
-from infra.preflight.volumes import volumes_gib
+from clickhouse_byoc.infra.config.gcp.machine_types import MACHINE_TYPE, DiskType
+from clickhouse_byoc.infra.config.gcp.node_pools import disk_type
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.emulated import is_emulated
+from clickhouse_byoc.infra.gcp.google import Google, GoogleError
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
+from clickhouse_byoc.infra.preflight.volumes import volumes_gib
 
 ALL_CPUS = "CPUS_ALL_REGIONS"
 """A quota of the project. Not every project has it."""

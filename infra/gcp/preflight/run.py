@@ -4,18 +4,18 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
-from control.operations.deployments.account_check import (
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.google import Google, GoogleError, google_in
+from clickhouse_byoc.infra.gcp.preflight import capacity, customer_resources, project, quotas
+from clickhouse_byoc.infra.preflight.account_check import (
     AccountCheck,
     CheckResult,
     Group,
     Outcome,
 )
-from control.operations.deployments.program import Environment
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.google import Google, GoogleError, google_in
-from infra.gcp.preflight import capacity, customer_resources, project, quotas
-from infra.preflight.finding import problem, unknown
-from infra.preflight.images import check_images
+from clickhouse_byoc.infra.preflight.finding import problem, unknown
+from clickhouse_byoc.infra.preflight.images import check_images
+from clickhouse_byoc.operations.deployments.program import Environment
 
 AT_ONCE = 8
 

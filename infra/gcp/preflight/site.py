@@ -5,15 +5,15 @@ from ipaddress import IPv4Network
 from secrets import token_hex
 from typing import Any
 
-from control.operations.deployments.program import Environment
-from control.operations.deployments.site import NewVpc, OwnVpc, Site
-from control.operations.errors import InvalidRequestError
-from infra.config.gcp.addresses import prefix_for
-from infra.config.gcp.node_pools import DEFAULT_POOLS
-from infra.config.stack import Cloud
-from infra.gcp.google import GoogleError, google_in
-from permissions.gcp.names import Scope
-from permissions.phases import Phase
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.config.gcp.addresses import prefix_for
+from clickhouse_byoc.infra.config.gcp.node_pools import DEFAULT_POOLS
+from clickhouse_byoc.infra.config.stack import Cloud
+from clickhouse_byoc.infra.gcp.google import GoogleError, google_in
+from clickhouse_byoc.infra.site import NewVpc, OwnVpc, Site
+from clickhouse_byoc.operations.deployments.program import Environment
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.phases import Phase
 
 Document = dict[str, Any]
 USUAL_PODS_PER_NODE = 32

@@ -11,7 +11,7 @@ from moto.ec2.models.vpc_service_configuration import VPCServiceConfiguration
 from moto.ec2.models.vpcs import VPCEndPoint
 from moto.ec2.responses import EC2Response
 
-from local.aws.refusal import AwsRefusalError
+from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 
 VERIFIED = "names_are_verified"
 

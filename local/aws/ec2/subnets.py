@@ -6,7 +6,7 @@ from moto.core.responses import ActionResult
 from moto.ec2.models.availability_zones_and_regions import RegionsAndZonesBackend
 from moto.ec2.responses import EC2Response
 
-from local.aws.refusal import AwsRefusalError
+from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 
 
 class ZoneIds(EC2Response):

@@ -11,7 +11,7 @@ from moto.core.responses import ActionResult
 from moto.ec2.models.transit_gateway_attachments import TransitGatewayVpcAttachment
 from moto.ec2.responses import EC2Response
 
-from local.aws.refusal import AwsRefusalError
+from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 
 KIND = "transit-gateway-attachment"
 

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING
 from moto.core.utils import utcnow
 from moto.moto_api._internal import mock_random
 
-from local.aws.eks.errors import in_use, invalid, not_found, refused
-from local.aws.eks.updates import Document
+from clickhouse_byoc.local.aws.eks.errors import in_use, invalid, not_found, refused
+from clickhouse_byoc.local.aws.eks.updates import Document
 
 if TYPE_CHECKING:
-    from local.aws.eks.cluster import LocalCluster
+    from clickhouse_byoc.local.aws.eks.cluster import LocalCluster
 
 POLICY_PREFIX = "arn:aws:eks::aws:cluster-access-policy/"
 CLUSTER_ADMIN = f"{POLICY_PREFIX}AmazonEKSClusterAdminPolicy"

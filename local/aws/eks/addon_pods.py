@@ -14,10 +14,15 @@ from lightkube import ApiError, Client, KubeConfig, codecs
 from lightkube.resources.core_v1 import Namespace
 from lightkube.resources.rbac_authorization_v1 import ClusterRoleBinding
 
-from local.aws.eks.errors import invalid
-from local.aws.eks.updates import Document
-from local.go_tools import CERT_MANAGER, CERT_MANAGER_MODULE, EXTERNAL_DNS, module_source
-from local.internet import acme
+from clickhouse_byoc.local.aws.eks.errors import invalid
+from clickhouse_byoc.local.aws.eks.updates import Document
+from clickhouse_byoc.local.go_tools import (
+    CERT_MANAGER,
+    CERT_MANAGER_MODULE,
+    EXTERNAL_DNS,
+    module_source,
+)
+from clickhouse_byoc.local.internet import acme
 
 RUNNING = {CERT_MANAGER.name: acme.CERT_MANAGER_IMAGE, EXTERNAL_DNS.name: "eks/external-dns"}
 """With their images."""

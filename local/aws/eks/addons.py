@@ -10,13 +10,13 @@ from typing import TYPE_CHECKING
 from moto.core.utils import utcnow
 from moto.moto_api._internal import mock_random
 
-from components.aws.eks_releases import minor
-from local.aws.eks.errors import in_use, invalid, not_found
-from local.aws.eks.pod_identity import create_association
-from local.aws.eks.updates import Document, Update, new_update
+from clickhouse_byoc.components.aws.eks_releases import minor
+from clickhouse_byoc.local.aws.eks.errors import in_use, invalid, not_found
+from clickhouse_byoc.local.aws.eks.pod_identity import create_association
+from clickhouse_byoc.local.aws.eks.updates import Document, Update, new_update
 
 if TYPE_CHECKING:
-    from local.aws.eks.cluster import LocalCluster
+    from clickhouse_byoc.local.aws.eks.cluster import LocalCluster
 
 DEFAULT_VERSION = "v1.0.0-eksbuild.1"
 NAMES = (

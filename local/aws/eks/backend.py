@@ -12,15 +12,15 @@ from moto.ec2.models.availability_zones_and_regions import RegionsAndZonesBacken
 from moto.eks import urls
 from moto.eks.models import EKSBackend, eks_backends
 
-from components.aws.eks_releases import CLOSED_ZONE_IDS
-from local.aws.eks.access import CLUSTER_ADMIN, associate_policy, create_entry
-from local.aws.eks.cluster import LocalCluster
-from local.aws.eks.endpoint import require_public_networks
-from local.aws.eks.errors import closed_zone, in_use, invalid, not_found, refused
-from local.aws.eks.node_group import LocalNodegroup, NodeAutoScalingGroup
-from local.aws.eks.updates import Document, Update
-from local.aws.iam.callers import Caller, role_exists
-from local.aws.settings import EksSettings
+from clickhouse_byoc.components.aws.eks_releases import CLOSED_ZONE_IDS
+from clickhouse_byoc.local.aws.eks.access import CLUSTER_ADMIN, associate_policy, create_entry
+from clickhouse_byoc.local.aws.eks.cluster import LocalCluster
+from clickhouse_byoc.local.aws.eks.endpoint import require_public_networks
+from clickhouse_byoc.local.aws.eks.errors import closed_zone, in_use, invalid, not_found, refused
+from clickhouse_byoc.local.aws.eks.node_group import LocalNodegroup, NodeAutoScalingGroup
+from clickhouse_byoc.local.aws.eks.updates import Document, Update
+from clickhouse_byoc.local.aws.iam.callers import Caller, role_exists
+from clickhouse_byoc.local.aws.settings import EksSettings
 
 if TYPE_CHECKING:
     from moto.core.base_backend import BackendDict

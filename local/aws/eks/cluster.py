@@ -7,13 +7,13 @@ from typing import Any
 from moto.eks.models import Cluster
 from moto.utilities.utils import get_partition
 
-from local.aws.eks.access import AccessEntry
-from local.aws.eks.addons import Addon
-from local.aws.eks.errors import invalid
-from local.aws.eks.pod_identity import PodIdentityAssociation
-from local.aws.eks.updates import Document, Update
-from local.aws.eks.versions import DEFAULT_VERSION, checked_support, checked_version
-from local.aws.settings import EksSettings
+from clickhouse_byoc.local.aws.eks.access import AccessEntry
+from clickhouse_byoc.local.aws.eks.addons import Addon
+from clickhouse_byoc.local.aws.eks.errors import invalid
+from clickhouse_byoc.local.aws.eks.pod_identity import PodIdentityAssociation
+from clickhouse_byoc.local.aws.eks.updates import Document, Update
+from clickhouse_byoc.local.aws.eks.versions import DEFAULT_VERSION, checked_support, checked_version
+from clickhouse_byoc.local.aws.settings import EksSettings
 
 LOG_TYPES = ("api", "audit", "authenticator", "controllerManager", "scheduler")
 

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from local.aws.eks.cluster import (
+from clickhouse_byoc.local.aws.eks.cluster import (
     KEPT,
     LocalCluster,
     enabled_log_types,
     logging_config,
 )
-from local.aws.eks.endpoint import require_public_networks
-from local.aws.eks.errors import invalid
-from local.aws.eks.updates import Document, Update, new_update
-from local.aws.eks.versions import checked_support, next_version
+from clickhouse_byoc.local.aws.eks.endpoint import require_public_networks
+from clickhouse_byoc.local.aws.eks.errors import invalid
+from clickhouse_byoc.local.aws.eks.updates import Document, Update, new_update
+from clickhouse_byoc.local.aws.eks.versions import checked_support, next_version
 
 MODES = ("CONFIG_MAP", "API_AND_CONFIG_MAP", "API")
 AUTO_MODE = ("computeConfig", "kubernetesNetworkConfig", "storageConfig")

@@ -10,8 +10,8 @@ from collections.abc import Iterable
 from ipaddress import IPv4Network
 from typing import Any
 
-from local.aws.eks.cluster import LocalCluster
-from local.aws.eks.errors import invalid
+from clickhouse_byoc.local.aws.eks.cluster import LocalCluster
+from clickhouse_byoc.local.aws.eks.errors import invalid
 
 API_PORT = 443
 PRIVATE = tuple(map(IPv4Network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")))

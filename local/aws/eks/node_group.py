@@ -9,10 +9,10 @@ from moto.core.utils import utcnow
 from moto.eks.models import Nodegroup
 from moto.utilities.utils import get_partition
 
-from local.aws.eks.cluster import LocalCluster
-from local.aws.eks.errors import invalid
-from local.aws.eks.updates import Document, Update, new_update
-from local.aws.eks.versions import checked_version
+from clickhouse_byoc.local.aws.eks.cluster import LocalCluster
+from clickhouse_byoc.local.aws.eks.errors import invalid
+from clickhouse_byoc.local.aws.eks.updates import Document, Update, new_update
+from clickhouse_byoc.local.aws.eks.versions import checked_version
 
 ARM_FAMILY_MARK = "g"
 DEFAULT_UPDATE_CONFIG = {"maxUnavailable": 1}

@@ -17,12 +17,12 @@ from moto.eks.models import eks_backends
 from moto.moto_api._internal import mock_random
 from moto.sts.models import sts_backends
 
-from local.aws.eks.backend import LocalEksBackend
-from local.aws.eks.cluster import LocalCluster
-from local.aws.eks.pod_identity import PodIdentityAssociation, association_of
-from local.aws.iam.callers import PARTITION, find_role
-from local.aws.iam.trust import role_trusts, service_principal
-from local.aws.refusal import AwsRefusalError
+from clickhouse_byoc.local.aws.eks.backend import LocalEksBackend
+from clickhouse_byoc.local.aws.eks.cluster import LocalCluster
+from clickhouse_byoc.local.aws.eks.pod_identity import PodIdentityAssociation, association_of
+from clickhouse_byoc.local.aws.iam.callers import PARTITION, find_role
+from clickhouse_byoc.local.aws.iam.trust import role_trusts, service_principal
+from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 
 SERVICE = "pods.eks.amazonaws.com"
 ACTIONS = ("sts:AssumeRole", "sts:TagSession")

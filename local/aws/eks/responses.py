@@ -9,12 +9,19 @@ from moto.core.responses import ActionResult, EmptyResult
 from moto.eks.models import eks_backends
 from moto.eks.responses import EKSResponse
 
-from local.aws.eks import access, addons, cluster_update, node_group, pod_identity, versions
-from local.aws.eks.backend import LocalEksBackend
-from local.aws.eks.cluster import LocalCluster
-from local.aws.eks.errors import not_found
-from local.aws.eks.updates import Document, Update
-from local.aws.iam.callers import caller_of
+from clickhouse_byoc.local.aws.eks import (
+    access,
+    addons,
+    cluster_update,
+    node_group,
+    pod_identity,
+    versions,
+)
+from clickhouse_byoc.local.aws.eks.backend import LocalEksBackend
+from clickhouse_byoc.local.aws.eks.cluster import LocalCluster
+from clickhouse_byoc.local.aws.eks.errors import not_found
+from clickhouse_byoc.local.aws.eks.updates import Document, Update
+from clickhouse_byoc.local.aws.iam.callers import caller_of
 
 PAGE = 100
 

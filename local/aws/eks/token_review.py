@@ -11,13 +11,13 @@ from datetime import UTC, datetime, timedelta
 
 from werkzeug.wrappers import Request, Response
 
-from local.aws.eks.access import CLUSTER_ADMIN, AccessEntry
-from local.aws.eks.backend import LocalEksBackend, all_clusters
-from local.aws.eks.cluster import LocalCluster
-from local.aws.eks.endpoint import admits_somebody
-from local.aws.eks.updates import Document
-from local.aws.iam.callers import Caller, caller_of
-from local.aws.iam.presigned import (
+from clickhouse_byoc.local.aws.eks.access import CLUSTER_ADMIN, AccessEntry
+from clickhouse_byoc.local.aws.eks.backend import LocalEksBackend, all_clusters
+from clickhouse_byoc.local.aws.eks.cluster import LocalCluster
+from clickhouse_byoc.local.aws.eks.endpoint import admits_somebody
+from clickhouse_byoc.local.aws.eks.updates import Document
+from clickhouse_byoc.local.aws.iam.callers import Caller, caller_of
+from clickhouse_byoc.local.aws.iam.presigned import (
     InvalidSignatureError,
     Presigned,
     account_of_signer,

@@ -10,7 +10,7 @@ import os
 from collections.abc import Iterator
 from datetime import UTC, date, datetime, time
 
-from components.aws.eks_releases import (
+from clickhouse_byoc.components.aws.eks_releases import (
     ADDON_VERSIONS,
     RELEASES,
     Release,
@@ -21,8 +21,8 @@ from components.aws.eks_releases import (
     tested_addons,
     today,
 )
-from local.aws.eks.errors import invalid
-from local.aws.eks.updates import Document
+from clickhouse_byoc.local.aws.eks.errors import invalid
+from clickhouse_byoc.local.aws.eks.updates import Document
 
 DAY = "BYOC_LOCAL_AWS_DAY"
 DEFAULT_VERSION = "1.35"

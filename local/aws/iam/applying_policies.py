@@ -11,10 +11,16 @@ from moto.kms.models import kms_backends
 from moto.s3.models import s3_backends
 from moto.sts.models import sts_backends
 
-from local.aws.iam.callers import PARTITION, Caller, find_role
-from local.aws.iam.calls.facts import Context
-from local.aws.iam.evaluation import Ask, Delegation, Document, Policies, ResourcePolicy
-from local.aws.iam.moto_facts import as_tags
+from clickhouse_byoc.local.aws.iam.callers import PARTITION, Caller, find_role
+from clickhouse_byoc.local.aws.iam.calls.facts import Context
+from clickhouse_byoc.local.aws.iam.evaluation import (
+    Ask,
+    Delegation,
+    Document,
+    Policies,
+    ResourcePolicy,
+)
+from clickhouse_byoc.local.aws.iam.moto_facts import as_tags
 
 
 def policies_of(caller: Caller, access_key_id: str, ask: Ask) -> Policies:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from local.aws.iam.conditions import like
+from clickhouse_byoc.local.aws.iam.conditions import like
 
 FILE = Path(__file__).with_name("authorization.json")
 

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from ipaddress import ip_address, ip_network
 from typing import Any
 
-from local.aws.iam.variables import filled
+from clickhouse_byoc.local.aws.iam.variables import filled
 
 Context = Mapping[str, str | list[str]]
 Compare = Callable[[str, str], bool]

@@ -21,16 +21,16 @@ from typing import Any
 from moto.core.models import DEFAULT_ACCOUNT_ID
 from werkzeug.wrappers import Request, Response
 
-from local.aws.iam.applying_policies import caller_context, policies_of
-from local.aws.iam.call_reading import Call, UnreadableCallError, read_call
-from local.aws.iam.callers import Caller, account_of_key, caller_of
-from local.aws.iam.calls.table import UnknownCallError, asks
-from local.aws.iam.conditions import UnsupportedConditionError, like
-from local.aws.iam.evaluation import Ask, Verdict, decide
-from local.aws.iam.moto_facts import MotoFacts
-from local.aws.iam.service_linked_roles import make_service_linked_roles
-from local.aws.iam.session_tags import session_of, transitive_tags
-from local.aws.iam.trust import iam_principal
+from clickhouse_byoc.local.aws.iam.applying_policies import caller_context, policies_of
+from clickhouse_byoc.local.aws.iam.call_reading import Call, UnreadableCallError, read_call
+from clickhouse_byoc.local.aws.iam.callers import Caller, account_of_key, caller_of
+from clickhouse_byoc.local.aws.iam.calls.table import UnknownCallError, asks
+from clickhouse_byoc.local.aws.iam.conditions import UnsupportedConditionError, like
+from clickhouse_byoc.local.aws.iam.evaluation import Ask, Verdict, decide
+from clickhouse_byoc.local.aws.iam.moto_facts import MotoFacts
+from clickhouse_byoc.local.aws.iam.service_linked_roles import make_service_linked_roles
+from clickhouse_byoc.local.aws.iam.session_tags import session_of, transitive_tags
+from clickhouse_byoc.local.aws.iam.trust import iam_principal
 
 CREDENTIAL = re.compile(r"Credential=([^/]+)/\d+/([^/]+)/[^/]+/aws4_request")
 MOST_CALLS = 20_000

@@ -7,8 +7,8 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Any
 
-from local.aws.iam.conditions import Context, as_list, conditions_hold, like
-from local.aws.iam.variables import filled
+from clickhouse_byoc.local.aws.iam.conditions import Context, as_list, conditions_hold, like
+from clickhouse_byoc.local.aws.iam.variables import filled
 
 Document = Mapping[str, Any]
 Statement = Mapping[str, Any]

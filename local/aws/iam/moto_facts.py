@@ -14,8 +14,8 @@ from moto.kms.models import kms_backends
 from moto.logs.models import logs_backends
 from moto.s3.models import s3_backends
 
-from local.aws.iam.callers import PARTITION
-from local.aws.iam.calls.facts import RoleFacts, Tags, pairs
+from clickhouse_byoc.local.aws.iam.callers import PARTITION
+from clickhouse_byoc.local.aws.iam.calls.facts import RoleFacts, Tags, pairs
 
 
 @dataclass(frozen=True, kw_only=True)

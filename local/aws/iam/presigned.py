@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Final
 from urllib.parse import parse_qsl, quote, urlsplit
 
-from local.aws.iam.callers import find_secret_key
+from clickhouse_byoc.local.aws.iam.callers import find_secret_key
 
 ALGORITHM: Final = "AWS4-HMAC-SHA256"
 EMPTY_BODY: Final = hashlib.sha256(b"").hexdigest()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from moto.core.responses import ActionResult, EmptyResult
 from moto.iam.responses import IamResponse
 
-from local.aws.iam.simulation import simulated
+from clickhouse_byoc.local.aws.iam.simulation import simulated
 
 
 class LocalIamResponse(IamResponse):

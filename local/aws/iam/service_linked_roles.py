@@ -6,9 +6,9 @@ from collections.abc import Iterable
 
 from moto.iam.models import iam_backends
 
-from local.aws.iam.call_reading import Call
-from local.aws.iam.callers import PARTITION
-from local.aws.iam.evaluation import Ask
+from clickhouse_byoc.local.aws.iam.call_reading import Call
+from clickhouse_byoc.local.aws.iam.callers import PARTITION
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
 MAKE = "iam:CreateServiceLinkedRole"
 

@@ -9,7 +9,7 @@ from typing import Any
 from moto.eks.models import eks_backends
 from moto.sts.models import sts_backends
 
-from local.aws.iam.callers import PARTITION
+from clickhouse_byoc.local.aws.iam.callers import PARTITION
 
 KEPT = "transitive_tags"
 """Attribute of moto's sessions that were assumed here."""

@@ -7,10 +7,10 @@ from typing import Any
 
 from moto.iam.exceptions import NotFoundException
 
-from local.aws.iam.applying_policies import identity_policies, managed
-from local.aws.iam.callers import find_role
-from local.aws.iam.calls.table import as_aws_asks
-from local.aws.iam.evaluation import Ask, Policies, Principal, decide
+from clickhouse_byoc.local.aws.iam.applying_policies import identity_policies, managed
+from clickhouse_byoc.local.aws.iam.callers import find_role
+from clickhouse_byoc.local.aws.iam.calls.table import as_aws_asks
+from clickhouse_byoc.local.aws.iam.evaluation import Ask, Policies, Principal, decide
 
 NOBODY = Principal(kind="AWS", names=frozenset())
 

@@ -9,17 +9,17 @@ from typing import Any
 from moto.core.responses import ActionResult
 from moto.sts.responses import TokenResponse
 
-from local.aws.iam.callers import Caller, caller_of, find_role
-from local.aws.iam.conditions import (
+from clickhouse_byoc.local.aws.iam.callers import Caller, caller_of, find_role
+from clickhouse_byoc.local.aws.iam.conditions import (
     Context,
     UnsupportedConditionError,
     as_list,
     conditions_hold,
     like,
 )
-from local.aws.iam.evaluation import Principal
-from local.aws.iam.session_tags import keep, session_of, transitive_tags
-from local.aws.refusal import AwsRefusalError
+from clickhouse_byoc.local.aws.iam.evaluation import Principal
+from clickhouse_byoc.local.aws.iam.session_tags import keep, session_of, transitive_tags
+from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 
 
 def iam_principal(caller: Caller) -> Principal:

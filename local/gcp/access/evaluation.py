@@ -8,11 +8,11 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
 
-from local.gcp.access.expressions import holds
-from local.gcp.access.permissions import of_role
-from local.gcp.access.policies import policy
-from local.gcp.discovery import Document
-from local.gcp.store import Store
+from clickhouse_byoc.local.gcp.access.expressions import holds
+from clickhouse_byoc.local.gcp.access.permissions import of_role
+from clickhouse_byoc.local.gcp.access.policies import policy
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.store import Store
 
 BASIC = {f"project{name}": f"roles/{name.lower()}" for name in ("Editor", "Owner", "Viewer")}
 """Members of bucket policies that stand for all who have a role on the project."""

@@ -13,11 +13,11 @@ from collections import deque
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
-from local.gcp.access.evaluation import Need, allowed
-from local.gcp.access.needs import needs
-from local.gcp.call import Call
-from local.gcp.errors import ApiError
-from local.gcp.store import Store
+from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.access.needs import needs
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.errors import ApiError
+from clickhouse_byoc.local.gcp.store import Store
 
 MOST_CALLS = 20_000
 

@@ -11,7 +11,7 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from local.gcp.errors import ApiError
+from clickhouse_byoc.local.gcp.errors import ApiError
 
 OWNER = "user:owner@example.com"
 PREFIX = "ya29.local."

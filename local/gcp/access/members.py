@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from local.gcp.call import Call
-from local.gcp.errors import ApiError, failed_precondition, invalid
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.errors import ApiError, failed_precondition, invalid
 
 PLAIN = re.compile(r"(user|group):[^@\s]+@[\w.-]+|domain:[\w.-]+|allUsers|allAuthenticatedUsers")
 ACCOUNT = re.compile(r"serviceAccount:(?P<name>[^@\s]+)@(?P<domain>[\w.-]+)")

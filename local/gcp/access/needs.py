@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from local.gcp.access.evaluation import Need
-from local.gcp.access.permissions import of_method
-from local.gcp.access.policies import changed_roles, policy
-from local.gcp.call import Call
-from local.gcp.compute.links import path_of
+from clickhouse_byoc.local.gcp.access.evaluation import Need
+from clickhouse_byoc.local.gcp.access.permissions import of_method
+from clickhouse_byoc.local.gcp.access.policies import changed_roles, policy
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.compute.links import path_of
 
 NETWORK_POLICY = "compute.networks.updatePolicy"
 POOLS = "iam.projects.locations.workloadIdentityPools"

@@ -1,7 +1,7 @@
 """Write permissions.json anew, out of a copy of github.com/iann0036/iam-dataset (MIT licence).
 It collects Google's documentation of methods, permissions and predefined roles:
 
-    python -m local.gcp.access.permission_source FOLDER
+    python -m clickhouse_byoc.local.gcp.access.permission_source FOLDER
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from local.gcp.access.permissions import FILE
+from clickhouse_byoc.local.gcp.access.permissions import FILE
 
 SERVICES = (
     *("cloudkms", "cloudresourcemanager", "compute", "container", "dns", "iam"),

@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from local.gcp.access.expressions import InvalidExpressionError, parsed
-from local.gcp.access.members import require_member
-from local.gcp.access.permissions import is_role
-from local.gcp.call import Call
-from local.gcp.discovery import Document
-from local.gcp.errors import aborted, invalid
-from local.gcp.store import Store, fingerprint
+from clickhouse_byoc.local.gcp.access.expressions import InvalidExpressionError, parsed
+from clickhouse_byoc.local.gcp.access.members import require_member
+from clickhouse_byoc.local.gcp.access.permissions import is_role
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import aborted, invalid
+from clickhouse_byoc.local.gcp.store import Store, fingerprint
 
 EMPTY_ETAG = "ACAB"
 BASIC_ROLES = frozenset({"roles/editor", "roles/owner", "roles/viewer"})

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from local.gcp.access.evaluation import Need, allowed
-from local.gcp.access.policies import get_iam_policy, set_iam_policy
-from local.gcp.call import Call, Handler
-from local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.access.policies import get_iam_policy, set_iam_policy
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.discovery import Document
 
 WITH_POLICIES = (
     *("cloudkms.projects.locations.keyRings", "cloudkms.projects.locations.keyRings.cryptoKeys"),

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import re
 
-from local.gcp.access.policies import policy, put_policy
-from local.gcp.call import Answer, Call, Handler
-from local.gcp.discovery import Document, service
-from local.gcp.errors import ApiError, invalid
-from local.gcp.kms.use import require_usable
-from local.gcp.store import Entry, fingerprint, merged, timestamp
+from clickhouse_byoc.local.gcp.access.policies import policy, put_policy
+from clickhouse_byoc.local.gcp.call import Answer, Call, Handler
+from clickhouse_byoc.local.gcp.discovery import Document, service
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.kms.use import require_usable
+from clickhouse_byoc.local.gcp.store import Entry, fingerprint, merged, timestamp
 
 COLLECTION = "storage.buckets"
 OBJECTS = "storage.objects"

@@ -10,11 +10,11 @@ from typing import Any
 
 import google_crc32c as _crc32c
 
-from local.gcp.buckets.buckets import OBJECTS, bucket
-from local.gcp.call import Answer, Call, Handler
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, invalid
-from local.gcp.store import Entry, merged
+from clickhouse_byoc.local.gcp.buckets.buckets import OBJECTS, bucket
+from clickhouse_byoc.local.gcp.call import Answer, Call, Handler
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.store import Entry, merged
 
 
 def insert(call: Call) -> Document:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from ipaddress import IPv4Address, IPv4Network
 
-from local.gcp.call import Call
-from local.gcp.compute.kind import Kind
-from local.gcp.compute.links import path_of
-from local.gcp.compute.subnetworks import ranges_of, subnetworks_of
-from local.gcp.discovery import Document
-from local.gcp.errors import invalid
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.compute.kind import Kind
+from clickhouse_byoc.local.gcp.compute.links import path_of
+from clickhouse_byoc.local.gcp.compute.subnetworks import ranges_of, subnetworks_of
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import invalid
 
 EXTERNAL = IPv4Network("198.51.100.0/24")
 """Addresses for documentation: they lead nowhere."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from local.gcp.compute.kind import Kind
+from clickhouse_byoc.local.gcp.compute.kind import Kind
 
 DISKS = Kind(collection="compute.disks", noun="disk", defaults={"status": "READY"}, labelled=True)
 ENDPOINT_GROUPS = Kind(

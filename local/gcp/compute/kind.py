@@ -6,13 +6,13 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from local.gcp.call import Call, Handler
-from local.gcp.compute.links import link, resolve, users
-from local.gcp.compute.listing import aggregated_list, listed
-from local.gcp.compute.operations import begin, scope_of
-from local.gcp.discovery import Document, service
-from local.gcp.errors import ApiError, invalid
-from local.gcp.store import fingerprint, merged
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.compute.links import link, resolve, users
+from clickhouse_byoc.local.gcp.compute.listing import aggregated_list, listed
+from clickhouse_byoc.local.gcp.compute.operations import begin, scope_of
+from clickhouse_byoc.local.gcp.discovery import Document, service
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.store import fingerprint, merged
 
 Check = Callable[[Call, Document, Document], None]
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from local.gcp.call import Call
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, invalid
-from local.gcp.store import Entry, Store
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.store import Entry, Store
 
 ROOT = "https://www.googleapis.com/compute/v1/"
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from local.gcp.call import Call
-from local.gcp.compute.operations import scope_of
-from local.gcp.discovery import Document
-from local.gcp.errors import invalid
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.compute.operations import scope_of
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import invalid
 
 TERM = re.compile(r"""\(?\s*([\w.-]+)\s*(!=|=|:|eq|ne)\s*("[^"]*"|'[^']*'|[^\s)]+)\s*\)?""")
 JOINT = re.compile(r"\s+AND\s+|\)\s*\(")

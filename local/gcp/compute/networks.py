@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from ipaddress import IPv4Network
 
-from local.gcp.call import Call, Handler
-from local.gcp.compute.kind import Kind
-from local.gcp.compute.links import find_ready, full_path, link, path_of
-from local.gcp.compute.subnetworks import SUBNETWORKS, ranges_of, subnetworks_of
-from local.gcp.discovery import Document, service
-from local.gcp.errors import invalid
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.compute.kind import Kind
+from clickhouse_byoc.local.gcp.compute.links import find_ready, full_path, link, path_of
+from clickhouse_byoc.local.gcp.compute.subnetworks import SUBNETWORKS, ranges_of, subnetworks_of
+from clickhouse_byoc.local.gcp.discovery import Document, service
+from clickhouse_byoc.local.gcp.errors import invalid
 
 AUTO_RANGE = IPv4Network("10.128.0.0/9")
 AUTO_PREFIX = 20

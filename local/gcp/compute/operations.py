@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from local.gcp.call import Answer, Call
-from local.gcp.compute.links import link
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError
-from local.gcp.store import timestamp
+from clickhouse_byoc.local.gcp.call import Answer, Call
+from clickhouse_byoc.local.gcp.compute.links import link
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError
+from clickhouse_byoc.local.gcp.store import timestamp
 
 COLLECTION = "compute.operations"
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 
 from ipaddress import IPv4Network
 
-from local.gcp.call import Call
-from local.gcp.compute.addresses import COLLECTIONS, first_free
-from local.gcp.compute.kind import Kind
-from local.gcp.compute.links import path_of
-from local.gcp.discovery import Document
-from local.gcp.errors import invalid
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.compute.addresses import COLLECTIONS, first_free
+from clickhouse_byoc.local.gcp.compute.kind import Kind
+from clickhouse_byoc.local.gcp.compute.links import path_of
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import invalid
 
 ATTACHMENT = "/serviceAttachments/"
 GOOGLE_APIS = frozenset({"all-apis", "vpc-sc"})

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from infra.config.gcp.machine_types import FAMILIES, MACHINE_TYPE
-from local.gcp.call import Call, Handler
-from local.gcp.compute.links import link
-from local.gcp.discovery import Document, service
-from local.gcp.errors import ApiError
+from clickhouse_byoc.infra.config.gcp.machine_types import FAMILIES, MACHINE_TYPE
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.compute.links import link
+from clickhouse_byoc.local.gcp.discovery import Document, service
+from clickhouse_byoc.local.gcp.errors import ApiError
 
 ZONES = {"europe-west1": "bcd", "us-central1": "abcf", "us-east1": "bcd"}
 """Regions whose zones are not a, b and c."""

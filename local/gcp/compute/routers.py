@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from local.gcp.call import Call
-from local.gcp.compute.kind import Kind
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.compute.kind import Kind
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
 
 ALL = ("ALL_SUBNETWORKS_ALL_IP_RANGES", "ALL_SUBNETWORKS_ALL_PRIMARY_IP_RANGES")
 FEWEST_PORTS, MOST_PORTS = 32, 65536

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from ipaddress import IPv4Network
 
-from local.gcp.call import Call, Handler
-from local.gcp.compute.kind import Kind
-from local.gcp.compute.links import path_of
-from local.gcp.discovery import Document
-from local.gcp.errors import invalid
-from local.gcp.store import Entry, Store
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.compute.kind import Kind
+from clickhouse_byoc.local.gcp.compute.links import path_of
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import invalid
+from clickhouse_byoc.local.gcp.store import Entry, Store
 
 CLUSTERS = "container.projects.locations.clusters"
 FORBIDDEN = tuple(

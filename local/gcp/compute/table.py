@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from local.gcp.call import Handler
-from local.gcp.compute import operations, regions
-from local.gcp.compute.addresses import ADDRESSES, GLOBAL_ADDRESSES
-from local.gcp.compute.behind_clusters import DISKS, ENDPOINT_GROUPS
-from local.gcp.compute.networks import NETWORKS, PEERING_HANDLERS
-from local.gcp.compute.private_service_connect import (
+from clickhouse_byoc.local.gcp.call import Handler
+from clickhouse_byoc.local.gcp.compute import operations, regions
+from clickhouse_byoc.local.gcp.compute.addresses import ADDRESSES, GLOBAL_ADDRESSES
+from clickhouse_byoc.local.gcp.compute.behind_clusters import DISKS, ENDPOINT_GROUPS
+from clickhouse_byoc.local.gcp.compute.networks import NETWORKS, PEERING_HANDLERS
+from clickhouse_byoc.local.gcp.compute.private_service_connect import (
     BACKEND_SERVICES,
     FORWARDING_RULES,
     GLOBAL_FORWARDING_RULES,
@@ -15,9 +15,9 @@ from local.gcp.compute.private_service_connect import (
     REGION_HEALTH_CHECKS,
     SERVICE_ATTACHMENTS,
 )
-from local.gcp.compute.routers import ROUTERS
-from local.gcp.compute.subnetworks import RANGE_HANDLERS, SUBNETWORKS
-from local.gcp.compute.traffic import FIREWALLS, ROUTES
+from clickhouse_byoc.local.gcp.compute.routers import ROUTERS
+from clickhouse_byoc.local.gcp.compute.subnetworks import RANGE_HANDLERS, SUBNETWORKS
+from clickhouse_byoc.local.gcp.compute.traffic import FIREWALLS, ROUTES
 
 KINDS = (
     GLOBAL_FORWARDING_RULES,

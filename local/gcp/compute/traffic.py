@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from ipaddress import ip_network
 
-from local.gcp.call import Call
-from local.gcp.compute.kind import Kind
-from local.gcp.discovery import Document
-from local.gcp.errors import invalid
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.compute.kind import Kind
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import invalid
 
 PROTOCOLS = frozenset({"all", "ah", "esp", "icmp", "ipip", "sctp", "tcp", "udp"})
 WITH_PORTS = frozenset({"sctp", "tcp", "udp", "6", "17", "132"})

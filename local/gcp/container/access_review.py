@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from functools import cache
 
-from local.gcp.access.permissions import all_permissions
-from local.gcp.container.clusters import CLUSTERS
-from local.gcp.container.token_review import MEMBER, may
-from local.gcp.discovery import Document
-from local.gcp.store import Store
+from clickhouse_byoc.local.gcp.access.permissions import all_permissions
+from clickhouse_byoc.local.gcp.container.clusters import CLUSTERS
+from clickhouse_byoc.local.gcp.container.token_review import MEMBER, may
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.store import Store
 
 VERBS = {"patch": "update", "watch": "list", "deletecollection": "delete"}
 SUBRESOURCES = {"log": "getLogs", "eviction": "evict", "portforward": "portForward"}

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from local.gcp.call import Call, Handler
-from local.gcp.container.clusters import POOLS, cluster_entry, marked
-from local.gcp.container.defaults import with_changes
-from local.gcp.container.operations import begin, require_idle
-from local.gcp.container.versions import chosen, numbers
-from local.gcp.discovery import Document, service
-from local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.container.clusters import POOLS, cluster_entry, marked
+from clickhouse_byoc.local.gcp.container.defaults import with_changes
+from clickhouse_byoc.local.gcp.container.operations import begin, require_idle
+from clickhouse_byoc.local.gcp.container.versions import chosen, numbers
+from clickhouse_byoc.local.gcp.discovery import Document, service
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
 
 PLACES = {
     "desiredClusterAutoscaling": "autoscaling",

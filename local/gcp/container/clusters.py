@@ -4,20 +4,20 @@ from __future__ import annotations
 
 import re
 
-from local.gcp.call import Call
-from local.gcp.compute.regions import zones_of
-from local.gcp.container.defaults import completed
-from local.gcp.container.groups import make_groups, nodes_of, remove_groups
-from local.gcp.container.networking import endpoints, region_of, subnetwork_of
-from local.gcp.container.nodes import node_config, node_pool, require_zones
-from local.gcp.container.operations import ROOT, begin, in_answers, require_idle
-from local.gcp.container.ranges import allocation, put_ranges
-from local.gcp.container.versions import chosen
-from local.gcp.discovery import Document, service
-from local.gcp.errors import ApiError, invalid
-from local.gcp.iam.workload_identity import add_cluster_pool
-from local.gcp.kms.use import require_usable
-from local.gcp.store import Entry, fingerprint
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.compute.regions import zones_of
+from clickhouse_byoc.local.gcp.container.defaults import completed
+from clickhouse_byoc.local.gcp.container.groups import make_groups, nodes_of, remove_groups
+from clickhouse_byoc.local.gcp.container.networking import endpoints, region_of, subnetwork_of
+from clickhouse_byoc.local.gcp.container.nodes import node_config, node_pool, require_zones
+from clickhouse_byoc.local.gcp.container.operations import ROOT, begin, in_answers, require_idle
+from clickhouse_byoc.local.gcp.container.ranges import allocation, put_ranges
+from clickhouse_byoc.local.gcp.container.versions import chosen
+from clickhouse_byoc.local.gcp.discovery import Document, service
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.iam.workload_identity import add_cluster_pool
+from clickhouse_byoc.local.gcp.kms.use import require_usable
+from clickhouse_byoc.local.gcp.store import Entry, fingerprint
 
 CLUSTERS = "container.projects.locations.clusters"
 POOLS = f"{CLUSTERS}.nodePools"

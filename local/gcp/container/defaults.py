@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from local.gcp.discovery import Document
-from local.gcp.store import merged
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.store import merged
 
 LOGGED = ("SYSTEM_COMPONENTS", "WORKLOADS")
 MONITORED = (

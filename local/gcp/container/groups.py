@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from local.gcp.call import Call
-from local.gcp.compute import listing
-from local.gcp.compute.links import link, path_of
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.compute import listing
+from clickhouse_byoc.local.gcp.compute.links import link, path_of
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError
 
 COLLECTION = "compute.instanceGroupManagers"
 

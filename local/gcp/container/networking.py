@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from local.gcp.call import Call
-from local.gcp.compute.links import full_path
-from local.gcp.discovery import Document
-from local.gcp.errors import invalid
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.compute.links import full_path
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import invalid
 
 
 def subnetwork_of(call: Call, cluster: Document) -> tuple[str, Document]:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from local.gcp.call import Call, Handler
-from local.gcp.container.clusters import POOLS, cluster_entry, status
-from local.gcp.container.groups import make_groups, remove_groups
-from local.gcp.container.nodes import node_pool, require_zones
-from local.gcp.container.operations import begin, in_answers, require_idle
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, invalid
-from local.gcp.store import Entry, merged
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.container.clusters import POOLS, cluster_entry, status
+from clickhouse_byoc.local.gcp.container.groups import make_groups, remove_groups
+from clickhouse_byoc.local.gcp.container.nodes import node_pool, require_zones
+from clickhouse_byoc.local.gcp.container.operations import begin, in_answers, require_idle
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.store import Entry, merged
 
 OF_POOL = frozenset({"locations", "maintenancePolicy", "nodeDrainConfig", "queuedProvisioning"})
 RENAMED = {

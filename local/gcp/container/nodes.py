@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import hashlib
 
-from local.gcp.call import Call
-from local.gcp.compute.links import link
-from local.gcp.compute.regions import zones_of
-from local.gcp.container.networking import region_of
-from local.gcp.container.operations import ROOT
-from local.gcp.discovery import Document
-from local.gcp.errors import invalid
-from local.gcp.kms.use import require_usable
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.compute.links import link
+from clickhouse_byoc.local.gcp.compute.regions import zones_of
+from clickhouse_byoc.local.gcp.container.networking import region_of
+from clickhouse_byoc.local.gcp.container.operations import ROOT
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import invalid
+from clickhouse_byoc.local.gcp.kms.use import require_usable
 
 SCOPES = tuple(
     f"https://www.googleapis.com/auth/{scope}"

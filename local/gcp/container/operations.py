@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from local.gcp.call import Call
-from local.gcp.discovery import Document
-from local.gcp.errors import failed_precondition
-from local.gcp.store import timestamp
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import failed_precondition
+from clickhouse_byoc.local.gcp.store import timestamp
 
 COLLECTION = "container.projects.locations.operations"
 ROOT = "https://container.googleapis.com/v1/"

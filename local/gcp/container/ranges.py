@@ -7,11 +7,11 @@ import hashlib
 from ipaddress import IPv4Network
 from typing import Any
 
-from local.gcp.call import Call
-from local.gcp.compute.links import path_of
-from local.gcp.compute.subnetworks import SUBNETWORKS, ranges_of, subnetworks_of
-from local.gcp.discovery import Document
-from local.gcp.errors import invalid
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.compute.links import path_of
+from clickhouse_byoc.local.gcp.compute.subnetworks import SUBNETWORKS, ranges_of, subnetworks_of
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import invalid
 
 MANAGED_SERVICES = "34.118.224.0/20"
 """Google's own range, which a cluster gets unless told otherwise."""

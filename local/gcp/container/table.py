@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from local.gcp.call import Handler
-from local.gcp.container import changes, clusters, groups, node_pools, operations
-from local.gcp.container.versions import server_config
+from clickhouse_byoc.local.gcp.call import Handler
+from clickhouse_byoc.local.gcp.container import changes, clusters, groups, node_pools, operations
+from clickhouse_byoc.local.gcp.container.versions import server_config
 
 HANDLERS: dict[str, Handler] = {
     "compute.instanceGroupManagers.get": groups.get,

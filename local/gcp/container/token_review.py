@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import logging
 
-from local.gcp.access.evaluation import Need, allowed
-from local.gcp.access.identity import PREFIX, member_of, shows_email
-from local.gcp.access.permissions import of_role
-from local.gcp.container.clusters import CLUSTERS
-from local.gcp.discovery import Document
-from local.gcp.iam.service_accounts import account_of_member, is_disabled
-from local.gcp.store import Store
+from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.access.identity import PREFIX, member_of, shows_email
+from clickhouse_byoc.local.gcp.access.permissions import of_role
+from clickhouse_byoc.local.gcp.container.clusters import CLUSTERS
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.iam.service_accounts import account_of_member, is_disabled
+from clickhouse_byoc.local.gcp.store import Store
 
 log = logging.getLogger(__name__)
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from local.gcp.call import Call
-from local.gcp.discovery import Document
-from local.gcp.errors import invalid
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import invalid
 
 VERSIONS = ("1.36.2-gke.1200000", "1.35.4-gke.1300000", "1.34.7-gke.1100000", "1.33.11-gke.1000000")
 CHANNELS = {

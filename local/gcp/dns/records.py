@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from ipaddress import IPv4Address, IPv6Address
 
-from local.gcp.call import Call, Handler
-from local.gcp.discovery import Document
-from local.gcp.dns.zones import DNS_NAME, OWN, RECORDS, zone
-from local.gcp.errors import ApiError, invalid
-from local.gcp.store import Entry
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.dns.zones import DNS_NAME, OWN, RECORDS, zone
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.store import Entry
 
 CHANGES = "dns.changes"
 ADDRESSES = {"A": IPv4Address, "AAAA": IPv6Address}

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 
-from local.gcp.call import Call, Handler
-from local.gcp.compute.links import find_ready, full_path, link
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, invalid
-from local.gcp.store import Entry, merged
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.compute.links import find_ready, full_path, link
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.store import Entry, merged
 
 ZONES = "dns.managedZones"
 RECORDS = "dns.resourceRecordSets"

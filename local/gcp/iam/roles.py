@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import re
 
-from local.gcp.access.permissions import all_permissions, is_role, of_role
-from local.gcp.call import Call, Handler
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, failed_precondition, invalid
-from local.gcp.iam.soft_deletion import found, masked
-from local.gcp.store import fingerprint
+from clickhouse_byoc.local.gcp.access.permissions import all_permissions, is_role, of_role
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, failed_precondition, invalid
+from clickhouse_byoc.local.gcp.iam.soft_deletion import found, masked
+from clickhouse_byoc.local.gcp.store import fingerprint
 
 COLLECTION = "iam.projects.roles"
 ROLE_ID = re.compile(r"[a-zA-Z0-9_.]{3,64}")

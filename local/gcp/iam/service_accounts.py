@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import re
 
-from local.gcp.access.identity import new_token
-from local.gcp.access.policies import forget_member
-from local.gcp.call import Call, Handler
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, failed_precondition, invalid
-from local.gcp.store import Entry, Store, fingerprint, timestamp
+from clickhouse_byoc.local.gcp.access.identity import new_token
+from clickhouse_byoc.local.gcp.access.policies import forget_member
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, failed_precondition, invalid
+from clickhouse_byoc.local.gcp.store import Entry, Store, fingerprint, timestamp
 
 COLLECTION = "iam.projects.serviceAccounts"
 ACCOUNT_ID = re.compile(r"[a-z]([-a-z0-9]{4,28}[a-z0-9])")

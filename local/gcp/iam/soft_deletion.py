@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from local.gcp.call import Call
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, invalid
-from local.gcp.store import Entry
+from clickhouse_byoc.local.gcp.call import Call
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.store import Entry
 
 
 def found(call: Call) -> Entry:

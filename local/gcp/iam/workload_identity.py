@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 
-from local.gcp.call import Call, Handler
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, invalid
-from local.gcp.iam.soft_deletion import found, masked
-from local.gcp.store import Store
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.iam.soft_deletion import found, masked
+from clickhouse_byoc.local.gcp.store import Store
 
 POOLS = "iam.projects.locations.workloadIdentityPools"
 PROVIDERS = f"{POOLS}.providers"

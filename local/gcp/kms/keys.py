@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from datetime import datetime
 
-from local.gcp.call import Call, Handler
-from local.gcp.compute.regions import all_regions
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, failed_precondition, invalid
-from local.gcp.iam.soft_deletion import masked
-from local.gcp.kms.cipher import new_material
-from local.gcp.store import Entry, Store, timestamp
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.compute.regions import all_regions
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, failed_precondition, invalid
+from clickhouse_byoc.local.gcp.iam.soft_deletion import masked
+from clickhouse_byoc.local.gcp.kms.cipher import new_material
+from clickhouse_byoc.local.gcp.store import Entry, Store, timestamp
 
 RINGS = "cloudkms.projects.locations.keyRings"
 KEYS = f"{RINGS}.cryptoKeys"

@@ -7,13 +7,13 @@ import binascii
 
 from google_crc32c import value as crc32c
 
-from local.gcp.access.evaluation import Need, allowed
-from local.gcp.call import Call, Handler
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, failed_precondition, invalid
-from local.gcp.kms.cipher import decrypt, encrypt, version_of
-from local.gcp.kms.keys import KEYS, found, get_key
-from local.gcp.project.services import agent_of
+from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, failed_precondition, invalid
+from clickhouse_byoc.local.gcp.kms.cipher import decrypt, encrypt, version_of
+from clickhouse_byoc.local.gcp.kms.keys import KEYS, found, get_key
+from clickhouse_byoc.local.gcp.project.services import agent_of
 
 LARGEST_PLAINTEXT = 64 * 1024
 

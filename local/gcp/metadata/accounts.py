@@ -8,9 +8,9 @@ from typing import Any, Protocol
 
 import aiohttp
 
-from local.gcp.access.identity import OWNER, new_token
-from local.gcp.access.policies import policy
-from local.gcp.store import Store
+from clickhouse_byoc.local.gcp.access.identity import OWNER, new_token
+from clickhouse_byoc.local.gcp.access.policies import policy
+from clickhouse_byoc.local.gcp.store import Store
 
 Policy = Mapping[str, Any]
 TIMEOUT = aiohttp.ClientTimeout(total=10)

@@ -7,17 +7,17 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Protocol
 
-from control.clouds.cloud import VARIABLE
-from local.gcp.access.identity import new_token
-from local.gcp.metadata.accounts import AskedAccounts
-from local.gcp.metadata.identity import PodAccount, Project
-from local.gcp.metadata.identity_tokens import IdentityTokens
-from local.gcp.metadata.server import PORT, Metadata, MetadataServer
-from local.gcp.projects import number_of
-from local.kubelet.errors import ConfigurationError
-from local.kubelet.model.pod import Pod
-from local.kubelet.pods.cloud_identity import PodCloud
-from local.kubelet.settings import GoogleSettings
+from clickhouse_byoc.clouds.cloud import VARIABLE
+from clickhouse_byoc.local.gcp.access.identity import new_token
+from clickhouse_byoc.local.gcp.metadata.accounts import AskedAccounts
+from clickhouse_byoc.local.gcp.metadata.identity import PodAccount, Project
+from clickhouse_byoc.local.gcp.metadata.identity_tokens import IdentityTokens
+from clickhouse_byoc.local.gcp.metadata.server import PORT, Metadata, MetadataServer
+from clickhouse_byoc.local.gcp.projects import number_of
+from clickhouse_byoc.local.kubelet.errors import ConfigurationError
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.pods.cloud_identity import PodCloud
+from clickhouse_byoc.local.kubelet.settings import GoogleSettings
 
 ANNOTATION = "iam.gke.io/gcp-service-account"
 CLOUD = "gcp"

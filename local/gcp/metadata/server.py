@@ -16,15 +16,15 @@ from urllib.parse import parse_qs
 
 from aiohttp import web
 
-from local.gcp.metadata.accounts import ServiceAccounts
-from local.gcp.metadata.identity import (
+from clickhouse_byoc.local.gcp.metadata.accounts import ServiceAccounts
+from clickhouse_byoc.local.gcp.metadata.identity import (
     NotBoundError,
     PodAccount,
     Project,
     email_of,
     member_of,
 )
-from local.gcp.metadata.identity_tokens import IdentityTokens
+from clickhouse_byoc.local.gcp.metadata.identity_tokens import IdentityTokens
 
 log = logging.getLogger(__name__)
 

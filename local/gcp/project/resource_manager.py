@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 
-from local.gcp.call import Call, Handler
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, invalid
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, invalid
 
 PROJECT_ID = re.compile(r"[a-z][a-z0-9-]{4,28}[a-z0-9]")
 COLLECTION = "cloudresourcemanager.projects"

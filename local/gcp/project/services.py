@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from local.gcp.access.permissions import is_role
-from local.gcp.access.policies import policy
-from local.gcp.call import Call, Handler
-from local.gcp.compute.networks import add_default_network
-from local.gcp.discovery import Document
-from local.gcp.errors import ApiError, failed_precondition
-from local.gcp.store import Store, fingerprint
+from clickhouse_byoc.local.gcp.access.permissions import is_role
+from clickhouse_byoc.local.gcp.access.policies import policy
+from clickhouse_byoc.local.gcp.call import Call, Handler
+from clickhouse_byoc.local.gcp.compute.networks import add_default_network
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.errors import ApiError, failed_precondition
+from clickhouse_byoc.local.gcp.store import Store, fingerprint
 
 COLLECTION = "serviceusage.services"
 NEEDED_BY = {

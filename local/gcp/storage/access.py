@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Protocol
 
-from local.gcp.access.evaluation import Need, allowed
-from local.gcp.discovery import Document
-from local.gcp.storage.refusal import DENIED, NO_BUCKET, RefusedError
-from local.gcp.store import Store
+from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.discovery import Document
+from clickhouse_byoc.local.gcp.storage.refusal import DENIED, NO_BUCKET, RefusedError
+from clickhouse_byoc.local.gcp.store import Store
 
 
 class Buckets(Protocol):

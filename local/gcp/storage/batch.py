@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 from werkzeug.test import EnvironBuilder
 from werkzeug.wrappers import Request, Response
 
-from local.gcp.storage.refusal import INVALID, RefusedError
+from clickhouse_byoc.local.gcp.storage.refusal import INVALID, RefusedError
 
 PATH = "/batch/storage/v1"
 MOST_CALLS = 100

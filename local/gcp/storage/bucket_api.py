@@ -8,8 +8,8 @@ from dataclasses import dataclass
 import requests
 from werkzeug.wrappers import Request, Response
 
-from local.gcp.storage.objects import Objects
-from local.gcp.storage.refusal import NOT_EMPTY, NOT_HERE, RefusedError
+from clickhouse_byoc.local.gcp.storage.objects import Objects
+from clickhouse_byoc.local.gcp.storage.refusal import NOT_EMPTY, NOT_HERE, RefusedError
 
 BUCKET = re.compile(r"/storage/v1/b/(?P<name>[^/]+)")
 PASSED_ON = ("Authorization", "Content-Type")

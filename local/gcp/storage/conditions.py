@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from local.gcp.storage.objects import Objects
-from local.gcp.storage.refusal import CONDITION_FAILED, INVALID, RefusedError
+from clickhouse_byoc.local.gcp.storage.objects import Objects
+from clickhouse_byoc.local.gcp.storage.refusal import CONDITION_FAILED, INVALID, RefusedError
 
 
 @contextmanager

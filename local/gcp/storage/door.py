@@ -11,13 +11,13 @@ from typing import Any
 
 from werkzeug.wrappers import Request, Response
 
-from local.gcp.storage import batch
-from local.gcp.storage.access import Buckets
-from local.gcp.storage.bucket_api import BucketApi
-from local.gcp.storage.json_api import OBJECTS, JsonApi
-from local.gcp.storage.objects import Objects
-from local.gcp.storage.refusal import UNKNOWN_TOKEN, RefusedError
-from local.gcp.storage.xml_api import XmlApi
+from clickhouse_byoc.local.gcp.storage import batch
+from clickhouse_byoc.local.gcp.storage.access import Buckets
+from clickhouse_byoc.local.gcp.storage.bucket_api import BucketApi
+from clickhouse_byoc.local.gcp.storage.json_api import OBJECTS, JsonApi
+from clickhouse_byoc.local.gcp.storage.objects import Objects
+from clickhouse_byoc.local.gcp.storage.refusal import UNKNOWN_TOKEN, RefusedError
+from clickhouse_byoc.local.gcp.storage.xml_api import XmlApi
 
 log = logging.getLogger(__name__)
 

@@ -14,11 +14,11 @@ from xml.etree import ElementTree
 from google_crc32c import value as crc32c
 from werkzeug.wrappers import Request, Response
 
-from local.gcp.storage.access import Buckets, require
-from local.gcp.storage.conditions import generation_matches
-from local.gcp.storage.objects import Objects
-from local.gcp.storage.refusal import INVALID, NOT_HERE, RefusedError
-from local.gcp.storage.retention import require_removable
+from clickhouse_byoc.local.gcp.storage.access import Buckets, require
+from clickhouse_byoc.local.gcp.storage.conditions import generation_matches
+from clickhouse_byoc.local.gcp.storage.objects import Objects
+from clickhouse_byoc.local.gcp.storage.refusal import INVALID, NOT_HERE, RefusedError
+from clickhouse_byoc.local.gcp.storage.retention import require_removable
 
 OBJECTS = re.compile(r"/(?:(?P<part>download|upload)/)?storage/v1/b/(?P<b>[^/]+)/o(?:/(?P<o>.+))?")
 CONDITION = "ifGenerationMatch"

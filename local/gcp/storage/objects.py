@@ -15,7 +15,7 @@ from moto.moto_server.werkzeug_app import create_backend_app
 from werkzeug.test import EnvironBuilder
 from werkzeug.wrappers import Response
 
-from local.gcp.storage.refusal import KINDS, Kind, RefusedError
+from clickhouse_byoc.local.gcp.storage.refusal import KINDS, Kind, RefusedError
 
 SIGNED = (
     "AWS4-HMAC-SHA256 Credential=LOCAL/20260101/us-east-1/s3/aws4_request, SignedHeaders=host,"

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import time
 
-from local.gcp.storage.access import Buckets
-from local.gcp.storage.objects import Objects
-from local.gcp.storage.refusal import RETAINED, RefusedError
+from clickhouse_byoc.local.gcp.storage.access import Buckets
+from clickhouse_byoc.local.gcp.storage.objects import Objects
+from clickhouse_byoc.local.gcp.storage.refusal import RETAINED, RefusedError
 
 
 def require_removable(

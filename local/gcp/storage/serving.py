@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from moto.moto_server.werkzeug_app import MotoRequestHandler
 from werkzeug.serving import make_server
 
-from local.gcp.storage.door import Door
+from clickhouse_byoc.local.gcp.storage.door import Door
 
 POLL_S = 0.05
 

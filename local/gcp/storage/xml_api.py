@@ -9,11 +9,11 @@ from xml.etree import ElementTree
 
 from werkzeug.wrappers import Request, Response
 
-from local.gcp.storage.access import Buckets, require
-from local.gcp.storage.conditions import generation_matches
-from local.gcp.storage.objects import Objects
-from local.gcp.storage.refusal import INVALID, NO_OBJECT, NOT_HERE, RefusedError
-from local.gcp.storage.retention import require_removable
+from clickhouse_byoc.local.gcp.storage.access import Buckets, require
+from clickhouse_byoc.local.gcp.storage.conditions import generation_matches
+from clickhouse_byoc.local.gcp.storage.objects import Objects
+from clickhouse_byoc.local.gcp.storage.refusal import INVALID, NO_OBJECT, NOT_HERE, RefusedError
+from clickhouse_byoc.local.gcp.storage.retention import require_removable
 
 AMAZON, GOOGLE = "HTTP_X_AMZ_", "HTTP_X_GOOG_"
 COPY_SOURCE = "x-goog-copy-source"

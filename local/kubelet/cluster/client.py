@@ -9,9 +9,9 @@ from typing import Any
 
 import aiohttp
 
-from local.kubelet.cluster.connection import Connection
-from local.kubelet.cluster.objects import Json
-from local.kubelet.errors import ApiError, ApiUnreachableError
+from clickhouse_byoc.local.kubelet.cluster.connection import Connection
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
 
 REQUEST_TIMEOUT = aiohttp.ClientTimeout(total=30, connect=5)
 WATCH_TIMEOUT = aiohttp.ClientTimeout(total=None, connect=5, sock_read=330)

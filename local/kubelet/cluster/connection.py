@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 
 import yaml
 
-from local.kubelet.errors import KubeletError
+from clickhouse_byoc.local.kubelet.errors import KubeletError
 
 
 @dataclass(frozen=True, kw_only=True)

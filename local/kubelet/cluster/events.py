@@ -10,9 +10,9 @@ from collections import OrderedDict
 from dataclasses import dataclass
 from enum import StrEnum
 
-from local.kubelet.cluster.client import MERGE, Client
-from local.kubelet.cluster.objects import Json, timestamp
-from local.kubelet.errors import ApiError, ApiUnreachableError
+from clickhouse_byoc.local.kubelet.cluster.client import MERGE, Client
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, timestamp
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
 
 log = logging.getLogger(__name__)
 REMEMBERED = 2048

@@ -7,10 +7,10 @@ import base64
 import logging
 from pathlib import Path
 
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.objects import Json
-from local.kubelet.cluster.reflector import Change, Reflector
-from local.kubelet.errors import ApiError, ApiUnreachableError
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.cluster.reflector import Change, Reflector
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
 
 log = logging.getLogger(__name__)
 NAMESPACE, SECRET = "byoc-ingress", "ingress-tls"

@@ -8,9 +8,9 @@ import random
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.objects import Json, key_of, version_of
-from local.kubelet.errors import ApiError, ApiUnreachableError
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, key_of, version_of
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
 
 log = logging.getLogger(__name__)
 FIRST_RETRY_S = 0.2

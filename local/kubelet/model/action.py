@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TypeAlias
 
-from local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
 
-from local.kubelet.cluster.objects import Json
-from local.kubelet.model.action import Action, Probe, read_action, read_probe
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.model.action import Action, Probe, read_action, read_probe
 
 
 class ContainerKind(StrEnum):

@@ -6,9 +6,14 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from local.kubelet.cluster.events import Reference
-from local.kubelet.cluster.objects import Json, parse_timestamp, uid_of
-from local.kubelet.model.container import Container, ContainerKind, RestartPolicy, read_container
+from clickhouse_byoc.local.kubelet.cluster.events import Reference
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, parse_timestamp, uid_of
+from clickhouse_byoc.local.kubelet.model.container import (
+    Container,
+    ContainerKind,
+    RestartPolicy,
+    read_container,
+)
 
 DEFAULT_GRACE_S = 30
 

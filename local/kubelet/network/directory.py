@@ -5,14 +5,14 @@ from __future__ import annotations
 import asyncio
 import logging
 
-from local.kubelet.cluster.client import MERGE, Client
-from local.kubelet.cluster.objects import Json, key_of
-from local.kubelet.cluster.reflector import Change, Reflector
-from local.kubelet.errors import ApiError, ApiUnreachableError
-from local.kubelet.network.names import records
-from local.kubelet.network.names_service import Names
-from local.kubelet.network.service_proxy import ServiceProxy
-from local.kubelet.network.service_table import (
+from clickhouse_byoc.local.kubelet.cluster.client import MERGE, Client
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, key_of
+from clickhouse_byoc.local.kubelet.cluster.reflector import Change, Reflector
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
+from clickhouse_byoc.local.kubelet.network.names import records
+from clickhouse_byoc.local.kubelet.network.names_service import Names
+from clickhouse_byoc.local.kubelet.network.service_proxy import ServiceProxy
+from clickhouse_byoc.local.kubelet.network.service_table import (
     Place,
     Service,
     backends,

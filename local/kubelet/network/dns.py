@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from ipaddress import IPv4Address
 from typing import cast
 
-from local.kubelet.network.names_service import machine_nameservers
+from clickhouse_byoc.local.kubelet.network.names_service import machine_nameservers
 
 log = logging.getLogger(__name__)
 TTL_S = 2

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
-from local.kubelet.cluster.objects import Json
-from local.kubelet.network.service_table import Member, Service, members_of
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.network.service_table import Member, Service, members_of
 
 HOSTS = "external-dns.alpha.kubernetes.io/hostname"
 

@@ -6,10 +6,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.instance import write_atomically
-from local.kubelet.cluster.objects import Json
-from local.kubelet.model.pod import Pod
-from local.kubelet.network.names import Record, addresses, hosts_text, published
+from clickhouse_byoc.local.instance import write_atomically
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.network.names import Record, addresses, hosts_text, published
 
 HEADER = "# Kept up to date by the process kubelet.\n127.0.0.1\tlocalhost\n"
 FALLBACK_OPTIONS = "options ndots:5 timeout:1 attempts:1\n"

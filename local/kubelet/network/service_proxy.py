@@ -12,8 +12,8 @@ import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from control.controller.activator.splice import Splice, abort
-from local.kubelet.network.service_table import Backends, Place
+from clickhouse_byoc.controller.activator.splice import Splice, abort
+from clickhouse_byoc.local.kubelet.network.service_table import Backends, Place
 
 log = logging.getLogger(__name__)
 BACKLOG = 512

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
-from local.kubelet.cluster.objects import Json, matches
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, matches
 
 DEFAULT_AFFINITY_S = 10800
 

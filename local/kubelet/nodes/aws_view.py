@@ -12,11 +12,16 @@ from typing import Any
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 
-from local.kubelet.model.pod import Pod
-from local.kubelet.nodes.groups import find_associations, find_groups, find_zones, nodes_of
-from local.kubelet.nodes.node_spec import NodeSpec
-from local.kubelet.pods.cloud_identity import Association, PodCloud, pod_cloud
-from local.kubelet.settings import AwsSettings, Endpoint
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.nodes.groups import (
+    find_associations,
+    find_groups,
+    find_zones,
+    nodes_of,
+)
+from clickhouse_byoc.local.kubelet.nodes.node_spec import NodeSpec
+from clickhouse_byoc.local.kubelet.pods.cloud_identity import Association, PodCloud, pod_cloud
+from clickhouse_byoc.local.kubelet.settings import AwsSettings, Endpoint
 
 log = logging.getLogger(__name__)
 CREDENTIALS_PATH = "/v1/credentials"

@@ -9,11 +9,11 @@ from typing import Any
 
 import aiohttp
 
-from local.gcp.access.identity import OWNER, new_token
-from local.kubelet.cluster.objects import Json
-from local.kubelet.nodes.machine_types import machine_type
-from local.kubelet.nodes.node_spec import NodeSpec, Taint
-from local.kubelet.settings import GoogleSettings
+from clickhouse_byoc.local.gcp.access.identity import OWNER, new_token
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.nodes.machine_types import machine_type
+from clickhouse_byoc.local.kubelet.nodes.node_spec import NodeSpec, Taint
+from clickhouse_byoc.local.kubelet.settings import GoogleSettings
 
 log = logging.getLogger(__name__)
 

@@ -7,9 +7,9 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from local.kubelet.nodes.instance_types import instance_type
-from local.kubelet.nodes.node_spec import NodeSpec, Taint
-from local.kubelet.pods.cloud_identity import Association
+from clickhouse_byoc.local.kubelet.nodes.instance_types import instance_type
+from clickhouse_byoc.local.kubelet.nodes.node_spec import NodeSpec, Taint
+from clickhouse_byoc.local.kubelet.pods.cloud_identity import Association
 
 log = logging.getLogger(__name__)
 EFFECTS = {

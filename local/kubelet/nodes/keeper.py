@@ -9,13 +9,13 @@ import time
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from local.instance import write_atomically
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.events import Event, Kind, Recorder, Reference
-from local.kubelet.cluster.objects import Json, micro_timestamp, parse_timestamp
-from local.kubelet.cluster.reflector import Change, Reflector
-from local.kubelet.errors import ApiError, ApiUnreachableError, KubeletError
-from local.kubelet.nodes.node_spec import (
+from clickhouse_byoc.local.instance import write_atomically
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.events import Event, Kind, Recorder, Reference
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, micro_timestamp, parse_timestamp
+from clickhouse_byoc.local.kubelet.cluster.reflector import Change, Reflector
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError, KubeletError
+from clickhouse_byoc.local.kubelet.nodes.node_spec import (
     NodeFacts,
     NodeSpec,
     node_conditions,
@@ -23,9 +23,9 @@ from local.kubelet.nodes.node_spec import (
     node_record,
     read_node,
 )
-from local.kubelet.nodes.node_update import update_patch
-from local.kubelet.nodes.retiring import retire
-from local.kubelet.settings import Settings
+from clickhouse_byoc.local.kubelet.nodes.node_update import update_patch
+from clickhouse_byoc.local.kubelet.nodes.retiring import retire
+from clickhouse_byoc.local.kubelet.settings import Settings
 
 log = logging.getLogger(__name__)
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"

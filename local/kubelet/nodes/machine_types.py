@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from local.kubelet.nodes.instance_types import GIB, MIB, InstanceType
+from clickhouse_byoc.local.kubelet.nodes.instance_types import GIB, MIB, InstanceType
 
 GIB_PER_CPU = {"standard": 4.0, "highmem": 8.0, "highcpu": 2.0}
 SHARED = {"e2-micro": (2, 1.0), "e2-small": (2, 2.0), "e2-medium": (2, 4.0)}

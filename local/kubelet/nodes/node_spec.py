@@ -9,9 +9,9 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
-from local.kubelet.cluster.objects import Json, timestamp
-from local.kubelet.errors import KubeletError
-from local.kubelet.nodes.instance_types import MOST_PODS
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, timestamp
+from clickhouse_byoc.local.kubelet.errors import KubeletError
+from clickhouse_byoc.local.kubelet.nodes.instance_types import MOST_PODS
 
 STORAGE_BYTES = 100 * 2**30
 SIGN = "byoc.clickhouse.dev/process-kubelet"

@@ -5,8 +5,13 @@ from __future__ import annotations
 import json
 from dataclasses import asdict
 
-from local.kubelet.cluster.objects import Json
-from local.kubelet.nodes.node_spec import MANAGED, NodeSpec, managed_record, node_labels
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.nodes.node_spec import (
+    MANAGED,
+    NodeSpec,
+    managed_record,
+    node_labels,
+)
 
 
 def update_patch(spec: NodeSpec, known: Json) -> Json | None:

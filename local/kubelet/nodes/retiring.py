@@ -7,10 +7,10 @@ import logging
 import time
 from collections.abc import Iterator
 
-from local.kubelet.cluster.client import MERGE, Client
-from local.kubelet.cluster.objects import Json
-from local.kubelet.cluster.reflector import Reflector
-from local.kubelet.errors import ApiError
+from clickhouse_byoc.local.kubelet.cluster.client import MERGE, Client
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.cluster.reflector import Reflector
+from clickhouse_byoc.local.kubelet.errors import ApiError
 
 log = logging.getLogger(__name__)
 POLL_S = 0.2

@@ -6,8 +6,8 @@ import json
 from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
 
-from local.instance import write_atomically
-from local.kubelet.errors import KubeletError
+from clickhouse_byoc.local.instance import write_atomically
+from clickhouse_byoc.local.kubelet.errors import KubeletError
 
 
 class Addresses:

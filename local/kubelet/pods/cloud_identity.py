@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.model.pod import Pod
 
 TOKEN_FOLDER = "/var/run/secrets/pods.eks.amazonaws.com/serviceaccount"  # noqa: S105 - a path
 TOKEN_FILE = "eks-pod-identity-token"  # noqa: S105 - a file's name

@@ -7,10 +7,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.objects import Json
-from local.kubelet.cluster.reflector import Reflector
-from local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.cluster.reflector import Reflector
+from clickhouse_byoc.local.kubelet.model.pod import Pod
 
 
 class ConfigKind(StrEnum):

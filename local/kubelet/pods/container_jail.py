@@ -7,19 +7,19 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from local.kubelet.errors import ConfigurationError
-from local.kubelet.model.container import Container
-from local.kubelet.model.pod import Pod
-from local.kubelet.pods.cloud_identity import TOKEN_FOLDER, PodCloud
-from local.kubelet.pods.configs import Configs
-from local.kubelet.pods.env import render, service_variables
-from local.kubelet.pods.fields import PodFacts
-from local.kubelet.pods.shared import Shared
-from local.kubelet.pods.slot import Slot
-from local.kubelet.runtime.images import Image
-from local.kubelet.runtime.jail import DEFAULT_PATH, Bind, Isolation, Jail
-from local.kubelet.volumes.mounter import Volume
-from local.kubelet.volumes.placement import binds_of
+from clickhouse_byoc.local.kubelet.errors import ConfigurationError
+from clickhouse_byoc.local.kubelet.model.container import Container
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.pods.cloud_identity import TOKEN_FOLDER, PodCloud
+from clickhouse_byoc.local.kubelet.pods.configs import Configs
+from clickhouse_byoc.local.kubelet.pods.env import render, service_variables
+from clickhouse_byoc.local.kubelet.pods.fields import PodFacts
+from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.slot import Slot
+from clickhouse_byoc.local.kubelet.runtime.images import Image
+from clickhouse_byoc.local.kubelet.runtime.jail import DEFAULT_PATH, Bind, Isolation, Jail
+from clickhouse_byoc.local.kubelet.volumes.mounter import Volume
+from clickhouse_byoc.local.kubelet.volumes.placement import binds_of
 
 SERVICE_ACCOUNT_FOLDER = "/var/run/secrets/kubernetes.io/"
 NAMES_FOLDER = "/etc/.kubelet"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TypeAlias
 
-from local.kubelet.model.container import Container
+from clickhouse_byoc.local.kubelet.model.container import Container
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -5,11 +5,11 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 
-from local.kubelet.model.container import ContainerKind
-from local.kubelet.model.pod import Pod
-from local.kubelet.pods.shared import Shared
-from local.kubelet.pods.slot import Slot
-from local.kubelet.pods.stopping import Deadline, Stopper
+from clickhouse_byoc.local.kubelet.model.container import ContainerKind
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.slot import Slot
+from clickhouse_byoc.local.kubelet.pods.stopping import Deadline, Stopper
 
 
 class PodEnding:

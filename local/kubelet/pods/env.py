@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
-from local.kubelet.cluster.objects import Json
-from local.kubelet.errors import ConfigurationError
-from local.kubelet.model.container import Container
-from local.kubelet.pods.configs import ConfigKind, Configs
-from local.kubelet.pods.expansion import expand
-from local.kubelet.pods.fields import PodFacts, field_value, resource_value
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.errors import ConfigurationError
+from clickhouse_byoc.local.kubelet.model.container import Container
+from clickhouse_byoc.local.kubelet.pods.configs import ConfigKind, Configs
+from clickhouse_byoc.local.kubelet.pods.expansion import expand
+from clickhouse_byoc.local.kubelet.pods.fields import PodFacts, field_value, resource_value
 
 LISTENING_EVERYWHERE = {"name": "LISTEN_ADDRESS", "value": "0.0.0.0"}  # noqa: S104 - see below
 """What a container is told that may listen on all addresses of its pod. Pods share one network

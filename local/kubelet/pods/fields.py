@@ -7,11 +7,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from decimal import Decimal
 
-from local.kubelet.cluster.objects import Json
-from local.kubelet.errors import ConfigurationError
-from local.kubelet.model.container import Container
-from local.kubelet.model.pod import Pod
-from local.kubelet.model.quantity import divided, parse_quantity
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.errors import ConfigurationError
+from clickhouse_byoc.local.kubelet.model.container import Container
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.model.quantity import divided, parse_quantity
 
 SUBSCRIPT = re.compile(r"metadata\.(labels|annotations)\['(.*)'\]")
 

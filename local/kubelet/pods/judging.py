@@ -5,10 +5,10 @@ from __future__ import annotations
 import asyncio
 from pathlib import Path
 
-from local.kubelet.model.pod import Pod
-from local.kubelet.model.quantity import whole_bytes
-from local.kubelet.pods.status import Verdict
-from local.kubelet.volumes.mounter import size_limits, used_bytes
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.model.quantity import whole_bytes
+from clickhouse_byoc.local.kubelet.pods.status import Verdict
+from clickhouse_byoc.local.kubelet.volumes.mounter import size_limits, used_bytes
 
 
 async def judge(pod: Pod, volumes_folder: Path, now_s: float) -> Verdict | None:

@@ -7,13 +7,13 @@ import logging
 import shutil
 from collections.abc import Callable, Iterable
 
-from local.kubelet.cluster.objects import Json, uid_of
-from local.kubelet.cluster.reflector import Change, Reflector
-from local.kubelet.leftovers import recorded_processes
-from local.kubelet.model.pod import Pod, read_pod
-from local.kubelet.pods.configs import ConfigKind, ConfigRef, references
-from local.kubelet.pods.shared import Shared
-from local.kubelet.pods.worker import PodWorker
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, uid_of
+from clickhouse_byoc.local.kubelet.cluster.reflector import Change, Reflector
+from clickhouse_byoc.local.kubelet.leftovers import recorded_processes
+from clickhouse_byoc.local.kubelet.model.pod import Pod, read_pod
+from clickhouse_byoc.local.kubelet.pods.configs import ConfigKind, ConfigRef, references
+from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.worker import PodWorker
 
 log = logging.getLogger(__name__)
 IMAGE_MAP_POLL_S = 1.0

@@ -7,9 +7,9 @@ import logging
 import time
 from collections.abc import Callable, Iterable
 
-from local.kubelet.model.quantity import whole_bytes
-from local.kubelet.pods.slot import Slot
-from local.kubelet.runtime.usage import scan, tree, unreclaimable_bytes
+from clickhouse_byoc.local.kubelet.model.quantity import whole_bytes
+from clickhouse_byoc.local.kubelet.pods.slot import Slot
+from clickhouse_byoc.local.kubelet.runtime.usage import scan, tree, unreclaimable_bytes
 
 log = logging.getLogger(__name__)
 

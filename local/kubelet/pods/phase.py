@@ -5,9 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from enum import StrEnum
 
-from local.kubelet.model.container import ContainerKind
-from local.kubelet.model.pod import Pod
-from local.kubelet.pods.container_state import ContainerView, Ended, Running, Waiting
+from clickhouse_byoc.local.kubelet.model.container import ContainerKind
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.pods.container_state import (
+    ContainerView,
+    Ended,
+    Running,
+    Waiting,
+)
 
 
 class Phase(StrEnum):

@@ -9,8 +9,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 
-from local.kubelet.model.container import Container, ContainerKind
-from local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.model.container import Container, ContainerKind
+from clickhouse_byoc.local.kubelet.model.pod import Pod
 
 
 class Stage(StrEnum):

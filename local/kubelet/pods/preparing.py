@@ -5,20 +5,20 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
-from local.kubelet.model.pod import Pod
-from local.kubelet.pods.cloud_identity import (
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.pods.cloud_identity import (
     TOKEN_AUDIENCE,
     TOKEN_FILE,
     TOKEN_LIFETIME_S,
     PodCloud,
 )
-from local.kubelet.pods.container_jail import Ready
-from local.kubelet.pods.fields import PodFacts
-from local.kubelet.pods.shared import Shared
-from local.kubelet.volumes.atomic import FileContent, write_payload
-from local.kubelet.volumes.mounter import Volume
-from local.kubelet.volumes.payload import TokenWish
-from local.kubelet.volumes.tokens import PodTokens
+from clickhouse_byoc.local.kubelet.pods.container_jail import Ready
+from clickhouse_byoc.local.kubelet.pods.fields import PodFacts
+from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.volumes.atomic import FileContent, write_payload
+from clickhouse_byoc.local.kubelet.volumes.mounter import Volume
+from clickhouse_byoc.local.kubelet.volumes.payload import TokenWish
+from clickhouse_byoc.local.kubelet.volumes.tokens import PodTokens
 
 IDENTITY_WISH = TokenWish(audience=TOKEN_AUDIENCE, expires_after_s=TOKEN_LIFETIME_S)
 

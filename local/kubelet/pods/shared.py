@@ -6,19 +6,19 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Protocol
 
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.events import Event, Kind, Recorder
-from local.kubelet.model.container import Container
-from local.kubelet.model.pod import Pod
-from local.kubelet.network.names_service import Names
-from local.kubelet.pods.addresses import Addresses
-from local.kubelet.pods.cloud_identity import CloudIdentity
-from local.kubelet.pods.configs import ConfigStore
-from local.kubelet.probes.checks import Checker
-from local.kubelet.runtime.images import ImageMap
-from local.kubelet.runtime.jail import Isolation
-from local.kubelet.settings import Settings
-from local.kubelet.volumes.mounter import Mounter
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.events import Event, Kind, Recorder
+from clickhouse_byoc.local.kubelet.model.container import Container
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.network.names_service import Names
+from clickhouse_byoc.local.kubelet.pods.addresses import Addresses
+from clickhouse_byoc.local.kubelet.pods.cloud_identity import CloudIdentity
+from clickhouse_byoc.local.kubelet.pods.configs import ConfigStore
+from clickhouse_byoc.local.kubelet.probes.checks import Checker
+from clickhouse_byoc.local.kubelet.runtime.images import ImageMap
+from clickhouse_byoc.local.kubelet.runtime.jail import Isolation
+from clickhouse_byoc.local.kubelet.settings import Settings
+from clickhouse_byoc.local.kubelet.volumes.mounter import Mounter
 
 
 class Nodes(Protocol):

@@ -11,23 +11,23 @@ import uuid
 from dataclasses import asdict
 from pathlib import Path
 
-from local.instance import write_atomically
-from local.kubelet.errors import StartError
-from local.kubelet.model.container import Container
-from local.kubelet.pods.backoff import Backoff, BackoffLimits
-from local.kubelet.pods.container_state import (
+from clickhouse_byoc.local.instance import write_atomically
+from clickhouse_byoc.local.kubelet.errors import StartError
+from clickhouse_byoc.local.kubelet.model.container import Container
+from clickhouse_byoc.local.kubelet.pods.backoff import Backoff, BackoffLimits
+from clickhouse_byoc.local.kubelet.pods.container_state import (
     ContainerView,
     Ended,
     Running,
     State,
     Waiting,
 )
-from local.kubelet.pods.plan import Seen, Stage
-from local.kubelet.probes.prober import ContainerProbes
-from local.kubelet.runtime.container_log import ContainerLog, Rotation
-from local.kubelet.runtime.execution import Inside
-from local.kubelet.runtime.process import ContainerProcess, read_status
-from local.kubelet.runtime.process_id import ProcessId, identify
+from clickhouse_byoc.local.kubelet.pods.plan import Seen, Stage
+from clickhouse_byoc.local.kubelet.probes.prober import ContainerProbes
+from clickhouse_byoc.local.kubelet.runtime.container_log import ContainerLog, Rotation
+from clickhouse_byoc.local.kubelet.runtime.execution import Inside
+from clickhouse_byoc.local.kubelet.runtime.process import ContainerProcess, read_status
+from clickhouse_byoc.local.kubelet.runtime.process_id import ProcessId, identify
 
 log = logging.getLogger(__name__)
 

@@ -4,21 +4,21 @@ from __future__ import annotations
 
 import time
 
-from local.kubelet.cluster.events import Kind
-from local.kubelet.errors import (
+from clickhouse_byoc.local.kubelet.cluster.events import Kind
+from clickhouse_byoc.local.kubelet.errors import (
     ConfigurationError,
     ImageError,
     ImageOnItsWayError,
     StartError,
 )
-from local.kubelet.model.pod import Pod
-from local.kubelet.pods.backoff import duration_text
-from local.kubelet.pods.container_jail import Ready, in_attempt, jail_of
-from local.kubelet.pods.container_state import Ended, Waiting
-from local.kubelet.pods.shared import Shared
-from local.kubelet.pods.slot import Slot
-from local.kubelet.runtime.execution import Inside
-from local.kubelet.runtime.process import start
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.pods.backoff import duration_text
+from clickhouse_byoc.local.kubelet.pods.container_jail import Ready, in_attempt, jail_of
+from clickhouse_byoc.local.kubelet.pods.container_state import Ended, Waiting
+from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.slot import Slot
+from clickhouse_byoc.local.kubelet.runtime.execution import Inside
+from clickhouse_byoc.local.kubelet.runtime.process import start
 
 CONFIG_RETRY_S = 10.0
 PULL_LOOK_S = 60.0

@@ -5,11 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from local.kubelet.cluster.objects import Json, timestamp
-from local.kubelet.model.container import ContainerKind
-from local.kubelet.model.pod import Pod
-from local.kubelet.pods.container_state import ContainerView, Ended, Running, State, Waiting
-from local.kubelet.pods.phase import Phase, is_up, phase_of
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, timestamp
+from clickhouse_byoc.local.kubelet.model.container import ContainerKind
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.pods.container_state import (
+    ContainerView,
+    Ended,
+    Running,
+    State,
+    Waiting,
+)
+from clickhouse_byoc.local.kubelet.pods.phase import Phase, is_up, phase_of
 
 
 @dataclass(frozen=True, kw_only=True)

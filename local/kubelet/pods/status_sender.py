@@ -5,10 +5,10 @@ from __future__ import annotations
 import asyncio
 import logging
 
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.objects import Json
-from local.kubelet.errors import ApiError, ApiUnreachableError
-from local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
+from clickhouse_byoc.local.kubelet.model.pod import Pod
 
 log = logging.getLogger(__name__)
 RETRY_S = 1.0

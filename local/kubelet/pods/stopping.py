@@ -6,11 +6,11 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable
 
-from local.kubelet.cluster.events import Kind
-from local.kubelet.model.pod import Pod
-from local.kubelet.pods.shared import Shared
-from local.kubelet.pods.slot import Slot
-from local.kubelet.probes.checks import Target
+from clickhouse_byoc.local.kubelet.cluster.events import Kind
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.slot import Slot
+from clickhouse_byoc.local.kubelet.probes.checks import Target
 
 SHORTEST_GRACE_S = 2.0
 

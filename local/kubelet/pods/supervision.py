@@ -8,18 +8,18 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from local.kubelet.cluster.events import Kind
-from local.kubelet.model.action import HttpGet
-from local.kubelet.model.pod import Pod
-from local.kubelet.pods.container_state import Ended
-from local.kubelet.pods.plan import Stage
-from local.kubelet.pods.shared import Shared
-from local.kubelet.pods.slot import Slot
-from local.kubelet.pods.stopping import target_of
-from local.kubelet.probes.checks import CheckResult
-from local.kubelet.probes.prober import ContainerProbes, ProbeKind, Reports
-from local.kubelet.runtime.execution import Inside, environment_of
-from local.kubelet.runtime.process import KILLED, ContainerProcess, read_status
+from clickhouse_byoc.local.kubelet.cluster.events import Kind
+from clickhouse_byoc.local.kubelet.model.action import HttpGet
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.pods.container_state import Ended
+from clickhouse_byoc.local.kubelet.pods.plan import Stage
+from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.slot import Slot
+from clickhouse_byoc.local.kubelet.pods.stopping import target_of
+from clickhouse_byoc.local.kubelet.probes.checks import CheckResult
+from clickhouse_byoc.local.kubelet.probes.prober import ContainerProbes, ProbeKind, Reports
+from clickhouse_byoc.local.kubelet.runtime.execution import Inside, environment_of
+from clickhouse_byoc.local.kubelet.runtime.process import KILLED, ContainerProcess, read_status
 
 log = logging.getLogger(__name__)
 LONGEST_MESSAGE_BYTES = 4096

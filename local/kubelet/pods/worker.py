@@ -9,24 +9,24 @@ import shutil
 import time
 from collections.abc import Mapping
 
-from local.kubelet.cluster.events import Kind
-from local.kubelet.cluster.objects import Json
-from local.kubelet.errors import ApiError, ApiUnreachableError, MountError
-from local.kubelet.model.pod import Pod
-from local.kubelet.pods.backoff import Backoff
-from local.kubelet.pods.container_jail import Ready
-from local.kubelet.pods.ending import PodEnding
-from local.kubelet.pods.judging import judge
-from local.kubelet.pods.plan import decide
-from local.kubelet.pods.preparing import Preparer
-from local.kubelet.pods.shared import Shared
-from local.kubelet.pods.slot import Slot
-from local.kubelet.pods.starting import Starter
-from local.kubelet.pods.status import PodView, Verdict, status_of
-from local.kubelet.pods.status_sender import StatusSender
-from local.kubelet.pods.stopping import Deadline
-from local.kubelet.pods.supervision import Supervisor
-from local.kubelet.volumes.node_files import pod_logs
+from clickhouse_byoc.local.kubelet.cluster.events import Kind
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError, MountError
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.pods.backoff import Backoff
+from clickhouse_byoc.local.kubelet.pods.container_jail import Ready
+from clickhouse_byoc.local.kubelet.pods.ending import PodEnding
+from clickhouse_byoc.local.kubelet.pods.judging import judge
+from clickhouse_byoc.local.kubelet.pods.plan import decide
+from clickhouse_byoc.local.kubelet.pods.preparing import Preparer
+from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.slot import Slot
+from clickhouse_byoc.local.kubelet.pods.starting import Starter
+from clickhouse_byoc.local.kubelet.pods.status import PodView, Verdict, status_of
+from clickhouse_byoc.local.kubelet.pods.status_sender import StatusSender
+from clickhouse_byoc.local.kubelet.pods.stopping import Deadline
+from clickhouse_byoc.local.kubelet.pods.supervision import Supervisor
+from clickhouse_byoc.local.kubelet.volumes.node_files import pod_logs
 
 log = logging.getLogger(__name__)
 FAR_S = 3600.0

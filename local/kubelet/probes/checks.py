@@ -12,10 +12,17 @@ from urllib.parse import urljoin, urlsplit
 
 import aiohttp
 
-from local.kubelet.errors import StartError
-from local.kubelet.model.action import Action, GrpcCheck, HttpGet, RunCommand, TcpConnect, Wait
-from local.kubelet.model.container import Container
-from local.kubelet.runtime.execution import CommandTimeoutError, Inside, run
+from clickhouse_byoc.local.kubelet.errors import StartError
+from clickhouse_byoc.local.kubelet.model.action import (
+    Action,
+    GrpcCheck,
+    HttpGet,
+    RunCommand,
+    TcpConnect,
+    Wait,
+)
+from clickhouse_byoc.local.kubelet.model.container import Container
+from clickhouse_byoc.local.kubelet.runtime.execution import CommandTimeoutError, Inside, run
 
 USER_AGENT = "kube-probe/1.35"
 MOST_REDIRECTS = 10

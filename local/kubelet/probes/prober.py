@@ -9,9 +9,9 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from enum import StrEnum
 
-from local.kubelet.model.action import Probe
-from local.kubelet.probes.checks import Checker, CheckResult, Target
-from local.kubelet.probes.thresholds import ProbeRecord, observed
+from clickhouse_byoc.local.kubelet.model.action import Probe
+from clickhouse_byoc.local.kubelet.probes.checks import Checker, CheckResult, Target
+from clickhouse_byoc.local.kubelet.probes.thresholds import ProbeRecord, observed
 
 log = logging.getLogger(__name__)
 

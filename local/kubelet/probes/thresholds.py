@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from local.kubelet.model.action import Probe
+from clickhouse_byoc.local.kubelet.model.action import Probe
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -8,7 +8,7 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
-from local.kubelet.runtime.jail import Command, Jail
+from clickhouse_byoc.local.kubelet.runtime.jail import Command, Jail
 
 SYSTEM_FOLDERS = ("/bin", "/sbin", "/lib", "/lib32", "/lib64", "/libx32")
 SYSTEM_FILES = (

@@ -10,8 +10,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from local.kubelet.runtime.jail import Isolation
-from local.kubelet.runtime.process import ContainerProcess
+from clickhouse_byoc.local.kubelet.runtime.jail import Isolation
+from clickhouse_byoc.local.kubelet.runtime.process import ContainerProcess
 
 LARGEST_OUTPUT_BYTES = 10 * 1024
 GRACE_S = 2.0

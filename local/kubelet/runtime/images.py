@@ -11,8 +11,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from local.kubelet.errors import ImageError, ImageOnItsWayError
-from local.kubelet.model.container import Container
+from clickhouse_byoc.local.kubelet.errors import ImageError, ImageOnItsWayError
+from clickhouse_byoc.local.kubelet.model.container import Container
 
 log = logging.getLogger(__name__)
 Start = Callable[[Sequence[str]], subprocess.Popen[bytes]]

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import BinaryIO
 
-from local.kubelet.runtime.container_log import ContainerLog, rotated
+from clickhouse_byoc.local.kubelet.runtime.container_log import ContainerLog, rotated
 
 BLOCK_BYTES = 64 * 1024
 

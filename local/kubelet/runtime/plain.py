@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from local.kubelet.runtime.jail import Command, Jail
+from clickhouse_byoc.local.kubelet.runtime.jail import Command, Jail
 
 INIT = Path(__file__).with_name("plain_init.py")
 

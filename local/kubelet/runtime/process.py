@@ -12,11 +12,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.kubelet.errors import StartError
-from local.kubelet.runtime.container_log import ContainerLog
-from local.kubelet.runtime.jail import Command, Isolation, Jail
-from local.kubelet.runtime.process_id import ProcessId, identify
-from local.kubelet.runtime.system_calls import memfd_create
+from clickhouse_byoc.local.kubelet.errors import StartError
+from clickhouse_byoc.local.kubelet.runtime.container_log import ContainerLog
+from clickhouse_byoc.local.kubelet.runtime.jail import Command, Isolation, Jail
+from clickhouse_byoc.local.kubelet.runtime.process_id import ProcessId, identify
+from clickhouse_byoc.local.kubelet.runtime.system_calls import memfd_create
 
 POLL_S = 0.002
 START_TIMEOUT_S = 30.0

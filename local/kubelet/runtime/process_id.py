@@ -9,7 +9,7 @@ import signal
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.kubelet.runtime.system_calls import pidfd_open
+from clickhouse_byoc.local.kubelet.runtime.system_calls import pidfd_open
 
 
 @dataclass(frozen=True, kw_only=True)

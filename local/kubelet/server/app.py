@@ -7,18 +7,18 @@ from collections.abc import Awaitable, Callable
 
 from aiohttp import web
 
-from local.kubelet.cluster.client import Client
-from local.kubelet.pods.manager import PodManager
-from local.kubelet.server.certificate import serving_context
-from local.kubelet.server.exec import ExecHandler
-from local.kubelet.server.guard import Guard
-from local.kubelet.server.logs import serve_logs
-from local.kubelet.server.lookup import Lookup
-from local.kubelet.server.port_forward import PortForwardHandler
-from local.kubelet.server.report import Reporter
-from local.kubelet.server.stats import Stats
-from local.kubelet.server.volume_metrics import VolumeMetrics
-from local.kubelet.settings import Settings
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.pods.manager import PodManager
+from clickhouse_byoc.local.kubelet.server.certificate import serving_context
+from clickhouse_byoc.local.kubelet.server.exec import ExecHandler
+from clickhouse_byoc.local.kubelet.server.guard import Guard
+from clickhouse_byoc.local.kubelet.server.logs import serve_logs
+from clickhouse_byoc.local.kubelet.server.lookup import Lookup
+from clickhouse_byoc.local.kubelet.server.port_forward import PortForwardHandler
+from clickhouse_byoc.local.kubelet.server.report import Reporter
+from clickhouse_byoc.local.kubelet.server.stats import Stats
+from clickhouse_byoc.local.kubelet.server.volume_metrics import VolumeMetrics
+from clickhouse_byoc.local.kubelet.settings import Settings
 
 Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
 OPEN_PATHS = ("/healthz", "/status")

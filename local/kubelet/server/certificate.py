@@ -12,8 +12,8 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from local.instance import write_atomically
-from local.kubelet.settings import Settings
+from clickhouse_byoc.local.instance import write_atomically
+from clickhouse_byoc.local.kubelet.settings import Settings
 
 VALIDITY = datetime.timedelta(days=365)
 RENEW_BEFORE = datetime.timedelta(days=30)

@@ -9,8 +9,8 @@ from typing import Protocol
 
 from aiohttp import WSMsgType, web
 
-from local.kubelet.cluster.objects import Json
-from local.kubelet.server.spdy import Session, Stream
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.server.spdy import Session, Stream
 
 STDIN, STDOUT, STDERR, ERROR, RESIZE, CLOSE = 0, 1, 2, 3, 4, 255
 WEBSOCKET_PROTOCOLS = (

@@ -15,10 +15,10 @@ from dataclasses import dataclass
 
 from aiohttp import web
 
-from local.kubelet.cluster.objects import Json
-from local.kubelet.errors import StartError
-from local.kubelet.runtime.execution import Inside, end_group
-from local.kubelet.server.channels import (
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.errors import StartError
+from clickhouse_byoc.local.kubelet.runtime.execution import Inside, end_group
+from clickhouse_byoc.local.kubelet.server.channels import (
     RESIZE,
     STDERR,
     STDIN,
@@ -28,9 +28,9 @@ from local.kubelet.server.channels import (
     SpdyChannels,
     WebSocketChannels,
 )
-from local.kubelet.server.lookup import Lookup
-from local.kubelet.server.spdy import Stream
-from local.kubelet.server.upgrade import hold, upgraded
+from clickhouse_byoc.local.kubelet.server.lookup import Lookup
+from clickhouse_byoc.local.kubelet.server.spdy import Stream
+from clickhouse_byoc.local.kubelet.server.upgrade import hold, upgraded
 
 log = logging.getLogger(__name__)
 SPDY_PROTOCOLS = ("v4.channel.k8s.io", "v3.channel.k8s.io", "v2.channel.k8s.io")

@@ -10,9 +10,9 @@ from typing import Any
 
 from aiohttp import web
 
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.objects import Json
-from local.kubelet.errors import ApiError, ApiUnreachableError
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
 
 log = logging.getLogger(__name__)
 API_SERVER_NAMES = ("kube-apiserver-kubelet-client", "kube-apiserver")

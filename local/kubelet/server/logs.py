@@ -7,10 +7,10 @@ from collections.abc import Mapping
 
 from aiohttp import web
 
-from local.kubelet.cluster.objects import parse_timestamp
-from local.kubelet.pods.slot import Slot
-from local.kubelet.pods.worker import PodWorker
-from local.kubelet.runtime.log_reader import LogQuery, read_log
+from clickhouse_byoc.local.kubelet.cluster.objects import parse_timestamp
+from clickhouse_byoc.local.kubelet.pods.slot import Slot
+from clickhouse_byoc.local.kubelet.pods.worker import PodWorker
+from clickhouse_byoc.local.kubelet.runtime.log_reader import LogQuery, read_log
 
 
 async def serve_logs(request: web.Request, worker: PodWorker, slot: Slot) -> web.StreamResponse:

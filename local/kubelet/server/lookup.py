@@ -6,9 +6,9 @@ from collections.abc import Awaitable, Callable
 
 from aiohttp import web
 
-from local.kubelet.pods.manager import PodManager
-from local.kubelet.pods.slot import Slot
-from local.kubelet.pods.worker import PodWorker
+from clickhouse_byoc.local.kubelet.pods.manager import PodManager
+from clickhouse_byoc.local.kubelet.pods.slot import Slot
+from clickhouse_byoc.local.kubelet.pods.worker import PodWorker
 
 
 class Lookup:

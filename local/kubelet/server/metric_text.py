@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
-from local.kubelet.server.samples import PodSample, Sample
+from clickhouse_byoc.local.kubelet.server.samples import PodSample, Sample
 
 
 def metric_lines(samples: Iterable[PodSample]) -> Iterator[str]:

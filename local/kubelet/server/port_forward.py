@@ -8,9 +8,9 @@ import logging
 
 from aiohttp import web
 
-from local.kubelet.server.lookup import Lookup
-from local.kubelet.server.spdy import Stream
-from local.kubelet.server.upgrade import hold, upgraded
+from clickhouse_byoc.local.kubelet.server.lookup import Lookup
+from clickhouse_byoc.local.kubelet.server.spdy import Stream
+from clickhouse_byoc.local.kubelet.server.upgrade import hold, upgraded
 
 log = logging.getLogger(__name__)
 PROTOCOLS = ("portforward.k8s.io",)

@@ -6,13 +6,13 @@ from collections.abc import Iterable
 
 from aiohttp import web
 
-from local.kubelet.cluster.objects import Json
-from local.kubelet.network.service_proxy import ServiceProxy
-from local.kubelet.nodes.keeper import NodeKeeper
-from local.kubelet.pods.slot import Slot
-from local.kubelet.runtime.jail import Isolation
-from local.kubelet.server.samples import PodSample
-from local.kubelet.server.stats import Stats
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.network.service_proxy import ServiceProxy
+from clickhouse_byoc.local.kubelet.nodes.keeper import NodeKeeper
+from clickhouse_byoc.local.kubelet.pods.slot import Slot
+from clickhouse_byoc.local.kubelet.runtime.jail import Isolation
+from clickhouse_byoc.local.kubelet.server.samples import PodSample
+from clickhouse_byoc.local.kubelet.server.stats import Stats
 
 
 class Reporter:

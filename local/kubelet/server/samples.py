@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from local.kubelet.model.quantity import whole_bytes
-from local.kubelet.pods.worker import PodWorker
-from local.kubelet.runtime.usage import Usage, scan, usage
+from clickhouse_byoc.local.kubelet.model.quantity import whole_bytes
+from clickhouse_byoc.local.kubelet.pods.worker import PodWorker
+from clickhouse_byoc.local.kubelet.runtime.usage import Usage, scan, usage
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -8,11 +8,11 @@ from collections.abc import Iterable
 
 from aiohttp import web
 
-from local.kubelet.cluster.objects import Json, timestamp
-from local.kubelet.nodes.keeper import NodeKeeper
-from local.kubelet.pods.manager import PodManager
-from local.kubelet.server.metric_text import container_lines, metric_lines
-from local.kubelet.server.samples import PodSample, measure, pod_sample
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, timestamp
+from clickhouse_byoc.local.kubelet.nodes.keeper import NodeKeeper
+from clickhouse_byoc.local.kubelet.pods.manager import PodManager
+from clickhouse_byoc.local.kubelet.server.metric_text import container_lines, metric_lines
+from clickhouse_byoc.local.kubelet.server.samples import PodSample, measure, pod_sample
 
 FRESH_S = 10.0
 """As in a genuine kubelet. To measure memory exactly, the kernel walks all pages of a process."""

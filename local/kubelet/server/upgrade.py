@@ -7,7 +7,7 @@ from collections.abc import Iterable
 
 from aiohttp import web
 
-from local.kubelet.server.spdy import Session
+from clickhouse_byoc.local.kubelet.server.spdy import Session
 
 PROTOCOL_HEADER = "X-Stream-Protocol-Version"
 

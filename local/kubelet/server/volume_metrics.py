@@ -11,12 +11,12 @@ from pathlib import Path
 
 from aiohttp import web
 
-from local.kubelet.errors import MountError
-from local.kubelet.model.pod import Pod
-from local.kubelet.model.quantity import whole_bytes
-from local.kubelet.pods.manager import PodManager
-from local.kubelet.volumes.claims import Claims
-from local.kubelet.volumes.mounter import claim_name, used_bytes
+from clickhouse_byoc.local.kubelet.errors import MountError
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.model.quantity import whole_bytes
+from clickhouse_byoc.local.kubelet.pods.manager import PodManager
+from clickhouse_byoc.local.kubelet.volumes.claims import Claims
+from clickhouse_byoc.local.kubelet.volumes.mounter import claim_name, used_bytes
 
 FAMILIES = ("capacity", "used", "available")
 REST = 100

@@ -8,12 +8,12 @@ import shutil
 from collections.abc import Callable
 from pathlib import Path
 
-from local.kubelet.cluster.client import MERGE, Client
-from local.kubelet.cluster.events import Event, Kind, Recorder, Reference
-from local.kubelet.cluster.objects import Json, uid_of
-from local.kubelet.cluster.reflector import Change, Reflector
-from local.kubelet.errors import ApiError, ApiUnreachableError, MountError
-from local.kubelet.model.quantity import parse_quantity
+from clickhouse_byoc.local.kubelet.cluster.client import MERGE, Client
+from clickhouse_byoc.local.kubelet.cluster.events import Event, Kind, Recorder, Reference
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, uid_of
+from clickhouse_byoc.local.kubelet.cluster.reflector import Change, Reflector
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError, MountError
+from clickhouse_byoc.local.kubelet.model.quantity import parse_quantity
 
 log = logging.getLogger(__name__)
 PROVISIONERS = {

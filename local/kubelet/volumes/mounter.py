@@ -7,15 +7,15 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.kubelet.cluster.objects import Json
-from local.kubelet.errors import MountError
-from local.kubelet.model.pod import Pod
-from local.kubelet.pods.configs import Configs
-from local.kubelet.pods.fields import PodFacts
-from local.kubelet.volumes.atomic import write_payload
-from local.kubelet.volumes.claims import Claims
-from local.kubelet.volumes.node_files import place_on
-from local.kubelet.volumes.payload import Tokens, is_payload_volume, payload_of
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.errors import MountError
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.pods.configs import Configs
+from clickhouse_byoc.local.kubelet.pods.fields import PodFacts
+from clickhouse_byoc.local.kubelet.volumes.atomic import write_payload
+from clickhouse_byoc.local.kubelet.volumes.claims import Claims
+from clickhouse_byoc.local.kubelet.volumes.node_files import place_on
+from clickhouse_byoc.local.kubelet.volumes.payload import Tokens, is_payload_volume, payload_of
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.model.pod import Pod
 
 POD_LOGS = Path("/var/log/pods")
 OWN = (Path("/var/log"), Path("/var/lib"))

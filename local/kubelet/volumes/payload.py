@@ -6,11 +6,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Protocol
 
-from local.kubelet.cluster.objects import Json
-from local.kubelet.errors import ConfigurationError, MountError
-from local.kubelet.pods.configs import ConfigKind, Configs
-from local.kubelet.pods.fields import PodFacts, field_value, resource_value
-from local.kubelet.volumes.atomic import FileContent
+from clickhouse_byoc.local.kubelet.cluster.objects import Json
+from clickhouse_byoc.local.kubelet.errors import ConfigurationError, MountError
+from clickhouse_byoc.local.kubelet.pods.configs import ConfigKind, Configs
+from clickhouse_byoc.local.kubelet.pods.fields import PodFacts, field_value, resource_value
+from clickhouse_byoc.local.kubelet.volumes.atomic import FileContent
 
 DEFAULT_MODE = 0o644
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from local.kubelet.errors import ConfigurationError
-from local.kubelet.model.container import Container, VolumeMount
-from local.kubelet.pods.expansion import expand
-from local.kubelet.runtime.jail import Bind
-from local.kubelet.volumes.mounter import Volume
+from clickhouse_byoc.local.kubelet.errors import ConfigurationError
+from clickhouse_byoc.local.kubelet.model.container import Container, VolumeMount
+from clickhouse_byoc.local.kubelet.pods.expansion import expand
+from clickhouse_byoc.local.kubelet.runtime.jail import Bind
+from clickhouse_byoc.local.kubelet.volumes.mounter import Volume
 
 
 def binds_of(

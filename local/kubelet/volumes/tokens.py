@@ -5,10 +5,10 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass, field
 
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.objects import Json, parse_timestamp
-from local.kubelet.model.pod import Pod
-from local.kubelet.volumes.payload import TokenWish
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.objects import Json, parse_timestamp
+from clickhouse_byoc.local.kubelet.model.pod import Pod
+from clickhouse_byoc.local.kubelet.volumes.payload import TokenWish
 
 LONGEST_USE_S = 24 * 3600.0
 RENEW_AFTER = 0.8

@@ -18,8 +18,8 @@ from botocore.credentials import (
     DeferredRefreshableCredentials,
 )
 
-from local.plugins.aws.config import AssumeRole, AwsConfig
-from local.plugins.provider import Call, PluginError
+from clickhouse_byoc.local.plugins.aws.config import AssumeRole, AwsConfig
+from clickhouse_byoc.local.plugins.provider import Call, PluginError
 
 CONNECTIONS: Final = 64
 FIRST_LOOK: Final = timedelta(milliseconds=50)

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from local.plugins.provider import ConfigKey, Failure, PluginError, Props
+from clickhouse_byoc.local.plugins.provider import ConfigKey, Failure, PluginError, Props
 
 CONFIG_KEYS: Final[Mapping[str, ConfigKey]] = {
     "region": ConfigKey(),

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
-from local.plugins.provider import PluginError, Props, Schema
+from clickhouse_byoc.local.plugins.provider import PluginError, Props, Schema
 
 
 def pascal(name: str) -> str:

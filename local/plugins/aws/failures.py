@@ -9,7 +9,7 @@ from typing import Final
 
 from botocore.exceptions import BotoCoreError, ClientError
 
-from local.plugins.provider import PluginError
+from clickhouse_byoc.local.plugins.provider import PluginError
 
 NOT_FOUND: Final = re.compile(r"NotFound|NoSuch|NonExistent|DoesNotExist|NotAttached")
 STILL_IN_USE: Final = re.compile(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from local.plugins.provider import UNKNOWN, Props, Schema, as_json, contains_unknown
+from clickhouse_byoc.local.plugins.provider import UNKNOWN, Props, Schema, as_json, contains_unknown
 
 
 def as_text_documents(schema: Schema, inputs: Props) -> Props:

@@ -5,9 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any, Final
 
-from local.plugins.aws.cloud import Aws, Cloud, partition
-from local.plugins.aws.failures import readable_errors
-from local.plugins.provider import Call, Failure, InvalidInputsError, PluginError, Props
+from clickhouse_byoc.local.plugins.aws.cloud import Aws, Cloud, partition
+from clickhouse_byoc.local.plugins.aws.failures import readable_errors
+from clickhouse_byoc.local.plugins.provider import (
+    Call,
+    Failure,
+    InvalidInputsError,
+    PluginError,
+    Props,
+)
 
 REGION_NAMES: Final = {
     "ap-northeast-1": "Asia Pacific (Tokyo)",

@@ -6,13 +6,13 @@ import json
 from collections.abc import Collection, Mapping
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pick, request
-from local.plugins.aws.names import unique_name
-from local.plugins.aws.resource import AwsResource
-from local.plugins.aws.role_delay import once_roles_are_known
-from local.plugins.aws.tags import from_pairs, pairs
-from local.plugins.provider import AutoName, Property, Props, Schema, as_json
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pick, request
+from clickhouse_byoc.local.plugins.aws.names import unique_name
+from clickhouse_byoc.local.plugins.aws.resource import AwsResource
+from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs
+from clickhouse_byoc.local.plugins.provider import AutoName, Property, Props, Schema, as_json
 
 DEAD = ("PendingDeletion", "PendingReplicaDeletion")
 DEFAULT_ROTATION_DAYS = 365

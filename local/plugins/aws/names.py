@@ -5,8 +5,8 @@ from __future__ import annotations
 import hashlib
 from typing import Any
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.provider import AutoName, Property, Props, Schema
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.provider import AutoName, Property, Props, Schema
 
 
 def named(max_length: int, **more: Any) -> Schema:

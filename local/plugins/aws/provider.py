@@ -4,11 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from local.plugins.aws.cloud import Cloud
-from local.plugins.aws.config import CONFIG_KEYS, AwsConfig, config_failures, read_config
-from local.plugins.aws.functions import FUNCTIONS, call_function
-from local.plugins.aws.table import FORMER_NAMES, TYPES
-from local.plugins.provider import Failure, Props, Provider, UnsupportedTypeError
+from clickhouse_byoc.local.plugins.aws.cloud import Cloud
+from clickhouse_byoc.local.plugins.aws.config import (
+    CONFIG_KEYS,
+    AwsConfig,
+    config_failures,
+    read_config,
+)
+from clickhouse_byoc.local.plugins.aws.functions import FUNCTIONS, call_function
+from clickhouse_byoc.local.plugins.aws.table import FORMER_NAMES, TYPES
+from clickhouse_byoc.local.plugins.provider import Failure, Props, Provider, UnsupportedTypeError
 
 
 class AwsProvider(Provider):

@@ -8,16 +8,16 @@ from typing import Any, ClassVar
 
 from botocore.exceptions import ClientError
 
-from local.plugins.aws.cloud import Aws, Cloud, GaveUpError
-from local.plugins.aws.failures import (
+from clickhouse_byoc.local.plugins.aws.cloud import Aws, Cloud, GaveUpError
+from clickhouse_byoc.local.plugins.aws.failures import (
     is_in_use,
     is_not_found,
     readable_errors,
 )
-from local.plugins.aws.fields import as_text_documents
-from local.plugins.aws.validation import refused
-from local.plugins.nested import settable, with_unknown_fields
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.aws.fields import as_text_documents
+from clickhouse_byoc.local.plugins.aws.validation import refused
+from clickhouse_byoc.local.plugins.nested import settable, with_unknown_fields
+from clickhouse_byoc.local.plugins.provider import (
     UNKNOWN,
     Call,
     Change,
@@ -31,7 +31,7 @@ from local.plugins.provider import (
     Schema,
     State,
 )
-from local.plugins.schema import InvalidInputsError, changes, live_inputs
+from clickhouse_byoc.local.plugins.schema import InvalidInputsError, changes, live_inputs
 
 REGION: Schema = {"region": Property(computed=True, replaces=True)}
 TAGS: Schema = {

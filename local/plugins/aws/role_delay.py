@@ -8,8 +8,8 @@ from typing import TypeVar
 
 from botocore.exceptions import ClientError
 
-from local.plugins.aws.cloud import Aws, GaveUpError
-from local.plugins.aws.failures import is_not_yet_seen
+from clickhouse_byoc.local.plugins.aws.cloud import Aws, GaveUpError
+from clickhouse_byoc.local.plugins.aws.failures import is_not_yet_seen
 
 KNOWN_WITHIN = timedelta(seconds=30)
 

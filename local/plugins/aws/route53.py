@@ -6,10 +6,17 @@ import time
 from collections.abc import Collection, Mapping
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.resource import AwsResource
-from local.plugins.aws.tags import from_pairs, pairs
-from local.plugins.provider import AutoName, PluginError, Property, Props, Schema, in_any_order
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.resource import AwsResource
+from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs
+from clickhouse_byoc.local.plugins.provider import (
+    AutoName,
+    PluginError,
+    Property,
+    Props,
+    Schema,
+    in_any_order,
+)
 
 VPC: Schema = {"vpcId": Property(required=True), "vpcRegion": Property(computed=True)}
 ALIAS: Schema = {

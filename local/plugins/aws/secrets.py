@@ -6,13 +6,13 @@ import base64
 from collections.abc import Collection, Mapping
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pick, request
-from local.plugins.aws.failures import missing_is_fine
-from local.plugins.aws.names import named, unique_name
-from local.plugins.aws.resource import AwsResource
-from local.plugins.aws.tags import from_pairs, pairs
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pick, request
+from clickhouse_byoc.local.plugins.aws.failures import missing_is_fine
+from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.resource import AwsResource
+from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs
+from clickhouse_byoc.local.plugins.provider import (
     Call,
     Failure,
     InvalidInputsError,

@@ -6,11 +6,11 @@ import json
 from collections.abc import Collection, Mapping
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pascal
-from local.plugins.aws.names import named, unique_name
-from local.plugins.aws.resource import AwsResource
-from local.plugins.provider import Call, Property, Props, Schema, as_json
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pascal
+from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.resource import AwsResource
+from clickhouse_byoc.local.plugins.provider import Call, Property, Props, Schema, as_json
 
 NUMBERS = {
     "delaySeconds": ("DelaySeconds", 0),

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from local.plugins.aws import autoscaling, kms, logs, ram, route53, secrets, sqs
-from local.plugins.aws.ec2 import (
+from clickhouse_byoc.local.plugins.aws import autoscaling, kms, logs, ram, route53, secrets, sqs
+from clickhouse_byoc.local.plugins.aws.ec2 import (
     endpoint_services,
     endpoints,
     flow_log,
@@ -22,12 +22,12 @@ from local.plugins.aws.ec2 import (
     transit_gateways,
     vpc,
 )
-from local.plugins.aws.eks import access, addon, cluster, node_group
-from local.plugins.aws.iam import identities, policies, role
-from local.plugins.aws.lb import listener, load_balancer, target_group
-from local.plugins.aws.resource import AwsResource
-from local.plugins.aws.s3 import bucket, lifecycle, replication
-from local.plugins.aws.s3 import settings as bucket_settings
+from clickhouse_byoc.local.plugins.aws.eks import access, addon, cluster, node_group
+from clickhouse_byoc.local.plugins.aws.iam import identities, policies, role
+from clickhouse_byoc.local.plugins.aws.lb import listener, load_balancer, target_group
+from clickhouse_byoc.local.plugins.aws.resource import AwsResource
+from clickhouse_byoc.local.plugins.aws.s3 import bucket, lifecycle, replication
+from clickhouse_byoc.local.plugins.aws.s3 import settings as bucket_settings
 
 TYPES: Final[Mapping[str, type[AwsResource]]] = {
     "aws:autoscaling/tag:Tag": autoscaling.Tag,

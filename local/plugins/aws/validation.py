@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
-from local.plugins.aws.accepted import (
+from clickhouse_byoc.local.plugins.aws.accepted import (
     Check,
     arn,
     at_least,
@@ -23,8 +23,8 @@ from local.plugins.aws.accepted import (
     policy,
     text,
 )
-from local.plugins.schema import Failure
-from local.plugins.values import UNKNOWN, PropertyPath, Props, path_text
+from clickhouse_byoc.local.plugins.schema import Failure
+from clickhouse_byoc.local.plugins.values import UNKNOWN, PropertyPath, Props, path_text
 
 CLUSTER_NAME = text(r"[0-9A-Za-z][0-9A-Za-z_-]*", 100, "letters, digits, - and _")
 RETENTION = one_of(

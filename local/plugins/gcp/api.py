@@ -13,10 +13,10 @@ from urllib.parse import urlencode
 
 import urllib3
 
-from local.plugins.gcp.config import GcpConfig
-from local.plugins.gcp.credentials import Tokens
-from local.plugins.gcp.failures import RefusedError, is_busy, message_of
-from local.plugins.provider import Call, PluginError
+from clickhouse_byoc.local.plugins.gcp.config import GcpConfig
+from clickhouse_byoc.local.plugins.gcp.credentials import Tokens
+from clickhouse_byoc.local.plugins.gcp.failures import RefusedError, is_busy, message_of
+from clickhouse_byoc.local.plugins.provider import Call, PluginError
 
 CONNECTIONS: Final = 64
 TRIES: Final = 8

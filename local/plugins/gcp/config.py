@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from local.plugins.provider import ConfigKey, Props
+from clickhouse_byoc.local.plugins.provider import ConfigKey, Props
 
 SERVICES: Final = {
     "cloudkms": ("kms", "https://cloudkms.googleapis.com/v1/"),

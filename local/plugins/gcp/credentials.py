@@ -12,8 +12,8 @@ from typing import Any
 
 from urllib3 import PoolManager
 
-from local.plugins.gcp.config import GcpConfig
-from local.plugins.provider import PluginError
+from clickhouse_byoc.local.plugins.gcp.config import GcpConfig
+from clickhouse_byoc.local.plugins.provider import PluginError
 
 RENEW_BEFORE_S = 300
 IMPERSONATED_FOR = "3600s"

@@ -7,7 +7,7 @@ import json
 from collections.abc import Iterator
 from typing import Any, Final
 
-from local.plugins.provider import PluginError
+from clickhouse_byoc.local.plugins.provider import PluginError
 
 BUSY: Final = ("incompatible operation", "resourceNotReady")
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any, Final
 
-from local.plugins.gcp.api import Api
-from local.plugins.gcp.failures import readable
-from local.plugins.gcp.links import last
-from local.plugins.provider import Failure, InvalidInputsError, PluginError, Props
+from clickhouse_byoc.local.plugins.gcp.api import Api
+from clickhouse_byoc.local.plugins.gcp.failures import readable
+from clickhouse_byoc.local.plugins.gcp.links import last
+from clickhouse_byoc.local.plugins.provider import Failure, InvalidInputsError, PluginError, Props
 
 RULE_FIELDS = (
     *("backendService", "creationTimestamp", "description", "loadBalancingScheme", "name"),

@@ -10,8 +10,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from local.plugins.sdk import SdkProperties, SdkProperty
-from local.plugins.values import Props
+from clickhouse_byoc.local.plugins.sdk import SdkProperties, SdkProperty
+from clickhouse_byoc.local.plugins.values import Props
 
 Document = dict[str, Any]
 

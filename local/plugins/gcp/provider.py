@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import os
 
-from local.plugins.gcp.api import Api
-from local.plugins.gcp.config import CONFIG_KEYS, GcpConfig, read_config
-from local.plugins.gcp.functions import FUNCTIONS, call_function
-from local.plugins.gcp.table import TYPES
-from local.plugins.provider import Props, Provider, UnsupportedTypeError
+from clickhouse_byoc.local.plugins.gcp.api import Api
+from clickhouse_byoc.local.plugins.gcp.config import CONFIG_KEYS, GcpConfig, read_config
+from clickhouse_byoc.local.plugins.gcp.functions import FUNCTIONS, call_function
+from clickhouse_byoc.local.plugins.gcp.table import TYPES
+from clickhouse_byoc.local.plugins.provider import Props, Provider, UnsupportedTypeError
 
 
 class GcpProvider(Provider):

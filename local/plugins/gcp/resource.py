@@ -7,13 +7,13 @@ from dataclasses import replace
 from functools import cached_property
 from typing import ClassVar
 
-from local.plugins.gcp.api import Api, Gcp
-from local.plugins.gcp.failures import missing_is_fine, readable
-from local.plugins.gcp.links import last
-from local.plugins.gcp.mapping import Document, Names, from_api, put, to_api
-from local.plugins.gcp.schemas import LABELS, Rules, schema_for, wrong_values
-from local.plugins.nested import settable, with_unknown_fields
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.gcp.api import Api, Gcp
+from clickhouse_byoc.local.plugins.gcp.failures import missing_is_fine, readable
+from clickhouse_byoc.local.plugins.gcp.links import last
+from clickhouse_byoc.local.plugins.gcp.mapping import Document, Names, from_api, put, to_api
+from clickhouse_byoc.local.plugins.gcp.schemas import LABELS, Rules, schema_for, wrong_values
+from clickhouse_byoc.local.plugins.nested import settable, with_unknown_fields
+from clickhouse_byoc.local.plugins.provider import (
     UNKNOWN,
     AutoName,
     Call,
@@ -28,8 +28,8 @@ from local.plugins.provider import (
     State,
     contains_unknown,
 )
-from local.plugins.schema import live_inputs
-from local.plugins.sdk import sdk_type
+from clickhouse_byoc.local.plugins.schema import live_inputs
+from clickhouse_byoc.local.plugins.sdk import sdk_type
 
 PLACES = ("project", "region", "zone")
 NAME = AutoName(max_length=61, lower_case=True)

@@ -6,10 +6,17 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from local.plugins.gcp.links import same_link
-from local.plugins.provider import UNKNOWN, AutoName, Failure, Property, Schema, in_any_order
-from local.plugins.sdk import SdkProperties, SdkType
-from local.plugins.values import PropertyPath, path_text
+from clickhouse_byoc.local.plugins.gcp.links import same_link
+from clickhouse_byoc.local.plugins.provider import (
+    UNKNOWN,
+    AutoName,
+    Failure,
+    Property,
+    Schema,
+    in_any_order,
+)
+from clickhouse_byoc.local.plugins.sdk import SdkProperties, SdkType
+from clickhouse_byoc.local.plugins.values import PropertyPath, path_text
 
 LABELS = frozenset({"effectiveLabels", "pulumiLabels"})
 """The SDK has them as secrets, since they hold the provider's labels as well."""

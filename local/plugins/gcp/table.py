@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from local.plugins.gcp.compute import (
+from clickhouse_byoc.local.plugins.gcp.compute import (
     address,
     network,
     peering,
@@ -14,13 +14,13 @@ from local.plugins.gcp.compute import (
     subnetwork,
     traffic,
 )
-from local.plugins.gcp.container import cluster, node_pool
-from local.plugins.gcp.dns import zones
-from local.plugins.gcp.iam import accounts, members, workload_identity
-from local.plugins.gcp.kms import keys
-from local.plugins.gcp.project import service
-from local.plugins.gcp.resource import GcpResource
-from local.plugins.gcp.storage import bucket, bucket_object
+from clickhouse_byoc.local.plugins.gcp.container import cluster, node_pool
+from clickhouse_byoc.local.plugins.gcp.dns import zones
+from clickhouse_byoc.local.plugins.gcp.iam import accounts, members, workload_identity
+from clickhouse_byoc.local.plugins.gcp.kms import keys
+from clickhouse_byoc.local.plugins.gcp.project import service
+from clickhouse_byoc.local.plugins.gcp.resource import GcpResource
+from clickhouse_byoc.local.plugins.gcp.storage import bucket, bucket_object
 
 ALL: Final[tuple[type[GcpResource], ...]] = (
     *(network.Network, subnetwork.Subnetwork, router.Router, router.RouterNat),

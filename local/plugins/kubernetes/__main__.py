@@ -1,8 +1,8 @@
-from control.garbage_collection import collect_rarely
+from clickhouse_byoc.common.garbage_collection import collect_rarely
 
 if __name__ == "__main__":
     collect_rarely()
-    from local.plugins.kubernetes.provider import KubernetesProvider
-    from local.plugins.provider import run_provider
+    from clickhouse_byoc.local.plugins.kubernetes.provider import KubernetesProvider
+    from clickhouse_byoc.local.plugins.provider import run_provider
 
     run_provider(KubernetesProvider())

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import timedelta
 from typing import Any
 
-from local.plugins.provider import Failure, InvalidInputsError
+from clickhouse_byoc.local.plugins.provider import Failure, InvalidInputsError
 
 AUTO_NAMED = "pulumi.com/autonamed"
 SKIP_AWAIT = "pulumi.com/skipAwait"

@@ -6,20 +6,26 @@ import time
 from collections.abc import Iterator
 from datetime import timedelta
 
-from local.plugins.kubernetes.annotations import (
+from clickhouse_byoc.local.plugins.kubernetes.annotations import (
     SKIP_AWAIT,
     WAIT_FOR,
     annotations_of,
     is_set,
     timeout_of,
 )
-from local.plugins.kubernetes.client import ApiError
-from local.plugins.kubernetes.cluster import Cluster
-from local.plugins.kubernetes.discovery import ObjectKind
-from local.plugins.kubernetes.identity import ObjectName
-from local.plugins.kubernetes.readiness import AWAITED, TEN_MINUTES, Awaited, Readiness, wait_for
-from local.plugins.kubernetes.stuck_pods import why_stuck
-from local.plugins.provider import Call, PluginError, Props
+from clickhouse_byoc.local.plugins.kubernetes.client import ApiError
+from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster
+from clickhouse_byoc.local.plugins.kubernetes.discovery import ObjectKind
+from clickhouse_byoc.local.plugins.kubernetes.identity import ObjectName
+from clickhouse_byoc.local.plugins.kubernetes.readiness import (
+    AWAITED,
+    TEN_MINUTES,
+    Awaited,
+    Readiness,
+    wait_for,
+)
+from clickhouse_byoc.local.plugins.kubernetes.stuck_pods import why_stuck
+from clickhouse_byoc.local.plugins.provider import Call, PluginError, Props
 
 FIRST_LOOK = timedelta(milliseconds=50)
 SLOWEST_LOOK = timedelta(seconds=1)

@@ -16,9 +16,9 @@ from urllib.parse import urlencode
 
 import urllib3
 
-from local.plugins.kubernetes.credentials import Credential, Credentials
-from local.plugins.kubernetes.kubeconfig import ClusterAccess
-from local.plugins.provider import PluginError
+from clickhouse_byoc.local.plugins.kubernetes.credentials import Credential, Credentials
+from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import ClusterAccess
+from clickhouse_byoc.local.plugins.provider import PluginError
 
 RETRIES = urllib3.Retry(
     total=6,

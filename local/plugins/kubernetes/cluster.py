@@ -4,13 +4,17 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from local.plugins.kubernetes.annotations import PATCH_FORCE, is_set
-from local.plugins.kubernetes.client import JSON_PATCH, Answer, ApiError, Client
-from local.plugins.kubernetes.comparing import with_data
-from local.plugins.kubernetes.discovery import Discovery, ObjectKind, UnknownKindError
-from local.plugins.kubernetes.identity import ObjectName
-from local.plugins.kubernetes.managed_fields import handed_over
-from local.plugins.provider import PluginError, Props
+from clickhouse_byoc.local.plugins.kubernetes.annotations import PATCH_FORCE, is_set
+from clickhouse_byoc.local.plugins.kubernetes.client import JSON_PATCH, Answer, ApiError, Client
+from clickhouse_byoc.local.plugins.kubernetes.comparing import with_data
+from clickhouse_byoc.local.plugins.kubernetes.discovery import (
+    Discovery,
+    ObjectKind,
+    UnknownKindError,
+)
+from clickhouse_byoc.local.plugins.kubernetes.identity import ObjectName
+from clickhouse_byoc.local.plugins.kubernetes.managed_fields import handed_over
+from clickhouse_byoc.local.plugins.provider import PluginError, Props
 
 CREATOR = "pulumi-kubernetes"
 """The field manager of creations. The first update hands its fields to the resource's own."""

@@ -12,9 +12,9 @@ import base64
 from collections.abc import Mapping
 from typing import Any
 
-from local.kubelet.model.quantity import parse_quantity
-from local.plugins.kubernetes.discovery import ObjectKind
-from local.plugins.provider import Props, contains_unknown
+from clickhouse_byoc.local.kubelet.model.quantity import parse_quantity
+from clickhouse_byoc.local.plugins.kubernetes.discovery import ObjectKind
+from clickhouse_byoc.local.plugins.provider import Props, contains_unknown
 
 SERVERS_OWN = (
     "uid",

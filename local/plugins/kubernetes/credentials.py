@@ -9,7 +9,7 @@ import threading
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
-from local.plugins.kubernetes.kubeconfig import ExecPlugin, KubeconfigError, User
+from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import ExecPlugin, KubeconfigError, User
 
 EXEC_WITHIN = timedelta(seconds=60)
 RENEW_BEFORE = timedelta(seconds=30)

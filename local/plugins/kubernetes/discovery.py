@@ -6,8 +6,8 @@ import threading
 from dataclasses import dataclass
 from urllib.parse import quote
 
-from local.plugins.kubernetes.client import ApiError, Client
-from local.plugins.provider import PluginError
+from clickhouse_byoc.local.plugins.kubernetes.client import ApiError, Client
+from clickhouse_byoc.local.plugins.provider import PluginError
 
 
 @dataclass(frozen=True, kw_only=True)

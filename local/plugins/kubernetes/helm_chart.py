@@ -9,12 +9,12 @@ from collections.abc import Callable, Mapping
 
 import yaml
 
-from local.catalog import HELM_TEMPLATE
-from local.errors import LocalError
-from local.go_tools import CERT_MANAGER, CERT_MANAGER_MODULE, module_source
-from local.internet import acme
-from local.obtain import obtain
-from local.plugins.provider import PluginError, Props
+from clickhouse_byoc.local.catalog import HELM_TEMPLATE
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.go_tools import CERT_MANAGER, CERT_MANAGER_MODULE, module_source
+from clickhouse_byoc.local.internet import acme
+from clickhouse_byoc.local.obtain import obtain
+from clickhouse_byoc.local.plugins.provider import PluginError, Props
 
 CHART = {
     "chart": CERT_MANAGER.name,

@@ -7,13 +7,13 @@ from collections.abc import Callable
 from http import HTTPStatus
 from typing import ClassVar
 
-from local.plugins.kubernetes.annotations import annotations_of
-from local.plugins.kubernetes.awaiting import until_ready
-from local.plugins.kubernetes.client import ApiError
-from local.plugins.kubernetes.cluster import Cluster, kind_of
-from local.plugins.kubernetes.helm_chart import CHART, render
-from local.plugins.kubernetes.identity import ObjectName
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.kubernetes.annotations import annotations_of
+from clickhouse_byoc.local.plugins.kubernetes.awaiting import until_ready
+from clickhouse_byoc.local.plugins.kubernetes.client import ApiError
+from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster, kind_of
+from clickhouse_byoc.local.plugins.kubernetes.helm_chart import CHART, render
+from clickhouse_byoc.local.plugins.kubernetes.identity import ObjectName
+from clickhouse_byoc.local.plugins.provider import (
     Call,
     Failure,
     InvalidInputsError,

@@ -8,9 +8,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from local.plugins.kubernetes.annotations import AUTO_NAMED, annotations_of
-from local.plugins.kubernetes.discovery import ObjectKind
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.kubernetes.annotations import AUTO_NAMED, annotations_of
+from clickhouse_byoc.local.plugins.kubernetes.discovery import ObjectKind
+from clickhouse_byoc.local.plugins.provider import (
     UNKNOWN,
     AutoName,
     Failure,

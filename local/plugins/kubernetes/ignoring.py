@@ -7,9 +7,9 @@ import re
 from collections.abc import Iterable
 from typing import Any
 
-from local.plugins.kubernetes.managed_fields import fields_of, fields_of_others, has
-from local.plugins.provider import Props
-from local.plugins.values import PropertyPath
+from clickhouse_byoc.local.plugins.kubernetes.managed_fields import fields_of, fields_of_others, has
+from clickhouse_byoc.local.plugins.provider import Props
+from clickhouse_byoc.local.plugins.values import PropertyPath
 
 PART = re.compile(r'\["((?:[^"\\]|\\.)*)"\]|\[(\d+|\*)\]|([^.\[\]]+)')
 

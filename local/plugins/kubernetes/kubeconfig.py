@@ -10,7 +10,7 @@ from typing import Any
 
 import yaml
 
-from local.plugins.provider import PluginError
+from clickhouse_byoc.local.plugins.provider import PluginError
 
 
 class KubeconfigError(PluginError):

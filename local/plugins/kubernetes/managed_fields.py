@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from local.plugins.provider import Props
+from clickhouse_byoc.local.plugins.provider import Props
 
 Fields = Mapping[str, Any]
 """A `fieldsV1` tree: `f:name` is a field, `k:{...}` a list item by its keys."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from datetime import timedelta
 
-from local.plugins.kubernetes.annotations import (
+from clickhouse_byoc.local.plugins.kubernetes.annotations import (
     DELETION_PROPAGATION,
     PROPAGATIONS,
     SKIP_AWAIT,
@@ -14,12 +14,17 @@ from local.plugins.kubernetes.annotations import (
     is_set,
     timeout_of,
 )
-from local.plugins.kubernetes.awaiting import looks, until_gone, until_ready, why_unhealthy
-from local.plugins.kubernetes.client import Answer, ApiError, Unreachable
-from local.plugins.kubernetes.cluster import Cluster
-from local.plugins.kubernetes.comparing import held, importable, with_data
-from local.plugins.kubernetes.discovery import UnknownKindError
-from local.plugins.kubernetes.identity import (
+from clickhouse_byoc.local.plugins.kubernetes.awaiting import (
+    looks,
+    until_gone,
+    until_ready,
+    why_unhealthy,
+)
+from clickhouse_byoc.local.plugins.kubernetes.client import Answer, ApiError, Unreachable
+from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster
+from clickhouse_byoc.local.plugins.kubernetes.comparing import held, importable, with_data
+from clickhouse_byoc.local.plugins.kubernetes.discovery import UnknownKindError
+from clickhouse_byoc.local.plugins.kubernetes.identity import (
     FIELD_MANAGER_KEY,
     ObjectName,
     field_manager,
@@ -28,12 +33,17 @@ from local.plugins.kubernetes.identity import (
     with_kind,
     with_name,
 )
-from local.plugins.kubernetes.ignoring import is_ignored, without_ignored
-from local.plugins.kubernetes.previewing import expected_outputs, unknown_outputs
-from local.plugins.kubernetes.readiness import wait_for
-from local.plugins.kubernetes.recorded_state import INPUTS_KEY, inputs_of, live_of, outputs_of
-from local.plugins.kubernetes.replacing import delete_first, marked
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.kubernetes.ignoring import is_ignored, without_ignored
+from clickhouse_byoc.local.plugins.kubernetes.previewing import expected_outputs, unknown_outputs
+from clickhouse_byoc.local.plugins.kubernetes.readiness import wait_for
+from clickhouse_byoc.local.plugins.kubernetes.recorded_state import (
+    INPUTS_KEY,
+    inputs_of,
+    live_of,
+    outputs_of,
+)
+from clickhouse_byoc.local.plugins.kubernetes.replacing import delete_first, marked
+from clickhouse_byoc.local.plugins.provider import (
     UNKNOWN,
     Call,
     Diff,
@@ -46,7 +56,7 @@ from local.plugins.provider import (
     State,
     contains_unknown,
 )
-from local.plugins.schema import changes
+from clickhouse_byoc.local.plugins.schema import changes
 
 PREREQUISITES_WITHIN = timedelta(seconds=15)
 """How long a missing kind or namespace may take to appear, as with the official plugin."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from local.plugins.provider import UNKNOWN, Props, State
+from clickhouse_byoc.local.plugins.provider import UNKNOWN, Props, State
 
 MADE_ON_CREATION = ("uid", "creationTimestamp")
 CHANGED_BY_WRITING = ("resourceVersion", "generation")

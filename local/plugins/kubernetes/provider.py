@@ -8,13 +8,13 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import ClassVar
 
-from local.plugins.kubernetes import helm_release
-from local.plugins.kubernetes.client import Client
-from local.plugins.kubernetes.cluster import Cluster, Settings
-from local.plugins.kubernetes.identity import kind_of_type
-from local.plugins.kubernetes.kubeconfig import KubeconfigError, parse_kubeconfig
-from local.plugins.kubernetes.objects import ClusterObject
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.kubernetes import helm_release
+from clickhouse_byoc.local.plugins.kubernetes.client import Client
+from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster, Settings
+from clickhouse_byoc.local.plugins.kubernetes.identity import kind_of_type
+from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import KubeconfigError, parse_kubeconfig
+from clickhouse_byoc.local.plugins.kubernetes.objects import ClusterObject
+from clickhouse_byoc.local.plugins.provider import (
     UNKNOWN,
     Change,
     ConfigKey,
@@ -23,7 +23,7 @@ from local.plugins.provider import (
     Provider,
     Resource,
 )
-from local.plugins.schema import Kind
+from clickhouse_byoc.local.plugins.schema import Kind
 
 SWITCH = ConfigKey(json=True)
 UNSUPPORTED = {

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
 
-from local.plugins.kubernetes.discovery import ObjectKind
-from local.plugins.provider import Props
+from clickhouse_byoc.local.plugins.kubernetes.discovery import ObjectKind
+from clickhouse_byoc.local.plugins.provider import Props
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from local.plugins.kubernetes.identity import FIELD_MANAGER_KEY, with_dashes, with_underscores
-from local.plugins.provider import Props, State
+from clickhouse_byoc.local.plugins.kubernetes.identity import (
+    FIELD_MANAGER_KEY,
+    with_dashes,
+    with_underscores,
+)
+from clickhouse_byoc.local.plugins.provider import Props, State
 
 INPUTS_KEY = "__inputs"
 INITIAL_VERSION_KEY = "__initialApiVersion"

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from local.plugins.kubernetes.discovery import ObjectKind
-from local.plugins.kubernetes.identity import is_auto_named
-from local.plugins.provider import UNKNOWN, Change, Props
+from clickhouse_byoc.local.plugins.kubernetes.discovery import ObjectKind
+from clickhouse_byoc.local.plugins.kubernetes.identity import is_auto_named
+from clickhouse_byoc.local.plugins.provider import UNKNOWN, Change, Props
 
 Fields = frozenset[str]
 

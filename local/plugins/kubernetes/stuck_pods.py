@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from local.plugins.kubernetes.client import Client
-from local.plugins.provider import PluginError, Props
+from clickhouse_byoc.local.plugins.kubernetes.client import Client
+from clickhouse_byoc.local.plugins.provider import PluginError, Props
 
 MOST_PODS = 3
 

@@ -1,15 +1,15 @@
-"""`python -m local.plugins.terraform aws|gcp PROVIDER_BINARY ENGINE_ADDRESS`"""
+"""`python -m clickhouse_byoc.local.plugins.terraform aws|gcp PROVIDER_BINARY ENGINE_ADDRESS`"""
 
 import os
 import sys
 from pathlib import Path
 
-from control.garbage_collection import collect_rarely
+from clickhouse_byoc.common.garbage_collection import collect_rarely
 
 if __name__ == "__main__":
     collect_rarely()
-    from local.plugins.provider import run_provider
-    from local.plugins.terraform.provider import BridgedAws, BridgedGcp
+    from clickhouse_byoc.local.plugins.provider import run_provider
+    from clickhouse_byoc.local.plugins.terraform.provider import BridgedAws, BridgedGcp
 
     plugin = {each.name: each for each in (BridgedAws, BridgedGcp)}[sys.argv[1]]
     run_provider(plugin(Path(sys.argv[2]), os.environ))

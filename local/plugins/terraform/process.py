@@ -11,8 +11,8 @@ from typing import IO, Any
 
 import grpc  # type: ignore[import-untyped]
 
-from local.plugins.provider import PluginError
-from local.plugins.terraform.protocol import CLASSES, ERROR, PACKAGE
+from clickhouse_byoc.local.plugins.provider import PluginError
+from clickhouse_byoc.local.plugins.terraform.protocol import CLASSES, ERROR, PACKAGE
 
 HANDSHAKE = {
     "TF_PLUGIN_MAGIC_COOKIE": "d602bf8f470bc67ca7faa0386276bbdd4330efaf76d1a219cb4d6991ca9872b2",

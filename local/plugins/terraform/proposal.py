@@ -6,9 +6,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from local.plugins.provider import UNKNOWN
-from local.plugins.terraform.schema import ValueType
-from local.plugins.terraform.values import terraform_name
+from clickhouse_byoc.local.plugins.provider import UNKNOWN
+from clickhouse_byoc.local.plugins.terraform.schema import ValueType
+from clickhouse_byoc.local.plugins.terraform.values import terraform_name
 
 
 def proposed(type_: ValueType, prior: Any, config: Any) -> Any:

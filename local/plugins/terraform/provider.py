@@ -9,14 +9,25 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from local.plugins.provider import Failure, Props, Provider, Resource, UnsupportedTypeError
-from local.plugins.sdk import function_result, sdk_type
-from local.plugins.terraform.process import ProviderProcess
-from local.plugins.terraform.protocol import CLASSES
-from local.plugins.terraform.resource import BridgedResource
-from local.plugins.terraform.schema import ValueType, block_type
-from local.plugins.terraform.type_names import type_name
-from local.plugins.terraform.values import configuration, packed, properties, unpacked
+from clickhouse_byoc.local.plugins.provider import (
+    Failure,
+    Props,
+    Provider,
+    Resource,
+    UnsupportedTypeError,
+)
+from clickhouse_byoc.local.plugins.sdk import function_result, sdk_type
+from clickhouse_byoc.local.plugins.terraform.process import ProviderProcess
+from clickhouse_byoc.local.plugins.terraform.protocol import CLASSES
+from clickhouse_byoc.local.plugins.terraform.resource import BridgedResource
+from clickhouse_byoc.local.plugins.terraform.schema import ValueType, block_type
+from clickhouse_byoc.local.plugins.terraform.type_names import type_name
+from clickhouse_byoc.local.plugins.terraform.values import (
+    configuration,
+    packed,
+    properties,
+    unpacked,
+)
 
 TERRAFORM_VERSION = "1.11.0"
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 from typing import Any
 
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.provider import (
     AutoName,
     Call,
     Change,
@@ -19,11 +19,16 @@ from local.plugins.provider import (
     Resource,
     State,
 )
-from local.plugins.sdk import SdkType
-from local.plugins.terraform.process import ProviderProcess, errors, path_of, warnings
-from local.plugins.terraform.proposal import ignoring, proposed
-from local.plugins.terraform.schema import ValueType
-from local.plugins.terraform.values import (
+from clickhouse_byoc.local.plugins.sdk import SdkType
+from clickhouse_byoc.local.plugins.terraform.process import (
+    ProviderProcess,
+    errors,
+    path_of,
+    warnings,
+)
+from clickhouse_byoc.local.plugins.terraform.proposal import ignoring, proposed
+from clickhouse_byoc.local.plugins.terraform.schema import ValueType
+from clickhouse_byoc.local.plugins.terraform.values import (
     configuration,
     packed,
     properties,
@@ -31,7 +36,7 @@ from local.plugins.terraform.values import (
     unpacked,
     with_empty_blocks,
 )
-from local.plugins.values import value_at
+from clickhouse_byoc.local.plugins.values import value_at
 
 STATE, PRIVATE = "__terraformState", "__terraformPrivate"
 """Outputs that hold the provider's own records."""

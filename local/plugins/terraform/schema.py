@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from local.plugins.terraform.protocol import NESTINGS
+from clickhouse_byoc.local.plugins.terraform.protocol import NESTINGS
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -3,8 +3,8 @@
 from collections.abc import Collection, Mapping
 from typing import Final
 
-from local.plugins.sdk import snake
-from local.plugins.terraform.values import terraform_name
+from clickhouse_byoc.local.plugins.sdk import snake
+from clickhouse_byoc.local.plugins.terraform.values import terraform_name
 
 IRREGULAR: Final[Mapping[str, str]] = {
     "aws:ec2/peeringConnectionOptions": "aws_vpc_peering_connection_options",

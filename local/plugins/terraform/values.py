@@ -9,9 +9,9 @@ from typing import Any
 
 import msgpack  # type: ignore[import-untyped]
 
-from local.plugins.provider import UNKNOWN, Failure, InvalidInputsError, Props
-from local.plugins.sdk import SdkProperties, SdkProperty
-from local.plugins.terraform.schema import ValueType
+from clickhouse_byoc.local.plugins.provider import UNKNOWN, Failure, InvalidInputsError, Props
+from clickhouse_byoc.local.plugins.sdk import SdkProperties, SdkProperty
+from clickhouse_byoc.local.plugins.terraform.schema import ValueType
 
 PLURALS = (("", ""), ("s", ""), ("es", ""), ("ies", "y"))
 

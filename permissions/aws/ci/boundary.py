@@ -3,10 +3,10 @@ deployment."""
 
 from typing import Any
 
-from permissions.aws.boundary import Ceiling, ceiling_document
-from permissions.aws.ci.pipelines import Pipelines
-from permissions.aws.ci.roles import APPLIED_ROLES, READ_ROLE
-from permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.boundary import Ceiling, ceiling_document
+from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
+from clickhouse_byoc.permissions.aws.ci.roles import APPLIED_ROLES, READ_ROLE
+from clickhouse_byoc.permissions.aws.names import Scope
 
 
 def ci_boundary(scope: Scope, pipelines: Pipelines) -> dict[str, Any]:

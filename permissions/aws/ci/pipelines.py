@@ -3,8 +3,8 @@ its jobs."""
 
 from dataclasses import dataclass
 
-from permissions.aws.names import Scope
-from permissions.ci import ISSUERS, CiSystem, Jobs
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.ci import ISSUERS, CiSystem, Jobs
 
 __all__ = ["ISSUERS", "CiSystem", "Pipelines"]
 

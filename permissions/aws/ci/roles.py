@@ -4,12 +4,12 @@ deployment."""
 from dataclasses import replace
 from enum import StrEnum
 
-from permissions.aws.ci.pipelines import Pipelines
-from permissions.aws.names import Scope
-from permissions.aws.operator.access_roles import SUFFIXES
-from permissions.aws.reading import SUFFIX as READING_SUFFIX
-from permissions.aws.rows import Grant, grants
-from permissions.aws.trust import (
+from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator.access_roles import SUFFIXES
+from clickhouse_byoc.permissions.aws.reading import SUFFIX as READING_SUFFIX
+from clickhouse_byoc.permissions.aws.rows import Grant, grants
+from clickhouse_byoc.permissions.aws.trust import (
     Document,
     Operator,
     joined,
@@ -17,7 +17,7 @@ from permissions.aws.trust import (
     own_role_trust,
     web_identity_trust,
 )
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.phases import Phase
 
 APPLIED_PHASES = (Phase.PROVISION, Phase.OPERATE)
 """Pipelines cannot delete a deployment."""

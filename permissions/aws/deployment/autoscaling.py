@@ -5,8 +5,8 @@ EKS node groups use launch templates with a list of instance types, so it needs 
 configurations nor attribute-based instance selection. It finds the groups by their tags.
 """
 
-from permissions.aws.conditions import IN_REGION, equals
-from permissions.aws.rows import grants
+from clickhouse_byoc.permissions.aws.conditions import IN_REGION, equals
+from clickhouse_byoc.permissions.aws.rows import grants
 
 CLUSTER_AUTOSCALER = (
     *grants(

@@ -3,8 +3,8 @@
 The key policy defines who can decrypt: servers, with a separate role.
 """
 
-from permissions.aws.conditions import equals
-from permissions.aws.rows import grants
+from clickhouse_byoc.permissions.aws.conditions import equals
+from clickhouse_byoc.permissions.aws.rows import grants
 
 DEPLOYMENT_CONTEXT = "byoc:deployment"
 """The encryption context of a data key, which decryption must match."""

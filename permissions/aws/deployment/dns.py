@@ -1,6 +1,6 @@
 """Permissions of external-dns and cert-manager in the endpoints' Route 53 zone."""
 
-from permissions.aws.rows import Condition, Grant, grants
+from clickhouse_byoc.permissions.aws.rows import Condition, Grant, grants
 
 ZONE = "arn:{partition}:route53:::hostedzone/{hosted_zone}"
 

@@ -1,7 +1,7 @@
 """Permissions to write flow logs to the deployment's log group."""
 
-from permissions.aws.conditions import IN_REGION
-from permissions.aws.rows import grants
+from clickhouse_byoc.permissions.aws.conditions import IN_REGION
+from clickhouse_byoc.permissions.aws.rows import grants
 
 GROUP = "arn:{partition}:logs:{region}:{account}:log-group:/byoc/{prefix}/flow-logs"
 

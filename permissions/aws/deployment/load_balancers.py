@@ -6,8 +6,8 @@ balancers (certificates, Cognito, WAF, Shield) are left out, because TLS is term
 cluster.
 """
 
-from permissions.aws.conditions import CARRIES_TAG, IN_REGION, equals
-from permissions.aws.rows import Condition, Grant, grants
+from clickhouse_byoc.permissions.aws.conditions import CARRIES_TAG, IN_REGION, equals
+from clickhouse_byoc.permissions.aws.rows import Condition, Grant, grants
 
 CLUSTER_TAG = "elbv2.k8s.aws/cluster"
 ASKED = equals(f"aws:RequestTag/{CLUSTER_TAG}", "{cluster}")

@@ -1,8 +1,8 @@
 """Permissions for telemetry and for the operator's access to the cluster."""
 
-from permissions.aws.conditions import CARRIES_TAG, IN_ACCOUNT, IN_REGION
-from permissions.aws.deployment.storage import BACKUP, DATA, MONITORING
-from permissions.aws.rows import Grant, grants
+from clickhouse_byoc.permissions.aws.conditions import CARRIES_TAG, IN_ACCOUNT, IN_REGION
+from clickhouse_byoc.permissions.aws.deployment.storage import BACKUP, DATA, MONITORING
+from clickhouse_byoc.permissions.aws.rows import Grant, grants
 
 
 def assume_in_operator_account(component: str, role: str) -> tuple[Grant, ...]:

@@ -5,14 +5,20 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
 
-from permissions.aws import trust
-from permissions.aws.deployment import autoscaling, dns, load_balancers, operator_links, storage
-from permissions.aws.deployment import managed_policies as managed
-from permissions.aws.deployment.data_keys import DATA_KEYS
-from permissions.aws.deployment.flow_logs import FLOW_LOGS
-from permissions.aws.deployment.volumes import SECRET_KEYS, VOLUME_KEYS
-from permissions.aws.names import Scope
-from permissions.aws.rows import Grant
+from clickhouse_byoc.permissions.aws import trust
+from clickhouse_byoc.permissions.aws.deployment import (
+    autoscaling,
+    dns,
+    load_balancers,
+    operator_links,
+    storage,
+)
+from clickhouse_byoc.permissions.aws.deployment import managed_policies as managed
+from clickhouse_byoc.permissions.aws.deployment.data_keys import DATA_KEYS
+from clickhouse_byoc.permissions.aws.deployment.flow_logs import FLOW_LOGS
+from clickhouse_byoc.permissions.aws.deployment.volumes import SECRET_KEYS, VOLUME_KEYS
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.rows import Grant
 
 
 class RoleFeature(StrEnum):

@@ -1,8 +1,8 @@
 """Permissions for objects in the buckets: ClickHouse, the controller, and Prometheus with
 Thanos."""
 
-from permissions.aws.conditions import equals, like
-from permissions.aws.rows import Grant, grants
+from clickhouse_byoc.permissions.aws.conditions import equals, like
+from clickhouse_byoc.permissions.aws.rows import Grant, grants
 
 WAREHOUSE_PREFIX = "ch-s3-*"
 """Each warehouse stores its objects under its own prefix, which starts like this."""

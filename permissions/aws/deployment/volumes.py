@@ -1,7 +1,7 @@
 """Permissions of the EBS driver for the volume key, in addition to AWS's managed policy."""
 
-from permissions.aws.conditions import equals
-from permissions.aws.rows import Condition, grants
+from clickhouse_byoc.permissions.aws.conditions import equals
+from clickhouse_byoc.permissions.aws.rows import Condition, grants
 
 VOLUME_KEYS = (
     *grants(

@@ -4,7 +4,12 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from permissions.aws.onboarding.plan import AccessPlan, PlannedPolicy, PlannedProvider, PlannedRole
+from clickhouse_byoc.permissions.aws.onboarding.plan import (
+    AccessPlan,
+    PlannedPolicy,
+    PlannedProvider,
+    PlannedRole,
+)
 
 Template = dict[str, Any]
 INLINE_NAME = "rights"

@@ -3,8 +3,8 @@
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from permissions.aws.documents import Document
-from permissions.aws.onboarding.plan import AccessPlan, PlannedRole
+from clickhouse_byoc.permissions.aws.documents import Document
+from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan, PlannedRole
 
 UNCONDITIONABLE = frozenset({"sts:GetCallerIdentity"})
 """AWS allows this call regardless of policies."""

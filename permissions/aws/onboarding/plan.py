@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import timedelta
 
-from permissions.aws.boundary import boundary_document
-from permissions.aws.ci.boundary import ci_boundary
-from permissions.aws.ci.pipelines import Pipelines
-from permissions.aws.ci.roles import (
+from clickhouse_byoc.permissions.aws.boundary import boundary_document
+from clickhouse_byoc.permissions.aws.ci.boundary import ci_boundary
+from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
+from clickhouse_byoc.permissions.aws.ci.roles import (
     PURPOSES,
     CiRole,
     access_trust,
@@ -16,17 +16,21 @@ from permissions.aws.ci.roles import (
     rows_of,
     trust_of,
 )
-from permissions.aws.deployment.roles import RoleFeature, needed_roles, trust_policy
-from permissions.aws.documents import Document, document
-from permissions.aws.names import Scope
-from permissions.aws.operator.access_roles import phase_roles
-from permissions.aws.operator.boundary import operator_boundary
-from permissions.aws.reading import PURPOSE as READING
-from permissions.aws.reading import READING_ROWS, reading_boundary, reading_role_name
-from permissions.aws.rows import Feature
-from permissions.aws.trust import AUDIENCE, Operator
-from permissions.names import DEPLOYMENT_TAG, PROVENANCE_TAG
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature, needed_roles, trust_policy
+from clickhouse_byoc.permissions.aws.documents import Document, document
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_roles
+from clickhouse_byoc.permissions.aws.operator.boundary import operator_boundary
+from clickhouse_byoc.permissions.aws.reading import PURPOSE as READING
+from clickhouse_byoc.permissions.aws.reading import (
+    READING_ROWS,
+    reading_boundary,
+    reading_role_name,
+)
+from clickhouse_byoc.permissions.aws.rows import Feature
+from clickhouse_byoc.permissions.aws.trust import AUDIENCE, Operator
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG, PROVENANCE_TAG
+from clickhouse_byoc.permissions.phases import Phase
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -4,7 +4,12 @@ import json
 import re
 from typing import Any
 
-from permissions.aws.onboarding.plan import AccessPlan, PlannedPolicy, PlannedProvider, PlannedRole
+from clickhouse_byoc.permissions.aws.onboarding.plan import (
+    AccessPlan,
+    PlannedPolicy,
+    PlannedProvider,
+    PlannedRole,
+)
 
 Configuration = dict[str, Any]
 INLINE_NAME = "rights"

@@ -2,11 +2,11 @@
 
 from dataclasses import dataclass
 
-from permissions.aws.documents import Document, documents_by_component, selected
-from permissions.aws.names import Scope
-from permissions.aws.operator import OPERATOR_ROWS
-from permissions.aws.rows import Feature, Grant
-from permissions.phases import Phase
+from clickhouse_byoc.permissions.aws.documents import Document, documents_by_component, selected
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.aws.rows import Feature, Grant
+from clickhouse_byoc.permissions.phases import Phase
 
 SUFFIXES = {Phase.PROVISION: "-provision", Phase.OPERATE: "", Phase.DEPROVISION: "-deprovision"}
 """The permanent role has no suffix."""

@@ -1,8 +1,8 @@
 """Permissions to read the account's identity, quotas and simulated permissions."""
 
-from permissions.aws.conditions import IN_REGION
-from permissions.aws.rows import Grant, grants
-from permissions.phases import CHANGE, SET_UP
+from clickhouse_byoc.permissions.aws.conditions import IN_REGION
+from clickhouse_byoc.permissions.aws.rows import Grant, grants
+from clickhouse_byoc.permissions.phases import CHANGE, SET_UP
 
 
 def survey(actions: str, reason: str) -> tuple[Grant, ...]:

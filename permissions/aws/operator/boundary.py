@@ -3,10 +3,10 @@ other one, or any role that has it."""
 
 from typing import Any
 
-from permissions.aws.conditions import IN_REGION
-from permissions.aws.documents import condition_block
-from permissions.aws.names import Scope
-from permissions.aws.rows import Condition, Feature
+from clickhouse_byoc.permissions.aws.conditions import IN_REGION
+from clickhouse_byoc.permissions.aws.documents import condition_block
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.rows import Condition, Feature
 
 ROLE = "arn:{partition}:iam::{account}:role/"
 POLICY = "arn:{partition}:iam::{account}:policy/"

@@ -1,6 +1,6 @@
 """Permissions for the EKS cluster, its nodes' launch templates and its access entries."""
 
-from permissions.aws.conditions import (
+from clickhouse_byoc.permissions.aws.conditions import (
     CARRIES_TAG,
     CREATED_WITH_TAG,
     IN_ACCOUNT,
@@ -9,8 +9,15 @@ from permissions.aws.conditions import (
     OF_CLUSTER,
     equals,
 )
-from permissions.aws.rows import Condition, Grant, grants
-from permissions.phases import ALWAYS, CHANGE, CHANGE_AND_TAKE_DOWN, SET_UP, TAKE_DOWN, Phase
+from clickhouse_byoc.permissions.aws.rows import Condition, Grant, grants
+from clickhouse_byoc.permissions.phases import (
+    ALWAYS,
+    CHANGE,
+    CHANGE_AND_TAKE_DOWN,
+    SET_UP,
+    TAKE_DOWN,
+    Phase,
+)
 
 EKS = "arn:{partition}:eks:{region}:{account}:"
 CLUSTER_ARN = EKS + "cluster/{cluster}"

@@ -1,8 +1,13 @@
 """Permissions to create and describe KMS keys, but not to decrypt with them."""
 
-from permissions.aws.conditions import CARRIES_TAG, CREATED_WITH_TAG, IN_REGION, KEEPS_TAG
-from permissions.aws.rows import Feature, grants
-from permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN, TAKE_DOWN
+from clickhouse_byoc.permissions.aws.conditions import (
+    CARRIES_TAG,
+    CREATED_WITH_TAG,
+    IN_REGION,
+    KEEPS_TAG,
+)
+from clickhouse_byoc.permissions.aws.rows import Feature, grants
+from clickhouse_byoc.permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN, TAKE_DOWN
 
 KEY = "arn:{partition}:kms:{region}:{account}:key/*"
 ALIAS = "arn:{partition}:kms:{region}:{account}:alias/{prefix}-*"

@@ -1,10 +1,10 @@
 """Permissions to attach the VPC to an external transit gateway, whose owner must agree."""
 
-from permissions.aws.conditions import CREATED_WITH_TAG, IN_REGION
-from permissions.aws.operator.network import EC2, SUBNET, VPC, WHY_ALL, touch
-from permissions.aws.operator.roles import service_linked_role
-from permissions.aws.rows import Feature, Grant, grants
-from permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN, Phase
+from clickhouse_byoc.permissions.aws.conditions import CREATED_WITH_TAG, IN_REGION
+from clickhouse_byoc.permissions.aws.operator.network import EC2, SUBNET, VPC, WHY_ALL, touch
+from clickhouse_byoc.permissions.aws.operator.roles import service_linked_role
+from clickhouse_byoc.permissions.aws.rows import Feature, Grant, grants
+from clickhouse_byoc.permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN, Phase
 
 ATTACHMENT = f"{EC2}transit-gateway-attachment/*"
 GATEWAY = "arn:{partition}:ec2:{region}:*:transit-gateway/*"

@@ -1,14 +1,14 @@
 """Permissions for the deployment's log groups."""
 
-from permissions.aws.conditions import (
+from clickhouse_byoc.permissions.aws.conditions import (
     CARRIES_TAG,
     CREATED_WITH_TAG,
     IN_ACCOUNT,
     IN_REGION,
     KEEPS_TAG,
 )
-from permissions.aws.rows import grants
-from permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN, TAKE_DOWN
+from clickhouse_byoc.permissions.aws.rows import grants
+from clickhouse_byoc.permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN, TAKE_DOWN
 
 OWN = "arn:{partition}:logs:{region}:{account}:log-group:/byoc/{prefix}"
 GROUPS = (

@@ -1,7 +1,7 @@
 """Permissions for the VPC. New resources must have our tag, and only resources with the tag can
 be changed."""
 
-from permissions.aws.conditions import (
+from clickhouse_byoc.permissions.aws.conditions import (
     CARRIES_TAG,
     CREATED_WITH_TAG,
     IN_REGION,
@@ -10,8 +10,14 @@ from permissions.aws.conditions import (
     WITHOUT_TAG,
     equals,
 )
-from permissions.aws.rows import Feature, Grant, grants
-from permissions.phases import OPERATE, SET_UP, SET_UP_AND_TAKE_DOWN, TAKE_DOWN, Phase
+from clickhouse_byoc.permissions.aws.rows import Feature, Grant, grants
+from clickhouse_byoc.permissions.phases import (
+    OPERATE,
+    SET_UP,
+    SET_UP_AND_TAKE_DOWN,
+    TAKE_DOWN,
+    Phase,
+)
 
 EC2 = "arn:{partition}:ec2:{region}:{account}:"
 VPC, SUBNET, INTERNET_GATEWAY, NAT_GATEWAY, ADDRESS, ROUTE_TABLE, ENDPOINT, GROUP, FLOW_LOG = (

@@ -1,9 +1,9 @@
 """Permissions to request VPC peerings. The operator cannot accept them in any account."""
 
-from permissions.aws.conditions import CREATED_WITH_TAG, IN_REGION
-from permissions.aws.operator.network import EC2, VPC, WHY_ALL, touch
-from permissions.aws.rows import Feature, grants
-from permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN
+from clickhouse_byoc.permissions.aws.conditions import CREATED_WITH_TAG, IN_REGION
+from clickhouse_byoc.permissions.aws.operator.network import EC2, VPC, WHY_ALL, touch
+from clickhouse_byoc.permissions.aws.rows import Feature, grants
+from clickhouse_byoc.permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN
 
 CONNECTION = f"{EC2}vpc-peering-connection/*"
 

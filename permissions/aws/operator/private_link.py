@@ -1,10 +1,10 @@
 """Permissions to offer the private load balancer to other VPCs. The cluster creates the load
 balancer; the operator can only read it."""
 
-from permissions.aws.conditions import CREATED_WITH_TAG, IN_REGION
-from permissions.aws.operator.network import EC2, WHY_ALL, touch
-from permissions.aws.rows import Feature, Grant, grants
-from permissions.phases import ALWAYS, SET_UP, SET_UP_AND_TAKE_DOWN, Phase
+from clickhouse_byoc.permissions.aws.conditions import CREATED_WITH_TAG, IN_REGION
+from clickhouse_byoc.permissions.aws.operator.network import EC2, WHY_ALL, touch
+from clickhouse_byoc.permissions.aws.rows import Feature, Grant, grants
+from clickhouse_byoc.permissions.phases import ALWAYS, SET_UP, SET_UP_AND_TAKE_DOWN, Phase
 
 SERVICE = f"{EC2}vpc-endpoint-service/*"
 

@@ -1,6 +1,6 @@
 """Permissions for IAM roles: only the deployment's own, with the boundary, and for its services."""
 
-from permissions.aws.conditions import (
+from clickhouse_byoc.permissions.aws.conditions import (
     CARRIES_TAG,
     CREATED_WITH_TAG,
     IN_ACCOUNT,
@@ -10,9 +10,9 @@ from permissions.aws.conditions import (
     equals,
     passed_to,
 )
-from permissions.aws.deployment.managed_policies import MANAGED_POLICIES
-from permissions.aws.rows import Condition, Feature, Grant, grants
-from permissions.phases import CHANGE, SET_UP, SET_UP_AND_TAKE_DOWN, Phase
+from clickhouse_byoc.permissions.aws.deployment.managed_policies import MANAGED_POLICIES
+from clickhouse_byoc.permissions.aws.rows import Condition, Feature, Grant, grants
+from clickhouse_byoc.permissions.phases import CHANGE, SET_UP, SET_UP_AND_TAKE_DOWN, Phase
 
 OWN_ROLES = "arn:{partition}:iam::{account}:role/{prefix}-*"
 

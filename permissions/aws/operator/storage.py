@@ -3,10 +3,10 @@ empty disposable buckets."""
 
 from collections.abc import Iterator
 
-from permissions.aws.conditions import IN_ACCOUNT
-from permissions.aws.deployment.storage import WAREHOUSE_PREFIX
-from permissions.aws.rows import Feature, Grant, grants
-from permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN, TAKE_DOWN, Phase
+from clickhouse_byoc.permissions.aws.conditions import IN_ACCOUNT
+from clickhouse_byoc.permissions.aws.deployment.storage import WAREHOUSE_PREFIX
+from clickhouse_byoc.permissions.aws.rows import Feature, Grant, grants
+from clickhouse_byoc.permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN, TAKE_DOWN, Phase
 
 
 def bucket(name: str) -> str:

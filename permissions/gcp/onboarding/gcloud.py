@@ -4,12 +4,12 @@ import shlex
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from permissions.ci import CiSystem
-from permissions.gcp import ci
-from permissions.gcp.deployment import NODE, USE_ROLE, DeploymentAccount
-from permissions.gcp.names import Scope
-from permissions.gcp.onboarding import gcloud_functions as functions
-from permissions.gcp.onboarding.plan import (
+from clickhouse_byoc.permissions.ci import CiSystem
+from clickhouse_byoc.permissions.gcp import ci
+from clickhouse_byoc.permissions.gcp.deployment import NODE, USE_ROLE, DeploymentAccount
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.gcp.onboarding import gcloud_functions as functions
+from clickhouse_byoc.permissions.gcp.onboarding.plan import (
     APIS,
     IMPERSONATION,
     PURPOSES,
@@ -17,7 +17,7 @@ from permissions.gcp.onboarding.plan import (
     AccessRole,
     node_creators,
 )
-from permissions.gcp.rows import Condition
+from clickhouse_byoc.permissions.gcp.rows import Condition
 
 Command = tuple[str, ...]
 NUMBER = "<project number>"

@@ -3,12 +3,12 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from permissions.gcp.ci import APPLIED_PHASES, CiAccount, Pipelines
-from permissions.gcp.ci import PURPOSES as CI_PURPOSES
-from permissions.gcp.names import Scope
-from permissions.gcp.operator import OPERATOR_ROWS, READING_ROWS
-from permissions.gcp.rows import GRANTABLE, Condition, Feature, Grant, Limit
-from permissions.phases import CHANGE, Phase
+from clickhouse_byoc.permissions.gcp.ci import APPLIED_PHASES, CiAccount, Pipelines
+from clickhouse_byoc.permissions.gcp.ci import PURPOSES as CI_PURPOSES
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.gcp.operator import OPERATOR_ROWS, READING_ROWS
+from clickhouse_byoc.permissions.gcp.rows import GRANTABLE, Condition, Feature, Grant, Limit
+from clickhouse_byoc.permissions.phases import CHANGE, Phase
 
 IMPERSONATION = "roles/iam.serviceAccountTokenCreator"
 READ = "read"

@@ -4,17 +4,21 @@ import hashlib
 import re
 from typing import Any
 
-from permissions.gcp.ci import Pipelines
-from permissions.gcp.deployment import NODE, USE_ROLE, DeploymentAccount
-from permissions.gcp.names import Scope
-from permissions.gcp.onboarding.plan import (
+from clickhouse_byoc.permissions.gcp.ci import Pipelines
+from clickhouse_byoc.permissions.gcp.deployment import NODE, USE_ROLE, DeploymentAccount
+from clickhouse_byoc.permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.gcp.onboarding.plan import (
     APIS,
     IMPERSONATION,
     AccessAccount,
     AccessRole,
     node_creators,
 )
-from permissions.gcp.onboarding.terraform_ci import PROVIDER, Resources, pipeline_resources
+from clickhouse_byoc.permissions.gcp.onboarding.terraform_ci import (
+    PROVIDER,
+    Resources,
+    pipeline_resources,
+)
 
 AFTER_SERVICES = (
     "google_iam_workload_identity_pool",

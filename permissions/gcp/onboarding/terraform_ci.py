@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from permissions.gcp.ci import (
+from clickhouse_byoc.permissions.gcp.ci import (
     DECRYPTION,
     FEDERATION,
     TOKEN_SERVICE,
@@ -13,7 +13,7 @@ from permissions.gcp.ci import (
     bucket_grants,
     federation,
 )
-from permissions.gcp.names import Scope
+from clickhouse_byoc.permissions.gcp.names import Scope
 
 POOL = "${google_iam_workload_identity_pool.ci.name}"
 """With the number of the project, as principals need it."""

@@ -6,11 +6,11 @@ from typing import Any
 
 import pulumi
 
-from infra.aws import program as aws
-from infra.aws.layers import create_layers
-from infra.aws.network_layer import create_network
-from infra.config import StackConfig, load_file, parse
-from infra.deploying import deploy
+from clickhouse_byoc.infra.aws import program as aws
+from clickhouse_byoc.infra.aws.layers import create_layers
+from clickhouse_byoc.infra.aws.network_layer import create_network
+from clickhouse_byoc.infra.config import StackConfig, load_file, parse
+from clickhouse_byoc.infra.deploying import deploy
 from tests.engine import Run, run
 from tests.infra.config.documents import GOOD, ONBOARDING, Document, changed
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from infra.config import parse
+from clickhouse_byoc.infra.config import parse
 from tests.components.aws.deployments import deployed, example, onboarding, small, with_change
 from tests.engine import Registered, Run
 from tests.infra.config.documents import GOOD, ONBOARDING, changed
@@ -110,7 +110,7 @@ PIPELINES = {
 
 
 def onboarded(**pipelines: str) -> Run:
-    from infra.aws import program as aws
+    from clickhouse_byoc.infra.aws import program as aws
     from tests.engine import run
 
     document = ONBOARDING | {"pipelines": PIPELINES | pipelines}
@@ -161,7 +161,7 @@ def test_who_plans_has_a_role_that_reads_under_a_ceiling_of_its_own() -> None:
     ids=["nobody plans", "the operator's planner", "access has ended"],
 )
 def test_the_reading_role_is_there_for_those_who_plan(access: Any, made: bool) -> None:
-    from infra.aws import program as aws
+    from clickhouse_byoc.infra.aws import program as aws
     from tests.engine import run
 
     document = ONBOARDING | {"access": ONBOARDING["access"] | access}
@@ -179,7 +179,7 @@ def test_a_ci_system_that_the_account_knows_already_is_not_told_again() -> None:
 
 def test_without_iam_write_onboarding_makes_the_deployments_roles() -> None:
     access = ONBOARDING["access"] | {"iamWrite": False, "deploymentRoles": "onboarding"}
-    from infra.aws import program as aws
+    from clickhouse_byoc.infra.aws import program as aws
     from tests.engine import run
 
     made = run(lambda: aws.onboard(parse(ONBOARDING | {"access": access})))

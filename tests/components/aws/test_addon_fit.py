@@ -2,8 +2,8 @@
 
 import pytest
 
-from components.aws.addon_fit import addon_set, fit_of, misfits, release
-from components.aws.eks_releases import ADDON_VERSIONS, Addon
+from clickhouse_byoc.components.aws.addon_fit import addon_set, fit_of, misfits, release
+from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, Addon
 
 
 @pytest.mark.parametrize("kubernetes", ADDON_VERSIONS)

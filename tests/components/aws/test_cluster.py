@@ -7,13 +7,13 @@ from datetime import date
 import pulumi
 import pytest
 
-from components.aws.eks_releases import ADDON_VERSIONS, Addon
-from components.aws.kubeconfig import kubeconfig
-from components.aws.node_pool import POOL_LABEL
-from components.kubernetes import names as kubernetes_names
-from infra.aws.layers import create_layers
-from infra.config import parse
-from permissions.aws.deployment.roles import DEPLOYMENT_ROLES, ServiceAccount
+from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, Addon
+from clickhouse_byoc.components.aws.kubeconfig import kubeconfig
+from clickhouse_byoc.components.aws.node_pool import POOL_LABEL
+from clickhouse_byoc.components.kubernetes import names as kubernetes_names
+from clickhouse_byoc.infra.aws.layers import create_layers
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.permissions.aws.deployment.roles import DEPLOYMENT_ROLES, ServiceAccount
 from tests.components.aws.deployments import deployed, example, small, with_change
 from tests.engine import Run, run
 from tests.infra.config.documents import GOOD, changed
@@ -212,7 +212,7 @@ SUPPORT = {"1.33": "EXTENDED", "1.35": "STANDARD"}
 def test_a_version_past_its_standard_support_is_created_and_nobody_is_moved_to_its_price(
     version: str, support: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("infra.aws.layers.today", lambda: date(2026, 12, 18))
+    monkeypatch.setattr("clickhouse_byoc.infra.aws.layers.today", lambda: date(2026, 12, 18))
     cluster = with_change("cluster.version", version).one(CLUSTER)
     assert cluster.inputs["upgradePolicy"] == {"supportType": support}
     assert ("upgradePolicy" in cluster.ignore_changes) is (support == "EXTENDED")

@@ -5,9 +5,9 @@ from typing import Any
 
 import pytest
 
-from components.aws.key_policies import KEYS, KeyPurpose, key_policy
-from infra.fixed.keys import CREATED, TDE
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.key_policies import KEYS, KeyPurpose, key_policy
+from clickhouse_byoc.infra.fixed.keys import CREATED, TDE
+from clickhouse_byoc.permissions.aws.names import Scope
 from tests.components.aws.deployments import example, with_change
 
 KEY = "aws:kms/key:Key"

@@ -1,6 +1,6 @@
 """A deployment in a VPC that its owner made."""
 
-from infra.config import parse
+from clickhouse_byoc.infra.config import parse
 from tests.components.aws.deployments import deployed
 from tests.engine import Run
 from tests.infra.config.documents import OWN_VPC

@@ -6,9 +6,9 @@ import pulumi
 import pulumi_aws
 import pytest
 
-from infra.aws.private_link_layer import create_private_link
-from infra.aws.provider import aws_provider
-from infra.config import parse
+from clickhouse_byoc.infra.aws.private_link_layer import create_private_link
+from clickhouse_byoc.infra.aws.provider import aws_provider
+from clickhouse_byoc.infra.config import parse
 from tests.engine import UNKNOWN, Run, run
 from tests.infra.config.documents import GOOD
 

@@ -6,12 +6,12 @@ from typing import Any
 import pulumi
 import pytest
 
-from components.aws.bucket import Lifecycle, lifecycle_rules
-from components.aws.bucket_policy import Closed, bucket_policy
-from infra.aws.layers import create_layers
-from infra.config import parse
-from permissions.aws.names import Scope
-from permissions.names import BucketPurpose
+from clickhouse_byoc.components.aws.bucket import Lifecycle, lifecycle_rules
+from clickhouse_byoc.components.aws.bucket_policy import Closed, bucket_policy
+from clickhouse_byoc.infra.aws.layers import create_layers
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.names import BucketPurpose
 from tests.components.aws.deployments import example, small, with_change
 from tests.engine import Registered, Run, run
 from tests.infra.config.documents import changed

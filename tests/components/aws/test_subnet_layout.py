@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from components.aws.subnet_layout import MOST_ZONES, SubnetLayout, lay_out
+from clickhouse_byoc.components.aws.subnet_layout import MOST_ZONES, SubnetLayout, lay_out
 
 ZONES = tuple(f"us-east-1{letter}" for letter in "abcdef")
 AWS_RESERVED_ADDRESSES = 5

@@ -3,7 +3,7 @@
 import importlib
 import inspect
 
-from permissions.names import DEPLOYMENT_TAG, PROVENANCE_TAG
+from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG, PROVENANCE_TAG
 from tests.components.aws.deployments import example, onboarding, with_change
 from tests.engine import Registered, Run
 

@@ -4,7 +4,7 @@ import itertools
 
 import pytest
 
-from components.aws.node_pool import (
+from clickhouse_byoc.components.aws.node_pool import (
     AmiType,
     Group,
     NodePool,
@@ -12,7 +12,7 @@ from components.aws.node_pool import (
     Sizing,
     groups,
 )
-from components.aws.zonal_groups import group_name, shares, zonal_groups
+from clickhouse_byoc.components.aws.zonal_groups import group_name, shares, zonal_groups
 
 POOL = NodePool(
     name="workload",

@@ -2,8 +2,8 @@
 
 import functools
 
-from infra.config import load_file, parse
-from infra.deploying import deploy
+from clickhouse_byoc.infra.config import load_file, parse
+from clickhouse_byoc.infra.deploying import deploy
 from tests.engine import Run, run
 from tests.engine_gcp_outputs import LOOKUPS
 from tests.infra.config.documents import Document

@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
-from components.kubernetes import flows
-from components.kubernetes.labels import selector
-from components.kubernetes.names import WITH_PODS, Namespace
+from clickhouse_byoc.components.kubernetes import flows
+from clickhouse_byoc.components.kubernetes.labels import selector
+from clickhouse_byoc.components.kubernetes.names import WITH_PODS, Namespace
 from tests.components.gcp.deployments import example
 from tests.components.kubernetes.network import AddressEnd, NodeEnd, PodEnd, allowed
 from tests.control.controller.stage import PRIMARY, Stage

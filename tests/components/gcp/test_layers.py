@@ -4,9 +4,9 @@ import json
 
 import pytest
 
-from control.clouds.cloud import VARIABLE
-from control.contract.names import POOL_LABEL
-from local.kubelet.nodes.gke_view import nodes_of
+from clickhouse_byoc.clouds.cloud import VARIABLE
+from clickhouse_byoc.contract.names import POOL_LABEL
+from clickhouse_byoc.local.kubelet.nodes.gke_view import nodes_of
 from tests.components.gcp.deployments import deployed, example, small
 from tests.engine import Run
 from tests.infra.config.gcp_documents import GOOD_GCP

@@ -5,11 +5,11 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-from components.aws.cloud import auto_scaling_groups, aws_cloud, route53, s3
-from components.kubernetes.cloud import KeyService
-from components.kubernetes.deployment import Addresses, Deployment
-from components.kubernetes.logs import Logs, LogsArgs
-from components.kubernetes.monitoring import (
+from clickhouse_byoc.components.aws.cloud import auto_scaling_groups, aws_cloud, route53, s3
+from clickhouse_byoc.components.kubernetes.cloud import KeyService
+from clickhouse_byoc.components.kubernetes.deployment import Addresses, Deployment
+from clickhouse_byoc.components.kubernetes.logs import Logs, LogsArgs
+from clickhouse_byoc.components.kubernetes.monitoring import (
     AlertmanagerArgs,
     EmailArgs,
     GrafanaArgs,
@@ -17,8 +17,8 @@ from components.kubernetes.monitoring import (
     MonitoringArgs,
     PrometheusArgs,
 )
-from components.kubernetes.names import Feature
-from components.kubernetes.platform import (
+from clickhouse_byoc.components.kubernetes.names import Feature
+from clickhouse_byoc.components.kubernetes.platform import (
     Buckets,
     CertificatesArgs,
     ClusterAutoscalerArgs,
@@ -29,8 +29,8 @@ from components.kubernetes.platform import (
     PlatformArgs,
     Route,
 )
-from components.kubernetes.tailscale import SubnetRouter, SubnetRouterArgs
-from control.contract.crds import crd_documents
+from clickhouse_byoc.components.kubernetes.tailscale import SubnetRouter, SubnetRouterArgs
+from clickhouse_byoc.contract.crds import crd_documents
 from tests.engine import Registered, Run, run
 
 WEBHOOK_URL = "https://alerts.example.com/hook/s3cr3t-path"

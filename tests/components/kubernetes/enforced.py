@@ -7,14 +7,14 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from components.kubernetes.flows import Pods
-from components.kubernetes.labels import selector
-from control.contract.model import Front, Service, Warehouse
-from control.contract.names import SERVING_LABEL
-from control.warehouses.keeper.manifests import keeper_manifests
-from control.warehouses.manifests.parts import SERVER_APP
-from control.warehouses.manifests.replica import replica_manifests
-from control.warehouses.manifests.service import service_manifests
+from clickhouse_byoc.components.kubernetes.flows import Pods
+from clickhouse_byoc.components.kubernetes.labels import selector
+from clickhouse_byoc.contract.model import Front, Service, Warehouse
+from clickhouse_byoc.contract.names import SERVING_LABEL
+from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
+from clickhouse_byoc.warehouses.manifests.parts import SERVER_APP
+from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
+from clickhouse_byoc.warehouses.manifests.service import service_manifests
 from tests.components.kubernetes.aws_policies import Cluster, Pod
 from tests.components.kubernetes.baseline import everything, objects, workloads
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN

@@ -13,22 +13,25 @@ import pytest
 from lightkube import Client, KubeConfig
 from lightkube.resources.networking_v1 import NetworkPolicy
 
-from components.kubernetes.platform.controller_rights import ACCESS_RIGHTS, TAILNET_RIGHTS
-from control.access.policy import Mode
-from control.contract.access_scopes import Scope
-from control.contract.model import Warehouse
-from control.contract.names import ACCESS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
-from control.controller.cluster import Key, Login, Peer
-from control.controller.kubernetes.cached_client import OF_ACCESS, CachedKube
-from control.controller.kubernetes.client import KubeError
-from control.controller.reconcile.access import reconcile_access
-from control.object_cache.informer import Scope as Watched
-from control.operations.access_requests import AccessRequests
-from control.operations.cluster import ACCESS_REQUEST, EVENT, POD, SECRET
-from control.operations.cluster import Cluster as Operations
-from control.operations.errors import OperationError
-from control.operations.kubeconfig import cluster_from_text
-from control.server.api.problems import Problem, translated
+from clickhouse_byoc.access.policy import Mode
+from clickhouse_byoc.components.kubernetes.platform.controller_rights import (
+    ACCESS_RIGHTS,
+    TAILNET_RIGHTS,
+)
+from clickhouse_byoc.contract.access_scopes import Scope
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.names import ACCESS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
+from clickhouse_byoc.controller.cluster import Key, Login, Peer
+from clickhouse_byoc.controller.kubernetes.cached_client import OF_ACCESS, CachedKube
+from clickhouse_byoc.controller.kubernetes.client import KubeError
+from clickhouse_byoc.controller.reconcile.access import reconcile_access
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.object_cache.informer import Scope as Watched
+from clickhouse_byoc.operations.access.requests import AccessRequests
+from clickhouse_byoc.operations.cluster import ACCESS_REQUEST, EVENT, POD, SECRET
+from clickhouse_byoc.operations.cluster import Cluster as Operations
+from clickhouse_byoc.operations.kubeconfig import cluster_from_text
+from clickhouse_byoc.server.api.problems import Problem, translated
 from tests.components.kubernetes.cluster import Cluster
 from tests.control.controller.memory_access import MemoryAccessSql, access_tools
 from tests.kube_api import KubeApi

@@ -11,9 +11,9 @@ from lightkube import AsyncClient, KubeConfig
 from lightkube.config.kubeconfig import SingleConfig
 from lightkube.config.models import User
 
-from components.kubernetes.platform.load_balancers import Exposure
-from control.controller.activator.directory import Directory
-from control.controller.activator.kubernetes import INGRESS_SERVICES, Kubernetes
+from clickhouse_byoc.components.kubernetes.platform.load_balancers import Exposure
+from clickhouse_byoc.controller.activator.directory import Directory
+from clickhouse_byoc.controller.activator.kubernetes import INGRESS_SERVICES, Kubernetes
 from tests.components.kubernetes.baseline import everything, found, pod_spec
 from tests.components.kubernetes.cluster import Cluster
 from tests.kube_api import KubeApi

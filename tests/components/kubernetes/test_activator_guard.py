@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from components.kubernetes.platform.activator import WAKE_ANNOTATION
-from control.contract.names import WAKE
+from clickhouse_byoc.components.kubernetes.platform.activator import WAKE_ANNOTATION
+from clickhouse_byoc.contract.names import WAKE
 from tests.components.kubernetes.cluster import Cluster, collection
 from tests.control.warehouses.documents import READER
 from tests.waiting import wait_for

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from components.kubernetes.monitoring import AlertmanagerArgs, EmailArgs
-from components.kubernetes.monitoring.alertmanager import alertmanager_document
+from clickhouse_byoc.components.kubernetes.monitoring import AlertmanagerArgs, EmailArgs
+from clickhouse_byoc.components.kubernetes.monitoring.alertmanager import alertmanager_document
 from tests.components.kubernetes.baseline import (
     MONITORING,
     WEBHOOK_URL,

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import psutil
 
-from components.kubernetes.monitoring import AlertmanagerArgs
-from components.kubernetes.monitoring.alertmanager import alertmanager_document
+from clickhouse_byoc.components.kubernetes.monitoring import AlertmanagerArgs
+from clickhouse_byoc.components.kubernetes.monitoring.alertmanager import alertmanager_document
 from tests.components.kubernetes.baseline import MONITORING, containers, found, monitoring
 from tests.programs import with_its_data
 from tests.waiting import wait_for

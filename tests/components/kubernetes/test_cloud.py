@@ -4,9 +4,9 @@ import re
 from dataclasses import replace
 from pathlib import Path
 
-from components.kubernetes.cloud import PodIdentity, StorageClass
-from components.kubernetes.names import ServiceAccount
-from components.kubernetes.platform import PlatformArgs
+from clickhouse_byoc.components.kubernetes.cloud import PodIdentity, StorageClass
+from clickhouse_byoc.components.kubernetes.names import ServiceAccount
+from clickhouse_byoc.components.kubernetes.platform import PlatformArgs
 from tests.components.kubernetes.baseline import DEPLOYMENT, PLATFORM, found, objects, platform
 
 FOLDER = Path(__file__).parents[3] / "components" / "kubernetes"

@@ -4,12 +4,12 @@ from datetime import UTC, datetime
 
 import pytest
 
-from control.clouds.aws.servers import s3_servers
-from control.contract.crds import crd_documents
-from control.contract.model import Role, Service, Size, Warehouse
-from control.contract.objects import deployment_from
-from control.warehouses.keeper.manifests import keeper_pod
-from control.warehouses.manifests.replica import pod_spec
+from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.contract.crds import crd_documents
+from clickhouse_byoc.contract.model import Role, Service, Size, Warehouse
+from clickhouse_byoc.contract.objects import deployment_from
+from clickhouse_byoc.warehouses.keeper.manifests import keeper_pod
+from clickhouse_byoc.warehouses.manifests.replica import pod_spec
 from tests.components.kubernetes.baseline import (
     everything,
     found,

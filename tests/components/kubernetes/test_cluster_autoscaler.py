@@ -4,15 +4,15 @@ from dataclasses import replace
 
 import pytest
 
-from components.aws.cloud import auto_scaling_groups
-from components.errors import ConfigError
-from components.kubernetes.images import AUTOSCALER_RELEASES, IMAGES
-from components.kubernetes.names import ImageName
-from components.kubernetes.platform import ClusterAutoscalerArgs
-from components.kubernetes.platform.cluster_autoscaler import PROVISIONED, UNNEEDED
-from control.scaling.time_limits import Limits
-from control.warehouses.manifests.parts import STAYS
-from infra.config.cluster import KubernetesVersion
+from clickhouse_byoc.components.aws.cloud import auto_scaling_groups
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.images import AUTOSCALER_RELEASES, IMAGES
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.components.kubernetes.platform import ClusterAutoscalerArgs
+from clickhouse_byoc.components.kubernetes.platform.cluster_autoscaler import PROVISIONED, UNNEEDED
+from clickhouse_byoc.infra.config.cluster import KubernetesVersion
+from clickhouse_byoc.scaling.time_limits import Limits
+from clickhouse_byoc.warehouses.manifests.parts import STAYS
 from tests.components.kubernetes.baseline import (
     DEPLOYMENT,
     PLATFORM,

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from components.kubernetes.flows import (
+from clickhouse_byoc.components.kubernetes.flows import (
     ACTIVATOR,
     FLOWS,
     INGRESS,
@@ -16,7 +16,7 @@ from components.kubernetes.flows import (
     Network,
     Pods,
 )
-from components.kubernetes.names import Feature
+from clickhouse_byoc.components.kubernetes.names import Feature
 from tests.components.kubernetes.aws_policies import Cluster, Pod
 from tests.components.kubernetes.enforced import (
     ASLEEP,

@@ -11,23 +11,23 @@ import pytest
 import yaml
 from prometheus_client import CollectorRegistry
 
-from components.kubernetes.monitoring.alerts import ALERTS
-from components.kubernetes.monitoring.custom_series import CUSTOM_KINDS
-from components.kubernetes.monitoring.recordings import RECORDINGS
-from components.kubernetes.monitoring.scrape_config import KUBELET_PAGES
-from control.controller.activator.metrics import Metrics as ActivatorMetrics
-from control.controller.backup_metrics import BackupMetrics
-from control.controller.kubernetes.cached_client import CachedKube
-from control.controller.kubernetes.watch_metrics import WatchMetrics
-from control.controller.query_durations import QueryDurations
-from control.controller.reconcile.journal import ControllerMetrics
-from control.ingress.metrics import Metrics as IngressMetrics
-from control.panels.boards import BOARDS
-from control.panels.panel import filled
-from control.telemetry.program import Loop
-from control.telemetry.state_exporter import StateMetrics
-from control.telemetry.usage_scraper import UsageMetrics
-from local.prometheus.targets import pod_targets
+from clickhouse_byoc.components.kubernetes.monitoring.alerts import ALERTS
+from clickhouse_byoc.components.kubernetes.monitoring.custom_series import CUSTOM_KINDS
+from clickhouse_byoc.components.kubernetes.monitoring.recordings import RECORDINGS
+from clickhouse_byoc.components.kubernetes.monitoring.scrape_config import KUBELET_PAGES
+from clickhouse_byoc.controller.activator.metrics import Metrics as ActivatorMetrics
+from clickhouse_byoc.controller.backup_metrics import BackupMetrics
+from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
+from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
+from clickhouse_byoc.controller.query_durations import QueryDurations
+from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics
+from clickhouse_byoc.ingress.metrics import Metrics as IngressMetrics
+from clickhouse_byoc.local.prometheus.targets import pod_targets
+from clickhouse_byoc.panels.boards import BOARDS
+from clickhouse_byoc.panels.panel import filled
+from clickhouse_byoc.telemetry.program import Loop
+from clickhouse_byoc.telemetry.state_exporter import StateMetrics
+from clickhouse_byoc.telemetry.usage_scraper import UsageMetrics
 from tests.components.kubernetes.baseline import everything, found
 
 JOBS = {

@@ -9,12 +9,12 @@ from grafana_foundation_sdk.cog import plugins
 from grafana_foundation_sdk.cog.encoder import JSONEncoder
 from grafana_foundation_sdk.models.dashboard import Dashboard
 
-from components.errors import ConfigError
-from components.kubernetes.monitoring import GrafanaArgs
-from components.kubernetes.monitoring.dashboard_rows import DASHBOARDS
-from components.kubernetes.monitoring.dashboards import dashboard_document
-from control.panels.boards import BOARDS
-from control.panels.panel import filled
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.monitoring import GrafanaArgs
+from clickhouse_byoc.components.kubernetes.monitoring.dashboard_rows import DASHBOARDS
+from clickhouse_byoc.components.kubernetes.monitoring.dashboards import dashboard_document
+from clickhouse_byoc.panels.boards import BOARDS
+from clickhouse_byoc.panels.panel import filled
 from tests.components.kubernetes.baseline import (
     MONITORING,
     containers,

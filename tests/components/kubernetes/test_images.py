@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from components.errors import ConfigError
-from components.kubernetes.images import IMAGES, Pinned, image, is_pinned
-from components.kubernetes.names import ImageName
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.images import IMAGES, Pinned, image, is_pinned
+from clickhouse_byoc.components.kubernetes.names import ImageName
 from tests.components.kubernetes.baseline import DEPLOYMENT
 
 DIGEST = "sha256:" + "0" * 64

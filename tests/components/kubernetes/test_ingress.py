@@ -7,18 +7,23 @@ from datetime import timedelta
 
 import pytest
 
-from components.aws.cloud import aws_cloud
-from components.aws.load_balancers import LoadBalancerController
-from components.errors import ConfigError
-from components.kubernetes.platform import IngressArgs, LoadBalancerArgs, PlatformArgs, Route
-from components.kubernetes.platform.proxy_config import (
+from clickhouse_byoc.components.aws.cloud import aws_cloud
+from clickhouse_byoc.components.aws.load_balancers import LoadBalancerController
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.platform import (
+    IngressArgs,
+    LoadBalancerArgs,
+    PlatformArgs,
+    Route,
+)
+from clickhouse_byoc.components.kubernetes.platform.proxy_config import (
     LONGEST_DRAIN,
     NOTICED_AFTER,
     FixedRoute,
     ProxyConfig,
 )
-from control.contract.ingress import Table
-from control.ingress.host_names import host_names_from
+from clickhouse_byoc.contract.ingress import Table
+from clickhouse_byoc.ingress.host_names import host_names_from
 from tests.components.kubernetes.baseline import (
     DEPLOYMENT,
     INGRESS,
@@ -281,7 +286,7 @@ def test_a_certificate_without_an_ingress_is_refused():
 
 
 def test_host_names_are_the_outputs():
-    from components.kubernetes.platform import Platform
+    from clickhouse_byoc.components.kubernetes.platform import Platform
 
     status = {"loadBalancer": {"ingress": [{"hostname": "lb.example.com"}]}}
     seen = run(

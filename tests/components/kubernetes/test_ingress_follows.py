@@ -9,7 +9,7 @@ from typing import Any
 import httpx
 import pytest
 
-from control.ingress.services import Services
+from clickhouse_byoc.ingress.services import Services
 from tests.components.kubernetes.cluster import Cluster
 from tests.kube_api import KubeApi
 from tests.waiting import wait_for

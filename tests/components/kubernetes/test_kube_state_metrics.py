@@ -5,8 +5,11 @@ from typing import Any
 import pytest
 import yaml
 
-from components.kubernetes.monitoring.custom_series import CUSTOM_KINDS, custom_series_document
-from control.contract.crds import crd_documents
+from clickhouse_byoc.components.kubernetes.monitoring.custom_series import (
+    CUSTOM_KINDS,
+    custom_series_document,
+)
+from clickhouse_byoc.contract.crds import crd_documents
 from tests.components.kubernetes.baseline import containers, everything, found
 
 SCHEMAS = {

@@ -6,9 +6,9 @@ import httpx
 import pytest
 import yaml
 
-from components.kubernetes.monitoring.alerts import ALERTS
-from components.kubernetes.monitoring.recordings import RECORDINGS
-from control.panels.boards import BOARDS
+from clickhouse_byoc.components.kubernetes.monitoring.alerts import ALERTS
+from clickhouse_byoc.components.kubernetes.monitoring.recordings import RECORDINGS
+from clickhouse_byoc.panels.boards import BOARDS
 from tests.components.kubernetes.baseline import containers, everything, found
 from tests.components.kubernetes.test_prometheus_runs import in_folder, started
 from tests.programs import program

@@ -6,12 +6,12 @@ from functools import cache
 import pytest
 import yaml
 
-from components.kubernetes.logs import Logs, LogsArgs
-from components.kubernetes.logs.collector_config import collector_config
-from components.kubernetes.names import LogScope
-from control.redaction import RE2_SECRET_TEXT, SECRET_TEXT
-from policies.catalog import rules_of
-from policies.rule import Rule
+from clickhouse_byoc.common.redaction import RE2_SECRET_TEXT, SECRET_TEXT
+from clickhouse_byoc.components.kubernetes.logs import Logs, LogsArgs
+from clickhouse_byoc.components.kubernetes.logs.collector_config import collector_config
+from clickhouse_byoc.components.kubernetes.names import LogScope
+from clickhouse_byoc.policies.catalog import rules_of
+from clickhouse_byoc.policies.rule import Rule
 from tests.components.kubernetes.baseline import DEPLOYMENT, objects
 from tests.components.kubernetes.cluster import collection
 from tests.engine import Run, run

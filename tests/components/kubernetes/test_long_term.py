@@ -6,10 +6,10 @@ from datetime import timedelta
 import pytest
 import yaml
 
-from components.errors import ConfigError
-from components.kubernetes.monitoring import LongTermArgs
-from components.kubernetes.monitoring.long_term import compactor_flags
-from components.kubernetes.names import Feature
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.monitoring import LongTermArgs
+from clickhouse_byoc.components.kubernetes.monitoring.long_term import compactor_flags
+from clickhouse_byoc.components.kubernetes.names import Feature
 from tests.components.kubernetes.baseline import (
     DEPLOYMENT,
     MONITORING,

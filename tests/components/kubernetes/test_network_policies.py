@@ -5,12 +5,19 @@ from dataclasses import replace
 
 import pytest
 
-from components.kubernetes.flows import FLOWS, Feature, Flow, Network, Pods, declared_flows
-from components.kubernetes.labels import selector
-from components.kubernetes.names import Namespace
-from components.kubernetes.network_policies import Surroundings
-from control.contract.names import WAREHOUSE_LABEL
-from control.warehouses.manifests.parts import KEEPER_APP, SERVER_APP, common_labels
+from clickhouse_byoc.components.kubernetes.flows import (
+    FLOWS,
+    Feature,
+    Flow,
+    Network,
+    Pods,
+    declared_flows,
+)
+from clickhouse_byoc.components.kubernetes.labels import selector
+from clickhouse_byoc.components.kubernetes.names import Namespace
+from clickhouse_byoc.components.kubernetes.network_policies import Surroundings
+from clickhouse_byoc.contract.names import WAREHOUSE_LABEL
+from clickhouse_byoc.warehouses.manifests.parts import KEEPER_APP, SERVER_APP, common_labels
 from tests.components.kubernetes.baseline import (
     DEPLOYMENT,
     INGRESS,

@@ -5,17 +5,17 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from components.aws.cloud import storage_class
-from components.errors import ConfigError
-from components.kubernetes.names import PERMANENT, Namespace, Priority
-from components.kubernetes.platform import Platform
-from components.kubernetes.release import VERSION
-from control.clouds.aws.servers import s3_servers
-from control.contract.crds import crd_documents
-from control.contract.model import Deployment as ControllerDeployment
-from control.contract.objects import deployment_from
-from control.scaling.upgrading import Release
-from control.warehouses.manifests.parts import PRIORITY_CLASS
+from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.components.aws.cloud import storage_class
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.names import PERMANENT, Namespace, Priority
+from clickhouse_byoc.components.kubernetes.platform import Platform
+from clickhouse_byoc.components.kubernetes.release import VERSION
+from clickhouse_byoc.contract.crds import crd_documents
+from clickhouse_byoc.contract.model import Deployment as ControllerDeployment
+from clickhouse_byoc.contract.objects import deployment_from
+from clickhouse_byoc.scaling.upgrading import Release
+from clickhouse_byoc.warehouses.manifests.parts import PRIORITY_CLASS
 from tests.components.kubernetes.baseline import (
     DEPLOYMENT,
     PLATFORM,

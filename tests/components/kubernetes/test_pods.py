@@ -2,8 +2,8 @@
 
 import pytest
 
-from components.kubernetes.images import is_pinned
-from components.kubernetes.names import Namespace
+from clickhouse_byoc.components.kubernetes.images import is_pinned
+from clickhouse_byoc.components.kubernetes.names import Namespace
 from tests.components.kubernetes.baseline import (
     containers,
     everything,

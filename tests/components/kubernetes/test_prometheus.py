@@ -6,10 +6,10 @@ from datetime import timedelta
 import pytest
 import yaml
 
-from components.errors import ConfigError
-from components.kubernetes.monitoring import PrometheusArgs
-from local.prometheus.targets import pod_targets
-from local.prometheus.translation import translated
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.monitoring import PrometheusArgs
+from clickhouse_byoc.local.prometheus.targets import pod_targets
+from clickhouse_byoc.local.prometheus.translation import translated
 from tests.components.kubernetes.baseline import (
     MONITORING,
     containers,

@@ -96,7 +96,13 @@ def test_a_genuine_prometheus_finds_a_server_with_its_own_rights(cluster, kube_a
     arguments = in_folder(
         container["args"], tmp_path, {"POD_IP": address, "LISTEN_ADDRESS": address}
     )
-    argv = [sys.executable, "-m", "local.prometheus.launcher", program("prometheus"), *arguments]
+    argv = [
+        sys.executable,
+        "-m",
+        "clickhouse_byoc.local.prometheus.launcher",
+        program("prometheus"),
+        *arguments,
+    ]
     query = f"http://{address}:9090/api/v1/query?query="
 
     def labels_of_server() -> dict | None:

@@ -3,8 +3,8 @@
 import httpx
 import pytest
 
-from components.kubernetes.names import PERMANENT, Namespace
-from components.kubernetes.platform.readers import JUDGED_BY, READER_RIGHTS
+from clickhouse_byoc.components.kubernetes.names import PERMANENT, Namespace
+from clickhouse_byoc.components.kubernetes.platform.readers import JUDGED_BY, READER_RIGHTS
 from tests.components.kubernetes.baseline import everything, objects
 from tests.components.kubernetes.cluster import Cluster, collection
 

@@ -8,15 +8,15 @@ from typing import Any, cast
 import pytest
 import urllib3
 
-from components.kubernetes.platform.readers import READER_RIGHTS
-from local.plugins.kubernetes.awaiting import why_unhealthy
-from local.plugins.kubernetes.client import ApiError, Client
-from local.plugins.kubernetes.cluster import Cluster, Settings
-from local.plugins.kubernetes.credentials import Credential
-from local.plugins.kubernetes.identity import ObjectName, kind_of_type
-from local.plugins.kubernetes.kubeconfig import parse_kubeconfig
-from local.plugins.kubernetes.objects import ClusterObject
-from local.plugins.provider import Call, Props, State
+from clickhouse_byoc.components.kubernetes.platform.readers import READER_RIGHTS
+from clickhouse_byoc.local.plugins.kubernetes.awaiting import why_unhealthy
+from clickhouse_byoc.local.plugins.kubernetes.client import ApiError, Client
+from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster, Settings
+from clickhouse_byoc.local.plugins.kubernetes.credentials import Credential
+from clickhouse_byoc.local.plugins.kubernetes.identity import ObjectName, kind_of_type
+from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import parse_kubeconfig
+from clickhouse_byoc.local.plugins.kubernetes.objects import ClusterObject
+from clickhouse_byoc.local.plugins.provider import Call, Props, State
 from tests.components.kubernetes.baseline import everything
 from tests.components.kubernetes.conftest import FOREIGN, WORKLOADS
 from tests.engine import Registered

@@ -2,31 +2,33 @@
 
 import pytest
 
-from components.kubernetes.monitoring.kube_state_metrics import KUBE_STATE_METRICS_RIGHTS
-from components.kubernetes.monitoring.prometheus import PROMETHEUS_RIGHTS
-from components.kubernetes.monitoring.telemetry import EXPORTERS
-from components.kubernetes.names import Namespace
-from components.kubernetes.platform.access import PEOPLE_RIGHTS, right_of
-from components.kubernetes.platform.activator import ACTIVATOR_RIGHTS
-from components.kubernetes.platform.cluster_autoscaler_rights import (
+from clickhouse_byoc.components.kubernetes.monitoring.kube_state_metrics import (
+    KUBE_STATE_METRICS_RIGHTS,
+)
+from clickhouse_byoc.components.kubernetes.monitoring.prometheus import PROMETHEUS_RIGHTS
+from clickhouse_byoc.components.kubernetes.monitoring.telemetry import EXPORTERS
+from clickhouse_byoc.components.kubernetes.names import Namespace
+from clickhouse_byoc.components.kubernetes.platform.access import PEOPLE_RIGHTS, right_of
+from clickhouse_byoc.components.kubernetes.platform.activator import ACTIVATOR_RIGHTS
+from clickhouse_byoc.components.kubernetes.platform.cluster_autoscaler_rights import (
     CLUSTER_AUTOSCALER_RIGHTS,
     LEASE,
     SEEN,
 )
-from components.kubernetes.platform.controller import LEASE_RIGHTS, VOLUME_RIGHTS
-from components.kubernetes.platform.controller_rights import (
+from clickhouse_byoc.components.kubernetes.platform.controller import LEASE_RIGHTS, VOLUME_RIGHTS
+from clickhouse_byoc.components.kubernetes.platform.controller_rights import (
     ACCESS_RIGHTS,
     CONTROLLER_RIGHTS,
     TAILNET_RIGHTS,
 )
-from components.kubernetes.platform.ingress import INGRESS_RIGHTS
-from components.kubernetes.platform.readers import READER_RIGHTS
-from components.kubernetes.rights import Right
-from components.kubernetes.tailscale.subnet_router import STATE_RIGHT
-from control.contract.access_scopes import roles
-from control.controller.kubernetes.cached_client import scopes
-from control.controller.kubernetes.client import KINDS
-from control.object_cache.informer import Scope
+from clickhouse_byoc.components.kubernetes.platform.ingress import INGRESS_RIGHTS
+from clickhouse_byoc.components.kubernetes.platform.readers import READER_RIGHTS
+from clickhouse_byoc.components.kubernetes.rights import Right
+from clickhouse_byoc.components.kubernetes.tailscale.subnet_router import STATE_RIGHT
+from clickhouse_byoc.contract.access_scopes import roles
+from clickhouse_byoc.controller.kubernetes.cached_client import scopes
+from clickhouse_byoc.controller.kubernetes.client import KINDS
+from clickhouse_byoc.object_cache.informer import Scope
 from tests.components.kubernetes.baseline import everything
 
 RBAC = "kubernetes:rbac.authorization.k8s.io/v1"

@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 import yaml
 
-from components.kubernetes.monitoring.alerts import ALERTS
-from components.kubernetes.monitoring.recordings import RECORDINGS, STEP
-from components.kubernetes.monitoring.rules import Alert, Severity, rules_document
-from control.panels.boards import BOARDS
+from clickhouse_byoc.components.kubernetes.monitoring.alerts import ALERTS
+from clickhouse_byoc.components.kubernetes.monitoring.recordings import RECORDINGS, STEP
+from clickhouse_byoc.components.kubernetes.monitoring.rules import Alert, Severity, rules_document
+from clickhouse_byoc.panels.boards import BOARDS
 from tests.components.kubernetes.programs import checked
 
 SERVER = 'job="pods", app="clickhouse-server", namespace="clickhouse", warehouse="shop"'

@@ -6,14 +6,14 @@ from typing import Any
 
 import pytest
 
-from local.plugins.kubernetes.client import Client
-from local.plugins.kubernetes.cluster import Cluster as PluginCluster
-from local.plugins.kubernetes.cluster import Settings
-from local.plugins.kubernetes.identity import ObjectName
-from local.plugins.kubernetes.kubeconfig import parse_kubeconfig
-from local.plugins.kubernetes.objects import ClusterObject
-from local.plugins.kubernetes.recorded_state import outputs_of
-from local.plugins.provider import Call, State
+from clickhouse_byoc.local.plugins.kubernetes.client import Client
+from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster as PluginCluster
+from clickhouse_byoc.local.plugins.kubernetes.cluster import Settings
+from clickhouse_byoc.local.plugins.kubernetes.identity import ObjectName
+from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import parse_kubeconfig
+from clickhouse_byoc.local.plugins.kubernetes.objects import ClusterObject
+from clickhouse_byoc.local.plugins.kubernetes.recorded_state import outputs_of
+from clickhouse_byoc.local.plugins.provider import Call, State
 from tests.components.aws.deployments import example
 from tests.components.kubernetes.baseline import MONITORING, everything, monitoring, workloads
 from tests.components.kubernetes.cluster import Cluster

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from components.errors import ConfigError
-from components.kubernetes.tailscale import SubnetRouterArgs
-from components.kubernetes.tailscale.auth_key import joining_key
+from clickhouse_byoc.components.errors import ConfigError
+from clickhouse_byoc.components.kubernetes.tailscale import SubnetRouterArgs
+from clickhouse_byoc.components.kubernetes.tailscale.auth_key import joining_key
 from tests.components.kubernetes.baseline import (
     AUTH_KEY,
     ROUTER,

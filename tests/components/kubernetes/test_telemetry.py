@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from components.kubernetes.monitoring import TelemetryArgs
-from components.kubernetes.monitoring.long_term import URL as HISTORY_URL
-from components.kubernetes.monitoring.prometheus import URL
+from clickhouse_byoc.components.kubernetes.monitoring import TelemetryArgs
+from clickhouse_byoc.components.kubernetes.monitoring.long_term import URL as HISTORY_URL
+from clickhouse_byoc.components.kubernetes.monitoring.prometheus import URL
 from tests.components.kubernetes.baseline import MONITORING, containers, found, monitoring
 
 TELEMETRY = TelemetryArgs(

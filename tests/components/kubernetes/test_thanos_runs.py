@@ -12,8 +12,8 @@ from pathlib import Path
 import httpx
 import yaml
 
-from components.aws.cloud import s3
-from control.prometheus import MetricsError, Prometheus, Series
+from clickhouse_byoc.common.prometheus import MetricsError, Prometheus, Series
+from clickhouse_byoc.components.aws.cloud import s3
 from tests.components.kubernetes.baseline import MONITORING, containers, found, monitoring
 from tests.components.kubernetes.test_prometheus_runs import in_folder, started
 from tests.control.ingress.proxy import free_address

@@ -3,9 +3,9 @@
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
-from control.access.policy import AccessPolicy, Mode
-from control.access.request import AccessRequest, Phase, State, Verdict
-from control.contract.access_scopes import Scope
+from clickhouse_byoc.access.policy import AccessPolicy, Mode
+from clickhouse_byoc.access.request import AccessRequest, Phase, State, Verdict
+from clickhouse_byoc.contract.access_scopes import Scope
 
 NOW = datetime(2026, 5, 4, 12, tzinfo=UTC)
 HOUR = timedelta(hours=1)

@@ -6,7 +6,7 @@ from itertools import product
 
 import pytest
 
-from control.access.decision import (
+from clickhouse_byoc.access.decision import (
     LOOK_AGAIN,
     RENEWED_BEFORE,
     SHORTEST_TOKEN,
@@ -16,8 +16,8 @@ from control.access.decision import (
     look_again,
     needs_credentials,
 )
-from control.access.policy import AccessPolicy
-from control.access.request import OVER, AccessRequest, End, Phase, State, Verdict
+from clickhouse_byoc.access.policy import AccessPolicy
+from clickhouse_byoc.access.request import OVER, AccessRequest, End, Phase, State, Verdict
 from tests.control.access.samples import (
     ACTIVE,
     ACTIVE_IN_ADVANCE,

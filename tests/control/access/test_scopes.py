@@ -6,7 +6,7 @@ from itertools import product
 
 import pytest
 
-from control.contract.access_scopes import (
+from clickhouse_byoc.contract.access_scopes import (
     IN_SQL,
     PERMISSIONS,
     ROLE_NAMES,
@@ -14,8 +14,8 @@ from control.contract.access_scopes import (
     Scope,
     roles_for,
 )
-from control.contract.names import GROUP, NAMESPACE
-from control.contract.system_tables import SYSTEM_TABLES
+from clickhouse_byoc.contract.names import GROUP, NAMESPACE
+from clickhouse_byoc.contract.system_tables import SYSTEM_TABLES
 
 READING = ("get", "list", "watch")
 WRITING = ("create", "update", "patch", "delete", "deletecollection")

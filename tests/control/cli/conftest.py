@@ -46,7 +46,7 @@ def byoc(folder: Path) -> Byoc:
     """Run `byoc` in this process; `typed` is what stdin holds."""
 
     def run(*arguments: str, typed: str = "") -> Answer:
-        from control.cli.root import app
+        from clickhouse_byoc.cli.root import app
 
         result: Any = CliRunner().invoke(app, list(arguments), input=typed)
         if result.exception and not isinstance(result.exception, SystemExit):
@@ -59,4 +59,4 @@ def byoc(folder: Path) -> Byoc:
 @pytest.fixture
 def terminal(monkeypatch: pytest.MonkeyPatch) -> None:
     """stdin counts as a terminal, so that questions are asked."""
-    monkeypatch.setattr("control.cli.confirmation.require_terminal", lambda _doing: None)
+    monkeypatch.setattr("clickhouse_byoc.cli.confirmation.require_terminal", lambda _doing: None)

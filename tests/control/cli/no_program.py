@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from control.operations.deployments import program
+from clickhouse_byoc.operations.deployments import program
 
 ANSWERS: dict[str, Any] = {
     "configuration_problems": None,

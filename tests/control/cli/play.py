@@ -19,9 +19,9 @@ from lightkube.resources.core_v1 import Secret as SecretResource
 from lightkube.resources.core_v1 import Service as ClientService
 from lightkube.types import PatchType
 
-from control.contract.crds import crd_documents
-from control.contract.names import API_VERSION, NAMESPACE
-from control.operations.cluster import SERVICE, WAREHOUSE, Kind
+from clickhouse_byoc.contract.crds import crd_documents
+from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Kind
 from tests.kube_api import KubeApi
 from tests.waiting import wait_for
 

@@ -7,8 +7,8 @@ from pathlib import Path
 
 from pulumi.automation.events import EngineEvent
 
-from control.operations.deployments.events import fact_of
-from control.operations.deployments.progress import Progress
+from clickhouse_byoc.operations.deployments.events import fact_of
+from clickhouse_byoc.operations.deployments.progress import Progress
 
 FOLDER = Path(__file__).parent / "recorded"
 SECOND_PER_EVENT_S = 0.1

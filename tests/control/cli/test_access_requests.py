@@ -13,15 +13,15 @@ from lightkube.core.exceptions import ApiError
 from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Namespace
 
-from control.cli.access_requests.credential_files import (
+from clickhouse_byoc.cli.access.credential_files import (
     client_config,
     kubeconfig_note,
     write_private,
 )
-from control.cli.access_requests.tables import policy_text
-from control.cli.amounts import length
-from control.operations.access_requests import kubeconfig
-from control.operations.access_view import SqlCredentials, access_policy_view
+from clickhouse_byoc.cli.access.tables import policy_text
+from clickhouse_byoc.cli.amounts import length
+from clickhouse_byoc.operations.access.requests import kubeconfig
+from clickhouse_byoc.operations.access.view import SqlCredentials, access_policy_view
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play, play_on
 from tests.kube_api import KubeApi

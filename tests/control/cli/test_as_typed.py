@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 import typer
 
-from control.cli.amounts import memory_gib, replica_count
-from control.operations.cluster import SERVICE
+from clickhouse_byoc.cli.amounts import memory_gib, replica_count
+from clickhouse_byoc.operations.cluster import SERVICE
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play, play_on
 from tests.kube_api import KubeApi

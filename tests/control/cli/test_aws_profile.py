@@ -17,10 +17,11 @@ import botocore.session
 import pytest
 import yaml
 
-from control.cli.aws import session as aws_session
-from control.cli.errors import UsageError
-from control.cli.kube_token import main as kube_token
-from control.operations.aws.profile import (
+from clickhouse_byoc.cli.aws import session as aws_session
+from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.cli.kube_token import main as kube_token
+from clickhouse_byoc.infra.access.profile import profile
+from clickhouse_byoc.operations.aws.profile import (
     Profile,
     current,
     defines,
@@ -28,9 +29,8 @@ from control.operations.aws.profile import (
     section,
     use_profile,
 )
-from control.operations.deployments import program
-from control.operations.deployments.acting import Acting
-from infra.access.profile import profile
+from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.operations.deployments.acting import Acting
 from tests.infra.config.documents import Document, changed
 from tests.local.aws.cloud import started_local_aws
 

@@ -11,13 +11,13 @@ import httpx
 import pytest
 import yaml
 
-from control.cli import connection
-from control.cli.connection import connect
-from control.cli.errors import CliError
-from control.cli.local_environment import find_local_environment
-from control.operations.deployments.environment import applied
-from control.operations.kubeconfig import cluster_from_text
-from control.operations.token_command import prepare_exec
+from clickhouse_byoc.cli import connection
+from clickhouse_byoc.cli.connection import connect
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.local_environment import find_local_environment
+from clickhouse_byoc.operations.deployments.environment import applied
+from clickhouse_byoc.operations.kubeconfig import cluster_from_text
+from clickhouse_byoc.operations.token_command import prepare_exec
 
 
 def kubeconfig(server: str) -> str:

@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from control.cli.deployments.data_question import DataQuestion, check_name
-from control.cli.errors import CliError, UsageError
-from control.operations.deployments.data_at_stake import AtStake, at_stake, lines
-from control.operations.deployments.removal import data_of
+from clickhouse_byoc.cli.deployments.data_question import DataQuestion, check_name
+from clickhouse_byoc.cli.errors import CliError, UsageError
+from clickhouse_byoc.operations.deployments.data_at_stake import AtStake, at_stake, lines
+from clickhouse_byoc.operations.deployments.removal import data_of
 
 
 def bucket(name: str, *, disposable: bool, **more: Any) -> dict[str, Any]:

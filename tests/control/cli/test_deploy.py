@@ -211,8 +211,8 @@ def test_a_killed_byoc_takes_the_engine_with_it_in_order(project: Project) -> No
 
 def started(project: Project) -> subprocess.Popen[bytes]:
     code = (
-        "from control.cli import main; import sys;"
-        " from control.operations.deployments import program as asked;"
+        "from clickhouse_byoc.cli import main; import sys;"
+        " from clickhouse_byoc.operations.deployments import program as asked;"
         " asked.configuration_problems = asked.account_problems = lambda *_: None;"
         " asked.fixed_changes = lambda file, resources: None;"
         " sys.argv = ['byoc', 'up', '--yes']; main.main()"

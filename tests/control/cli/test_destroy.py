@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from control.operations.deployments import program
-from control.operations.deployments.removal import names_access_role
+from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.operations.deployments.removal import names_access_role
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.no_program import no_program
 from tests.control.cli.sample_program import Project, sample_project

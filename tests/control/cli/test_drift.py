@@ -11,13 +11,13 @@ from typing import Any
 import pytest
 from botocore.exceptions import ClientError
 
-from control.operations.aws.audit_trail import Place, Trail, last_change, place_of
-from control.operations.clouds import cloud_of_types
-from control.operations.deployments.audit_log import Who
-from control.operations.deployments.drift import attributed
-from control.operations.deployments.events import Change
-from control.operations.deployments.layers import resource_of
-from control.operations.deployments.progress import Changed
+from clickhouse_byoc.infra.state_layers import resource_of
+from clickhouse_byoc.operations.aws.audit_trail import Place, Trail, last_change, place_of
+from clickhouse_byoc.operations.clouds import cloud_of_types
+from clickhouse_byoc.operations.deployments.audit_log import Who
+from clickhouse_byoc.operations.deployments.drift import attributed
+from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.progress import Changed
 
 MADE = datetime(2026, 11, 20, 8, 0, tzinfo=UTC)
 ALICE = "arn:aws:sts::111111111111:assumed-role/engineers/alice"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from control.cli.extras import missing_extra
+from clickhouse_byoc.cli.extras import missing_extra
 
 
 def test_the_extra_that_brings_a_missing_package_is_named() -> None:

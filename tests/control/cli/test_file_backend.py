@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from control.operations.deployments.file_backend import repair_state
+from clickhouse_byoc.operations.deployments.file_backend import repair_state
 
 TOLD = '{"user.content_type": "text/plain"}'
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from pulumi.automation import EngineEvent
 
-from control.operations.deployments.events import Change, fact_of
-from control.operations.deployments.ignored_changes import all_ignored, ignored_of
-from control.operations.deployments.progress import Progress
+from clickhouse_byoc.operations.deployments.events import Change, fact_of
+from clickhouse_byoc.operations.deployments.ignored_changes import all_ignored, ignored_of
+from clickhouse_byoc.operations.deployments.progress import Progress
 
 SIZE = ("scalingConfig.desiredSize",)
 CASES = {

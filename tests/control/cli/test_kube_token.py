@@ -16,9 +16,9 @@ from urllib.parse import parse_qsl, urlsplit
 
 import pytest
 
-from components.aws.kubeconfig import kubeconfig
-from control.cli.exec_credential import VALID_FOR
-from control.cli.kube_token import first_token, main
+from clickhouse_byoc.cli.exec_credential import VALID_FOR
+from clickhouse_byoc.cli.kube_token import first_token, main
+from clickhouse_byoc.components.aws.kubeconfig import kubeconfig
 
 ASKED = ["--cluster", "acme", "--region", "eu-central-1"]
 
@@ -141,7 +141,7 @@ def test_a_role_is_taken_on_first(
 def test_nothing_but_what_signing_needs_is_imported() -> None:
     code = (
         "import sys; sys.argv = ['byoc', 'kube-token', '--cluster', 'a', '--region', 'us-east-1']\n"
-        "from control.cli.main import main\n"
+        "from clickhouse_byoc.cli.main import main\n"
         "try: main()\n"
         "except SystemExit: pass\n"
         "slow = {'typer', 'rich', 'pydantic', 'lightkube', 'pulumi', 'boto3', 'yaml'}\n"
@@ -212,7 +212,7 @@ def test_a_failed_sign_in_is_left_to_the_client(monkeypatch: pytest.MonkeyPatch)
 )
 def test_only_the_library_of_the_stacks_cloud_is_preloaded(stack: str, library: str) -> None:
     code = (
-        "import pathlib, sys; from control.cli.kube_token import preload\n"
+        "import pathlib, sys; from clickhouse_byoc.cli.kube_token import preload\n"
         f"preload(pathlib.Path({str(Path(__file__).parents[3])!r}), {stack!r})\n"
         "print(*{'botocore.session', 'google.auth'} & set(sys.modules))"
     )

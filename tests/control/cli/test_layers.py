@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from control.operations.deployments.layers import BY_COMPONENT, OTHER, resource_of, short_type
+from clickhouse_byoc.infra.state_layers import BY_COMPONENT, OTHER, resource_of, short_type
 
 ROOT = Path(__file__).parents[3]
 COMPONENT = re.compile(r"\"byoc:(?:aws|gcp|kubernetes):(\w+)\"")

@@ -7,11 +7,11 @@ import io
 import pytest
 from rich.console import Console
 
-from control.cli.deployments.live_view import LiveView, PlainView, view_for
-from control.operations.deployments.events import Began, Ended, Said, Severity
-from control.operations.deployments.layers import resource_of
-from control.operations.deployments.progress import Progress
-from control.operations.deployments.wording import Tense
+from clickhouse_byoc.cli.deployments.live_view import LiveView, PlainView, view_for
+from clickhouse_byoc.infra.state_layers import resource_of
+from clickhouse_byoc.operations.deployments.events import Began, Ended, Said, Severity
+from clickhouse_byoc.operations.deployments.progress import Progress
+from clickhouse_byoc.operations.deployments.wording import Tense
 from tests.control.cli.recordings import replayed
 
 VPC = resource_of("urn:pulumi:s::p::byoc:aws:Network$aws:ec2/vpc:Vpc::acme")

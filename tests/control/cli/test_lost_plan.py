@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 from pulumi.automation import EngineEvent, UpdateSummary
 
-from control.operations.deployments.deployment_state import SECRET_MARK
-from control.operations.deployments.pending_plan import Fate, Sight, settled, settling
-from control.operations.deployments.unrecorded_plan import (
+from clickhouse_byoc.infra.pending.plan import Fate, Sight, settled, settling
+from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK
+from clickhouse_byoc.operations.deployments.unrecorded_plan import (
     UNKNOWN,
     Create,
     FailedCreates,

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from control.cli.deployments.outcome_json import document
-from control.cli.deployments.plan_view import print_plan
-from control.cli.errors import exit_code
-from control.operations.deployments.events import Change, Said, Severity
-from control.operations.deployments.failure import DeploymentFailedError
-from control.operations.deployments.layers import resource_of
-from control.operations.deployments.operation import (
+from clickhouse_byoc.cli.deployments.outcome_json import document
+from clickhouse_byoc.cli.deployments.plan_view import print_plan
+from clickhouse_byoc.cli.errors import exit_code
+from clickhouse_byoc.infra.state_layers import resource_of
+from clickhouse_byoc.operations.deployments.events import Change, Said, Severity
+from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
+from clickhouse_byoc.operations.deployments.operation import (
     DESTROY,
     PREVIEW,
     UP,
@@ -18,8 +18,8 @@ from control.operations.deployments.operation import (
     Outcome,
     Result,
 )
-from control.operations.deployments.progress import Progress
-from control.operations.deployments.wording import Tense
+from clickhouse_byoc.operations.deployments.progress import Progress
+from clickhouse_byoc.operations.deployments.wording import Tense
 from tests.control.cli.recordings import replayed
 
 
@@ -121,7 +121,7 @@ def test_an_interrupt_tells_what_was_done_and_what_is_unknown() -> None:
 def test_many_usual_changes_are_counted_and_the_others_named(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("control.cli.deployments.plan_view.MOST_USUAL", 2)
+    monkeypatch.setattr("clickhouse_byoc.cli.deployments.plan_view.MOST_USUAL", 2)
     print_plan(replayed("plan_of_new"), Tense.PLANNED, usual=Change.CREATE)
     text = capsys.readouterr().out
     assert "  12 resources to create; --all lists them" in text

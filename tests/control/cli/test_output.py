@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
-from control.cli.output import age, column, counted, plain, print_facts, print_table, span
-from control.operations.deployments.events import Change
-from control.operations.deployments.wording import Tense, sentence
-from control.operations.durations import duration
-from control.operations.redaction import redacted
+from clickhouse_byoc.cli.output import age, column, counted, plain, print_facts, print_table, span
+from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.wording import Tense, sentence
+from clickhouse_byoc.operations.durations import duration
+from clickhouse_byoc.operations.redaction import redacted
 
 SPANS = {
     0: "0s",

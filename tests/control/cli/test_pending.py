@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from control.operations.deployments import program
-from control.operations.deployments.pending_plan import Fate, Pending, Sight
+from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight
+from clickhouse_byoc.operations.deployments import program
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.no_program import no_program
 from tests.control.cli.sample_program import Project, sample_project, set_step

@@ -10,8 +10,8 @@ import pytest
 from lightkube import Client, KubeConfig
 from lightkube.resources.core_v1 import ConfigMap
 
-from control.operations.deployments.pending_objects import sights
-from control.operations.deployments.pending_plan import Fate, Pending
+from clickhouse_byoc.infra.pending.plan import Fate, Pending
+from clickhouse_byoc.operations.deployments.pending_objects import sights
 from tests.kube_api import KubeApi
 
 pytestmark = pytest.mark.cluster

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from control.operations.deployments.pending_plan import (
+from clickhouse_byoc.infra.pending.plan import (
     Fate,
     Sight,
     lines,

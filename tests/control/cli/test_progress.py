@@ -6,8 +6,8 @@ import json
 
 import pytest
 
-from control.operations.deployments.events import Change
-from control.operations.deployments.progress import Progress
+from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.progress import Progress
 from tests.control.cli.recordings import FOLDER, replayed
 
 C, U, R, D, S = Change.CREATE, Change.UPDATE, Change.REPLACE, Change.DELETE, Change.SAME

@@ -18,8 +18,8 @@ from lightkube.models.core_v1 import (
 from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Event, Pod
 
-from control.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
-from control.operations.cluster import SERVICE
+from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.operations.cluster import SERVICE
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play, play_on
 from tests.kube_api import KubeApi

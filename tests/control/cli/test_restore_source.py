@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from control.contract.names import ACTIVATE
-from control.operations.cluster import BACKUP, SERVICE, WAREHOUSE
+from clickhouse_byoc.contract.names import ACTIVATE
+from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play, play_on
 from tests.kube_api import KubeApi

@@ -11,11 +11,17 @@ from pathlib import Path
 
 import pytest
 
-from control.cli.errors import CliError
-from control.contract.names import REPLICA_LABEL, SERVICE_LABEL, SLEEP, WAKE, WAREHOUSE_LABEL
-from control.operations import waiting
-from control.operations.cluster import SERVICE, WAREHOUSE
-from control.operations.pod_logs import merged
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.contract.names import (
+    REPLICA_LABEL,
+    SERVICE_LABEL,
+    SLEEP,
+    WAKE,
+    WAREHOUSE_LABEL,
+)
+from clickhouse_byoc.operations import waiting
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
+from clickhouse_byoc.operations.pod_logs import merged
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play, play_on
 from tests.kube_api import KubeApi

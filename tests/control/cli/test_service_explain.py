@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from control.cli.errors import CliError
-from control.cli.services.explain import explanation, print_explanation, sparkline
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.services.explain import explanation, print_explanation, sparkline
 
 DOCUMENT: dict[str, Any] = {
     "metadata": {"name": "main"},

@@ -16,13 +16,17 @@ from lightkube.resources.apps_v1 import Deployment
 from lightkube.resources.core_v1 import Namespace
 from lightkube.types import PatchType
 
-from control.cli.errors import CliError
-from control.contract.names import FINALIZER, KEEP_FILES, NAMESPACE
-from control.operations import waiting
-from control.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster, Kind
-from control.operations.deployments import service_removal
-from control.operations.deployments.listener import Listener
-from control.operations.deployments.service_removal import CONTROLLER, SYSTEM, take_down_services
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.contract.names import FINALIZER, KEEP_FILES, NAMESPACE
+from clickhouse_byoc.operations import waiting
+from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster, Kind
+from clickhouse_byoc.operations.deployments import service_removal
+from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.deployments.service_removal import (
+    CONTROLLER,
+    SYSTEM,
+    take_down_services,
+)
 from tests.control.cli.play import Play, play_on
 from tests.kube_api import KubeApi
 

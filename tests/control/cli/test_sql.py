@@ -14,16 +14,16 @@ import httpx
 import pytest
 from rich.console import Console
 
-from control.cli.errors import CliError
-from control.cli.sql.argument import comments_last
-from control.cli.sql.request import Request, send
-from control.cli.sql.rows import print_rows
-from control.contract.names import REPLICA_LABEL
-from control.operations.cluster import SERVICE
-from control.operations.errors import OperationError
-from control.operations.sql import target as sql_target
-from control.operations.sql.target import Target
-from control.operations.sql.tunnel import PodPort, client_through
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.sql.argument import comments_last
+from clickhouse_byoc.cli.sql.request import Request, send
+from clickhouse_byoc.cli.sql.rows import print_rows
+from clickhouse_byoc.contract.names import REPLICA_LABEL
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import SERVICE
+from clickhouse_byoc.operations.sql import target as sql_target
+from clickhouse_byoc.operations.sql.target import Target
+from clickhouse_byoc.operations.sql.tunnel import PodPort, client_through
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.fake_clickhouse import FakeClickHouse, rows, serving
 from tests.control.cli.forwarding_api import ForwardingApi, forwarding_api
@@ -303,8 +303,8 @@ def test_a_comment_is_no_option(typed: list[str], expected: list[str]) -> None:
 
 def test_the_client_for_http_loads_without_what_is_not_used() -> None:
     program = (
-        "import sys; from control.cli.unused_imports import block_unused_imports as block; block();"
-        " import httpx, httpcore; print(*{'hpack', 'rich'} & set(sys.modules))"
+        "import sys; from clickhouse_byoc.cli.unused_imports import block_unused_imports;"
+        " block_unused_imports(); import httpx, httpcore; print(*{'hpack', 'rich'} & set(sys.modules))"
     )
     told = subprocess.run([sys.executable, "-c", program], capture_output=True, check=True)
     assert told.stdout == b"\n"

@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 
-from control.cli import stack
-from control.cli.errors import CliError, UsageError
-from control.cli.stack import choose
-from control.operations.deployments import deployment, program
+from clickhouse_byoc.cli import stack
+from clickhouse_byoc.cli.errors import CliError, UsageError
+from clickhouse_byoc.cli.stack import choose
+from clickhouse_byoc.operations.deployments import deployment, program
 from tests.control.cli.conftest import Byoc
 
 

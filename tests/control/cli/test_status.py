@@ -8,19 +8,19 @@ from typing import Any
 
 import pytest
 
-from control.cli import stack
-from control.contract.names import POOL_LABEL
-from control.operations.cluster import DEPLOYMENT, SERVICE
-from control.operations.deployments import pulumi_cli
-from control.operations.deployments.cluster_state import (
+from clickhouse_byoc.cli import stack
+from clickhouse_byoc.contract.names import POOL_LABEL
+from clickhouse_byoc.infra import pulumi_cli
+from clickhouse_byoc.operations.cluster import DEPLOYMENT, SERVICE
+from clickhouse_byoc.operations.deployments.cluster_state import (
     ClusterState,
     WorkloadView,
     first_reason,
     node_view,
     workload_view,
 )
-from control.operations.deployments.deployment_state import SECRET_MARK, state_of
-from control.operations.warehouse_view import warehouse_view
+from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK, state_of
+from clickhouse_byoc.operations.warehouses.view import warehouse_view
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import play_on
 from tests.kube_api import KubeApi
@@ -200,7 +200,7 @@ def test_versions_near_the_end_of_their_support_are_warned_of(
         workloads=(grafana,),
     )
     set_kubeconfig(opened, "unused")
-    monkeypatch.setattr("control.cli.deployments.status.cluster_of", lambda *_: cluster)
+    monkeypatch.setattr("clickhouse_byoc.cli.deployments.status.cluster_of", lambda *_: cluster)
     monkeypatch.setenv("BYOC_SUPPORT_DAY", "2027-01-01")
     warnings = json.loads(byoc("status", "--stack", "local", "--json").ok().out)["warnings"]
     assert [each.partition(". ")[0] for each in warnings] == [

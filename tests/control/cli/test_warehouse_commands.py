@@ -16,9 +16,9 @@ from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import ConfigMap, Event, Namespace
 from lightkube.types import PatchType
 
-from control.contract.names import RECOVER_KEEPER
-from control.operations import waiting
-from control.operations.cluster import SERVICE, WAREHOUSE
+from clickhouse_byoc.contract.names import RECOVER_KEEPER
+from clickhouse_byoc.operations import waiting
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play, play_on
 from tests.kube_api import KubeApi

@@ -15,19 +15,19 @@ import pytest
 ROOT = Path(__file__).parents[3]
 CLOUDS = {"aws": {"boto3", "botocore"}, "gcp": {"google", "googleapiclient"}, "azure": {"azure"}}
 SDKS = set().union(*CLOUDS.values())
-SHARED = ("control", "components/kubernetes")
+SHARED = ("clickhouse_byoc", "components/kubernetes")
 CLOUD_FACT = re.compile(
     r"\b(aws|gcp|azure):[\w/]|\barn:|amazonaws\.com|googleapis\.com|gserviceaccount|\bgke\.io"
     r"|/aws-|X-Amz-|\b(AWS|GOOGLE|AZURE)_[A-Z]"
 )
 LISTS_OF_CLOUDS = {
-    "control/cli/ci/clouds.py",
-    "control/cli/kube_token.py",
-    "control/cli/main.py",  # a credential helper, which must start without the CLI's imports
-    "control/clouds/cloud.py",
-    "control/operations/clouds.py",
-    "control/server/console/wizard/clouds.py",
-    "control/server/provisioning/clouds.py",
+    "clickhouse_byoc/cli/ci/clouds.py",
+    "clickhouse_byoc/cli/kube_token.py",
+    "clickhouse_byoc/cli/main.py",  # a credential helper must start without the CLI's imports
+    "clickhouse_byoc/clouds/cloud.py",
+    "clickhouse_byoc/operations/clouds.py",
+    "clickhouse_byoc/server/console/wizard/clouds.py",
+    "clickhouse_byoc/server/provisioning/clouds.py",
 }
 """Where shared code meets the folders of the clouds."""
 
@@ -110,7 +110,7 @@ def test_shared_code_has_no_condition_on_the_cloud() -> None:
 
 def test_shared_code_has_no_facts_of_a_cloud() -> None:
     found = findings(cloud_facts)
-    [pattern] = found.pop("control/contract/backup_schema.py")
+    [pattern] = found.pop("clickhouse_byoc/contract/backup_schema.py")
     assert "ClickHouseAccessRole" in pattern, "it validates the released field `roleArn`"
     assert found == {}
 
@@ -129,8 +129,8 @@ def test_only_the_lists_of_clouds_name_a_cloud() -> None:
         (cloud_facts, "region = environment['AWS_REGION']"),
         (cloud_facts, "notes = {'networking.gke.io/load-balancer-type': 'Internal'}"),
         (cloud_choices, "cloud = facts.get('cloud', 'aws')"),
-        (cloud_choices, "from control.operations.aws.profile import use_profile"),
-        (cloud_choices, "from control.clouds import gcp"),
+        (cloud_choices, "from clickhouse_byoc.operations.aws.profile import use_profile"),
+        (cloud_choices, "from clickhouse_byoc.clouds import gcp"),
     ],
 )
 def test_facts_and_choices_are_recognized(
@@ -156,10 +156,10 @@ def test_conditions_are_recognized(source: str) -> None:
 
 PROGRAMS = """
 import sys
-import control.controller.__main__, control.telemetry.state_exporter
-import control.telemetry.usage_scraper, control.data_keys.__main__
-from control.clouds.cloud import find_cloud
-from control.telemetry.destination import Destination
+import clickhouse_byoc.controller.__main__, clickhouse_byoc.telemetry.state_exporter
+import clickhouse_byoc.telemetry.usage_scraper, clickhouse_byoc.data_keys.__main__
+from clickhouse_byoc.clouds.cloud import find_cloud
+from clickhouse_byoc.telemetry.destination import Destination
 cloud, there = find_cloud(sys.argv[1]), Destination(name="projects/p/topics/t", region="r")
 cloud.servers("eu-west-1"), cloud.backup_store(), cloud.data_keys(lambda: None)
 cloud.usage_store(there, ""), cloud.state_sender(there)

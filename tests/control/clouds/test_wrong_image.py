@@ -6,10 +6,10 @@ from datetime import UTC, datetime
 
 import pytest
 
-from control.clouds.gcp.servers import gcs_servers
-from control.contract.objects import deployment_from
-from control.controller.cluster import ClusterError
-from control.controller.kubernetes.cluster import KubernetesCluster
+from clickhouse_byoc.clouds.gcp.servers import gcs_servers
+from clickhouse_byoc.contract.objects import deployment_from
+from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from tests.control.controller.memory_kube import MemoryKube
 
 

@@ -77,7 +77,7 @@ def gcp(monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
     from google.cloud.storage import Client
     from google.oauth2.credentials import Credentials
 
-    from control.clouds.gcp import backup_store, identity
+    from clickhouse_byoc.clouds.gcp import backup_store, identity
 
     there = StandIns()
     controller = there.bound_pod("127.0.0.1", "controller")

@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from control.contract.names import GROUP, NAMESPACE
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.services.service_document import service_document
+from clickhouse_byoc.contract.names import GROUP, NAMESPACE
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.services.service_document import service_document
 from tests.control.controller.stage import Stage
 
 

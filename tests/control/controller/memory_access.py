@@ -4,12 +4,12 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from control.access.session import sql_user
-from control.contract.system_tables import SystemTable
-from control.controller.access_interfaces import AccessTools, Session
-from control.controller.cluster import ClusterError, Login, Peer
-from control.controller.kubernetes.access import KubeAccess
-from control.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.access.session import sql_user
+from clickhouse_byoc.contract.system_tables import SystemTable
+from clickhouse_byoc.controller.access_interfaces import AccessTools, Session
+from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
+from clickhouse_byoc.controller.kubernetes.access import KubeAccess
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
 
 
 @dataclass

@@ -5,16 +5,16 @@ from dataclasses import dataclass, field
 
 from prometheus_client import CollectorRegistry
 
-from control.controller.backup_interfaces import BackupTools, RefusedError, StoreError
-from control.controller.backup_metrics import BackupMetrics
-from control.controller.cluster import Login, Peer
-from control.controller.kubernetes.backups import KubeBackups
-from control.warehouses.backups.backup import Backup, Place, TableFigures
-from control.warehouses.backups.completeness import LeftOut
-from control.warehouses.backups.decision import OnReplica, Progress
-from control.warehouses.backups.isolation import Isolated
-from control.warehouses.backups.restore import OperationState, Restore
-from control.warehouses.backups.table_statistics import PartName
+from clickhouse_byoc.controller.backup_interfaces import BackupTools, RefusedError, StoreError
+from clickhouse_byoc.controller.backup_metrics import BackupMetrics
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.controller.kubernetes.backups import KubeBackups
+from clickhouse_byoc.warehouses.backups.backup import Backup, Place, TableFigures
+from clickhouse_byoc.warehouses.backups.completeness import LeftOut
+from clickhouse_byoc.warehouses.backups.decision import OnReplica, Progress
+from clickhouse_byoc.warehouses.backups.isolation import Isolated
+from clickhouse_byoc.warehouses.backups.restore import OperationState, Restore
+from clickhouse_byoc.warehouses.backups.table_statistics import PartName
 from tests.control.controller.memory_kube import MemoryKube
 
 ORDERS = TableFigures(

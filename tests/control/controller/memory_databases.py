@@ -4,13 +4,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
-from control.contract.model import Warehouse
-from control.controller.clickhouse.sql_client import SqlError
-from control.controller.cluster import Login, Peer, Refusal, ReplicaActivity
-from control.scaling.copying import Contents, Work
-from control.scaling.database_catalog import Catalog, Names, QueuedStatements
-from control.scaling.replicas import DatabaseChanges, Probe
-from control.warehouses.server.inventory import Check
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.controller.clickhouse.sql_client import SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer, Refusal, ReplicaActivity
+from clickhouse_byoc.scaling.copying import Contents, Work
+from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
+from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
+from clickhouse_byoc.warehouses.server.inventory import Check
 
 
 @dataclass

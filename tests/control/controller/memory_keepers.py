@@ -4,7 +4,7 @@ import re
 from dataclasses import dataclass, field
 from typing import Any
 
-from control.warehouses.keeper.members import KeeperReport, KeeperRole
+from clickhouse_byoc.warehouses.keeper.members import KeeperReport, KeeperRole
 from tests.control.controller.memory_kube import MemoryKube
 
 NAME = "lake-keeper"

@@ -5,8 +5,8 @@ import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
-from control.controller.data_keys import DataKeyError
-from control.warehouses.server.data_keys import DataKey
+from clickhouse_byoc.controller.data_keys import DataKeyError
+from clickhouse_byoc.warehouses.server.data_keys import DataKey
 
 
 @dataclass

@@ -6,9 +6,9 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from control.contract.names import API_VERSION, GROUP
-from control.contract.objects import moment_text
-from control.controller.kubernetes.client import (
+from clickhouse_byoc.contract.names import API_VERSION, GROUP
+from clickhouse_byoc.contract.objects import moment_text
+from clickhouse_byoc.controller.kubernetes.client import (
     KubeClient,
     KubeConflictError,
     KubeError,

@@ -9,8 +9,8 @@ from urllib.parse import parse_qs
 
 import httpx
 
-from control.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
-from control.prometheus import Prometheus
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
 
 GIB = 1024**3
 SELECTOR = re.compile(

@@ -4,9 +4,9 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from control.controller.clickhouse.sql_client import Row, SqlError
-from control.controller.cluster import Login
-from control.warehouses.server import inventory_statements, statements
+from clickhouse_byoc.controller.clickhouse.sql_client import Row, SqlError
+from clickhouse_byoc.controller.cluster import Login
+from clickhouse_byoc.warehouses.server import inventory_statements, statements
 
 
 @dataclass

@@ -9,14 +9,14 @@ from typing import Any
 
 from prometheus_client import CollectorRegistry
 
-from control.clouds.aws.servers import s3_servers
-from control.contract.names import GROUP, REPLICA_LABEL, SERVICE_LABEL, SERVING_LABEL
-from control.controller.cluster import ClusterError, Key
-from control.controller.kubernetes.cluster import KubernetesCluster
-from control.controller.reconcile.backups import reconcile_backups
-from control.controller.reconcile.journal import ControllerMetrics, Journal
-from control.controller.reconcile.service import World, reconcile_service
-from control.controller.reconcile.warehouse import reconcile_warehouse
+from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.contract.names import GROUP, REPLICA_LABEL, SERVICE_LABEL, SERVING_LABEL
+from clickhouse_byoc.controller.cluster import ClusterError, Key
+from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
+from clickhouse_byoc.controller.reconcile.backups import reconcile_backups
+from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
+from clickhouse_byoc.controller.reconcile.service import World, reconcile_service
+from clickhouse_byoc.controller.reconcile.warehouse import reconcile_warehouse
 from tests.control.controller.memory_access import MemoryAccessSql, access_tools
 from tests.control.controller.memory_backups import MemoryBackupSql, MemoryStore, backup_tools
 from tests.control.controller.memory_databases import MemoryDatabases

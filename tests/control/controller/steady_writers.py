@@ -3,7 +3,7 @@
 import itertools
 from dataclasses import dataclass, field
 
-from control.contract.names import REPLICA_LABEL, SERVICE_LABEL, SERVING_LABEL
+from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL, SERVING_LABEL
 from tests.control.controller.stage import Stage
 
 

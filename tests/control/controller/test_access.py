@@ -5,16 +5,16 @@ from typing import Any
 
 import pytest
 
-from control.contract.names import (
+from clickhouse_byoc.contract.names import (
     ACCESS_NAMESPACE,
     API_VERSION,
     SERVICE_LABEL,
     SERVING_LABEL,
     SYSTEM_NAMESPACE,
 )
-from control.controller.cluster import Key
-from control.controller.kubernetes.client import ACCESS_POLICY, ACCESS_REQUEST
-from control.controller.reconcile.access import reconcile_access
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.controller.kubernetes.client import ACCESS_POLICY, ACCESS_REQUEST
+from clickhouse_byoc.controller.reconcile.access import reconcile_access
 from tests.control.controller.memory_kube import Died
 from tests.control.controller.stage import PRIMARY, WAREHOUSE, Stage
 

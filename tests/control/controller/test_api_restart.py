@@ -12,10 +12,10 @@ from lightkube import Client, KubeConfig
 from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Namespace
 
-from control.controller.__main__ import now
-from control.controller.kubernetes.cached_client import CachedKube
-from control.controller.kubernetes.client import KubeClient, KubeError
-from control.object_cache.informer import Scope
+from clickhouse_byoc.controller.__main__ import now
+from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
+from clickhouse_byoc.controller.kubernetes.client import KubeClient, KubeError
+from clickhouse_byoc.object_cache.informer import Scope
 from tests.kube_api import KubeApi, started_kube_api
 from tests.waiting import wait_for
 

@@ -7,13 +7,13 @@ from typing import Any
 import pytest
 from prometheus_client import CollectorRegistry
 
-from control.contract.names import GROUP
-from control.contract.objects import moment_text
-from control.controller.autoscaler.autoscaler import Autoscaler
-from control.controller.autoscaler.instruments import Instruments
-from control.controller.autoscaler.measured import Measured
-from control.scaling.vertical import Mode
-from control.warehouses.lifecycle.scaling_state import SCALED
+from clickhouse_byoc.contract.names import GROUP
+from clickhouse_byoc.contract.objects import moment_text
+from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
+from clickhouse_byoc.controller.autoscaler.instruments import Instruments
+from clickhouse_byoc.controller.autoscaler.measured import Measured
+from clickhouse_byoc.scaling.vertical import Mode
+from clickhouse_byoc.warehouses.lifecycle.scaling_state import SCALED
 from tests.control.controller.memory_kube import Died, MemoryKube
 from tests.control.controller.memory_prometheus import MemoryPrometheus
 

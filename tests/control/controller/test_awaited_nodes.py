@@ -4,8 +4,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from control.controller.kubernetes.awaited_nodes import QUERY_AGAIN_AFTER, AwaitedNodes
-from control.controller.kubernetes.client import KubeError
+from clickhouse_byoc.controller.kubernetes.awaited_nodes import QUERY_AGAIN_AFTER, AwaitedNodes
+from clickhouse_byoc.controller.kubernetes.client import KubeError
 
 PENDING = {
     "metadata": {"name": "a-0", "creationTimestamp": "2026-01-01T00:00:00Z"},

@@ -9,13 +9,13 @@ import pytest
 from lightkube import Client
 from prometheus_client import CollectorRegistry
 
-from control.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
-from control.controller.__main__ import now
-from control.controller.kubernetes.cached_client import TRUSTED_FOR, CachedKube, scopes
-from control.controller.kubernetes.client import KubeClient, KubeConflictError, KubeError
-from control.controller.kubernetes.watch_metrics import WatchMetrics
-from control.object_cache.informer import hang_up
-from control.object_cache.object_store import Change, ObjectStore
+from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.controller.__main__ import now
+from clickhouse_byoc.controller.kubernetes.cached_client import TRUSTED_FOR, CachedKube, scopes
+from clickhouse_byoc.controller.kubernetes.client import KubeClient, KubeConflictError, KubeError
+from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
+from clickhouse_byoc.object_cache.informer import hang_up
+from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 from tests.waiting import wait_for
 
 pytestmark = pytest.mark.cluster

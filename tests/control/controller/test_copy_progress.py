@@ -5,15 +5,15 @@ from datetime import timedelta
 import pytest
 from prometheus_client import CollectorRegistry
 
-from control.cli.services.list_show import print_service
-from control.cli.waiting import StateLines
-from control.contract.names import GROUP, PROGRESS
-from control.operations import waiting
-from control.operations.errors import InterruptedWaitError
-from control.operations.service_state import describe, running
-from control.operations.service_view import ServiceView, service_view
-from control.operations.services import Services
-from control.telemetry.state_exporter import StateMetrics
+from clickhouse_byoc.cli.services.list_show import print_service
+from clickhouse_byoc.cli.waiting import StateLines
+from clickhouse_byoc.contract.names import GROUP, PROGRESS
+from clickhouse_byoc.errors import InterruptedWaitError
+from clickhouse_byoc.operations import waiting
+from clickhouse_byoc.operations.services.services import Services
+from clickhouse_byoc.operations.services.state import describe, running
+from clickhouse_byoc.operations.services.view import ServiceView, service_view
+from clickhouse_byoc.telemetry.state_exporter import StateMetrics
 from tests.control.controller.stage import PRIMARY, Stage
 
 MIB, TIB = 1024**2, 1024**4

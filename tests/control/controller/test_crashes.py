@@ -1,6 +1,6 @@
 import pytest
 
-from control.controller.autoscaler.crashes import crashes_of
+from clickhouse_byoc.controller.autoscaler.crashes import crashes_of
 
 MEMORY = {"8Gi": 8 * 1024**3, "16G": 16 * 10**9, "2Pi": 2 * 1024**5, "8589934592000m": 8589934592}
 

@@ -4,9 +4,9 @@ from datetime import timedelta
 
 import pytest
 
-from control.contract.names import ABANDONED, DATABASES, REMOVING_SINCE
-from control.scaling.database_catalog import QueuedStatements
-from control.warehouses.server.inventory import Check
+from clickhouse_byoc.contract.names import ABANDONED, DATABASES, REMOVING_SINCE
+from clickhouse_byoc.scaling.database_catalog import QueuedStatements
+from clickhouse_byoc.warehouses.server.inventory import Check
 from tests.control.controller.stage import Stage
 from tests.control.controller.test_reconcile import lake, running_lake
 

@@ -1,10 +1,10 @@
 import pytest
 
-from control.controller.clickhouse.databases import SqlDatabases
-from control.controller.clickhouse.sql_client import SqlError
-from control.controller.cluster import Login, Peer
-from control.warehouses.server.inventory import Check
-from control.warehouses.server.statements import database_uuid
+from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.sql_client import SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.warehouses.server.inventory import Check
+from clickhouse_byoc.warehouses.server.statements import database_uuid
 from tests.control.controller.memory_sql import MemoryReplica, MemorySql
 from tests.control.warehouses.samples import LAKE
 

@@ -81,7 +81,9 @@ def destructive(sources: dict[str, str]) -> set[str]:
 
 
 def test_the_page_lists_all_that_destroys_and_nothing_else() -> None:
-    files = [file for folder in FOLDERS for file in (ROOT / "control" / folder).rglob("*.py")]
+    files = [
+        file for folder in FOLDERS for file in (ROOT / "clickhouse_byoc" / folder).rglob("*.py")
+    ]
     sources = {f"{file.parent.name}/{file.stem}": file.read_text() for file in files}
     listed = set(re.findall(r"`(\w+/\w+:\w+)`", PAGE.read_text()))
     assert destructive(sources) == listed, f"say in {PAGE.name} what each verifies"

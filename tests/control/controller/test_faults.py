@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from control.contract.names import REPLICA_LABEL, SERVICE_LABEL
-from control.controller.cluster import Key
+from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL
+from clickhouse_byoc.controller.cluster import Key
 from tests.control.controller.memory_kube import Died, condition
 from tests.control.controller.stage import PRIMARY, Stage
 from tests.control.controller.steady_writers import SteadyWriters

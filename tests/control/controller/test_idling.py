@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from control.contract.names import GROUP, QUIETED_AT, SLEEP, WAKE
+from clickhouse_byoc.contract.names import GROUP, QUIETED_AT, SLEEP, WAKE
 from tests.control.controller.stage import PRIMARY, READER, Stage
 
 IDLE = {"enabled": True, "timeoutMinutes": 15}

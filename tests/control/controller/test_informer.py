@@ -8,10 +8,10 @@ from datetime import timedelta
 import httpx
 import pytest
 
-from control.controller.kubernetes.cached_fields import whole
-from control.object_cache import informer as informers
-from control.object_cache.informer import LONGEST_PAUSE, Informer, Scope, pause_after
-from control.object_cache.object_store import Change, ObjectStore
+from clickhouse_byoc.controller.kubernetes.cached_fields import whole
+from clickhouse_byoc.object_cache import informer as informers
+from clickhouse_byoc.object_cache.informer import LONGEST_PAUSE, Informer, Scope, pause_after
+from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 from tests.control.controller.fake_watch_server import CLOSE, CUT, FakeWatchServer
 from tests.waiting import wait_for
 

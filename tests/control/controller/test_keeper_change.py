@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from control.warehouses.keeper.manifests import EMPTY_VOLUME
+from clickhouse_byoc.warehouses.keeper.manifests import EMPTY_VOLUME
 from tests.control.controller.memory_keepers import MemoryKeepers
 from tests.control.controller.stage import PRIMARY, Stage
 

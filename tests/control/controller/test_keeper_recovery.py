@@ -6,12 +6,16 @@ from typing import Any
 
 import pytest
 
-from control.contract.names import GROUP, RECOVER_KEEPER, SERVICE_LABEL
-from control.controller.cluster import Login, Peer
-from control.controller.keeper_recovery.definitions import MAX_COPY_BYTES, Nodes, SecretCopies
-from control.controller.keeper_recovery.tools import RecoveryTools
-from control.controller.keeper_recovery.workspace import Workspace, without_password
-from control.warehouses.keeper.manifests import EMPTY_VOLUME
+from clickhouse_byoc.contract.names import GROUP, RECOVER_KEEPER, SERVICE_LABEL
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.controller.keeper_recovery.definitions import (
+    MAX_COPY_BYTES,
+    Nodes,
+    SecretCopies,
+)
+from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
+from clickhouse_byoc.controller.keeper_recovery.workspace import Workspace, without_password
+from clickhouse_byoc.warehouses.keeper.manifests import EMPTY_VOLUME
 from tests.control.controller.stage import PRIMARY, READER, Stage
 
 USER, FUNCTION = "/clickhouse/access/uuid/1", "/clickhouse/user_defined/f"

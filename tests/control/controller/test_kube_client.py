@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from control.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
 
 pytestmark = pytest.mark.cluster
 

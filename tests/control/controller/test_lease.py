@@ -12,8 +12,8 @@ from lightkube.core.exceptions import ApiError
 from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Namespace
 
-from control.contract.names import SYSTEM_NAMESPACE
-from control.controller.kubernetes.lease import ACTS_FOR, FREE_AFTER, LEASE, NAME, Lease
+from clickhouse_byoc.contract.names import SYSTEM_NAMESPACE
+from clickhouse_byoc.controller.kubernetes.lease import ACTS_FOR, FREE_AFTER, LEASE, NAME, Lease
 from tests.kube_api import KubeApi
 
 pytestmark = pytest.mark.cluster

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from control.controller.autoscaler.measured import LAG, Measured
-from control.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
-from control.controller.cluster import Key
-from control.prometheus import MetricsError, Prometheus
-from control.scaling.sizing import GIB
+from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
+from clickhouse_byoc.controller.autoscaler.measured import LAG, Measured
+from clickhouse_byoc.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.scaling.sizing import GIB
 from tests.genuine_prometheus import PastSeries, prometheus_with
 
 KEY = Key("clickhouse", "main")

@@ -8,13 +8,13 @@ from typing import Any
 
 import pytest
 
-from control.cli.services.list_show import print_service
-from control.contract.model import Deployment, Disk, Encryption, Service, Tls, Warehouse
-from control.contract.names import GROUP, REPLICA_LABEL, REQUEST, SPEC_HASH_LABEL
-from control.operations.service_view import service_view
-from control.warehouses.manifests import replica
-from control.warehouses.manifests.request import digest_of, requested
-from control.warehouses.server.inventory import Check
+from clickhouse_byoc.cli.services.list_show import print_service
+from clickhouse_byoc.contract.model import Deployment, Disk, Encryption, Service, Tls, Warehouse
+from clickhouse_byoc.contract.names import GROUP, REPLICA_LABEL, REQUEST, SPEC_HASH_LABEL
+from clickhouse_byoc.operations.services.view import service_view
+from clickhouse_byoc.warehouses.manifests import replica
+from clickhouse_byoc.warehouses.manifests.request import digest_of, requested
+from clickhouse_byoc.warehouses.server.inventory import Check
 from tests.control.controller.stage import PRIMARY, Stage
 from tests.control.controller.test_upgrades import TUESDAY, UNTIL_TUESDAY, rounds
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN

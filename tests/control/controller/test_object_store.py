@@ -2,10 +2,10 @@ from typing import Any
 
 import pytest
 
-from control.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
-from control.controller.kubernetes.cached_fields import config_map, pod, stateful_set, whole
-from control.object_cache import object_store
-from control.object_cache.object_store import ObjectStore
+from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.controller.kubernetes.cached_fields import config_map, pod, stateful_set, whole
+from clickhouse_byoc.object_cache import object_store
+from clickhouse_byoc.object_cache.object_store import ObjectStore
 
 
 def document(name: str, version: int, uid: str = "", **labels: str) -> dict[str, Any]:

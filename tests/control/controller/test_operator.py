@@ -12,19 +12,19 @@ import pytest
 from lightkube import Client
 from prometheus_client import CollectorRegistry
 
-from control.clouds.aws.servers import s3_servers
-from control.controller.__main__ import new_rid, now
-from control.controller.backup_interfaces import BackupTools
-from control.controller.backup_metrics import BackupMetrics
-from control.controller.kubernetes.backups import KubeBackups
-from control.controller.kubernetes.cached_client import CachedKube, scopes
-from control.controller.kubernetes.client import SERVICE, WAREHOUSE, KubeClient
-from control.controller.kubernetes.cluster import KubernetesCluster
-from control.controller.operator import Operator
-from control.controller.reconcile.journal import ControllerMetrics, Journal
-from control.controller.reconcile.service import World
-from control.controller.running import running
-from control.scaling.time_limits import Limits
+from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.controller.__main__ import new_rid, now
+from clickhouse_byoc.controller.backup_interfaces import BackupTools
+from clickhouse_byoc.controller.backup_metrics import BackupMetrics
+from clickhouse_byoc.controller.kubernetes.backups import KubeBackups
+from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
+from clickhouse_byoc.controller.kubernetes.client import SERVICE, WAREHOUSE, KubeClient
+from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
+from clickhouse_byoc.controller.operator import Operator
+from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
+from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.running import running
+from clickhouse_byoc.scaling.time_limits import Limits
 from tests.control.controller.memory_access import access_tools
 from tests.control.controller.memory_backups import MemoryBackupSql, MemoryStore
 from tests.control.controller.memory_databases import MemoryDatabases

@@ -2,10 +2,10 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from control.contract.model import Warehouse
-from control.controller.clickhouse.paced_databases import PacedDatabases
-from control.controller.cluster import ClusterError, Login, Peer
-from control.scaling.replicas import Probe
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.controller.clickhouse.paced_databases import PacedDatabases
+from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
+from clickhouse_byoc.scaling.replicas import Probe
 from tests.control.controller.memory_databases import MemoryDatabases
 
 LOGIN = Login(user="operator", password="x")

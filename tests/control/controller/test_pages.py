@@ -2,7 +2,7 @@
 
 import pytest
 
-from control.controller.kubernetes import client
+from clickhouse_byoc.controller.kubernetes import client
 
 pytestmark = pytest.mark.cluster
 

@@ -2,7 +2,7 @@
 
 import re
 
-from control.server.console.rendering import rendered
+from clickhouse_byoc.server.console.rendering import rendered
 from tests.control.controller.api_view import api_service
 from tests.control.controller.stage import PRIMARY, Stage
 from tests.control.controller.test_faults import BIGGER, nodes_lack

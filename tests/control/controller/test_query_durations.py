@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 from prometheus_client import CollectorRegistry, generate_latest
 
-from control.controller.clickhouse.sql_client import Row, SqlError
-from control.controller.cluster import Login
-from control.controller.query_durations import EVERY, QueryDurations
-from control.warehouses.server.duration_statements import BOUNDS_MS, durations
+from clickhouse_byoc.controller.clickhouse.sql_client import Row, SqlError
+from clickhouse_byoc.controller.cluster import Login
+from clickhouse_byoc.controller.query_durations import EVERY, QueryDurations
+from clickhouse_byoc.warehouses.server.duration_statements import BOUNDS_MS, durations
 from tests.control.controller.stage import PRIMARY, READER, Stage
 
 FAST_AND_SLOW = [

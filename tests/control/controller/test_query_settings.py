@@ -1,6 +1,6 @@
 from xml.etree import ElementTree
 
-from control.contract.names import SERVICE_LABEL
+from clickhouse_byoc.contract.names import SERVICE_LABEL
 from tests.control.controller.stage import PRIMARY, Stage
 
 

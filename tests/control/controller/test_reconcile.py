@@ -1,6 +1,6 @@
 import pytest
 
-from control.contract.names import GROUP
+from clickhouse_byoc.contract.names import GROUP
 from tests.control.controller.memory_kube import condition
 from tests.control.controller.stage import PRIMARY, READER, Stage
 

@@ -4,9 +4,13 @@ from typing import Any
 
 import pytest
 
-from control.contract.names import REPLICA_LABEL, SERVING_LABEL
-from control.controller.kubernetes.replica_documents import pod_phase, replicas_from, trouble_of
-from control.scaling.replicas import PodPhase, Trouble
+from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVING_LABEL
+from clickhouse_byoc.controller.kubernetes.replica_documents import (
+    pod_phase,
+    replicas_from,
+    trouble_of,
+)
+from clickhouse_byoc.scaling.replicas import PodPhase, Trouble
 
 MOMENT = "2026-01-05T12:00:00Z"
 

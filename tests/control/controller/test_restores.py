@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from control.contract.names import ACTIVATE, GROUP
+from clickhouse_byoc.contract.names import ACTIVATE, GROUP
 from tests.control.controller.api_view import api_service
 from tests.control.controller.stage import PRIMARY, SMALL, Stage
 from tests.control.controller.test_backups import ask, fill_pond, finish, restored, status

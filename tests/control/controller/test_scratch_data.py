@@ -2,10 +2,16 @@
 
 import pytest
 
-from control.contract.names import GROUP
-from control.contract.objects import warehouse_from
-from control.contract.verification import DATA_LEFT, MARK_LABEL, RUN_LABEL, copy_of, labels_of
-from control.controller.backup_interfaces import StoreError
+from clickhouse_byoc.contract.names import GROUP
+from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.contract.verification import (
+    DATA_LEFT,
+    MARK_LABEL,
+    RUN_LABEL,
+    copy_of,
+    labels_of,
+)
+from clickhouse_byoc.controller.backup_interfaces import StoreError
 from tests.control.controller.stage import PRIMARY, WAREHOUSE, Stage
 
 KIND = f"{GROUP}/Warehouse"

@@ -6,8 +6,8 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from control.controller.clickhouse.sql_client import HttpSql, SqlError
-from control.controller.cluster import Login
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, SqlError
+from clickhouse_byoc.controller.cluster import Login
 
 LOGIN = Login(user="byoc_operator", password="hunter2")
 

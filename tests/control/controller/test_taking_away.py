@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
-from control.contract.names import DRAINING_SINCE, SERVICE_LABEL
-from control.controller.kubernetes.cached_fields import KEPT
-from control.controller.kubernetes.replica_documents import replicas_from
+from clickhouse_byoc.contract.names import DRAINING_SINCE, SERVICE_LABEL
+from clickhouse_byoc.controller.kubernetes.cached_fields import KEPT
+from clickhouse_byoc.controller.kubernetes.replica_documents import replicas_from
 from tests.control.controller.memory_kube import MemoryKube
 from tests.control.controller.stage import PRIMARY, Stage
 

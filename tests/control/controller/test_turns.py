@@ -2,8 +2,8 @@
 
 from typing import Any, cast
 
-from control.controller.kubernetes.watching import Item, WorkKind
-from control.controller.operator import FIRST_RETRY, Operator
+from clickhouse_byoc.controller.kubernetes.watching import Item, WorkKind
+from clickhouse_byoc.controller.operator import FIRST_RETRY, Operator
 
 
 def test_a_pass_is_put_off_until_the_lease_is_held() -> None:

@@ -2,8 +2,8 @@ from typing import Any
 
 import pytest
 
-from control.controller.kubernetes import parsed_objects as understood
-from control.controller.kubernetes.parsed_objects import ParsedObjects
+from clickhouse_byoc.controller.kubernetes import parsed_objects as understood
+from clickhouse_byoc.controller.kubernetes.parsed_objects import ParsedObjects
 
 
 def document(uid: str, name: str = "main") -> dict[str, Any]:

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from control.contract.names import GROUP
+from clickhouse_byoc.contract.names import GROUP
 from tests.control.controller.stage import PRIMARY, READER, Stage
 
 TUESDAY = {"weekday": "Tue", "startHourUtc": 6}

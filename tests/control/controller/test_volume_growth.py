@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from components.kubernetes.labels import VOLUME_ANNOTATION
-from control.controller.kubernetes.volume_growth import NAMESPACES, WANTED, Growth, growths
+from clickhouse_byoc.components.kubernetes.labels import VOLUME_ANNOTATION
+from clickhouse_byoc.controller.kubernetes.volume_growth import NAMESPACES, WANTED, Growth, growths
 from tests.components.kubernetes.baseline import everything, workloads
 
 

@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from control.contract.names import SPEC_HASH_LABEL
-from control.controller.cluster import Key
-from control.controller.reconcile.warehouse import reconcile_warehouse
-from control.warehouses.server.data_keys import DataKey, keyring_from
+from clickhouse_byoc.contract.names import SPEC_HASH_LABEL
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.controller.reconcile.warehouse import reconcile_warehouse
+from clickhouse_byoc.warehouses.server.data_keys import DataKey, keyring_from
 from tests.control.controller.memory_keys import unwrapped
 from tests.control.controller.stage import PRIMARY, WAREHOUSE, Stage
 

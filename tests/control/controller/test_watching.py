@@ -1,8 +1,8 @@
 from typing import Any
 
-from control.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
-from control.controller.cluster import Key
-from control.controller.kubernetes.watching import Item, Watching, WorkKind, part_changed
+from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.controller.kubernetes.watching import Item, Watching, WorkKind, part_changed
 
 MAIN, READER = (Item(WorkKind.SERVICE, Key("clickhouse", name)) for name in ("main", "reader"))
 LAKE = Item(WorkKind.WAREHOUSE, Key("clickhouse", "lake"))

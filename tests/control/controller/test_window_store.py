@@ -4,8 +4,8 @@ import random
 
 import pytest
 
-from control.controller.autoscaler.window_store import Kind, Minute, WindowStore
-from control.controller.cluster import Key
+from clickhouse_byoc.controller.autoscaler.window_store import Kind, Minute, WindowStore
+from clickhouse_byoc.controller.cluster import Key
 
 ONE, TWO = Key("clickhouse", "one"), Key("clickhouse", "two")
 MIB = 1024**2

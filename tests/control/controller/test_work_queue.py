@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from control.controller.work_queue import WorkQueue
+from clickhouse_byoc.controller.work_queue import WorkQueue
 
 
 def run(coroutine: Coroutine[Any, Any, None]) -> None:

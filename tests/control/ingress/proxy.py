@@ -18,17 +18,17 @@ import httpx
 import psutil
 from prometheus_client import CollectorRegistry
 
-from components.kubernetes.platform.proxy_config import FixedRoute, ProxyConfig
-from control.contract.ingress import IngressFiles
-from control.contract.ports import HTTP_PORT, INGRESS_HEALTH_PORT, TCP_PORT
-from control.ingress.host_names import HostNames
-from control.ingress.metrics import Metrics
-from control.ingress.routes import RoutedService, admitted_by
-from control.ingress.runtime_api import RuntimeApi
-from control.ingress.services import Services
-from control.ingress.updater import Updater
-from local.debian import libraries_beside
-from local.pki import Authority
+from clickhouse_byoc.components.kubernetes.platform.proxy_config import FixedRoute, ProxyConfig
+from clickhouse_byoc.contract.ingress import IngressFiles
+from clickhouse_byoc.contract.ports import HTTP_PORT, INGRESS_HEALTH_PORT, TCP_PORT
+from clickhouse_byoc.ingress.host_names import HostNames
+from clickhouse_byoc.ingress.metrics import Metrics
+from clickhouse_byoc.ingress.routes import RoutedService, admitted_by
+from clickhouse_byoc.ingress.runtime_api import RuntimeApi
+from clickhouse_byoc.ingress.services import Services
+from clickhouse_byoc.ingress.updater import Updater
+from clickhouse_byoc.local.debian import libraries_beside
+from clickhouse_byoc.local.pki import Authority
 from tests.programs import program
 
 DOMAIN = "db.example.com"

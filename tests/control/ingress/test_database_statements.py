@@ -8,10 +8,10 @@ from pathlib import Path
 import httpx
 import pytest
 
-from control.ingress.directory import Directory
-from control.ingress.translator.client import Client
-from control.ingress.translator.execution import NOT_IN_CLUSTER, execute
-from control.sql.refusals import EXCEPTION_CODE
+from clickhouse_byoc.ingress.directory import Directory
+from clickhouse_byoc.ingress.translator.client import Client
+from clickhouse_byoc.ingress.translator.execution import NOT_IN_CLUSTER, execute
+from clickhouse_byoc.sql.refusals import EXCEPTION_CODE
 
 
 def fake_replica(*exists: int) -> httpx.MockTransport:

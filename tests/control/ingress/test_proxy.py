@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 
-from components.kubernetes.platform.proxy_config import FixedRoute
-from control.contract.ports import HTTP_PORT
-from control.ingress.metrics import proxy_metrics
+from clickhouse_byoc.components.kubernetes.platform.proxy_config import FixedRoute
+from clickhouse_byoc.contract.ports import HTTP_PORT
+from clickhouse_byoc.ingress.metrics import proxy_metrics
 from tests.control.ingress.proxy import (
     DOMAIN,
     Proxy,

@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
-from control.contract.ingress import Table
-from control.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOUSE_LABEL
-from control.ingress.host_names import HostNames
-from control.ingress.routes import (
+from clickhouse_byoc.contract.ingress import Table
+from clickhouse_byoc.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.ingress.host_names import HostNames
+from clickhouse_byoc.ingress.routes import (
     RoutedService,
     admitted_by,
     routed_service,

@@ -12,7 +12,7 @@ from threading import Thread
 import pytest
 from botocore.exceptions import BotoCoreError, CredentialRetrievalError
 
-from control.operations.aws.clients import clients, proxies_for
+from clickhouse_byoc.infra.aws.clients import clients, proxies_for
 
 REGION = "eu-central-1"
 ANSWER = b"""<GetCallerIdentityResponse><GetCallerIdentityResult><Account>111111111111</Account>

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from control.operations.deployments.kept_data import kept
+from clickhouse_byoc.operations.deployments.kept_data import kept
 
 
 def resource(name: str, type_: str, *needs: str, **more: Any) -> dict[str, Any]:

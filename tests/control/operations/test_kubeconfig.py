@@ -3,8 +3,8 @@ import base64
 import pytest
 import yaml
 
-from control.operations.errors import OperationError
-from control.operations.kubeconfig import cluster_from_text
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 
 DAMAGED = "-----BEGIN CERTIFICATE-----\nbm90IG9uZQ==\n-----END CERTIFICATE-----\n"
 

@@ -1,8 +1,8 @@
 from datetime import timedelta
 
-from control.operations.log_store import parameters_of
-from control.operations.pod_logs import LogQuery
-from control.operations.service_view import service_view
+from clickhouse_byoc.operations.log_store import parameters_of
+from clickhouse_byoc.operations.pod_logs import LogQuery
+from clickhouse_byoc.operations.services.view import service_view
 
 VIEW = service_view(
     {

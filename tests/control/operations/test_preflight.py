@@ -13,14 +13,16 @@ from pathlib import Path
 import pytest
 import yaml
 
-from control.operations.deployments.account_check import (
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.preflight.account_check import (
     AccountCheck,
     CheckResult,
     Group,
     Outcome,
     Permission,
 )
-from control.operations.deployments.preflight import (
+from clickhouse_byoc.infra.site import NewVpc, OwnVpc, Site
+from clickhouse_byoc.operations.deployments.preflight import (
     Check,
     Preflight,
     check_site,
@@ -28,8 +30,6 @@ from control.operations.deployments.preflight import (
     configuration,
     preflight_of,
 )
-from control.operations.deployments.site import NewVpc, OwnVpc, Site
-from control.operations.errors import InvalidRequestError
 from tests.infra.config.documents import ONBOARDING, Document, changed
 from tests.local.aws.cloud import OPERATOR, LocalAws, started_local_aws
 

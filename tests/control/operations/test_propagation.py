@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from control.operations.deployments.propagation import LONGEST_PROPAGATION, is_propagating
+from clickhouse_byoc.operations.deployments.propagation import LONGEST_PROPAGATION, is_propagating
 
 NOW = datetime(2026, 12, 1, 12, tzinfo=UTC)
 JUST, NONE = timedelta(seconds=5), timedelta()

@@ -1,6 +1,6 @@
 import json
 
-from control.operations.deployments.deployment_state import SECRET_MARK, provider_kubeconfig
+from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK, provider_kubeconfig
 
 TEXT = "apiVersion: v1"
 PROVIDER = {

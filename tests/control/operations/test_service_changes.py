@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from control.operations.errors import InvalidRequestError
-from control.operations.service_changes import (
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.operations.services.changes import (
     Memory,
     NewService,
     Sizing,
@@ -19,9 +19,9 @@ from control.operations.service_changes import (
     tls_change,
     tls_of,
 )
-from control.operations.service_scaling import Scaling, memory_after, scaling_patch
-from control.operations.service_state import deleted, describe, failure, running, stopped
-from control.operations.service_view import ConditionView, OperationView, ServiceView
+from clickhouse_byoc.operations.services.scaling import Scaling, memory_after, scaling_patch
+from clickhouse_byoc.operations.services.state import deleted, describe, failure, running, stopped
+from clickhouse_byoc.operations.services.view import ConditionView, OperationView, ServiceView
 
 NEW = NewService(
     name="reports",

@@ -7,10 +7,10 @@ from typing import Any
 import httpx
 import pytest
 
-from control.cli.services.health import row
-from control.operations.errors import UnreachableError
-from control.operations.service_health import PanelReading, service_health
-from control.prometheus import Prometheus
+from clickhouse_byoc.cli.services.health import row
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.operations.services.health import PanelReading, service_health
 
 LAG = "ClickHouseAsyncMetrics_ReplicasMaxAbsoluteDelay"
 PODS = {"main-primary-aaaaaa-0": "301", "main-primary-bbbbbb-0": "2"}

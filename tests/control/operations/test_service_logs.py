@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from control.contract.names import REPLICA_LABEL
-from control.operations.pod_logs import LogLine, LogQuery, merged
-from control.operations.service_logs import ServiceLogs
-from control.operations.service_view import service_view
+from clickhouse_byoc.contract.names import REPLICA_LABEL
+from clickhouse_byoc.operations.pod_logs import LogLine, LogQuery, merged
+from clickhouse_byoc.operations.services.logs import ServiceLogs
+from clickhouse_byoc.operations.services.view import service_view
 
 VIEW = service_view(
     {

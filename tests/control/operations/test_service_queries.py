@@ -3,9 +3,9 @@ from datetime import timedelta
 
 import pytest
 
-from control.operations.errors import OperationError
-from control.operations.query_shapes import COLUMNS, Order, QueryShape
-from control.operations.service_queries import service_queries
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.services.queries import service_queries
+from clickhouse_byoc.operations.services.query_shapes import COLUMNS, Order, QueryShape
 from tests.control.operations.test_log_store import VIEW
 
 SHAPE = QueryShape(

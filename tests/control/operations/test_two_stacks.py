@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 import yaml
 
-from control.operations.cluster import SERVICE
-from control.operations.kubeconfig import cluster_in
-from control.operations.service_changes import Memory
-from control.operations.services import Services
+from clickhouse_byoc.operations.cluster import SERVICE
+from clickhouse_byoc.operations.kubeconfig import cluster_in
+from clickhouse_byoc.operations.services.changes import Memory
+from clickhouse_byoc.operations.services.services import Services
 from tests.control.cli.play import play_on
 from tests.kube_api import KubeApi, started_kube_api
 

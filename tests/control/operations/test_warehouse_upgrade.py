@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from control.cli.errors import UsageError
-from control.operations.warehouse_upgrade import describe, ended, requested_change, view_of
+from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.operations.warehouses.upgrade import describe, ended, requested_change, view_of
 
 NEW, OLD = "clickhouse/clickhouse-server:26.9.4", "clickhouse/clickhouse-server:26.9.1"
 NOTHING: dict[str, Any] = {

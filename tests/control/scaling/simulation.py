@@ -4,12 +4,12 @@ import itertools
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 
-from control.controller.reconcile.copy_meter import Meter
-from control.scaling.copying import Contents, Work
-from control.scaling.replacement import next_step, record
-from control.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
-from control.scaling.steps import Action, Operation, Step, WantedReplicas
-from control.scaling.time_limits import Limits
+from clickhouse_byoc.controller.reconcile.copy_meter import Meter
+from clickhouse_byoc.scaling.copying import Contents, Work
+from clickhouse_byoc.scaling.replacement import next_step, record
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
+from clickhouse_byoc.scaling.steps import Action, Operation, Step, WantedReplicas
+from clickhouse_byoc.scaling.time_limits import Limits
 
 START = datetime(2026, 1, 5, 12, tzinfo=UTC)
 QUIET = Probe(joined=True)

@@ -6,10 +6,10 @@ from datetime import timedelta
 
 import pytest
 
-from control.scaling.copying import Contents, Progress, Work
-from control.scaling.replicas import PodPhase, Probe, Trouble
-from control.scaling.steps import Action, Reason, State, Step, WantedReplicas
-from control.scaling.time_limits import Limits
+from clickhouse_byoc.scaling.copying import Contents, Progress, Work
+from clickhouse_byoc.scaling.replicas import PodPhase, Probe, Trouble
+from clickhouse_byoc.scaling.steps import Action, Reason, State, Step, WantedReplicas
+from clickhouse_byoc.scaling.time_limits import Limits
 from tests.control.scaling.simulation import World
 
 GB, TB = 10**9, 10**12

@@ -3,14 +3,14 @@ from datetime import timedelta
 
 import pytest
 
-from control.scaling.database_catalog import (
+from clickhouse_byoc.scaling.database_catalog import (
     IN_TRANSIT,
     MAX_CHANGES,
     Catalog,
     Comparison,
     QueuedStatements,
 )
-from control.scaling.replicas import Probe, Recorded, ReplicaSeen
+from clickhouse_byoc.scaling.replicas import Probe, Recorded, ReplicaSeen
 from tests.control.scaling.simulation import START
 
 SECOND = timedelta(seconds=1)

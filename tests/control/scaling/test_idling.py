@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from control.scaling.idling import Activity, Awake, idle_timeout, stays_awake
+from clickhouse_byoc.scaling.idling import Activity, Awake, idle_timeout, stays_awake
 
 NOW = datetime(2026, 5, 1, 12, tzinfo=UTC)
 MINUTE = timedelta(minutes=1)

@@ -1,6 +1,6 @@
 import pytest
 
-from control.scaling.profiles import largest_on, profile_named, profiles
+from clickhouse_byoc.scaling.profiles import largest_on, profile_named, profiles
 
 GIB = 1024**3
 SIZES = {

@@ -5,10 +5,10 @@ from datetime import timedelta
 
 import pytest
 
-from control.scaling.replacement import backoff
-from control.scaling.replicas import PodPhase, Probe, Trouble
-from control.scaling.steps import Action, Reason, State, WantedReplicas
-from control.scaling.time_limits import Limits
+from clickhouse_byoc.scaling.replacement import backoff
+from clickhouse_byoc.scaling.replicas import PodPhase, Probe, Trouble
+from clickhouse_byoc.scaling.steps import Action, Reason, State, WantedReplicas
+from clickhouse_byoc.scaling.time_limits import Limits
 from tests.control.scaling.simulation import World
 
 LIMITS = Limits()

@@ -7,8 +7,8 @@ from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, precondition, rule
 
-from control.scaling.replicas import PodPhase, Probe, Trouble
-from control.scaling.steps import Action, WantedReplicas
+from clickhouse_byoc.scaling.replicas import PodPhase, Probe, Trouble
+from clickhouse_byoc.scaling.steps import Action, WantedReplicas
 from tests.control.scaling.simulation import World
 
 

@@ -7,7 +7,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from control.scaling.schedule import (
+from clickhouse_byoc.scaling.schedule import (
     MOST_ENTRIES,
     Entry,
     Target,

@@ -4,8 +4,8 @@ from itertools import product
 
 import pytest
 
-from control.scaling.schedule import Weekday
-from control.scaling.upgrading import (
+from clickhouse_byoc.scaling.schedule import Weekday
+from clickhouse_byoc.scaling.upgrading import (
     LAG,
     WINDOW_HOURS,
     Channel,

@@ -13,17 +13,20 @@ from lightkube import Client
 from sqlalchemy import select
 from starlette.testclient import TestClient
 
-from control.operations.cluster import BACKUP, SECRET, SERVICE, WAREHOUSE, Cluster
-from control.operations.errors import NotFoundError
-from control.server.clusters.clusters import Clusters
-from control.server.control_plane import ControlPlane
-from control.server.database.database import Database
-from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState
-from control.server.database.tables.organization import Activity
-from control.server.database.upgrade import upgrade
-from control.server.identity.founding import Founded, found_organization
-from control.server.provisioning.workers import Workers
-from control.server.settings import RateLimit, Settings
+from clickhouse_byoc.errors import NotFoundError
+from clickhouse_byoc.operations.cluster import BACKUP, SECRET, SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.server.clusters.clusters import Clusters
+from clickhouse_byoc.server.control_plane import ControlPlane
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.infrastructure import (
+    Infrastructure,
+    InfrastructureState,
+)
+from clickhouse_byoc.server.database.tables.organization import Activity
+from clickhouse_byoc.server.database.upgrade import upgrade
+from clickhouse_byoc.server.identity.founding import Founded, found_organization
+from clickhouse_byoc.server.provisioning.workers import Workers
+from clickhouse_byoc.server.settings import RateLimit, Settings
 from tests.control.server.conformity.activity_types import activity_types
 from tests.control.server.postgres import postgres_server
 from tests.control.server.shared_routes import app_of
@@ -73,7 +76,7 @@ def found(plane: ControlPlane, name: str = "Acme") -> Founded:
 def cheap_hashes(monkeypatch: pytest.MonkeyPatch) -> None:
     """A hash names its own cost, so those of other processes stay valid."""
     cheapest = PasswordHasher.from_parameters(profiles.CHEAPEST)
-    monkeypatch.setattr("control.server.identity.secrets.HASHER", cheapest)
+    monkeypatch.setattr("clickhouse_byoc.server.identity.secrets.HASHER", cheapest)
 
 
 @pytest.fixture(scope="session")

@@ -10,8 +10,8 @@ from pathlib import Path
 
 from alembic import command
 
-from control.server.database.database import Database
-from control.server.database.upgrade import FOLDER, configuration, newest, upgrade
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.upgrade import FOLDER, configuration, newest, upgrade
 
 
 def main(message: str) -> None:

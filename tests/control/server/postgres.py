@@ -17,10 +17,10 @@ from uuid import uuid4
 from sqlalchemy import text
 from sqlalchemy.exc import OperationalError
 
-from control.server.database.database import Database
-from control.server.database.upgrade import upgrade
-from local.cache import cache_dir
-from local.debian import Scope, fetch
+from clickhouse_byoc.local.cache import cache_dir
+from clickhouse_byoc.local.debian import Scope, fetch
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.upgrade import upgrade
 from tests.programs import program
 from tests.waiting import wait_for
 

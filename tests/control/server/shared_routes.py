@@ -3,8 +3,8 @@
 from fastapi import FastAPI
 from starlette.routing import BaseRoute, Mount
 
-from control.server.app import create_app
-from control.server.control_plane import ControlPlane
+from clickhouse_byoc.server.app import create_app
+from clickhouse_byoc.server.control_plane import ControlPlane
 
 FIRST: dict[tuple[str, int], BaseRoute] = {}
 """Routes of the first application of this process, by their place. They hold no state."""

@@ -9,14 +9,14 @@ from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.models.rbac_v1 import PolicyRule, RoleRef, Subject
 from lightkube.resources.rbac_authorization_v1 import Role, RoleBinding
 
-from components.kubernetes.platform.access import PEOPLE_RIGHTS, REQUESTERS
-from components.kubernetes.rights import RBAC
-from control.contract.names import ACCESS_REQUESTERS, SYSTEM_NAMESPACE
-from control.operations.access_requests import with_reason
-from control.operations.cluster import ACCESS_REQUEST
-from control.operations.errors import InvalidRequestError
-from control.server.identity.permissions import Permission, Policy, first_beyond
-from control.server.identity.system_roles import ADMIN
+from clickhouse_byoc.components.kubernetes.platform.access import PEOPLE_RIGHTS, REQUESTERS
+from clickhouse_byoc.components.kubernetes.rights import RBAC
+from clickhouse_byoc.contract.names import ACCESS_REQUESTERS, SYSTEM_NAMESPACE
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.operations.access.requests import with_reason
+from clickhouse_byoc.operations.cluster import ACCESS_REQUEST
+from clickhouse_byoc.server.identity.permissions import Permission, Policy, first_beyond
+from clickhouse_byoc.server.identity.system_roles import ADMIN
 from tests.control.server.conftest import Api
 from tests.control.server.console.fake_browser import FakeBrowser
 from tests.control.server.identity.holders import ORGANIZATION, new_key, new_role, policy, result

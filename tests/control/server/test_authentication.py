@@ -2,9 +2,9 @@ from datetime import timedelta
 
 import pytest
 
-from control.server.body_limit import LARGEST_BODY_BYTES
-from control.server.database.tables.base import now
-from control.server.database.tables.organization import Key
+from clickhouse_byoc.server.body_limit import LARGEST_BODY_BYTES
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.organization import Key
 from tests.control.server.conftest import Api, found
 
 

@@ -3,15 +3,19 @@ from typing import Any
 import pytest
 from lightkube.types import PatchType
 
-from control.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Document
-from control.operations.service_changes import NewService
-from control.operations.services import Services
-from control.operations.warehouses import Warehouses
-from control.server.api.backups import Configuration, configuration_document, schedule_change
-from control.server.api.problems import ApiError
-from control.server.clusters.cluster_state import uid_of
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.database.tables.organization import Activity
+from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Document
+from clickhouse_byoc.operations.services.changes import NewService
+from clickhouse_byoc.operations.services.services import Services
+from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
+from clickhouse_byoc.server.api.backups import (
+    Configuration,
+    configuration_document,
+    schedule_change,
+)
+from clickhouse_byoc.server.api.problems import ApiError
+from clickhouse_byoc.server.clusters.cluster_state import uid_of
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.database.tables.organization import Activity
 from tests.control.server.conftest import Api
 from tests.waiting import wait_for
 

@@ -6,10 +6,10 @@ from typing import Any, get_args
 import pytest
 from pydantic import ValidationError
 
-from control.operations.errors import InvalidRequestError
-from control.server.administration import create_key, create_organization
-from control.server.api.bodies import Body
-from control.server.api.service_bodies import ServiceChange
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.server.administration import create_key, create_organization
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.services.bodies import ServiceChange
 from tests.control.server.conftest import PASSWORD, Api
 from tests.control.server.identity.holders import activities, error, result
 

@@ -6,15 +6,15 @@ from uuid import UUID
 
 import pytest
 
-from control.operations.cluster import Cluster
-from control.operations.errors import UnreachableError
-from control.operations.service_changes import NewService
-from control.operations.services import Services
-from control.operations.warehouses import Warehouses
-from control.server.clusters import clusters
-from control.server.clusters.cluster_state import uid_of
-from control.server.clusters.clusters import Clusters
-from control.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.services.changes import NewService
+from clickhouse_byoc.operations.services.services import Services
+from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
+from clickhouse_byoc.server.clusters import clusters
+from clickhouse_byoc.server.clusters.cluster_state import uid_of
+from clickhouse_byoc.server.clusters.clusters import Clusters
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from tests.control.server.conftest import Api
 
 pytestmark = pytest.mark.cluster

@@ -10,11 +10,11 @@ import pytest
 from click.testing import Result
 from typer.testing import CliRunner
 
-from control.cli.root import app
-from control.server.database.database import Database
-from control.server.database.tables.organization import Person
-from control.server.identity.secrets import password_matches
-from control.server.settings import read_settings
+from clickhouse_byoc.cli.root import app
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.organization import Person
+from clickhouse_byoc.server.identity.secrets import password_matches
+from clickhouse_byoc.server.settings import read_settings
 
 PASSWORD = "correct horse battery staple"
 ACME = ("create-organization", "Acme", "--email", "Ada@acme.example", "--person", "Ada")

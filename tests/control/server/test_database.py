@@ -5,9 +5,9 @@ import pytest
 from alembic.autogenerate import compare_metadata
 from alembic.migration import MigrationContext
 
-from control.server.database.database import Database
-from control.server.database.tables import Table
-from control.server.database.upgrade import upgrade
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables import Table
+from clickhouse_byoc.server.database.upgrade import upgrade
 from tests.control.server.postgres import new_database
 
 

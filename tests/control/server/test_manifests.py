@@ -7,8 +7,8 @@ import pytest
 import yaml
 from lightkube import Client
 
-from control.operations.cluster import Cluster
-from control.server.settings import Settings
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.server.settings import Settings
 
 FILE = Path(__file__).parents[3] / "examples" / "control-plane" / "kubernetes.yaml"
 PLACES = {

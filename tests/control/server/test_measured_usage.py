@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from control.prometheus import Prometheus
-from control.server.usage.sources import SCRAPE_S, measured_hours
-from control.telemetry.hourly_usage import GIB, StorageUsage, Usage
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.server.usage.sources import SCRAPE_S, measured_hours
+from clickhouse_byoc.telemetry.hourly_usage import GIB, StorageUsage, Usage
 from tests.genuine_prometheus import PastSeries, prometheus_with
 
 HOUR = timedelta(hours=1)

@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 import uvicorn
 
-from control.prometheus import Prometheus
-from control.server.app import create_app
+from clickhouse_byoc.common.prometheus import Prometheus
+from clickhouse_byoc.server.app import create_app
 from tests.control.server.conftest import Api
 from tests.control.server.test_backups import create_warehouse
 from tests.genuine_prometheus import PastSeries, prometheus_with

@@ -2,7 +2,7 @@ from uuid import UUID
 
 import pytest
 
-from control.server.identity.permissions import Permission, Policy, first_beyond, granted
+from clickhouse_byoc.server.identity.permissions import Permission, Policy, first_beyond, granted
 
 ORGANIZATION, OTHER = UUID(int=1), UUID(int=2)
 SERVICE, SIBLING = UUID(int=3), UUID(int=4)

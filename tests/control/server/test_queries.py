@@ -14,17 +14,17 @@ import httpx
 import pytest
 import uvicorn
 
-from control.operations.sql.console import Console, ConsoleRole
-from control.operations.sql.target import Target
-from control.server.api import queries
-from control.server.api.query_exchange import QueryResponse
-from control.server.app import create_app
-from control.server.body_limit import LARGEST_BODY_BYTES
-from control.server.clusters.cluster_state import ClusterState
-from control.server.clusters.clusters import KnownService
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.database.tables.organization import Key
-from control.server.database.tables.query_endpoint import QueryEndpoint
+from clickhouse_byoc.operations.sql.console import Console, ConsoleRole
+from clickhouse_byoc.operations.sql.target import Target
+from clickhouse_byoc.server.api import queries
+from clickhouse_byoc.server.api.query_exchange import QueryResponse
+from clickhouse_byoc.server.app import create_app
+from clickhouse_byoc.server.body_limit import LARGEST_BODY_BYTES
+from clickhouse_byoc.server.clusters.cluster_state import ClusterState
+from clickhouse_byoc.server.clusters.clusters import KnownService
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.database.tables.organization import Key
+from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
 from tests.control.server.conftest import Api
 from tests.waiting import wait_for
 

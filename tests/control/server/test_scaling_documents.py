@@ -2,8 +2,8 @@ from typing import Any
 
 import pytest
 
-from control.operations.weekly_schedule import WeeklyEntry, rule
-from control.server.services.scaling_document import entry_id, scaling_fields
+from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry, rule
+from clickhouse_byoc.server.services.scaling_document import entry_id, scaling_fields
 
 NIGHT = rule(WeeklyEntry(name="night", weekdays=(0, 6), start_hour=22, end_hour=6, replicas=2))
 BIG = rule(WeeklyEntry(name="day", weekdays=(1,), start_hour=6, end_hour=24, memory_gib=32))

@@ -20,15 +20,15 @@ import yaml
 from sqlalchemy import text
 from sqlalchemy.exc import OperationalError
 
-from control.server.administration import create_organization
-from control.server.database.database import Database
-from control.server.identity.founding import Founded
-from local.instance import port_is_free
+from clickhouse_byoc.local.instance import port_is_free
+from clickhouse_byoc.server.administration import create_organization
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.identity.founding import Founded
 from tests.control.server.conftest import PASSWORD
 from tests.control.server.postgres import new_database
 from tests.waiting import wait_for
 
-COMMAND = "from clickhouse_byoc.entry import main; main()"
+COMMAND = "from clickhouse_byoc.cli.main import main; main()"
 KILLS = 3
 
 

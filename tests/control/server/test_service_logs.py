@@ -1,8 +1,8 @@
 import pytest
 from starlette.testclient import TestClient
 
-from control.operations.pod_logs import LogLine, LogQuery
-from control.operations.service_logs import Notice, ServiceLogs
+from clickhouse_byoc.operations.pod_logs import LogLine, LogQuery
+from clickhouse_byoc.operations.services.logs import Notice, ServiceLogs
 from tests.control.server.conftest import PASSWORD, Api
 from tests.control.server.test_backups import create_warehouse
 

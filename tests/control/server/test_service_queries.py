@@ -3,9 +3,9 @@ from datetime import timedelta
 import pytest
 from starlette.testclient import TestClient
 
-from control.operations.query_shapes import Order, QueryShape
-from control.operations.service_view import ServiceView
-from control.server.api import service_queries
+from clickhouse_byoc.operations.services.query_shapes import Order, QueryShape
+from clickhouse_byoc.operations.services.view import ServiceView
+from clickhouse_byoc.server.api.services import queries as service_queries
 from tests.control.operations.test_service_queries import SHAPE
 from tests.control.server.conftest import PASSWORD, Api
 from tests.control.server.test_backups import create_warehouse

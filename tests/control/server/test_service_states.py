@@ -2,9 +2,9 @@ from dataclasses import replace
 
 import pytest
 
-from control.server.services.service_state import ServiceState, Signs, state_of
-from control.warehouses.admission import Refusal
-from control.warehouses.lifecycle.phases import Phase
+from clickhouse_byoc.server.services.service_state import ServiceState, Signs, state_of
+from clickhouse_byoc.warehouses.admission import Refusal
+from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 
 RUNNING = Signs()
 ASLEEP = Signs(phase=Phase.IDLE, ready_replicas=0)

@@ -9,12 +9,12 @@ from uuid import UUID
 import pytest
 from lightkube.types import PatchType
 
-from control.contract.names import NAMESPACE
-from control.operations.cluster import SECRET, SERVICE, WAREHOUSE, Cluster
-from control.operations.errors import OperationError, UnreachableError
-from control.server import quotas
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.database.tables.organization import Activity, Assignment, Role
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.errors import OperationError, UnreachableError
+from clickhouse_byoc.operations.cluster import SECRET, SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.server import quotas
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.database.tables.organization import Activity, Assignment, Role
 from tests.control.server.conftest import Api
 from tests.waiting import wait_for
 

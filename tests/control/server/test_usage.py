@@ -11,16 +11,16 @@ import httpx
 import pytest
 from moto import mock_aws
 
-from control.server.database.tables.infrastructure import (
+from clickhouse_byoc.local.gcp.environment import environment
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     InfrastructureState,
     KnownCluster,
 )
-from control.server.settings import UsageRecords
-from control.server.usage.collector import UsageCollector
-from control.telemetry.hourly_usage import HourlyUsage, StorageUsage, Usage, usage_document
-from local.gcp.environment import environment
-from local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.server.settings import UsageRecords
+from clickhouse_byoc.server.usage.collector import UsageCollector
+from clickhouse_byoc.telemetry.hourly_usage import HourlyUsage, StorageUsage, Usage, usage_document
 from tests.control.server.conftest import Api
 from tests.local.gcp.server import started_local_gcp
 

@@ -8,14 +8,14 @@ from datetime import timedelta
 
 import numpy as np
 
-from control.controller.autoscaler.window_store import WindowStore
-from control.controller.cluster import Key
-from control.scaling import horizontal, vertical
-from control.scaling.sizing import GIB, UNIT_BYTES, WindowSummary
-from control.simulate.load import Load
-from control.simulate.replay import Outcome
-from control.simulate.setting import Policy, Setting
-from control.simulate.sizing_decisions import Known, Played, Size
+from clickhouse_byoc.controller.autoscaler.window_store import WindowStore
+from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.scaling import horizontal, vertical
+from clickhouse_byoc.scaling.sizing import GIB, UNIT_BYTES, WindowSummary
+from clickhouse_byoc.simulate.load import Load
+from clickhouse_byoc.simulate.replay import Outcome
+from clickhouse_byoc.simulate.setting import Policy, Setting
+from clickhouse_byoc.simulate.sizing_decisions import Known, Played, Size
 
 SERVICE = Key("", "main")
 SAME_CRASH_MINUTES = 10

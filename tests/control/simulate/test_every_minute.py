@@ -7,10 +7,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from control.simulate.load import HOUR, Load, Pattern, generated
-from control.simulate.replay import Outcome, replay
-from control.simulate.setting import Policy, Setting
-from control.warehouses.lifecycle.scaling_settings import entry_from
+from clickhouse_byoc.simulate.load import HOUR, Load, Pattern, generated
+from clickhouse_byoc.simulate.replay import Outcome, replay
+from clickhouse_byoc.simulate.setting import Policy, Setting
+from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
 from tests.control.simulate.minute_by_minute import minute_by_minute
 
 CALENDAR = (

@@ -2,7 +2,7 @@
 
 import pytest
 
-from control.simulate.progress import QUIET_S, steps
+from clickhouse_byoc.cli.simulate.progress import QUIET_S, steps
 
 
 def test_a_short_simulation_is_silent(capsys: pytest.CaptureFixture[str]) -> None:

@@ -9,9 +9,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from control.simulate.recording import Recording, of_minutes, recorded
-from control.simulate.samples import samples_in
-from control.text_files import FileError
+from clickhouse_byoc.cli.simulate.recording import Recording, of_minutes, recorded
+from clickhouse_byoc.common.text_files import FileError
+from clickhouse_byoc.simulate.samples import samples_in
 
 ROWS = "time,cpu_cores,memory_gib\n2026-01-05T10:00:00Z,1.5,4\n2026-01-05T10:01:00Z,2.5,5\n"
 CPU, MEMORY = [1.5, 2.5], [4.0, 5.0]

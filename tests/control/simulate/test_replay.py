@@ -8,12 +8,12 @@ import numpy as np
 import pytest
 from typer.testing import CliRunner
 
-from control.cli.root import app
-from control.simulate.chart import draw
-from control.simulate.load import Load, Pattern, fleet, generated
-from control.simulate.replay import replay
-from control.simulate.setting import Policy, Setting
-from control.warehouses.lifecycle.scaling_settings import entry_from
+from clickhouse_byoc.cli.root import app
+from clickhouse_byoc.simulate.chart import draw
+from clickhouse_byoc.simulate.load import Load, Pattern, fleet, generated
+from clickhouse_byoc.simulate.replay import replay
+from clickhouse_byoc.simulate.setting import Policy, Setting
+from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
 
 
 def flat(cpu: float, gib: float, *, hours: int) -> Load:

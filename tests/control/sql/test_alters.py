@@ -2,8 +2,8 @@
 
 import pytest
 
-from control.sql.alters import change_and_materialization
-from control.sql.statement import Statement
+from clickhouse_byoc.sql.alters import change_and_materialization
+from clickhouse_byoc.sql.statement import Statement
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from control.sql.databases import everywhere
+from clickhouse_byoc.sql.databases import everywhere
 
 ALL = "ON CLUSTER 'all_groups.default'"
 CHANGED = {

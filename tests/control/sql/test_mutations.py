@@ -2,7 +2,7 @@
 
 import pytest
 
-from control.sql.mutations import (
+from clickhouse_byoc.sql.mutations import (
     is_mutation,
     names_in,
     reads_tables,
@@ -10,7 +10,7 @@ from control.sql.mutations import (
     waiting_for_own_replica,
     with_condition,
 )
-from control.sql.statement import Statement
+from clickhouse_byoc.sql.statement import Statement
 
 CASES = {
     "DELETE FROM t WHERE id IN (SELECT id FROM s)": (True, True),

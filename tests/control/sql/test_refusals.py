@@ -2,7 +2,13 @@
 
 import pytest
 
-from control.sql.refusals import BAD_ARGUMENTS, INCORRECT_QUERY, UNKNOWN_STORAGE, Form, next_form
+from clickhouse_byoc.sql.refusals import (
+    BAD_ARGUMENTS,
+    INCORRECT_QUERY,
+    UNKNOWN_STORAGE,
+    Form,
+    next_form,
+)
 
 CHANGED = (
     "CREATE TABLE t (n Int8) ENGINE = ^MergeTree ORDER BY n~",

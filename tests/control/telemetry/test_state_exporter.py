@@ -5,9 +5,9 @@ from typing import Any
 import pytest
 from prometheus_client import CollectorRegistry
 
-from control.telemetry.destination import TelemetryError
-from control.telemetry.program import Cluster, Loop
-from control.telemetry.state_exporter import REPEAT, StateExporter, StateMetrics
+from clickhouse_byoc.telemetry.destination import TelemetryError
+from clickhouse_byoc.telemetry.program import Cluster, Loop
+from clickhouse_byoc.telemetry.state_exporter import REPEAT, StateExporter, StateMetrics
 from tests.control.controller.stage import PRIMARY, READER, Stage
 
 NOW = datetime(2026, 1, 5, 12, tzinfo=UTC)

@@ -8,12 +8,12 @@ import pytest
 from moto import mock_aws
 from prometheus_client import CollectorRegistry
 
-from control.clouds.aws.telemetry import UsageBucket
-from control.telemetry.destination import TelemetryError
-from control.telemetry.hourly_usage import StoredBytes, allocations, quantity
-from control.telemetry.program import Cluster
-from control.telemetry.stored_data import StoredData, stored_bytes
-from control.telemetry.usage_scraper import UsageMetrics, UsageScraper, usage_folder
+from clickhouse_byoc.clouds.aws.telemetry import UsageBucket
+from clickhouse_byoc.telemetry.destination import TelemetryError
+from clickhouse_byoc.telemetry.hourly_usage import StoredBytes, allocations, quantity
+from clickhouse_byoc.telemetry.program import Cluster
+from clickhouse_byoc.telemetry.stored_data import StoredData, stored_bytes
+from clickhouse_byoc.telemetry.usage_scraper import UsageMetrics, UsageScraper, usage_folder
 from tests.control.controller.stage import PRIMARY, READER, Stage
 
 NOON = datetime(2026, 1, 5, 12, tzinfo=UTC)

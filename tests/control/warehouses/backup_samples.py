@@ -3,7 +3,7 @@
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
-from control.warehouses.backups.backup import (
+from clickhouse_byoc.warehouses.backups.backup import (
     Backup,
     BackupLimits,
     BackupPhase,

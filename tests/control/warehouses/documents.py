@@ -3,7 +3,7 @@
 import copy
 from typing import Any
 
-from control.contract.names import API_VERSION
+from clickhouse_byoc.contract.names import API_VERSION
 
 WAREHOUSE: dict[str, Any] = {
     "apiVersion": API_VERSION,

@@ -9,8 +9,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from itertools import combinations
 
-from control.warehouses.keeper.ensemble import Ensemble, Standing, first_members
-from control.warehouses.keeper.members import (
+from clickhouse_byoc.warehouses.keeper.ensemble import Ensemble, Standing, first_members
+from clickhouse_byoc.warehouses.keeper.members import (
     EnsembleSeen,
     KeeperReport,
     KeeperRole,

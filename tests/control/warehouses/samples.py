@@ -2,8 +2,8 @@
 
 from datetime import UTC, datetime
 
-from control.clouds.aws.servers import s3_servers
-from control.contract.model import Access, Deployment, Disk, Role, Service, Size, Warehouse
+from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.contract.model import Access, Deployment, Disk, Role, Service, Size, Warehouse
 
 NOW = datetime(2026, 1, 5, 12, tzinfo=UTC)
 

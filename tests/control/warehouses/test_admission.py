@@ -3,8 +3,16 @@ from datetime import timedelta
 
 import pytest
 
-from control.contract.model import Access, Deployment, Desired, Disk, Role, Service, Warehouse
-from control.warehouses.admission import Refusal, admit, admit_stop
+from clickhouse_byoc.contract.model import (
+    Access,
+    Deployment,
+    Desired,
+    Disk,
+    Role,
+    Service,
+    Warehouse,
+)
+from clickhouse_byoc.warehouses.admission import Refusal, admit, admit_stop
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, NOW, READER
 
 LATER = NOW + timedelta(minutes=5)

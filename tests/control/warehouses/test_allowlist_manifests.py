@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from control.warehouses.manifests.network_policies import allowlist_manifests
-from control.warehouses.manifests.service import ACTIVATOR_SELECTOR
+from clickhouse_byoc.warehouses.manifests.network_policies import allowlist_manifests
+from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_SELECTOR
 from tests.control.warehouses.samples import READER
 
 LISTED = replace(READER, allowlist=("10.1.0.0/16", "10.2.0.0/16"), activator_port=20_010)

@@ -2,7 +2,7 @@ from dataclasses import replace
 
 import pytest
 
-from control.warehouses.backups.backup import (
+from clickhouse_byoc.warehouses.backups.backup import (
     Backup,
     BackupPhase,
     BackupPlan,
@@ -10,8 +10,8 @@ from control.warehouses.backups.backup import (
     BackupType,
     RequestedType,
 )
-from control.warehouses.backups.chain import choose_base
-from control.warehouses.backups.decision import (
+from clickhouse_byoc.warehouses.backups.chain import choose_base
+from clickhouse_byoc.warehouses.backups.decision import (
     BackupAction,
     BackupsSeen,
     OnReplica,

@@ -3,7 +3,12 @@ from typing import Any
 
 import pytest
 
-from control.warehouses.backups.table_statistics import PartName, databases_of, figures, parts_of
+from clickhouse_byoc.warehouses.backups.table_statistics import (
+    PartName,
+    databases_of,
+    figures,
+    parts_of,
+)
 
 MANIFEST = b"""<config><contents>
 <file><name>data/default/orders/all_0_0_0/count.txt</name><size>4</size></file>

@@ -2,16 +2,16 @@
 
 import pytest
 
-from control.warehouses.backups.completeness import unmutated
-from control.warehouses.backups.definition import Definition
-from control.warehouses.backups.inactive_objects import (
+from clickhouse_byoc.warehouses.backups.completeness import unmutated
+from clickhouse_byoc.warehouses.backups.definition import Definition
+from clickhouse_byoc.warehouses.backups.inactive_objects import (
     activation,
     create_rewritten,
     mark,
     without_secrets,
 )
-from control.warehouses.backups.isolation import isolate
-from control.warehouses.backups.table_statistics import PartName
+from clickhouse_byoc.warehouses.backups.isolation import isolate
+from clickhouse_byoc.warehouses.backups.table_statistics import PartName
 
 COLUMNS = "(`n` UInt8)"
 

@@ -4,9 +4,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from control.warehouses.backups.backup import Backup, BackupPhase
-from control.warehouses.backups.chain import bases, finished
-from control.warehouses.backups.retention import expired
+from clickhouse_byoc.warehouses.backups.backup import Backup, BackupPhase
+from clickhouse_byoc.warehouses.backups.chain import bases, finished
+from clickhouse_byoc.warehouses.backups.retention import expired
 from tests.control.warehouses.backup_samples import HOUR, LIMITS, NOW, RUNNING, WAITING, done
 
 OLD = done("old", 30)

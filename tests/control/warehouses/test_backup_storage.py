@@ -6,14 +6,14 @@ from xml.etree import ElementTree
 
 import pytest
 
-from control.contract.model import Disk, Warehouse
-from control.warehouses.backups.backup import BackupPlan, OwnBucket
-from control.warehouses.backups.restore import Restore, RestorePhase
-from control.warehouses.backups.statements import backup, restore_data, restore_structure
-from control.warehouses.backups.storage import backup_place
-from control.warehouses.manifests.replica import pod_spec, spec_hash
-from control.warehouses.server.config import server_config
-from control.warehouses.server.users import users_config
+from clickhouse_byoc.contract.model import Disk, Warehouse
+from clickhouse_byoc.warehouses.backups.backup import BackupPlan, OwnBucket
+from clickhouse_byoc.warehouses.backups.restore import Restore, RestorePhase
+from clickhouse_byoc.warehouses.backups.statements import backup, restore_data, restore_structure
+from clickhouse_byoc.warehouses.backups.storage import backup_place
+from clickhouse_byoc.warehouses.manifests.replica import pod_spec, spec_hash
+from clickhouse_byoc.warehouses.server.config import server_config
+from clickhouse_byoc.warehouses.server.users import users_config
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 
 WITH_BUCKET = replace(DEPLOYMENT, backup_bucket="acme-backup")

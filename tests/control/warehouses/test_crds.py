@@ -3,8 +3,14 @@ from typing import Any
 
 import pytest
 
-from control.contract.crds import crd_documents
-from control.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient, KubeError
+from clickhouse_byoc.contract.crds import crd_documents
+from clickhouse_byoc.controller.kubernetes.client import (
+    BACKUP,
+    SERVICE,
+    WAREHOUSE,
+    KubeClient,
+    KubeError,
+)
 from tests.control.warehouses import documents
 from tests.control.warehouses.documents import PRIMARY, READER, changed
 

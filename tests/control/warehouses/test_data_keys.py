@@ -5,7 +5,8 @@ from xml.etree import ElementTree
 
 import pytest
 
-from control.warehouses.server.data_keys import (
+from clickhouse_byoc.permissions.aws.deployment import data_keys as rights
+from clickhouse_byoc.warehouses.server.data_keys import (
     DEPLOYMENT_CONTEXT,
     DataKey,
     KeyDecision,
@@ -18,7 +19,6 @@ from control.warehouses.server.data_keys import (
     next_key_step,
     opened_section,
 )
-from permissions.aws.deployment import data_keys as rights
 
 ARN = "arn:aws:kms:eu-central-1:111111111111:key/tde"
 OTHER = "arn:aws:kms:eu-central-1:111111111111:key/other"

@@ -11,11 +11,11 @@ from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Pod, ServiceAccount
 from lightkube.resources.policy_v1 import PodDisruptionBudget
 
-from control.contract.names import SERVING_LABEL
-from control.controller.kubernetes.client import KubeClient
-from control.warehouses.manifests.parts import Manifest
-from control.warehouses.manifests.replica import replica_manifests
-from control.warehouses.manifests.service import service_manifests
+from clickhouse_byoc.contract.names import SERVING_LABEL
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.warehouses.manifests.parts import Manifest
+from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
+from clickhouse_byoc.warehouses.manifests.service import service_manifests
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 from tests.waiting import wait_for
 

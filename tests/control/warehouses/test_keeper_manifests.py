@@ -9,12 +9,17 @@ from xml.etree import ElementTree
 
 import pytest
 
-from control.contract.model import Warehouse
-from control.warehouses.keeper.config import ROOT
-from control.warehouses.keeper.ensemble import Ensemble, Member, Standing, first_members
-from control.warehouses.keeper.manifests import CONFIG_FOLDER, EMPTY_VOLUME, GUARD, keeper_manifests
-from control.warehouses.manifests.replica import spec_hash
-from local.kubelet.pods.env import LISTENING_EVERYWHERE
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.local.kubelet.pods.env import LISTENING_EVERYWHERE
+from clickhouse_byoc.warehouses.keeper.config import ROOT
+from clickhouse_byoc.warehouses.keeper.ensemble import Ensemble, Member, Standing, first_members
+from clickhouse_byoc.warehouses.keeper.manifests import (
+    CONFIG_FOLDER,
+    EMPTY_VOLUME,
+    GUARD,
+    keeper_manifests,
+)
+from clickhouse_byoc.warehouses.manifests.replica import spec_hash
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 
 THREE = first_members(3, Standing.MEMBER)

@@ -5,8 +5,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from control.scaling.steps import Reason
-from control.warehouses.keeper.ensemble import (
+from clickhouse_byoc.scaling.steps import Reason
+from clickhouse_byoc.warehouses.keeper.ensemble import (
     Ensemble,
     Member,
     Standing,
@@ -14,7 +14,7 @@ from control.warehouses.keeper.ensemble import (
     ensemble_rows,
     first_members,
 )
-from control.warehouses.keeper.members import (
+from clickhouse_byoc.warehouses.keeper.members import (
     RESEND_AFTER,
     EnsembleSeen,
     KeeperReport,

@@ -5,12 +5,12 @@ from datetime import timedelta
 
 import pytest
 
-from control.contract.model import Access, Desired, Retention
-from control.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
-from control.scaling.steps import Action, Reason, WantedReplicas
-from control.warehouses.admission import ACCEPTED, Refusal, Verdict
-from control.warehouses.lifecycle.phases import Phase
-from control.warehouses.lifecycle.service import Decision, ServiceSeen, decide
+from clickhouse_byoc.contract.model import Access, Desired, Retention
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
+from clickhouse_byoc.scaling.steps import Action, Reason, WantedReplicas
+from clickhouse_byoc.warehouses.admission import ACCEPTED, Refusal, Verdict
+from clickhouse_byoc.warehouses.lifecycle.phases import Phase
+from clickhouse_byoc.warehouses.lifecycle.service import Decision, ServiceSeen, decide
 from tests.control.warehouses.samples import LAKE, MAIN, NOW, READER
 
 WANTED = WantedReplicas(replicas=1, spec_hash="a")

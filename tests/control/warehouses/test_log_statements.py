@@ -1,6 +1,12 @@
 """Which hours of which logs a leaving replica still has to hand over."""
 
-from control.warehouses.server.log_statements import Hour, Span, copy, holdings, missing_spans
+from clickhouse_byoc.warehouses.server.log_statements import (
+    Hour,
+    Span,
+    copy,
+    holdings,
+    missing_spans,
+)
 
 HOUR = 3600
 BORN = 10 * HOUR + 600

@@ -10,7 +10,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from control.contract.model import (
+from clickhouse_byoc.contract.model import (
     Deployment,
     Disk,
     Encryption,
@@ -21,14 +21,14 @@ from control.contract.model import (
     Warehouse,
     image_of,
 )
-from control.controller.kubernetes.client import KubeClient
-from control.warehouses.keeper.manifests import keeper_manifests
-from control.warehouses.manifests.data_keys import keyring_manifest
-from control.warehouses.manifests.parts import Manifest
-from control.warehouses.manifests.replica import definition, replica_manifests, spec_hash
-from control.warehouses.manifests.service import endpoints, service_manifests
-from control.warehouses.server.credentials import credentials_manifest
-from local.kubelet.pods.env import LISTENING_EVERYWHERE
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.local.kubelet.pods.env import LISTENING_EVERYWHERE
+from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
+from clickhouse_byoc.warehouses.manifests.data_keys import keyring_manifest
+from clickhouse_byoc.warehouses.manifests.parts import Manifest
+from clickhouse_byoc.warehouses.manifests.replica import definition, replica_manifests, spec_hash
+from clickhouse_byoc.warehouses.manifests.service import endpoints, service_manifests
+from clickhouse_byoc.warehouses.server.credentials import credentials_manifest
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, READER
 
 ENCRYPTED = replace(LAKE, encryption=Encryption(made=1))

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from control.warehouses.keeper.part_plan import Holding, absent_from, plan_parts
+from clickhouse_byoc.warehouses.keeper.part_plan import Holding, absent_from, plan_parts
 
 PATCH, NEWER_PATCH = "patch-f1-p_0_0_0_2", "patch-f1-p_1_1_0_4"
 

@@ -1,6 +1,6 @@
 import pytest
 
-from control.warehouses.server.parts import part_from, uncovered
+from clickhouse_byoc.warehouses.server.parts import part_from, uncovered
 
 CASES = {
     "nothing to hold": ([], [], []),

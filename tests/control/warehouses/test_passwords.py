@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from control.warehouses.server.passwords import (
+from clickhouse_byoc.warehouses.server.passwords import (
     ONE_PASSWORD,
     SEVERAL_PASSWORDS,
     Accepted,

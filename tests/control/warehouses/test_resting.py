@@ -7,12 +7,12 @@ from datetime import timedelta
 
 import pytest
 
-from control.contract.model import Desired, Front, Idle
-from control.scaling.idling import Awake
-from control.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
-from control.scaling.steps import Action, Reason, WantedReplicas
-from control.warehouses.lifecycle.client_routing import activator_port, front_of
-from control.warehouses.lifecycle.idle_state import (
+from clickhouse_byoc.contract.model import Desired, Front, Idle
+from clickhouse_byoc.scaling.idling import Awake
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
+from clickhouse_byoc.scaling.steps import Action, Reason, WantedReplicas
+from clickhouse_byoc.warehouses.lifecycle.client_routing import activator_port, front_of
+from clickhouse_byoc.warehouses.lifecycle.idle_state import (
     SLEEP_REQUEST_LASTS,
     IdleMemory,
     Requests,
@@ -20,15 +20,15 @@ from control.warehouses.lifecycle.idle_state import (
     falling_asleep,
     noticed,
 )
-from control.warehouses.lifecycle.phases import Phase
-from control.warehouses.lifecycle.sleep_steps import (
+from clickhouse_byoc.warehouses.lifecycle.phases import Phase
+from clickhouse_byoc.warehouses.lifecycle.sleep_steps import (
     PRIMARY_FIRST,
     Rest,
     follow_sleep_request,
     rest_step,
     wait_for_primary,
 )
-from control.warehouses.lifecycle.steps import wait
+from clickhouse_byoc.warehouses.lifecycle.steps import wait
 from tests.control.warehouses.samples import MAIN, NOW, READER
 
 HOUR = timedelta(hours=1)

@@ -3,8 +3,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from control.warehouses.backups.backup import Backup, TableFigures
-from control.warehouses.backups.restore import (
+from clickhouse_byoc.warehouses.backups.backup import Backup, TableFigures
+from clickhouse_byoc.warehouses.backups.restore import (
     OperationState,
     Restore,
     RestoreAction,

@@ -5,13 +5,13 @@ from xml.etree import ElementTree
 
 import pytest
 
-from control.contract.model import Disk, Service, Size, Warehouse
-from control.scaling.time_limits import Limits
-from control.warehouses.manifests.replica import GRACE, pod_spec
-from control.warehouses.server.config import SYSTEM_LOGS, UNFINISHED_QUERIES, server_config
-from control.warehouses.server.users import users_config
-from local.clickhouse.startup_checks import MERGE_TREE_DEFAULTS
-from local.kubelet.pods.env import LISTENING_EVERYWHERE
+from clickhouse_byoc.contract.model import Disk, Service, Size, Warehouse
+from clickhouse_byoc.local.clickhouse.startup_checks import MERGE_TREE_DEFAULTS
+from clickhouse_byoc.local.kubelet.pods.env import LISTENING_EVERYWHERE
+from clickhouse_byoc.scaling.time_limits import Limits
+from clickhouse_byoc.warehouses.manifests.replica import GRACE, pod_spec
+from clickhouse_byoc.warehouses.server.config import SYSTEM_LOGS, UNFINISHED_QUERIES, server_config
+from clickhouse_byoc.warehouses.server.users import users_config
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, READER
 
 ON_OBJECTS = replace(LAKE, disk=Disk.OBJECT_STORAGE)

@@ -1,8 +1,12 @@
 import pytest
 
-from control.warehouses.server.inventory import frozen_parts
-from control.warehouses.server.sharing_plan import NotShareableError, PartSeen, partitions_left
-from control.warehouses.server.sharing_statements import replicated, without_first_refresh
+from clickhouse_byoc.warehouses.server.inventory import frozen_parts
+from clickhouse_byoc.warehouses.server.sharing_plan import (
+    NotShareableError,
+    PartSeen,
+    partitions_left,
+)
+from clickhouse_byoc.warehouses.server.sharing_statements import replicated, without_first_refresh
 
 ENGINES = {
     "MergeTree": "ReplicatedMergeTree",

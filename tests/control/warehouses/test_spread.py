@@ -18,8 +18,8 @@ from lightkube.models.core_v1 import (
 from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Node, Pod, ServiceAccount
 
-from control.contract.names import REPLICA_LABEL
-from control.warehouses.manifests.replica import replica_manifests
+from clickhouse_byoc.contract.names import REPLICA_LABEL
+from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 from tests.waiting import wait_for
 

@@ -1,10 +1,10 @@
 from dataclasses import replace
 from datetime import timedelta
 
-from control.scaling.schedule import Weekday
-from control.scaling.upgrading import Channel, Images, Release, Window
-from control.warehouses.manifests.replica import spec_hash
-from control.warehouses.versions import next_images, upgrade_condition, wanted_images
+from clickhouse_byoc.scaling.schedule import Weekday
+from clickhouse_byoc.scaling.upgrading import Channel, Images, Release, Window
+from clickhouse_byoc.warehouses.manifests.replica import spec_hash
+from clickhouse_byoc.warehouses.versions import next_images, upgrade_condition, wanted_images
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, NOW
 
 DIGEST = "clickhouse/clickhouse-server:26.9@sha256:" + "a" * 64

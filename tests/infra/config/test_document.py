@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from infra.config import ConfigError, load, load_file, parse
-from infra.config.document import SECRET_FIELDS, from_stack
-from infra.config.node_autoscaler import older_words
-from infra.config.section import Secret
-from infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config import ConfigError, load, load_file, parse
+from clickhouse_byoc.infra.config.document import SECRET_FIELDS, from_stack
+from clickhouse_byoc.infra.config.node_autoscaler import older_words
+from clickhouse_byoc.infra.config.section import Secret
+from clickhouse_byoc.infra.config.stack import StackConfig
 from tests.engine import run
 from tests.infra.config.documents import GOOD
 

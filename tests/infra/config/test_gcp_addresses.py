@@ -4,8 +4,12 @@ from ipaddress import IPv4Network
 
 import pytest
 
-from infra.config.gcp.addresses import addresses_per_node, nodes_for_pods, prefix_for
-from infra.config.gcp.machine_types import shape
+from clickhouse_byoc.infra.config.gcp.addresses import (
+    addresses_per_node,
+    nodes_for_pods,
+    prefix_for,
+)
+from clickhouse_byoc.infra.config.gcp.machine_types import shape
 
 DOCUMENTED = {
     110: (256, 2, 16),

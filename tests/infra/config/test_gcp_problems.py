@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from infra.config import ConfigError, Problem, parse
+from clickhouse_byoc.infra.config import ConfigError, Problem, parse
 from tests.infra.config.documents import GOOD, Document, changed
 from tests.infra.config.gcp_documents import GOOD_GCP
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from infra.config.aws.node_fit import Shape, shape
+from clickhouse_byoc.infra.config.aws.node_fit import Shape, shape
 
 
 @pytest.mark.parametrize(

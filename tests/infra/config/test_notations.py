@@ -12,11 +12,11 @@ import pytest
 from pydantic import TypeAdapter
 from pydantic.fields import FieldInfo
 
-from infra.config import ConfigError, parse
-from infra.config.clouds import model_of
-from infra.config.model_fields import sections_in
-from infra.config.section import Section
-from infra.config.spelling import NOTHING_TYPED, meant_kind, spelled
+from clickhouse_byoc.infra.config import ConfigError, parse
+from clickhouse_byoc.infra.config.clouds import model_of
+from clickhouse_byoc.infra.config.model_fields import sections_in
+from clickhouse_byoc.infra.config.section import Section
+from clickhouse_byoc.infra.config.spelling import NOTHING_TYPED, meant_kind, spelled
 from tests.infra.config.documents import GOOD
 from tests.infra.config.gcp_documents import GOOD_GCP
 

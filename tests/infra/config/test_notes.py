@@ -4,8 +4,8 @@ from datetime import date
 
 import pytest
 
-from infra.config import parse
-from infra.config.notes import storage_notes, version_notes
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.config.notes import storage_notes, version_notes
 from tests.infra.config.documents import changed
 
 CASES = {

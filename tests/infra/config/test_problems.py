@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from infra.config import ConfigError, Problem, parse
-from infra.config.section import Secret
+from clickhouse_byoc.infra.config import ConfigError, Problem, parse
+from clickhouse_byoc.infra.config.section import Secret
 from tests.infra.config.documents import (
     GOOD,
     ONBOARDING,

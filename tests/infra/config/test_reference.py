@@ -5,10 +5,10 @@ from collections.abc import Iterator
 import pytest
 from pydantic.fields import FieldInfo
 
-from infra.config.gcp.stack import GcpStackConfig
-from infra.config.reference import json_schema, markdown, rows
-from infra.config.section import Section
-from infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.reference import json_schema, markdown, rows
+from clickhouse_byoc.infra.config.section import Section
+from clickhouse_byoc.infra.config.stack import StackConfig
 from tests.infra.config.documents import GOOD, Document
 from tests.infra.config.gcp_documents import GOOD_GCP
 

@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
-from infra.config import ConfigError, StackConfig, load_file
-from infra.config.document import from_file, from_stack, typed_in
-from infra.config.parsing import parse
+from clickhouse_byoc.infra.config import ConfigError, StackConfig, load_file
+from clickhouse_byoc.infra.config.document import from_file, from_stack, typed_in
+from clickhouse_byoc.infra.config.parsing import parse
 
 FILE = """config:
   byoc:name: acme

@@ -4,13 +4,13 @@ from enum import StrEnum
 
 import pytest
 
-from control.contract import model
-from control.contract.defaults import field_of
-from control.contract.schema_parts import Schema
-from control.contract.service_schema import SPEC as SERVICE
-from control.contract.warehouse_schema import SPEC as WAREHOUSE
-from control.scaling.upgrading import Channel
-from infra.config import warehouses as config
+from clickhouse_byoc.contract import model
+from clickhouse_byoc.contract.defaults import field_of
+from clickhouse_byoc.contract.schema_parts import Schema
+from clickhouse_byoc.contract.service_schema import SPEC as SERVICE
+from clickhouse_byoc.contract.warehouse_schema import SPEC as WAREHOUSE
+from clickhouse_byoc.infra.config import warehouses as config
+from clickhouse_byoc.scaling.upgrading import Channel
 
 CHOICES = [
     (SERVICE, "role", model.Role),

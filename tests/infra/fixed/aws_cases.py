@@ -1,6 +1,6 @@
 """Deployments on AWS, and other values for the keys of their stack files."""
 
-from infra.config import StackConfig
+from clickhouse_byoc.infra.config import StackConfig
 from tests.infra.config.documents import GOOD, ONBOARDING, OWN_VPC, Document
 from tests.infra.config.gcp_documents import GOOD_GCP
 from tests.infra.fixed.changes import UNSET, Cases, Edits

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Any
 
-from infra.config import AnyConfig, ConfigError, parse
-from infra.config.model_fields import sections_in
-from infra.config.section import Section
+from clickhouse_byoc.infra.config import AnyConfig, ConfigError, parse
+from clickhouse_byoc.infra.config.model_fields import sections_in
+from clickhouse_byoc.infra.config.section import Section
 from tests.infra.config.documents import Document, changed, without
 
 UNSET = object()

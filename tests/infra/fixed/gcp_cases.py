@@ -1,6 +1,6 @@
 """Deployments on Google Cloud, and other values for the keys of their stack files."""
 
-from infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from tests.infra.config.documents import GOOD, Document
 from tests.infra.config.gcp_documents import GOOD_GCP
 from tests.infra.fixed.changes import UNSET, Cases, Edits

@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from infra.config.section import Secret
+from clickhouse_byoc.infra.config.section import Secret
 from tests.infra.config.documents import GOOD, Document
 from tests.infra.fixed.changes import Edits
 

@@ -12,11 +12,11 @@ import pulumi
 import pytest
 import yaml
 
-from infra.clouds import support_of
-from infra.config import AnyConfig, parse
-from infra.deploying import deploy
-from infra.fixed.guard import problems, refused_changes
-from infra.preview_speed import ignore
+from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.config import AnyConfig, parse
+from clickhouse_byoc.infra.deploying import deploy
+from clickhouse_byoc.infra.fixed.guard import problems, refused_changes
+from clickhouse_byoc.infra.preview_speed import ignore
 from tests import engine_gcp_outputs
 from tests.engine import Run, run
 from tests.infra.config.documents import Document

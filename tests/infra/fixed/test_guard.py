@@ -4,13 +4,13 @@ from typing import Any
 
 import pytest
 
-from control.operations.deployments.protection import check_cluster
-from control.operations.errors import InvalidRequestError
-from infra.config import parse
-from infra.fixed.deletions import SERVICE, STATEFUL_SET, WAREHOUSE
-from infra.fixed.guard import refused_changes
-from infra.fixed.state import STORAGE_CLASS, Resource
-from infra.gcp.fixed.recorded import BUCKET, CLUSTER, KEY, KEY_RING
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.fixed.deletions import SERVICE, STATEFUL_SET, WAREHOUSE
+from clickhouse_byoc.infra.fixed.guard import refused_changes
+from clickhouse_byoc.infra.fixed.state import STORAGE_CLASS, Resource
+from clickhouse_byoc.infra.gcp.fixed.recorded import BUCKET, CLUSTER, KEY, KEY_RING
+from clickhouse_byoc.operations.deployments.protection import check_cluster
 from tests.infra.config.documents import GOOD, Document, changed
 from tests.infra.config.gcp_documents import GOOD_GCP
 

@@ -2,12 +2,12 @@
 
 import pulumi
 
-from infra.config import load
-from infra.config.gcp.stack import GcpStackConfig
-from infra.gcp.connections import create_peerings, create_private_service_connect
-from infra.gcp.layers import create_layers
-from infra.gcp.program import create_endpoints, export_deployment, onboard
-from infra.gcp.provider import gcp_provider
+from clickhouse_byoc.infra.config import load
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.gcp.connections import create_peerings, create_private_service_connect
+from clickhouse_byoc.infra.gcp.layers import create_layers
+from clickhouse_byoc.infra.gcp.program import create_endpoints, export_deployment, onboard
+from clickhouse_byoc.infra.gcp.provider import gcp_provider
 
 ADDRESS = "10.255.0.9"
 """Of the private load balancer, as the ingress in the cluster tells it."""

@@ -5,13 +5,13 @@ from typing import Any
 
 import pytest
 
-from control.operations.errors import InvalidRequestError
-from infra.config import parse
-from infra.deploying import deploy
-from infra.gcp import program, support
-from permissions.gcp.operator import OPERATOR_ROWS, READING_ROWS
-from permissions.gcp.rows import GRANTABLE, Feature, Limit
-from permissions.phases import Phase
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.deploying import deploy
+from clickhouse_byoc.infra.gcp import program, support
+from clickhouse_byoc.permissions.gcp.operator import OPERATOR_ROWS, READING_ROWS
+from clickhouse_byoc.permissions.gcp.rows import GRANTABLE, Feature, Limit
+from clickhouse_byoc.permissions.phases import Phase
 from tests.engine import Run, run
 from tests.engine_gcp_outputs import LOOKUPS
 from tests.infra.config.documents import Document, changed

@@ -9,14 +9,14 @@ from urllib.parse import urlsplit
 import pytest
 from requests import Response
 
-from control.operations.deployments.operator_access import Level
-from control.operations.errors import OperationError
-from infra.config import parse
-from infra.gcp.access import steps
-from infra.gcp.google import Google
-from local.gcp.access.identity import new_token
-from local.gcp.call import Request
-from local.gcp.cloud import Cloud
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.gcp.access import steps
+from clickhouse_byoc.infra.gcp.google import Google
+from clickhouse_byoc.local.gcp.access.identity import new_token
+from clickhouse_byoc.local.gcp.call import Request
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.operations.deployments.operator_access import Level
 from tests.infra.config.documents import Document
 from tests.local.gcp.clients import PROJECT, new_cloud
 

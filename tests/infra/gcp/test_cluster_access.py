@@ -8,17 +8,17 @@ from typing import Any
 import pytest
 from google.oauth2.credentials import Credentials
 
-from control.cli.gcp.kube_token import access_token
-from control.clouds.gcp import identity
-from infra.gcp.google import SCOPES
-from infra.gcp.scope import cluster_admins, features, reader
-from local.gcp.access.evaluation import Need, allowed
-from local.gcp.access.identity import OWNER, new_token
-from local.gcp.cloud import Cloud
-from local.gcp.container.access_review import access_review
-from local.gcp.container.token_review import token_review
-from local.gcp.settings import Settings
-from permissions.gcp.deployment import Needs
+from clickhouse_byoc.cli.gcp.kube_token import access_token
+from clickhouse_byoc.clouds.gcp import identity
+from clickhouse_byoc.infra.gcp.google import SCOPES
+from clickhouse_byoc.infra.gcp.scope import cluster_admins, features, reader
+from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.access.identity import OWNER, new_token
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.container.access_review import access_review
+from clickhouse_byoc.local.gcp.container.token_review import token_review
+from clickhouse_byoc.local.gcp.settings import Settings
+from clickhouse_byoc.permissions.gcp.deployment import Needs
 from tests.infra.config.documents import changed
 from tests.infra.config.gcp_documents import GOOD_GCP
 from tests.infra.gcp.layers_program import create

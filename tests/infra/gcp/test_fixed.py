@@ -4,10 +4,10 @@ from typing import Any
 
 import pytest
 
-from infra.config import ConfigError, parse
-from infra.fixed.state import STACK
-from infra.gcp import support
-from infra.gcp.fixed.recorded import CLUSTER, SUBNETWORK
+from clickhouse_byoc.infra.config import ConfigError, parse
+from clickhouse_byoc.infra.fixed.state import STACK
+from clickhouse_byoc.infra.gcp import support
+from clickhouse_byoc.infra.gcp.fixed.recorded import CLUSTER, SUBNETWORK
 from tests.infra.config.documents import changed
 from tests.infra.config.gcp_documents import GOOD_GCP
 

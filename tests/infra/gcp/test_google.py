@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 from werkzeug.wrappers import Request, Response
 
-from infra.gcp import google
-from infra.gcp.google import GoogleError, credentials_in, google_in, metadata_host
-from local.gcp.storage.serving import serving
+from clickhouse_byoc.infra.gcp import google
+from clickhouse_byoc.infra.gcp.google import GoogleError, credentials_in, google_in, metadata_host
+from clickhouse_byoc.local.gcp.storage.serving import serving
 from tests.control.clouds.worlds import free_port
 from tests.local.gcp.stand_ins import StandIns, metadata
 

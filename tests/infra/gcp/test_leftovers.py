@@ -2,10 +2,10 @@
 
 from typing import Any
 
-from infra.config import parse
-from infra.gcp.leftovers import KINDS, rights, scan
-from infra.gcp.scope import scope
-from infra.orphans.scan import Scan
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.gcp.leftovers import KINDS, rights, scan
+from clickhouse_byoc.infra.gcp.scope import scope
+from clickhouse_byoc.infra.orphans.scan import Scan
 from tests.infra.config.gcp_documents import GOOD_GCP
 from tests.infra.gcp.test_preflight import PROJECT, REGION, FakeGoogle
 

@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from local.gcp.access.identity import OWNER
-from local.gcp.settings import DEFAULT_PROJECT
-from permissions.phases import Phase
+from clickhouse_byoc.local.gcp.access.identity import OWNER
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.permissions.phases import Phase
 from tests.access_proof.scenario import stack_config
 from tests.infra.config.documents import Document, changed
 from tests.local.gcp.server import LocalGcp, started_local_gcp

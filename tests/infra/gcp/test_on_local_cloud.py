@@ -6,11 +6,11 @@ from collections.abc import Iterator
 
 import pytest
 
-from control.operations.deployments.account_check import Outcome
-from infra.config import parse
-from infra.gcp import support
-from local.gcp.environment import environment
-from local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.gcp import support
+from clickhouse_byoc.infra.preflight.account_check import Outcome
+from clickhouse_byoc.local.gcp.environment import environment
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
 from tests.infra.config.gcp_documents import GOOD_GCP
 from tests.local.gcp.server import started_local_gcp
 

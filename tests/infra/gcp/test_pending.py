@@ -8,11 +8,11 @@ from typing import Any
 
 import pytest
 
-from control.operations.deployments.pending_plan import Fate, Pending, Sight
-from infra.gcp.pending import KINDS, found
-from permissions.gcp.operator import OPERATOR_ROWS
-from permissions.gcp.rows import Limit
-from permissions.phases import Phase
+from clickhouse_byoc.infra.gcp.pending import KINDS, found
+from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight
+from clickhouse_byoc.permissions.gcp.operator import OPERATOR_ROWS
+from clickhouse_byoc.permissions.gcp.rows import Limit
+from clickhouse_byoc.permissions.phases import Phase
 from tests.infra.gcp.test_preflight import CLUSTER, REGION, FakeGoogle
 
 GKE = "gcp:container/cluster:Cluster"

@@ -6,12 +6,12 @@ from typing import Any
 
 import pytest
 
-from infra.config import ConfigError, parse
-from infra.deploying import deploy
-from infra.gcp import program, support
-from permissions.ci import CiSystem
-from permissions.gcp.ci import Pipelines, federation
-from permissions.gcp.names import Scope
+from clickhouse_byoc.infra.config import ConfigError, parse
+from clickhouse_byoc.infra.deploying import deploy
+from clickhouse_byoc.infra.gcp import program, support
+from clickhouse_byoc.permissions.ci import CiSystem
+from clickhouse_byoc.permissions.gcp.ci import Pipelines, federation
+from clickhouse_byoc.permissions.gcp.names import Scope
 from tests.engine import Run, run
 from tests.engine_gcp_outputs import LOOKUPS
 from tests.infra.config.documents import Document

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from local.gcp.settings import DEFAULT_PROJECT
-from permissions.gcp.onboarding.plan import APIS
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.permissions.gcp.onboarding.plan import APIS
 from tests.access_proof.scenario import stack_config
 from tests.infra.gcp.test_life import OWNER, PROGRAM
 from tests.infra.gcp.test_pipelines import ONBOARDING

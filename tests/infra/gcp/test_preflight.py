@@ -5,11 +5,11 @@ from typing import Any
 
 import pytest
 
-from control.operations.deployments.account_check import Outcome
-from infra.config import parse
-from infra.gcp.google import Google, GoogleError, google_in
-from infra.gcp.preflight.run import CHECKS, run
-from permissions.gcp.onboarding.plan import APIS
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.gcp.google import Google, GoogleError, google_in
+from clickhouse_byoc.infra.gcp.preflight.run import CHECKS, run
+from clickhouse_byoc.infra.preflight.account_check import Outcome
+from clickhouse_byoc.permissions.gcp.onboarding.plan import APIS
 from tests.infra.config.documents import Document, changed
 from tests.infra.config.gcp_documents import GOOD_GCP
 

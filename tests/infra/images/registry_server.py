@@ -12,8 +12,8 @@ from typing import Any
 
 import yaml
 
-from local.cache import cache_dir
-from local.debian import fetch
+from clickhouse_byoc.local.cache import cache_dir
+from clickhouse_byoc.local.debian import fetch
 from tests.waiting import wait_for
 
 

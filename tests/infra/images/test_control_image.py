@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 
-from infra.images.contents import LOCKS
-from infra.images.control_image import (
+from clickhouse_byoc.infra.images.contents import LOCKS
+from clickhouse_byoc.infra.images.control_image import (
     ARCHITECTURES,
     DOCKERFILE,
     NAME,
@@ -21,9 +21,9 @@ from infra.images.control_image import (
     default_base,
     settings,
 )
-from infra.images.image import Base, Settings, made_image
-from infra.images.layout import Layout
-from infra.images.manifest import INDEX, ImageError, Manifest, manifest_of
+from clickhouse_byoc.infra.images.image import Base, Settings, made_image
+from clickhouse_byoc.infra.images.layout import Layout
+from clickhouse_byoc.infra.images.manifest import INDEX, ImageError, Manifest, manifest_of
 
 VERSION = "1.2.3"
 MACHINES = {"amd64": b"\x3e", "arm64": b"\xb7"}
@@ -78,9 +78,9 @@ def test_programs_of_workstations_stay_out_and_packages_are_listed(layout: Layou
         sbom = tar.extractfile("app/sbom.cdx.json")
         assert sbom
         listed = {each["name"] for each in json.load(sbom)["components"]}
-    assert "app/control/controller/__main__.py" in names
-    assert "app/control/controller/__pycache__/__main__.cpython-311.pyc" in names
-    assert not [name for name in names if name.startswith(("app/control/cli", "app/bin"))]
+    assert {"app/clickhouse_byoc/controller/__main__.py", "app/control/__init__.py"} <= set(names)
+    assert "app/clickhouse_byoc/controller/__pycache__/__main__.cpython-311.pyc" in names
+    assert not [name for name in names if name.startswith(("app/clickhouse_byoc/cli", "app/bin"))]
     assert {"boto3", "lightkube", "numpy"} <= listed
 
 

@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
-from infra.images.copying import copy
-from infra.images.image import Base, Settings, made_image
-from infra.images.layout import Layout
-from infra.images.manifest import INDEX, Manifest, NotThereError, manifest_of
-from infra.images.reference import parse
-from infra.images.registry import Repository
+from clickhouse_byoc.infra.images.copying import copy
+from clickhouse_byoc.infra.images.image import Base, Settings, made_image
+from clickhouse_byoc.infra.images.layout import Layout
+from clickhouse_byoc.infra.images.manifest import INDEX, Manifest, NotThereError, manifest_of
+from clickhouse_byoc.infra.images.reference import parse
+from clickhouse_byoc.infra.images.registry import Repository
 
 BOTH = ("amd64", "arm64")
 

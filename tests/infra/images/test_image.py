@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
-from infra.images.image import Base, Settings, made_image, write_image
-from infra.images.layout import Layout
+from clickhouse_byoc.infra.images.image import Base, Settings, made_image, write_image
+from clickhouse_byoc.infra.images.layout import Layout
 
 SETTINGS = Settings(user="10001:10001", env={"PYTHONPATH": "/app"}, command=("python",))
 NAME = "clickhouse-byoc/control:0.1.0"

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from infra.images.contents import LOCKS
-from infra.images.server_contents import LOCK as SERVER_LOCK
+from clickhouse_byoc.infra.images.contents import LOCKS
+from clickhouse_byoc.infra.images.server_contents import LOCK as SERVER_LOCK
 
 ROOT = Path(__file__).parents[3]
 

@@ -12,15 +12,15 @@ import boto3
 import pytest
 from moto import mock_aws
 
-from infra.aws.ecr import ensure_repository
-from infra.images.copying import copy
-from infra.images.image import Settings, write_image
-from infra.images.layout import Layout
-from infra.images.login import Login, login
-from infra.images.manifest import ImageError
-from infra.images.reference import parse
-from infra.images.registry import Repository
-from local.pki import Authority, write_pair
+from clickhouse_byoc.infra.aws.ecr import ensure_repository
+from clickhouse_byoc.infra.images.copying import copy
+from clickhouse_byoc.infra.images.image import Settings, write_image
+from clickhouse_byoc.infra.images.layout import Layout
+from clickhouse_byoc.infra.images.login import Login, login
+from clickhouse_byoc.infra.images.manifest import ImageError
+from clickhouse_byoc.infra.images.reference import parse
+from clickhouse_byoc.infra.images.registry import Repository
+from clickhouse_byoc.local.pki import Authority, write_pair
 from tests.infra.images.registry_server import registry
 
 HASHED = "ci:$2b$04$ITaTnklG/u0xAgaz7kiMaODNLqAqju3yxY3awAW/WbOrt5mqvg.7m"
@@ -45,7 +45,7 @@ def guarded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(tmp_path / "ca.crt"))
     monkeypatch.setenv("DOCKER_CONFIG", str(tmp_path))
     monkeypatch.delenv("REGISTRY_AUTH_FILE", raising=False)
-    monkeypatch.setattr("infra.images.registry.is_loopback", lambda host: False)
+    monkeypatch.setattr("clickhouse_byoc.infra.images.registry.is_loopback", lambda host: False)
     files = {name: str(tmp_path / f"registry.{end}") for name, end in FILES.items()}
     users = {"htpasswd": {"realm": "test", "path": str(tmp_path / "users")}}
     with registry(tmp_path, http={"tls": files}, auth=users) as address:

@@ -10,17 +10,17 @@ from typing import Any
 import pytest
 import yaml
 
-from components.kubernetes.names import ImageName
-from components.kubernetes.release import VERSION
-from control.operations.deployments.account_check import CheckResult, Outcome
-from infra.config import parse as configured
-from infra.images.control_image import settings
-from infra.images.copying import copy
-from infra.images.image import Settings, write_image
-from infra.images.layout import Layout
-from infra.images.reference import parse
-from infra.images.registry import Repository
-from infra.preflight.images import check_images, problem_before_up
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.components.kubernetes.release import VERSION
+from clickhouse_byoc.infra.config import parse as configured
+from clickhouse_byoc.infra.images.control_image import settings
+from clickhouse_byoc.infra.images.copying import copy
+from clickhouse_byoc.infra.images.image import Settings, write_image
+from clickhouse_byoc.infra.images.layout import Layout
+from clickhouse_byoc.infra.images.reference import parse
+from clickhouse_byoc.infra.images.registry import Repository
+from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
+from clickhouse_byoc.infra.preflight.images import check_images, problem_before_up
 from tests.infra.config.documents import GOOD, ONBOARDING, Document
 from tests.infra.config.gcp_documents import GOOD_GCP
 
@@ -74,7 +74,7 @@ def test_an_image_that_is_not_there_is_a_problem(amd64: str) -> None:
 def test_a_registry_that_does_not_answer_leaves_it_open(
     amd64: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("infra.images.registry.RETRIES", 0)
+    monkeypatch.setattr("clickhouse_byoc.infra.images.registry.RETRIES", 0)
     found = looked_at(with_images(amd64, control="127.0.0.1:1/none/control:1"))["control"]
     assert found.outcome is Outcome.UNKNOWN
 

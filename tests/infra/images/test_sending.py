@@ -11,19 +11,19 @@ import pytest
 import yaml
 from typer.testing import CliRunner
 
-from components.kubernetes.images import IMAGES
-from components.kubernetes.names import ImageName
-from infra.config import load_file
-from infra.config import parse as configured
-from infra.images.command import app
-from infra.images.control_image import NAME
-from infra.images.copying import copy
-from infra.images.deployed import sources_of
-from infra.images.image import Base, Settings, made_image
-from infra.images.layout import Layout
-from infra.images.manifest import INDEX, manifest_of
-from infra.images.reference import parse
-from infra.images.registry import Repository
+from clickhouse_byoc.cli.image import app
+from clickhouse_byoc.components.kubernetes.images import IMAGES
+from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.infra.config import load_file
+from clickhouse_byoc.infra.config import parse as configured
+from clickhouse_byoc.infra.images.control_image import NAME
+from clickhouse_byoc.infra.images.copying import copy
+from clickhouse_byoc.infra.images.deployed import sources_of
+from clickhouse_byoc.infra.images.image import Base, Settings, made_image
+from clickhouse_byoc.infra.images.layout import Layout
+from clickhouse_byoc.infra.images.manifest import INDEX, manifest_of
+from clickhouse_byoc.infra.images.reference import parse
+from clickhouse_byoc.infra.images.registry import Repository
 from tests.infra.config.documents import GOOD
 from tests.infra.config.gcp_documents import GOOD_GCP
 from tests.programs import program

@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
-from infra.images import server_contents
-from infra.images.control_image import build
-from infra.images.layout import Layout
-from infra.images.manifest import ImageError
-from infra.images.server_contents import PLUGINS, plugin_file
-from infra.images.server_image import NAME, SERVER, own_architecture, settings
+from clickhouse_byoc.infra.images import server_contents
+from clickhouse_byoc.infra.images.control_image import build
+from clickhouse_byoc.infra.images.layout import Layout
+from clickhouse_byoc.infra.images.manifest import ImageError
+from clickhouse_byoc.infra.images.server_contents import PLUGINS, plugin_file
+from clickhouse_byoc.infra.images.server_image import NAME, SERVER, own_architecture, settings
 from tests.infra.images.test_control_image import base
 from tests.programs import program
 
@@ -88,7 +88,7 @@ START = """
 import sys
 sys.path[:] = [sys.argv.pop(1), *(each for each in sys.path if "site-packages" not in each)]
 sys.meta_path = [each for each in sys.meta_path if "editable" not in repr(each)]
-from clickhouse_byoc.entry import main
+from clickhouse_byoc.cli.main import main
 main()
 """
 

@@ -12,12 +12,12 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from infra.images import copying
-from infra.images.image import Settings, write_image
-from infra.images.layout import Layout
-from infra.images.manifest import ImageError, digest_of
-from infra.images.reference import parse
-from infra.images.registry import Repository
+from clickhouse_byoc.infra.images import copying
+from clickhouse_byoc.infra.images.image import Settings, write_image
+from clickhouse_byoc.infra.images.layout import Layout
+from clickhouse_byoc.infra.images.manifest import ImageError, digest_of
+from clickhouse_byoc.infra.images.reference import parse
+from clickhouse_byoc.infra.images.registry import Repository
 
 HANG_UP = 0
 

@@ -17,8 +17,8 @@ from typing import Any
 
 import boto3
 
-from local.aws.eks.versions import DAY
-from local.process import without_cloud_settings
+from clickhouse_byoc.local.aws.eks.versions import DAY
+from clickhouse_byoc.local.process import without_cloud_settings
 
 ADDRESS = "127.202.0.2"
 CUSTOMER = "111111111111"
@@ -92,7 +92,13 @@ def started_local_aws(folder: Path) -> Iterator[LocalAws]:
     ca_file = folder / "ca.crt"
     ca_file.write_text(EKS_CA)
     port = free_port()
-    argv = [sys.executable, "-m", "local.aws.server", f"--address={ADDRESS}", f"--port={port}"]
+    argv = [
+        sys.executable,
+        "-m",
+        "clickhouse_byoc.local.aws.server",
+        f"--address={ADDRESS}",
+        f"--port={port}",
+    ]
     argv += [f"--eks-endpoint={EKS_ENDPOINT}", f"--eks-ca-file={ca_file}"]
     log = folder / "aws.log"
     env = without_cloud_settings(os.environ) | {DAY: TODAY}

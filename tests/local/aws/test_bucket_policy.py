@@ -8,7 +8,7 @@ import pytest
 from botocore.exceptions import ClientError
 from moto import mock_aws
 
-from local.aws.bucket_policy import extend_bucket_policies
+from clickhouse_byoc.local.aws.bucket_policy import extend_bucket_policies
 
 BUCKET = "policies"
 REFUSE_PLAIN_HTTP = {"Bool": {"aws:SecureTransport": "false"}}

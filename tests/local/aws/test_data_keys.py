@@ -14,14 +14,14 @@ from typing import Any
 import pytest
 from botocore.exceptions import ClientError
 
-from components.aws.key_policies import SPECS, KeyPurpose, key_policy
-from control.clouds.aws.data_keys import KmsKeys
-from control.controller.data_keys import DataKeyError
-from control.data_keys import __main__ as opener
-from control.warehouses.server.data_keys import DataKey, encryption_context, keyring_text
-from permissions.aws.deployment.roles import DEPLOYMENT_ROLES, trust_policy
-from permissions.aws.documents import document
-from permissions.aws.names import Scope
+from clickhouse_byoc.clouds.aws.data_keys import KmsKeys
+from clickhouse_byoc.components.aws.key_policies import SPECS, KeyPurpose, key_policy
+from clickhouse_byoc.controller.data_keys import DataKeyError
+from clickhouse_byoc.data_keys import __main__ as opener
+from clickhouse_byoc.permissions.aws.deployment.roles import DEPLOYMENT_ROLES, trust_policy
+from clickhouse_byoc.permissions.aws.documents import document
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.warehouses.server.data_keys import DataKey, encryption_context, keyring_text
 from tests.local.aws.cloud import CUSTOMER, REGION, Key, LocalAws
 from tests.local.aws.iam.control import control
 

@@ -3,7 +3,7 @@ from __future__ import annotations
 import boto3
 from moto import mock_aws
 
-from local.aws.delete_markers import extend_delete_markers
+from clickhouse_byoc.local.aws.delete_markers import extend_delete_markers
 
 BUCKET = "versions"
 

@@ -8,8 +8,8 @@ import pytest
 from botocore.exceptions import ClientError
 from moto.eks.exceptions import InvalidParameterException
 
-from components.aws.eks_releases import ADDON_VERSIONS, Addon, Support
-from local.aws.eks.versions import checked_support, checked_version
+from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, Addon, Support
+from clickhouse_byoc.local.aws.eks.versions import checked_support, checked_version
 from tests.local.aws.cloud import EKS_CA, EKS_ENDPOINT, EKS_ISSUER, LocalAws
 from tests.local.aws.eks_world import EksWorld
 

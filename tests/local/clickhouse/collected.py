@@ -16,8 +16,8 @@ from typing import Any
 
 from prometheus_client import CollectorRegistry, Counter
 
-from components.kubernetes.logs.args import LogsArgs
-from components.kubernetes.logs.collector_config import (
+from clickhouse_byoc.components.kubernetes.logs.args import LogsArgs
+from clickhouse_byoc.components.kubernetes.logs.collector_config import (
     HEALTH_PORT,
     LOG_FOLDER,
     PASSWORD,
@@ -25,10 +25,10 @@ from components.kubernetes.logs.collector_config import (
     SYNCHRONOUS,
     collector_config,
 )
-from control.contract.log_store import ADDRESS
-from control.controller.clickhouse.sql_client import HttpSql, Row
-from control.controller.cluster import Login
-from control.log_store.manager import LogManager, secret_document
+from clickhouse_byoc.contract.log_store import ADDRESS
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Row
+from clickhouse_byoc.controller.cluster import Login
+from clickhouse_byoc.log_store.manager import LogManager, secret_document
 from tests.components.kubernetes.baseline import DEPLOYMENT
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
 from tests.programs import program

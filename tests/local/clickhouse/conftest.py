@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.engine import Engine
 from tests.local.clickhouse.documents import SECRETS, replication, write_keeper, write_server
 from tests.local.clickhouse.processes import Keeper, Process, Server, ended_afterwards
 from tests.waiting import wait_for

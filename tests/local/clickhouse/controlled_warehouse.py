@@ -8,12 +8,12 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from control.contract.names import GROUP, REPLICA_LABEL
-from control.controller.clickhouse.databases import SqlDatabases
-from control.controller.clickhouse.sql_client import HttpSql, Row
-from control.controller.cluster import Login
-from control.scaling.time_limits import Limits
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.contract.names import GROUP, REPLICA_LABEL
+from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Row
+from clickhouse_byoc.controller.cluster import Login
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.scaling.time_limits import Limits
 from tests.control.controller.stage import PRIMARY, READER, Stage
 from tests.control.warehouses.samples import LAKE, MAIN
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server

@@ -13,10 +13,10 @@ from pathlib import Path
 import clickhouse_driver
 import httpx
 
-from control.contract.ingress import MIGRATIONS, IngressFiles
-from control.contract.ports import HTTPS_PORT, NATIVE_TLS_PORT
-from control.ingress.directory import Replica
-from control.ingress.translator.server import Translator
+from clickhouse_byoc.contract.ingress import MIGRATIONS, IngressFiles
+from clickhouse_byoc.contract.ports import HTTPS_PORT, NATIVE_TLS_PORT
+from clickhouse_byoc.ingress.directory import Replica
+from clickhouse_byoc.ingress.translator.server import Translator
 from tests.control.ingress.proxy import AUTHORITY, DOMAIN, Proxy, running_proxy, service
 from tests.local.clickhouse.processes import DEFAULT_PASSWORD, QueryError, Server
 from tests.local.clickhouse.product_warehouse import SERVICES

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.engine import Engine
 from tests.local.clickhouse.conftest import start_keepers
 from tests.local.clickhouse.documents import SECRETS, replication, write_server
 from tests.local.clickhouse.processes import Keeper, Server, ended_afterwards

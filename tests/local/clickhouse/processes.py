@@ -17,7 +17,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from local.clickhouse.engine import PodProgram
+from clickhouse_byoc.local.clickhouse.engine import PodProgram
 from tests.waiting import wait_for
 
 HTTP_PORT, TCP_PORT, INTERSERVER_PORT, METRICS_PORT, KEEPER_PORT = 8123, 9000, 9009, 9363, 9181

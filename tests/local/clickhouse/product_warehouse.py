@@ -8,11 +8,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
 
-from control.contract.model import Access, Service
-from control.warehouses.manifests.replica import config_files
-from control.warehouses.server.passwords import Accepted, users_file
-from control.warehouses.server.statements import create_default
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.contract.model import Access, Service
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.warehouses.manifests.replica import config_files
+from clickhouse_byoc.warehouses.server.passwords import Accepted, users_file
+from clickhouse_byoc.warehouses.server.statements import create_default
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, READER
 from tests.local.clickhouse.documents import SECRETS, write_keeper
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Keeper, Server, ended_afterwards

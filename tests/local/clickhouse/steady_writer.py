@@ -7,7 +7,14 @@ import struct
 import threading
 from collections.abc import Iterator, Sequence
 
-from local.clickhouse.zookeeper_client import RefusedError, Session, receive, send, session, text
+from clickhouse_byoc.local.clickhouse.zookeeper_client import (
+    RefusedError,
+    Session,
+    receive,
+    send,
+    session,
+    text,
+)
 
 CREATE, CHILDREN = 1, 8
 FOLDER = "/written"

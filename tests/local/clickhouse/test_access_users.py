@@ -9,16 +9,16 @@ from xml.etree import ElementTree
 
 import pytest
 
-from control.access import statements
-from control.contract.access_scopes import IN_SQL
-from control.contract.system_tables import SYSTEM_TABLES, tables_for
-from control.controller.clickhouse.access_users import SqlAccess
-from control.controller.clickhouse.sql_client import HttpSql
-from control.controller.cluster import Login, Peer
-from control.warehouses.server.config import system_logs
-from control.warehouses.server.xml_document import xml_document
-from local.clickhouse.engine import Engine
-from local.clickhouse.engine_files import KEEPS_METRIC_LOG
+from clickhouse_byoc.access import statements
+from clickhouse_byoc.contract.access_scopes import IN_SQL
+from clickhouse_byoc.contract.system_tables import SYSTEM_TABLES, tables_for
+from clickhouse_byoc.controller.clickhouse.access_users import SqlAccess
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.engine_files import KEEPS_METRIC_LOG
+from clickhouse_byoc.warehouses.server.config import system_logs
+from clickhouse_byoc.warehouses.server.xml_document import xml_document
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import QueryError, Server, ended_afterwards
 

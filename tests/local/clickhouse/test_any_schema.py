@@ -9,8 +9,8 @@ import pytest
 from hypothesis import HealthCheck, Phase, given, settings
 from hypothesis import strategies as st
 
-from control.warehouses.server.statements import identifier
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.warehouses.server.statements import identifier
 from tests.local.clickhouse.documents import DEFAULT_DATABASE
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
 from tests.local.clickhouse.two_warehouses import TwoWarehouses, two_warehouses

@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from control.clouds.aws.servers import s3_servers
-from control.contract.model import Disk
-from control.warehouses.backups.backup import BackupPlan
-from control.warehouses.backups.storage import allowed_disks, places
-from control.warehouses.server.config import tables
-from control.warehouses.server.xml_document import xml_document
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.contract.model import Disk
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.warehouses.backups.backup import BackupPlan
+from clickhouse_byoc.warehouses.backups.storage import allowed_disks, places
+from clickhouse_byoc.warehouses.server.config import tables
+from clickhouse_byoc.warehouses.server.xml_document import xml_document
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import QueryError, Server, ended_afterwards

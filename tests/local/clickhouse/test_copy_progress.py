@@ -9,11 +9,11 @@ from uuid import uuid4
 
 import pytest
 
-from control.controller.reconcile.copy_meter import Meter
-from control.scaling.copying import Progress
-from control.scaling.replicas import PodPhase, ReplicaSeen
-from control.scaling.time_limits import Limits
-from control.warehouses.server import statements
+from clickhouse_byoc.controller.reconcile.copy_meter import Meter
+from clickhouse_byoc.scaling.copying import Progress
+from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.time_limits import Limits
+from clickhouse_byoc.warehouses.server import statements
 from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.processes import Server
 from tests.local.clickhouse.test_recovery import DATABASES, LOGIN, peer, probe, run

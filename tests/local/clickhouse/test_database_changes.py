@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.engine import Engine
 from tests.local.clickhouse.controlled_warehouse import Controlled, controlled_warehouse
 from tests.local.clickhouse.processes import QueryError, Server
 

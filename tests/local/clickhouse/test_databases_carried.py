@@ -6,10 +6,10 @@ from collections.abc import Mapping
 
 import pytest
 
-from control.controller.clickhouse.databases import SqlDatabases
-from control.controller.clickhouse.sql_client import HttpSql, SqlError
-from control.controller.cluster import Login, Peer
-from control.warehouses.server import statements
+from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.warehouses.server import statements
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
 
 LOGIN = Login(user="byoc_operator", password=OPERATOR_PASSWORD)
@@ -85,7 +85,7 @@ def test_another_view_with_the_same_name_is_no_copy(
 
 
 def test_a_database_of_elsewhere_stays_what_it_is() -> None:
-    from control.controller.clickhouse.database_copying import external
+    from clickhouse_byoc.controller.clickhouse.database_copying import external
 
     row = {"name": "files", "engine": "Filesystem", "engine_full": "Filesystem('/data')"}
     assert external(row) == "CREATE DATABASE IF NOT EXISTS `files` ENGINE = Filesystem('/data')"

@@ -9,12 +9,12 @@ from datetime import timedelta
 
 import pytest
 
-from control.controller.clickhouse.databases import SqlDatabases
-from control.controller.clickhouse.sql_client import HttpSql, Sql
-from control.controller.cluster import Login, Peer
-from control.scaling.database_catalog import Catalog
-from control.warehouses.server import statements
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Sql
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.scaling.database_catalog import Catalog
+from clickhouse_byoc.warehouses.server import statements
 from tests.control.warehouses.samples import LAKE, MAIN, READER
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
 from tests.local.clickhouse.product_warehouse import product_warehouse

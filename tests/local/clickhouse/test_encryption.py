@@ -13,20 +13,20 @@ import boto3
 import pytest
 from moto.server import ThreadedMotoServer
 
-from control.clouds.aws.data_keys import KmsKeys
-from control.clouds.aws.key_opener import KmsOpener
-from control.clouds.aws.servers import s3_servers
-from control.contract.model import Deployment, Disk, Encryption
-from control.data_keys.opener import opened, write_opened
-from control.warehouses.backups.backup import BackupPlan
-from control.warehouses.backups.statements import SELF_CONTAINED
-from control.warehouses.backups.storage import allowed_disks, backup_place
-from control.warehouses.manifests.data_keys import context_of
-from control.warehouses.server.config import system_logs
-from control.warehouses.server.data_keys import DataKey
-from control.warehouses.server.storage_profiles import POLICY, storage_configuration
-from control.warehouses.server.xml_document import xml_document
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.clouds.aws.data_keys import KmsKeys
+from clickhouse_byoc.clouds.aws.key_opener import KmsOpener
+from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.contract.model import Deployment, Disk, Encryption
+from clickhouse_byoc.data_keys.opener import opened, write_opened
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.warehouses.backups.backup import BackupPlan
+from clickhouse_byoc.warehouses.backups.statements import SELF_CONTAINED
+from clickhouse_byoc.warehouses.backups.storage import allowed_disks, backup_place
+from clickhouse_byoc.warehouses.manifests.data_keys import context_of
+from clickhouse_byoc.warehouses.server.config import system_logs
+from clickhouse_byoc.warehouses.server.data_keys import DataKey
+from clickhouse_byoc.warehouses.server.storage_profiles import POLICY, storage_configuration
+from clickhouse_byoc.warehouses.server.xml_document import xml_document
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server, ended_afterwards

@@ -8,14 +8,18 @@ from pathlib import Path
 
 import pytest
 
-from local.catalog import CLICKHOUSE
-from local.clickhouse import engine as module
-from local.clickhouse import zookeeper
-from local.clickhouse.engine import Engine, EngineKind, install_engine, provision
-from local.clickhouse.library import LIBRARY_NAME, UnknownLibraryError, check_content
-from local.errors import LocalError
-from local.instance import ClickHouse
-from local.machine import Machine
+from clickhouse_byoc.local.catalog import CLICKHOUSE
+from clickhouse_byoc.local.clickhouse import engine as module
+from clickhouse_byoc.local.clickhouse import zookeeper
+from clickhouse_byoc.local.clickhouse.engine import Engine, EngineKind, install_engine, provision
+from clickhouse_byoc.local.clickhouse.library import (
+    LIBRARY_NAME,
+    UnknownLibraryError,
+    check_content,
+)
+from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.instance import ClickHouse
+from clickhouse_byoc.local.machine import Machine
 from tests.local.file_server import Site, archive, script
 
 

@@ -3,7 +3,11 @@ from __future__ import annotations
 import socket
 import threading
 
-from local.clickhouse.forwarding import CREDENTIALS, accept_credentials_address, forward
+from clickhouse_byoc.local.clickhouse.forwarding import (
+    CREDENTIALS,
+    accept_credentials_address,
+    forward,
+)
 
 
 def echo(listener: socket.socket) -> None:

@@ -10,13 +10,13 @@ from pathlib import Path
 import httpx
 import pytest
 
-from control.clouds.gcp.servers import gcs_servers
-from control.contract.model import Deployment, Disk
-from control.warehouses.backups.backup import BackupPlan
-from control.warehouses.backups.storage import allowed_disks, backup_place
-from control.warehouses.server.storage_profiles import POLICY, storage_configuration
-from control.warehouses.server.xml_document import xml_document
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.clouds.gcp.servers import gcs_servers
+from clickhouse_byoc.contract.model import Deployment, Disk
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.warehouses.backups.backup import BackupPlan
+from clickhouse_byoc.warehouses.backups.storage import allowed_disks, backup_place
+from clickhouse_byoc.warehouses.server.storage_profiles import POLICY, storage_configuration
+from clickhouse_byoc.warehouses.server.xml_document import xml_document
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import (

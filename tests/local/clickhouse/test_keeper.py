@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from control.contract.ports import KEEPER_CONTROL_PORT
-from control.warehouses.keeper.config import READY_PATH, ROOT, keeper_config, keeper_host
-from local.clickhouse.engine import Engine
-from local.clickhouse.keeper import read_settings
-from local.clickhouse.server_config import ConfigError, load
+from clickhouse_byoc.contract.ports import KEEPER_CONTROL_PORT
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.keeper import read_settings
+from clickhouse_byoc.local.clickhouse.server_config import ConfigError, load
+from clickhouse_byoc.warehouses.keeper.config import READY_PATH, ROOT, keeper_config, keeper_host
 from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.conftest import make_keepers, start_keepers
 from tests.local.clickhouse.documents import write_keeper

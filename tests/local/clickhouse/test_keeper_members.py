@@ -9,16 +9,16 @@ from pathlib import Path
 
 import pytest
 
-from control.controller.reconcile.keeper_reports import HttpKeeperReports
-from control.scaling.steps import Reason
-from control.warehouses.keeper import ensemble as keeper_ensemble
-from control.warehouses.keeper.ensemble import Ensemble, Standing, first_members
-from control.warehouses.keeper.members import EnsembleSeen, MemberSeen, next_member_step
-from local.clickhouse.engine import Engine
-from local.clickhouse.keeper import WAITING_PORTS
-from local.clickhouse.keeper_membership import one_step
-from local.clickhouse.keeper_metrics import say
-from local.clickhouse.zookeeper import Member
+from clickhouse_byoc.controller.reconcile.keeper_reports import HttpKeeperReports
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.keeper import WAITING_PORTS
+from clickhouse_byoc.local.clickhouse.keeper_membership import one_step
+from clickhouse_byoc.local.clickhouse.keeper_metrics import say
+from clickhouse_byoc.local.clickhouse.zookeeper import Member
+from clickhouse_byoc.scaling.steps import Reason
+from clickhouse_byoc.warehouses.keeper import ensemble as keeper_ensemble
+from clickhouse_byoc.warehouses.keeper.ensemble import Ensemble, Standing, first_members
+from clickhouse_byoc.warehouses.keeper.members import EnsembleSeen, MemberSeen, next_member_step
 from tests.local.clickhouse.documents import write_keeper
 from tests.local.clickhouse.processes import KEEPER_PORT, METRICS_PORT, Keeper, ended_afterwards
 from tests.local.clickhouse.steady_writer import writing, written

@@ -9,13 +9,13 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from control.controller.clickhouse.sql_client import HttpSql, Row, SqlError
-from control.controller.cluster import Login, Peer
-from control.controller.keeper_recovery.definitions import ACCESS, KeeperDefinitions
-from control.controller.keeper_recovery.replicas import ReplicaRecovery
-from control.controller.keeper_recovery.workspace import Workspace
-from control.warehouses.server import statements
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Row, SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.controller.keeper_recovery.definitions import ACCESS, KeeperDefinitions
+from clickhouse_byoc.controller.keeper_recovery.replicas import ReplicaRecovery
+from clickhouse_byoc.controller.keeper_recovery.workspace import Workspace
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.warehouses.server import statements
 from tests.local.clickhouse.conftest import start_keepers
 from tests.local.clickhouse.documents import DEFAULT_DATABASE
 from tests.local.clickhouse.lost_keeper import GROUPS, Fragile, fragile_warehouse

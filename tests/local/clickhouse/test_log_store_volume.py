@@ -10,12 +10,12 @@ import boto3
 import pytest
 from moto.server import ThreadedMotoServer
 
-from control.clouds.aws.servers import s3_servers
-from control.contract.model import Disk
-from control.warehouses.server.storage_profiles import POLICY, storage_configuration
-from control.warehouses.server.xml_document import xml_document
-from infra.log_store import VOLUME_GIB
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.contract.model import Disk
+from clickhouse_byoc.infra.log_store import VOLUME_GIB
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.warehouses.server.storage_profiles import POLICY, storage_configuration
+from clickhouse_byoc.warehouses.server.xml_document import xml_document
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE
 from tests.local.clickhouse.collected import Kube, manager_of
 from tests.local.clickhouse.documents import SECRETS, write_server

@@ -15,11 +15,11 @@ from datetime import timedelta
 import pytest
 from clickhouse_driver.errors import ServerException
 
-from control.contract.ingress import DIRECT, MIGRATIONS
-from control.contract.ports import HTTPS_PORT
-from control.ingress.translator import syncing
-from control.warehouses.server.idle_statements import FLUSH, activity
-from control.warehouses.server.statements import create_database
+from clickhouse_byoc.contract.ingress import DIRECT, MIGRATIONS
+from clickhouse_byoc.contract.ports import HTTPS_PORT
+from clickhouse_byoc.ingress.translator import syncing
+from clickhouse_byoc.warehouses.server.idle_statements import FLUSH, activity
+from clickhouse_byoc.warehouses.server.statements import create_database
 from tests.control.ingress.proxy import DOMAIN, read_all
 from tests.local.clickhouse.ingress import running_ingress
 from tests.local.clickhouse.processes import DEFAULT_PASSWORD, OPERATOR_PASSWORD, QueryError

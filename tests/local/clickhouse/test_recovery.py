@@ -7,12 +7,12 @@ from uuid import uuid4
 
 import pytest
 
-from control.controller.clickhouse.backups import SqlBackups
-from control.controller.clickhouse.databases import SqlDatabases
-from control.controller.clickhouse.sql_client import HttpSql
-from control.controller.cluster import Login, Peer
-from control.scaling.replicas import Probe
-from control.warehouses.server import sharing_statements, statements
+from clickhouse_byoc.controller.clickhouse.backups import SqlBackups
+from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.scaling.replicas import Probe
+from clickhouse_byoc.warehouses.server import sharing_statements, statements
 from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
 from tests.waiting import wait_for

@@ -7,12 +7,12 @@ from collections.abc import Iterator, Mapping
 
 import pytest
 
-from control.controller.clickhouse.databases import SqlDatabases
-from control.controller.clickhouse.sql_client import HttpSql, SqlError
-from control.controller.cluster import Peer
-from control.warehouses.server import inventory
-from control.warehouses.server.inventory import Check
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, SqlError
+from clickhouse_byoc.controller.cluster import Peer
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.warehouses.server import inventory
+from clickhouse_byoc.warehouses.server.inventory import Check
 from tests.local.clickhouse.controlled_warehouse import OPERATOR, Controlled, controlled_warehouse
 from tests.local.clickhouse.processes import Server
 from tests.waiting import wait_for

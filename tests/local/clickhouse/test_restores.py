@@ -10,8 +10,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
-from control.warehouses.backups.backup import BackupLimits
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.warehouses.backups.backup import BackupLimits
 from tests.local.clickhouse.processes import QueryError, Server
 from tests.local.clickhouse.two_warehouses import TwoWarehouses, operator, s3_client, two_warehouses
 from tests.waiting import wait_for

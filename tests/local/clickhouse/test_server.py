@@ -14,7 +14,7 @@ from pathlib import Path
 import clickhouse_connect
 import pytest
 
-from local.pki import Authority
+from clickhouse_byoc.local.pki import Authority
 from tests.local.clickhouse.documents import SECRETS, tls_ports, users_in_folder
 from tests.local.clickhouse.processes import (
     DEFAULT_PASSWORD,

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from local.clickhouse.engine_files import listeners_of
-from local.clickhouse.listeners import Role
-from local.clickhouse.server import parse_arguments
-from local.clickhouse.server_config import ConfigError, load, overlay, write_copy
+from clickhouse_byoc.local.clickhouse.engine_files import listeners_of
+from clickhouse_byoc.local.clickhouse.listeners import Role
+from clickhouse_byoc.local.clickhouse.server import parse_arguments
+from clickhouse_byoc.local.clickhouse.server_config import ConfigError, load, overlay, write_copy
 
 MAIN = """<clickhouse><listen_host from_env="POD_IP"/><http_port>8123</http_port>
 <logger><level>information</level></logger><users_config>users.xml</users_config></clickhouse>"""

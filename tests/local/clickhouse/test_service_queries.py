@@ -8,15 +8,15 @@ from datetime import timedelta
 import httpx
 import pytest
 
-from control.controller.clickhouse.databases import SqlDatabases
-from control.controller.clickhouse.sql_client import HttpSql
-from control.controller.cluster import Login, Peer
-from control.operations.query_shapes import Order, QueryShape
-from control.operations.service_queries import parameters
-from control.operations.sql.reading import read_rows
-from control.operations.sql.target import Target
-from control.warehouses.server.passwords import OPERATOR_USER
-from control.warehouses.server.query_log_statements import SHAPES
+from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.operations.services.queries import parameters
+from clickhouse_byoc.operations.services.query_shapes import Order, QueryShape
+from clickhouse_byoc.operations.sql.reading import read_rows
+from clickhouse_byoc.operations.sql.target import Target
+from clickhouse_byoc.warehouses.server.passwords import OPERATOR_USER
+from clickhouse_byoc.warehouses.server.query_log_statements import SHAPES
 from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, QueryError, Server
 

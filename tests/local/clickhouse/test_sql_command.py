@@ -11,11 +11,11 @@ from pathlib import Path
 import httpx
 import pytest
 
-from control.cli.errors import CliError
-from control.cli.sql.input import RowSource, wanted
-from control.cli.sql.session import send_all
-from control.operations.sql.target import Target
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.sql.input import RowSource, wanted
+from clickhouse_byoc.cli.sql.session import send_all
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.operations.sql.target import Target
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import DEFAULT_PASSWORD, HTTP_PORT, Server, ended_afterwards
 
@@ -176,7 +176,7 @@ def test_a_table_that_does_not_exist_is_named_however_many_rows_come(sql: Typed)
 
 def test_a_session_that_its_replica_does_not_know_is_refused(sql: Typed) -> None:
     """Another replica must not run the rest of a script in its own database."""
-    from control.cli.sql.session import Session
+    from clickhouse_byoc.cli.sql.session import Session
 
     later = Session(database="default", statements=3).parameters(1)
     with pytest.raises(Exception, match="SESSION_NOT_FOUND"):

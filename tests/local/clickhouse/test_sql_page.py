@@ -7,15 +7,16 @@ from uuid import UUID
 
 import pytest
 
-from control.operations.sql.console import Console
-from control.operations.sql.target import Target
-from control.server.api import queries, services
-from control.server.api.responses import success
-from control.server.clusters.cluster_state import ClusterState
-from control.server.clusters.clusters import KnownService
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.services.service_document import service_document
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.operations.sql.console import Console
+from clickhouse_byoc.operations.sql.target import Target
+from clickhouse_byoc.server.api import queries
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.services import lifecycle as services
+from clickhouse_byoc.server.clusters.cluster_state import ClusterState
+from clickhouse_byoc.server.clusters.clusters import KnownService
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.services.service_document import service_document
 from tests.control.server.conftest import Api, api, empty_database  # noqa: F401 - fixtures
 from tests.control.server.console.fake_browser import FakeBrowser
 from tests.local.clickhouse.documents import SECRETS, write_server

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from control.warehouses.server.config import IDLE_CONNECTIONS, shutdown
-from local.clickhouse.engine import Engine
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.warehouses.server.config import IDLE_CONNECTIONS, shutdown
 from tests.local.clickhouse import documents
 from tests.local.clickhouse.conftest import start_keepers
 from tests.local.clickhouse.processes import Keeper, Server, ended_afterwards

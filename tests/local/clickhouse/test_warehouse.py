@@ -8,12 +8,12 @@ from collections.abc import Mapping
 
 import pytest
 
-from control.controller.clickhouse.databases import SqlDatabases
-from control.controller.clickhouse.sql_client import HttpSql
-from control.controller.cluster import Login, Peer
-from control.sql.databases import everywhere
-from control.warehouses.backups.statements import lagging
-from control.warehouses.server.log_statements import REMOTE_SETTINGS, copy
+from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.sql.databases import everywhere
+from clickhouse_byoc.warehouses.backups.statements import lagging
+from clickhouse_byoc.warehouses.server.log_statements import REMOTE_SETTINGS, copy
 from tests.local.clickhouse.documents import DEFAULT_DATABASE
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, QueryError, Server
 from tests.waiting import wait_for

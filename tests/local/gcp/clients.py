@@ -12,10 +12,10 @@ from googleapiclient.discovery import build_from_document
 from googleapiclient.errors import HttpError
 from googleapiclient.http import HttpRequest
 
-from local.gcp.access.identity import new_token
-from local.gcp.call import Request
-from local.gcp.cloud import Cloud
-from local.gcp.discovery import DOCUMENTS, read
+from clickhouse_byoc.local.gcp.access.identity import new_token
+from clickhouse_byoc.local.gcp.call import Request
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.discovery import DOCUMENTS, read
 
 PROJECT = "byoc-local"
 REGION = "europe-west4"

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.cloud import Cloud
 from tests.local.gcp.clients import new_cloud
 
 

@@ -15,10 +15,10 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl
 
-from local.gcp.call import Answer, Request
-from local.gcp.cloud import Cloud
-from local.gcp.discovery import DOCUMENTS, Document, service
-from local.gcp.projects import number_of
+from clickhouse_byoc.local.gcp.call import Answer, Request
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.discovery import DOCUMENTS, Document, service
+from clickhouse_byoc.local.gcp.projects import number_of
 from tests.local.gcp.clients import PROJECT
 
 STATUS = re.compile(r"^(\d{3}) [A-Z]", re.MULTILINE)

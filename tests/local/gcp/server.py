@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from local.process import without_cloud_settings
+from clickhouse_byoc.local.process import without_cloud_settings
 
 ADDRESS = "127.203.0.2"
 READY_WITHIN_S = 240
@@ -32,7 +32,13 @@ def started_local_gcp(folder: Path, *options: str) -> Iterator[LocalGcp]:
         probe.bind((ADDRESS, 0))
         port = int(probe.getsockname()[1])
     log = folder / "gcp.log"
-    argv = [sys.executable, "-m", "local.gcp.server", f"--address={ADDRESS}", f"--port={port}"]
+    argv = [
+        sys.executable,
+        "-m",
+        "clickhouse_byoc.local.gcp.server",
+        f"--address={ADDRESS}",
+        f"--port={port}",
+    ]
     with log.open("wb") as output:
         process = subprocess.Popen(
             [*argv, *options],

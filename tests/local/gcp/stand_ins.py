@@ -13,16 +13,16 @@ from typing import Any
 
 from aiohttp import web
 
-from local.gcp.application import make_application
-from local.gcp.cloud import Cloud
-from local.gcp.metadata.accounts import StoredAccounts
-from local.gcp.metadata.identity import USER, PodAccount, Project
-from local.gcp.metadata.identity_tokens import IdentityTokens
-from local.gcp.metadata.server import Metadata, MetadataServer
-from local.gcp.storage.access import StoredBuckets
-from local.gcp.storage.door import Door
-from local.gcp.storage.serving import serving
-from local.gcp.store import Store
+from clickhouse_byoc.local.gcp.application import make_application
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.metadata.accounts import StoredAccounts
+from clickhouse_byoc.local.gcp.metadata.identity import USER, PodAccount, Project
+from clickhouse_byoc.local.gcp.metadata.identity_tokens import IdentityTokens
+from clickhouse_byoc.local.gcp.metadata.server import Metadata, MetadataServer
+from clickhouse_byoc.local.gcp.storage.access import StoredBuckets
+from clickhouse_byoc.local.gcp.storage.door import Door
+from clickhouse_byoc.local.gcp.storage.serving import serving
+from clickhouse_byoc.local.gcp.store import Store
 
 PROJECT = Project(id="acme", number="123456789012")
 Binding = dict[str, Any]

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import httpx
 
-from local.gcp.access.identity import EMAIL_SCOPE, OWNER, new_token
-from local.gcp.cloud import Cloud
-from local.instance import Cloud as CloudName
-from local.servers import WEBHOOKS
-from permissions.gcp.operator import CLUSTER
+from clickhouse_byoc.local.gcp.access.identity import EMAIL_SCOPE, OWNER, new_token
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.instance import Cloud as CloudName
+from clickhouse_byoc.local.servers import WEBHOOKS
+from clickhouse_byoc.permissions.gcp.operator import CLUSTER
 from tests.kube_api import started_kube_api
 from tests.local.gcp.clients import PROJECT, client
 from tests.local.gcp.stand_ins import api

@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from local.gcp.cloud import Cloud
-from local.gcp.discovery import DOCUMENTS
-from local.gcp.settings import Settings, gke_settings
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.discovery import DOCUMENTS
+from clickhouse_byoc.local.gcp.settings import Settings, gke_settings
 from tests.local.gcp.clients import PROJECT, REGION, client, refusal
 from tests.local.gcp.test_network import new_network
 

@@ -6,8 +6,8 @@ import base64
 
 import pytest
 
-from local.gcp.cloud import Cloud
-from local.gcp.projects import number_of
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.projects import number_of
 from tests.local.gcp.clients import PROJECT, REGION, client, refusal
 
 LOCATION = f"projects/{PROJECT}/locations/{REGION}"

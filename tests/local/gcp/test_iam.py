@@ -6,10 +6,10 @@ from dataclasses import replace
 
 import pytest
 
-from local.gcp.access.members import NOT_PERMITTED
-from local.gcp.cloud import Cloud
-from local.gcp.metadata.identity import PodAccount, Project, member_of
-from local.gcp.projects import number_of
+from clickhouse_byoc.local.gcp.access.members import NOT_PERMITTED
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.metadata.identity import PodAccount, Project, member_of
+from clickhouse_byoc.local.gcp.projects import number_of
 from tests.local.gcp.clients import PROJECT, client, refusal
 
 PARENT = f"projects/{PROJECT}"

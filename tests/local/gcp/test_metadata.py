@@ -9,8 +9,8 @@ from collections.abc import Iterator
 import pytest
 from google.auth import jwt
 
-from control.clouds.gcp import identity_check
-from local.gcp.metadata.identity import PodAccount
+from clickhouse_byoc.clouds.gcp import identity_check
+from clickhouse_byoc.local.gcp.metadata.identity import PodAccount
 from tests.control.clouds.worlds import free_port
 from tests.local.gcp.stand_ins import StandIns, metadata
 

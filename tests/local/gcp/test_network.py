@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.cloud import Cloud
 from tests.local.gcp.clients import PROJECT, REGION, client, refusal
 
 IN_REGION = {"project": PROJECT, "region": REGION}

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from local.gcp.access.needs import BESIDES, INSTEAD
-from local.gcp.access.permissions import all_permissions, of_method, of_role
-from local.gcp.discovery import Node, service
-from local.gcp.table import HANDLERS
+from clickhouse_byoc.local.gcp.access.needs import BESIDES, INSTEAD
+from clickhouse_byoc.local.gcp.access.permissions import all_permissions, of_method, of_role
+from clickhouse_byoc.local.gcp.discovery import Node, service
+from clickhouse_byoc.local.gcp.table import HANDLERS
 
 NEEDS_NONE = frozenset(
     {

@@ -11,9 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from local.gcp.call import Request
-from local.gcp.cloud import Cloud
-from local.gcp.discovery import DOCUMENTS
+from clickhouse_byoc.local.gcp.call import Request
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.discovery import DOCUMENTS
 from tests.local.gcp.clients import PROJECT
 from tests.local.gcp.recordings import Replay, exchanges
 

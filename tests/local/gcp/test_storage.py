@@ -8,8 +8,8 @@ from xml.etree import ElementTree
 import pytest
 from werkzeug.test import Client
 
-from local.gcp.storage.access import StoredBuckets
-from local.gcp.storage.door import Door
+from clickhouse_byoc.local.gcp.storage.access import StoredBuckets
+from clickhouse_byoc.local.gcp.storage.door import Door
 from tests.local.gcp.stand_ins import StandIns, binding
 
 WRITER, READER = "serviceAccount:writer@acme.iam.gserviceaccount.com", "user:reader@example.com"

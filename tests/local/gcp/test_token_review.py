@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from local.gcp.access.identity import OWNER, new_token
-from local.gcp.access.policies import policy
-from local.gcp.cloud import Cloud
-from local.gcp.container.token_review import token_review
+from clickhouse_byoc.local.gcp.access.identity import OWNER, new_token
+from clickhouse_byoc.local.gcp.access.policies import policy
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.container.token_review import token_review
 from tests.local.gcp.clients import PROJECT
 from tests.local.gcp.test_clusters import new_cluster
 

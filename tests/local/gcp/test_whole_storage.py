@@ -11,12 +11,12 @@ from google.api_core.exceptions import Conflict, NotFound
 from google.cloud.storage import Client
 from google.oauth2.credentials import Credentials
 
-from local.gcp.access.identity import OWNER, member_of, new_token
-from local.gcp.cloud import Cloud
-from local.gcp.metadata.accounts import AskedAccounts
-from local.gcp.storage.access import StoredBuckets
-from local.gcp.storage.door import Door
-from local.gcp.storage.serving import serving
+from clickhouse_byoc.local.gcp.access.identity import OWNER, member_of, new_token
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.metadata.accounts import AskedAccounts
+from clickhouse_byoc.local.gcp.storage.access import StoredBuckets
+from clickhouse_byoc.local.gcp.storage.door import Door
+from clickhouse_byoc.local.gcp.storage.serving import serving
 from tests.local.gcp.clients import PROJECT, client
 from tests.local.gcp.stand_ins import api
 

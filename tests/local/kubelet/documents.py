@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from local.kubelet.model.pod import Pod, read_pod
+from clickhouse_byoc.local.kubelet.model.pod import Pod, read_pod
 
 Document = dict[str, Any]
 

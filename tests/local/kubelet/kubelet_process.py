@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from local.kubelet.leftovers import end_leftover_pods
+from clickhouse_byoc.local.kubelet.leftovers import end_leftover_pods
 from tests.kube_api import KubeApi
 from tests.local.kubelet.cluster import PYTHON, SHELL, TAINT
 from tests.waiting import wait_for
@@ -75,7 +75,7 @@ class KubeletProcess:
         (self.folder / "images.json").write_text(json.dumps(images))
 
     def start(self) -> None:
-        argv = [sys.executable, "-m", "local.kubelet"]
+        argv = [sys.executable, "-m", "clickhouse_byoc.local.kubelet"]
         argv += ["--kubeconfig", str(self.kubeconfig or self.api.kubeconfig)]
         argv += ["--address", self.address]
         network = f"127.{self.api.block}.{64 + 4 * self.number}.0/22"

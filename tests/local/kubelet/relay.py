@@ -9,8 +9,8 @@ from pathlib import Path
 
 import yaml
 
-from local.kubelet.network.service_proxy import ServiceProxy
-from local.kubelet.network.service_table import Backends, Place
+from clickhouse_byoc.local.kubelet.network.service_proxy import ServiceProxy
+from clickhouse_byoc.local.kubelet.network.service_table import Backends, Place
 from tests.kube_api import KubeApi
 
 

@@ -9,7 +9,13 @@ import zlib
 from dataclasses import dataclass, field
 from types import TracebackType
 
-from local.kubelet.server.spdy import DICTIONARY, FIN, RST_STREAM, SYN_STREAM, VERSION
+from clickhouse_byoc.local.kubelet.server.spdy import (
+    DICTIONARY,
+    FIN,
+    RST_STREAM,
+    SYN_STREAM,
+    VERSION,
+)
 
 
 @dataclass(kw_only=True)

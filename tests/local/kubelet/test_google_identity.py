@@ -7,10 +7,10 @@ import time
 
 import pytest
 
-from local.gcp.access.identity import member_of
-from local.gcp.cloud import Cloud
-from local.gcp.iam.workload_identity import add_cluster_pool
-from local.gcp.metadata.pods import ANNOTATION
+from clickhouse_byoc.local.gcp.access.identity import member_of
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.iam.workload_identity import add_cluster_pool
+from clickhouse_byoc.local.gcp.metadata.pods import ANNOTATION
 from tests.local.gcp.clients import PROJECT, client
 from tests.local.gcp.stand_ins import api
 from tests.local.kubelet.cluster import python

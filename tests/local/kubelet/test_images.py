@@ -6,8 +6,8 @@ import os
 
 import pytest
 
-from local.images import control_image
-from local.programs import find_control
+from clickhouse_byoc.local.images import control_image
+from clickhouse_byoc.local.programs import find_control
 from tests.local.kubelet.cluster import FOREVER, shell
 from tests.local.kubelet.kubelet_process import CHECKOUT
 
@@ -71,7 +71,7 @@ def test_a_pod_asks_for_its_program_once_and_starts_when_it_is_there(cluster, ku
 
 LOOK = """
 import os, socket, sys
-from control.contract import names
+from clickhouse_byoc.contract import names
 address = socket.gethostbyname("kubernetes.default.svc")
 print(os.getuid(), os.path.exists("/usr/bin/apt"), address.startswith("127."))
 """

@@ -7,9 +7,9 @@ import base64
 from pathlib import Path
 from typing import Any, cast
 
-from local.kubelet.cluster.client import Client
-from local.kubelet.cluster.ingress_certificate import IngressCertificate
-from local.kubelet.cluster.reflector import Change
+from clickhouse_byoc.local.kubelet.cluster.client import Client
+from clickhouse_byoc.local.kubelet.cluster.ingress_certificate import IngressCertificate
+from clickhouse_byoc.local.kubelet.cluster.reflector import Change
 
 NAMESPACE = {"metadata": {"name": "byoc-ingress"}}
 

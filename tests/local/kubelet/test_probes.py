@@ -6,7 +6,7 @@ import urllib.request
 
 import pytest
 
-from local.kubelet.cluster.objects import parse_timestamp
+from clickhouse_byoc.local.kubelet.cluster.objects import parse_timestamp
 from tests.local.kubelet.cluster import FOREVER, python, shell
 
 pytestmark = pytest.mark.cluster

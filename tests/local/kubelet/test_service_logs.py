@@ -5,11 +5,11 @@ from datetime import timedelta
 import pytest
 from lightkube import Client, KubeConfig
 
-from control.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
-from control.operations.cluster import Cluster
-from control.operations.pod_logs import LogQuery
-from control.operations.service_logs import ServiceLogs
-from control.operations.service_view import service_view
+from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.pod_logs import LogQuery
+from clickhouse_byoc.operations.services.logs import ServiceLogs
+from clickhouse_byoc.operations.services.view import service_view
 from tests.local.kubelet.cluster import FOREVER, shell
 
 pytestmark = pytest.mark.cluster

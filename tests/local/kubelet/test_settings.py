@@ -3,8 +3,8 @@ from pathlib import Path
 
 import pytest
 
-from local.kubelet.__main__ import main, read_settings
-from local.kubelet.settings import Endpoint, OnExit
+from clickhouse_byoc.local.kubelet.__main__ import main, read_settings
+from clickhouse_byoc.local.kubelet.settings import Endpoint, OnExit
 
 REQUIRED = ["--kubeconfig", "k", "--address", "127.1.0.3", "--pod-cidr", "127.1.64.0/18"]
 REQUIRED += ["--root", "/r", "--images", "/i.json"]

@@ -20,7 +20,7 @@ DEFAULT_TAGS = {"clickhouse-byoc": "true"}
 def aws_project(folder: Path, cli: Path, aws: LocalAws, key: Key) -> Project:
     folder.mkdir(exist_ok=True)
     project = new_project(folder, cli)
-    project.add_plugin("pulumi-resource-aws", "local.plugins.aws")
+    project.add_plugin("pulumi-resource-aws", "clickhouse_byoc.local.plugins.aws")
     project.env = {
         "AWS_ENDPOINT_URL": aws.url,
         "AWS_ACCESS_KEY_ID": key.id,

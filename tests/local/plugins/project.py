@@ -15,9 +15,9 @@ from typing import Any
 
 import yaml
 
-from control.operations.deployments.protection import protected_keys
-from infra.operation import OPERATION
-from local.environment import turn_off_debug_log
+from clickhouse_byoc.infra.operation import OPERATION
+from clickhouse_byoc.local.environment import turn_off_debug_log
+from clickhouse_byoc.operations.deployments.protection import protected_keys
 from tests.local.plugins.fake_vault import SECRETS_PROVIDER, fake_vault_url
 from tests.local.plugins.warm_python.environment import warm_environment
 
@@ -30,9 +30,9 @@ ONE_CHECKPOINT = {"PULUMI_SKIP_CHECKPOINTS": "true"}
 """For runs that are not interrupted. Writing the whole state after each step takes more CPU than
 the steps."""
 PLUGINS = {
-    "pulumi-language-python": "local.plugins.language_host",
-    "pulumi-analyzer-policy-python": "local.plugins.policy_runner",
-    "pulumi-resource-kubernetes": "local.plugins.kubernetes",
+    "pulumi-language-python": "clickhouse_byoc.local.plugins.language_host",
+    "pulumi-analyzer-policy-python": "clickhouse_byoc.local.plugins.policy_runner",
+    "pulumi-resource-kubernetes": "clickhouse_byoc.local.plugins.kubernetes",
     "pulumi-resource-shelf": "tests.local.plugins.shelf",
 }
 

@@ -7,7 +7,7 @@ from datetime import timedelta
 from pathlib import Path
 from typing import ClassVar
 
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.provider import (
     AutoName,
     Call,
     ConfigKey,

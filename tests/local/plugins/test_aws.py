@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from pulumi.runtime import rpc
 
-from local.plugins.aws.table import TYPES
+from clickhouse_byoc.local.plugins.aws.table import TYPES
 from tests.local.aws.cloud import CUSTOMER, OPERATOR, REGION, Key, LocalAws, started_local_aws
 from tests.local.plugins.aws_account import contents
 from tests.local.plugins.aws_changes import NEVER_REPLACED, ONLY_REPLACED, REPLACES, UPDATES

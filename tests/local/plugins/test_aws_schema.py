@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from local.plugins.aws.table import FORMER_NAMES, TYPES
+from clickhouse_byoc.local.plugins.aws.table import FORMER_NAMES, TYPES
 from tests.local.plugins.aws_sdk import type_of
 
 DEFAULTS_OF_THE_SDK = {

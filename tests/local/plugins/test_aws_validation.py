@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from local.plugins.aws.table import TYPES
-from local.plugins.aws.validation import RULES, refused
-from local.plugins.schema import Schema
-from local.plugins.values import UNKNOWN
+from clickhouse_byoc.local.plugins.aws.table import TYPES
+from clickhouse_byoc.local.plugins.aws.validation import RULES, refused
+from clickhouse_byoc.local.plugins.schema import Schema
+from clickhouse_byoc.local.plugins.values import UNKNOWN
 
 WRONG = {
     "log retention": ("aws:cloudwatch/logGroup:LogGroup", {"retentionInDays": 31}),

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from local.plugins.policy_runner import load_pack
+from clickhouse_byoc.local.plugins.policy_runner import load_pack
 from tests.local.plugins.project import Project
 
 PROGRAM = """

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.provider import (
     Call,
     InvalidInputsError,
     PluginError,

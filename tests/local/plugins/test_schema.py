@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from local.plugins.schema import (
+from clickhouse_byoc.local.plugins.schema import (
     AutoName,
     Change,
     Kind,
@@ -18,7 +18,7 @@ from local.plugins.schema import (
     live_inputs,
     with_names,
 )
-from local.plugins.values import UNKNOWN
+from clickhouse_byoc.local.plugins.values import UNKNOWN
 
 RULE = {"port": Property(required=True), "cidrs": Property(same=in_any_order)}
 SCHEMA = {

@@ -8,7 +8,7 @@ import pytest
 from google.protobuf import json_format, struct_pb2
 from pulumi.runtime import rpc
 
-from local.plugins.values import (
+from clickhouse_byoc.local.plugins.values import (
     ARCHIVE_SIGNATURE,
     ASSET_SIGNATURE,
     SECRET_SIGNATURE,

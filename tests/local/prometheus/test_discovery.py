@@ -3,10 +3,15 @@
 import pytest
 import yaml
 
-from local.prometheus.discovery import write_if_changed
-from local.prometheus.launcher import needs_launcher
-from local.prometheus.targets import node_targets, pod_targets
-from local.prometheus.translation import Search, UnknownRoleError, searches, translated
+from clickhouse_byoc.local.prometheus.discovery import write_if_changed
+from clickhouse_byoc.local.prometheus.launcher import needs_launcher
+from clickhouse_byoc.local.prometheus.targets import node_targets, pod_targets
+from clickhouse_byoc.local.prometheus.translation import (
+    Search,
+    UnknownRoleError,
+    searches,
+    translated,
+)
 
 POD = {
     "metadata": {

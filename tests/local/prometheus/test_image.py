@@ -4,9 +4,9 @@ import sys
 from dataclasses import replace
 from pathlib import Path
 
-from local.catalog import PROMETHEUS
-from local.images import prometheus_image
-from local.programs import Kind, Program, obtain_for_pods
+from clickhouse_byoc.local.catalog import PROMETHEUS
+from clickhouse_byoc.local.images import prometheus_image
+from clickhouse_byoc.local.programs import Kind, Program, obtain_for_pods
 
 DEBIANS = Program(name="prometheus", kind=Kind.GENUINE, version="2.42", origin="on PATH", path=None)
 CHECKOUT = Path(__file__).resolve().parents[3]
@@ -21,7 +21,7 @@ def program(folder: Path, content: bytes) -> Program:
 def test_one_without_kubernetes_discovery_gets_a_launcher(tmp_path):
     found = program(tmp_path, b"prometheus/discovery/file")
     made = prometheus_image(found, CHECKOUT)
-    expected = [sys.executable, "-m", "local.prometheus.launcher", found.path]
+    expected = [sys.executable, "-m", "clickhouse_byoc.local.prometheus.launcher", found.path]
     assert made["entrypoint"] == expected
     assert made["commands"]["/bin/prometheus"] == expected
     readable = [Path(folder) for folder in made["read_only"]]

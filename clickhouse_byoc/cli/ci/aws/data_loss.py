@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from control.cli.ci.plans.steps import Props, Step, at, mappings
-from control.cli.ci.risks.tables import (
+from clickhouse_byoc.cli.ci.plans.steps import Props, Step, at, mappings
+from clickhouse_byoc.cli.ci.risks.tables import (
     Guard,
     away_from,
     fewer,

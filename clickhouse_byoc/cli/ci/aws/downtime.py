@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from control.cli.ci.risks.tables import (
+from clickhouse_byoc.cli.ci.risks.tables import (
     Interruption,
     changes,
     falls,

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from control.cli.ci.plans.steps import Props, Step, listed, mappings, number
-from control.cli.ci.risks.tables import (
+from clickhouse_byoc.cli.ci.plans.steps import Props, Step, listed, mappings, number
+from clickhouse_byoc.cli.ci.risks.tables import (
     Opening,
     OpeningReader,
 )

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import Any
 
-from control.cli.ci.aws.iam_document import UnreadableError, documents, rights_of_document
-from control.cli.ci.permissions.grant import BECOME, USE, Grant, GrantReader, known, whole
-from control.cli.ci.plans.steps import Props, Step, at, listed, mappings
+from clickhouse_byoc.cli.ci.aws.iam_document import UnreadableError, documents, rights_of_document
+from clickhouse_byoc.cli.ci.permissions.grant import BECOME, USE, Grant, GrantReader, known, whole
+from clickhouse_byoc.cli.ci.plans.steps import Props, Step, at, listed, mappings
 
 
 def document(path: str, holder: str, named: str, step: Step, props: Props) -> Iterator[Grant]:

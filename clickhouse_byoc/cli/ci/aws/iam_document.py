@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping
 from itertools import product
 from typing import Any
 
-from control.cli.ci.permissions.rights import Condition, Right
-from control.cli.ci.plans.steps import SEALED, UNKNOWN, listed
+from clickhouse_byoc.cli.ci.permissions.rights import Condition, Right
+from clickhouse_byoc.cli.ci.plans.steps import SEALED, UNKNOWN, listed
 
 
 class UnreadableError(Exception):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from control.cli.ci.plans.steps import Props, Step, at, listed, mappings
-from control.cli.ci.risks.tables import Opening, OpeningReader
+from clickhouse_byoc.cli.ci.plans.steps import Props, Step, at, listed, mappings
+from clickhouse_byoc.cli.ci.risks.tables import Opening, OpeningReader
 
 PRIVATE_ANNOTATIONS = {"networking.gke.io/load-balancer-type": "Internal"}
 LIMITS = {"gcp:compute/firewall:Firewall": "its rule no longer applies"}

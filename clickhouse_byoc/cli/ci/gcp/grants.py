@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from functools import partial
 
-from control.cli.ci.permissions.grant import USE, Grant, GrantReader, known
-from control.cli.ci.permissions.rights import Condition, Right
-from control.cli.ci.plans.steps import UNKNOWN, Props, Step, at, listed
+from clickhouse_byoc.cli.ci.permissions.grant import USE, Grant, GrantReader, known
+from clickhouse_byoc.cli.ci.permissions.rights import Condition, Right
+from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN, Props, Step, at, listed
 
 NOT_KNOWN = "a value that is not yet known"
 

@@ -1,7 +1,7 @@
 """The resource types of Google Cloud in the review of a plan."""
 
-from control.cli.ci.gcp import data_loss, downtime, exposure, grants
-from control.cli.ci.risks.tables import CloudTables
+from clickhouse_byoc.cli.ci.gcp import data_loss, downtime, exposure, grants
+from clickhouse_byoc.cli.ci.risks.tables import CloudTables
 
 TABLES = CloudTables(
     holders=data_loss.HOLDERS,

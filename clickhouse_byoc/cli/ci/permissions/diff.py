@@ -6,12 +6,12 @@ from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from control.cli.ci.permissions.grant import Grant
-from control.cli.ci.permissions.grants import grants_of
-from control.cli.ci.permissions.rights import Right, beyond
-from control.cli.ci.plans.parents import outliving
-from control.cli.ci.plans.steps import Step
-from control.operations.deployments.layers import Resource
+from clickhouse_byoc.cli.ci.permissions.grant import Grant
+from clickhouse_byoc.cli.ci.permissions.grants import grants_of
+from clickhouse_byoc.cli.ci.permissions.rights import Right, beyond
+from clickhouse_byoc.cli.ci.plans.parents import outliving
+from clickhouse_byoc.cli.ci.plans.steps import Step
+from clickhouse_byoc.infra.state_layers import Resource
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,16 +7,16 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from control.cli.ci.clouds import CLOUDS
-from control.cli.ci.permissions.diff import PermissionChange, difference
-from control.cli.ci.permissions.grant import Grant
-from control.cli.ci.permissions.grants import grants_of
-from control.cli.ci.permissions.rights import Right
-from control.cli.ci.plans.steps import Step
-from control.cli.errors import UsageError
-from control.operations.deployments.events import Change
-from control.operations.deployments.layers import resource_of
-from control.text_files import FileError, read_json
+from clickhouse_byoc.cli.ci.clouds import CLOUDS
+from clickhouse_byoc.cli.ci.permissions.diff import PermissionChange, difference
+from clickhouse_byoc.cli.ci.permissions.grant import Grant
+from clickhouse_byoc.cli.ci.permissions.grants import grants_of
+from clickhouse_byoc.cli.ci.permissions.rights import Right
+from clickhouse_byoc.cli.ci.plans.steps import Step
+from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.common.text_files import FileError, read_json
+from clickhouse_byoc.infra.state_layers import resource_of
+from clickhouse_byoc.operations.deployments.events import Change
 
 URN_PARTS = 4
 

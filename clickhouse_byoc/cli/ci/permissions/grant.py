@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from control.cli.ci.permissions.rights import Right
-from control.cli.ci.plans.steps import UNKNOWN, Props, Step, at
+from clickhouse_byoc.cli.ci.permissions.rights import Right
+from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN, Props, Step, at
 
 BECOME = "become"
 USE = "use all rights of"

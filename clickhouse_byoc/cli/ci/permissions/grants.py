@@ -6,10 +6,10 @@ from collections.abc import Iterator, Mapping
 from itertools import product
 from typing import Any
 
-from control.cli.ci.clouds import CLOUDS, merged
-from control.cli.ci.permissions.grant import USE, Grant, GrantReader, known, whole
-from control.cli.ci.permissions.rights import Right
-from control.cli.ci.plans.steps import Props, Step, at, kind_of, listed, mappings
+from clickhouse_byoc.cli.ci.clouds import CLOUDS, merged
+from clickhouse_byoc.cli.ci.permissions.grant import USE, Grant, GrantReader, known, whole
+from clickhouse_byoc.cli.ci.permissions.rights import Right
+from clickhouse_byoc.cli.ci.plans.steps import Props, Step, at, kind_of, listed, mappings
 
 
 def grants_of(step: Step, props: Props) -> Iterator[Grant]:

@@ -6,9 +6,9 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from control.cli.ci.permissions.diff import PermissionChange
-from control.cli.ci.permissions.rights import Condition, Right
-from control.cli.ci.reports.markdown import code
+from clickhouse_byoc.cli.ci.permissions.diff import PermissionChange
+from clickhouse_byoc.cli.ci.permissions.rights import Condition, Right
+from clickhouse_byoc.cli.ci.reports.markdown import code
 
 MOST_ACTIONS = 12
 MOST_RESOURCES = 6

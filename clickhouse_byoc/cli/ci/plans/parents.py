@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from control.cli.ci.clouds import CLOUDS, merged
-from control.cli.ci.plans.steps import Step, at
-from control.operations.deployments.events import Change
+from clickhouse_byoc.cli.ci.clouds import CLOUDS, merged
+from clickhouse_byoc.cli.ci.plans.steps import Step, at
+from clickhouse_byoc.operations.deployments.events import Change
 
 PARENTS = {
     **merged(cloud.parents for cloud in CLOUDS),

@@ -6,21 +6,21 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from control.cli.ci.permissions.diff import permission_changes
-from control.cli.ci.plans.policy_results import PolicyResult, known_rules, result_of
-from control.cli.ci.plans.review import Review
-from control.cli.ci.plans.saved_plan import PLAN, Facts, saved
-from control.cli.ci.plans.source import Source
-from control.cli.ci.plans.steps import Step, step_of
-from control.cli.ci.risks.danger import dangers
-from control.cli.redaction import redacted
-from control.operations.deployments.state_digest import state_digest
+from clickhouse_byoc.cli.ci.permissions.diff import permission_changes
+from clickhouse_byoc.cli.ci.plans.policy_results import PolicyResult, known_rules, result_of
+from clickhouse_byoc.cli.ci.plans.review import Review
+from clickhouse_byoc.cli.ci.plans.saved_plan import PLAN, Facts, saved
+from clickhouse_byoc.cli.ci.plans.source import Source
+from clickhouse_byoc.cli.ci.plans.steps import Step, step_of
+from clickhouse_byoc.cli.ci.risks.danger import dangers
+from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.operations.deployments.state_digest import state_digest
 
 if TYPE_CHECKING:
     from pulumi.automation import EngineEvent
 
-    from control.operations.deployments.deployment import Deployment
-    from control.operations.deployments.operation import Outcome
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.deployments.operation import Outcome
 
 POLICY_NOTE = "policy "
 DEFAULT_PACK = "policies"
@@ -61,10 +61,10 @@ def packs(project: Path, chosen: list[str] | None) -> list[str]:
 def preview(
     deployment: Deployment, source: Source, base: str, out: Path, policy_packs: list[str]
 ) -> tuple[Review, Outcome]:
-    from control.cli.deployments.terminal import Terminal
-    from control.operations.deployments import program
-    from control.operations.deployments.operation import PREVIEW
-    from control.operations.deployments.runs import Options, attempt
+    from clickhouse_byoc.cli.deployments.terminal import Terminal
+    from clickhouse_byoc.operations.deployments import program
+    from clickhouse_byoc.operations.deployments.operation import PREVIEW
+    from clickhouse_byoc.operations.deployments.runs import Options, attempt
 
     seen = PreviewEvents()
     file = out / PLAN
@@ -93,9 +93,9 @@ def preview(
 
 def failures(outcome: Outcome, results: tuple[PolicyResult, ...]) -> list[str]:
     """Redacted errors of the engine and the program, without policy violations."""
-    from control.operations.deployments.failure import failures as all_failures
-    from control.operations.deployments.failure import place
-    from control.operations.deployments.progress import EMPTY_WORDS
+    from clickhouse_byoc.operations.deployments.failure import failures as all_failures
+    from clickhouse_byoc.operations.deployments.failure import place
+    from clickhouse_byoc.operations.deployments.progress import EMPTY_WORDS
 
     if outcome.ok:
         return []

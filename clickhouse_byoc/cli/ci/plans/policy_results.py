@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
-from control.cli.redaction import redacted
-from control.operations.deployments.events import ANSI
-from control.operations.deployments.layers import Resource, resource_of
+from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.infra.state_layers import Resource, resource_of
+from clickhouse_byoc.operations.deployments.events import ANSI
 
 if TYPE_CHECKING:
     from pulumi.automation.events import EngineEvent

@@ -10,13 +10,13 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from control.cli.ci.plans.actor import Actor
-from control.cli.ci.plans.saved_plan import SHOWN, Facts, SavedPlan
-from control.cli.ci.reports.markdown import code, table, words
-from control.cli.output import plain
-from control.operations.deployments.events import Change
-from control.operations.deployments.wording import Tense, sentence
-from control.operations.durations import duration
+from clickhouse_byoc.cli.ci.plans.actor import Actor
+from clickhouse_byoc.cli.ci.plans.saved_plan import SHOWN, Facts, SavedPlan
+from clickhouse_byoc.cli.ci.reports.markdown import code, table, words
+from clickhouse_byoc.cli.output import plain
+from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.wording import Tense, sentence
+from clickhouse_byoc.operations.durations import duration
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,15 +7,15 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from control.cli.ci.permissions.diff import PermissionChange
-from control.cli.ci.permissions.rights import Right
-from control.cli.ci.permissions.wording import sentences
-from control.cli.ci.plans.policy_results import Level, PolicyResult, RuleFacts
-from control.cli.ci.plans.saved_plan import SavedPlan
-from control.cli.ci.plans.saved_plan import document as plan_document
-from control.cli.ci.plans.steps import Step
-from control.cli.ci.risks.danger import Danger
-from control.operations.deployments.events import Change
+from clickhouse_byoc.cli.ci.permissions.diff import PermissionChange
+from clickhouse_byoc.cli.ci.permissions.rights import Right
+from clickhouse_byoc.cli.ci.permissions.wording import sentences
+from clickhouse_byoc.cli.ci.plans.policy_results import Level, PolicyResult, RuleFacts
+from clickhouse_byoc.cli.ci.plans.saved_plan import SavedPlan
+from clickhouse_byoc.cli.ci.plans.saved_plan import document as plan_document
+from clickhouse_byoc.cli.ci.plans.steps import Step
+from clickhouse_byoc.cli.ci.risks.danger import Danger
+from clickhouse_byoc.operations.deployments.events import Change
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -8,9 +8,9 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
-from control.cli.errors import CliError, UsageError
-from control.operations.deployments.state_digest import canonical
-from control.text_files import FileError, read_json
+from clickhouse_byoc.cli.errors import CliError, UsageError
+from clickhouse_byoc.common.text_files import FileError, read_json
+from clickhouse_byoc.operations.deployments.state_digest import canonical
 
 PLAN = "plan.json"
 PREVIEW = "preview.json"

@@ -9,7 +9,7 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
-from control.cli.errors import UsageError
+from clickhouse_byoc.cli.errors import UsageError
 
 
 @dataclass(frozen=True, kw_only=True)

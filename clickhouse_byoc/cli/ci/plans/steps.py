@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from control.operations.deployments.events import COUNTED, Change
-from control.operations.deployments.layers import Resource, resource_of
+from clickhouse_byoc.infra.state_layers import Resource, resource_of
+from clickhouse_byoc.operations.deployments.events import COUNTED, Change
 
 if TYPE_CHECKING:
     from pulumi.automation.events import EngineEvent, StepEventMetadata, StepEventStateMetadata

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from control.cli.ci.clouds import CLOUDS
-from control.cli.ci.plans.steps import SEALED, UNKNOWN, Step, kind_of
+from clickhouse_byoc.cli.ci.clouds import CLOUDS
+from clickhouse_byoc.cli.ci.plans.steps import SEALED, UNKNOWN, Step, kind_of
 
 HIDDEN_KINDS = {"kubernetes:core:Secret", *(type_ for cloud in CLOUDS for type_ in cloud.secrets)}
 HIDDEN_PATHS = re.compile(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-from control.cli.redaction import redacted
+from clickhouse_byoc.cli.redaction import redacted
 
 SPECIAL = re.compile(r"([\\`*_{}\[\]<>#|~@])")
 LONGEST = 300

@@ -7,7 +7,7 @@ import os
 from pathlib import Path
 from typing import Any
 
-from control.cli.errors import UsageError
+from clickhouse_byoc.cli.errors import UsageError
 
 
 def results_folder(folder: Path) -> Path:

@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from control.cli.ci.permissions.wording import lines as permission_lines
-from control.cli.ci.plans.policy_results import Level, PolicyResult
-from control.cli.ci.plans.review import Review
-from control.cli.ci.plans.saved_plan import SHOWN
-from control.cli.ci.plans.steps import Step
-from control.cli.ci.plans.value_changes import DOCUMENT, ValueChange, value_changes
-from control.cli.ci.reports.markdown import code, folded, some, table, words
-from control.cli.ci.risks.danger import TITLES, RiskCategory
-from control.cli.output import counted
-from control.operations.deployments.events import Change
-from control.operations.deployments.layers import ORDER
-from control.operations.deployments.wording import WORDS, Tense, sentence
+from clickhouse_byoc.cli.ci.permissions.wording import lines as permission_lines
+from clickhouse_byoc.cli.ci.plans.policy_results import Level, PolicyResult
+from clickhouse_byoc.cli.ci.plans.review import Review
+from clickhouse_byoc.cli.ci.plans.saved_plan import SHOWN
+from clickhouse_byoc.cli.ci.plans.steps import Step
+from clickhouse_byoc.cli.ci.plans.value_changes import DOCUMENT, ValueChange, value_changes
+from clickhouse_byoc.cli.ci.reports.markdown import code, folded, some, table, words
+from clickhouse_byoc.cli.ci.risks.danger import TITLES, RiskCategory
+from clickhouse_byoc.cli.output import counted
+from clickhouse_byoc.infra.state_layers import ORDER
+from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.wording import WORDS, Tense, sentence
 
 MOST_CHARACTERS = 60_000
 """GitHub allows 65,536 characters in a comment."""

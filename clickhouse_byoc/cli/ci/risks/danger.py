@@ -6,13 +6,13 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import StrEnum
 
-from control.cli.ci.clouds import CLOUDS
-from control.cli.ci.permissions.diff import PermissionChange
-from control.cli.ci.permissions.wording import phrases
-from control.cli.ci.plans.parents import outliving
-from control.cli.ci.plans.steps import Step
-from control.cli.ci.risks import data_loss, downtime, exposure
-from control.operations.deployments.layers import ORDER, Resource
+from clickhouse_byoc.cli.ci.clouds import CLOUDS
+from clickhouse_byoc.cli.ci.permissions.diff import PermissionChange
+from clickhouse_byoc.cli.ci.permissions.wording import phrases
+from clickhouse_byoc.cli.ci.plans.parents import outliving
+from clickhouse_byoc.cli.ci.plans.steps import Step
+from clickhouse_byoc.cli.ci.risks import data_loss, downtime, exposure
+from clickhouse_byoc.infra.state_layers import ORDER, Resource
 
 MOST_PHRASES = 4
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from control.cli.ci.clouds import CLOUDS, merged
-from control.cli.ci.plans.steps import Step, at, kind_of
-from control.cli.ci.risks.tables import (
+from clickhouse_byoc.cli.ci.clouds import CLOUDS, merged
+from clickhouse_byoc.cli.ci.plans.steps import Step, at, kind_of
+from clickhouse_byoc.cli.ci.risks.tables import (
     Interruption,
     changes,
     falls,
 )
-from control.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.events import Change
 
 OWN = "kubernetes:byoc.clickhouse.dev"
 STOPS: Mapping[str, str] = {

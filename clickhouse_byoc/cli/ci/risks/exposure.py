@@ -6,13 +6,22 @@ import ipaddress
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from control.cli.ci.clouds import CLOUDS, merged
-from control.cli.ci.plans.steps import UNKNOWN, Props, Step, at, kind_of, listed, mappings, number
-from control.cli.ci.risks.tables import (
+from clickhouse_byoc.cli.ci.clouds import CLOUDS, merged
+from clickhouse_byoc.cli.ci.plans.steps import (
+    UNKNOWN,
+    Props,
+    Step,
+    at,
+    kind_of,
+    listed,
+    mappings,
+    number,
+)
+from clickhouse_byoc.cli.ci.risks.tables import (
     Opening,
     OpeningReader,
 )
-from control.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.events import Change
 
 EVERYBODY = ("0.0.0.0/0", "::/0")
 PRIVATE_ANNOTATIONS = merged(cloud.private_annotations for cloud in CLOUDS)

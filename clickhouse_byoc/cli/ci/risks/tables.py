@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from control.cli.ci.permissions.grant import Grant, GrantReader
-from control.cli.ci.plans.steps import Props, Step
+from clickhouse_byoc.cli.ci.permissions.grant import Grant, GrantReader
+from clickhouse_byoc.cli.ci.plans.steps import Props, Step
 
 
 @dataclass(frozen=True, kw_only=True, order=True)

@@ -12,14 +12,14 @@ from email.utils import parsedate_to_datetime
 import httpx
 from prometheus_client.parser import text_string_to_metric_families
 
-from control.contract.ports import MONITORING_PORTS
-from control.operations.errors import UnreachableError
-from control.operations.metrics import connect_pod, pod_with
-from control.operations.verification.checks.check import Check
-from control.operations.verification.checks.metrics import without_monitoring
-from control.operations.verification.polling import Poller
-from control.operations.verification.results import Verdict, failed, not_checked, ok
-from control.operations.verification.scratch import Scratch
+from clickhouse_byoc.contract.ports import MONITORING_PORTS
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.operations.metrics import connect_pod, pod_with
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.metrics import without_monitoring
+from clickhouse_byoc.operations.verification.polling import Poller
+from clickhouse_byoc.operations.verification.results import Verdict, failed, not_checked, ok
+from clickhouse_byoc.operations.verification.scratch import Scratch
 
 APP, ALWAYS_FIRING, TEST_ALERT = "alertmanager", "Watchdog", "VerificationTest"
 INTEGRATIONS = ("email", "webhook")

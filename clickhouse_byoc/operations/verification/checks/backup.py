@@ -4,20 +4,25 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from control.operations import service_state
-from control.operations.backup_view import BackupView, RestoreView, restore_view, sized
-from control.operations.backups import (
+from clickhouse_byoc.operations.backups.backups import (
     REFUSED,
     Source,
     describe_backup,
     describe_restore,
 )
-from control.operations.sql.target import PASSWORD_KEYS, find_target, kept_password
-from control.operations.verification.checks.check import Check
-from control.operations.verification.checks.resize import REPORT
-from control.operations.verification.checks.storage import GENERATED, ROWS, TABLE, checksum_of
-from control.operations.verification.results import Status, Verdict, failed, ok
-from control.operations.verification.scratch import SQL_TIMEOUT_S, USER, Scratch, is_running
+from clickhouse_byoc.operations.backups.view import BackupView, RestoreView, restore_view, sized
+from clickhouse_byoc.operations.services import state as service_state
+from clickhouse_byoc.operations.sql.target import PASSWORD_KEYS, find_target, kept_password
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.resize import REPORT
+from clickhouse_byoc.operations.verification.checks.storage import (
+    GENERATED,
+    ROWS,
+    TABLE,
+    checksum_of,
+)
+from clickhouse_byoc.operations.verification.results import Status, Verdict, failed, ok
+from clickhouse_byoc.operations.verification.scratch import SQL_TIMEOUT_S, USER, Scratch, is_running
 
 BACKUP_BUCKET = "Check the policy of the backup bucket and its KMS key: `byoc drift`."
 RESTORING = f"Check that the workload pool has room for two more replicas. {REPORT}"

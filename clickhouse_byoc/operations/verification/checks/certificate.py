@@ -8,14 +8,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 
-from control.contract.names import INGRESS_NAMESPACE
-from control.operations.cluster import CLIENT_SERVICE, Document
-from control.operations.errors import OperationError
-from control.operations.verification.checks.check import Check
-from control.operations.verification.endpoint import Endpoint, trust_in
-from control.operations.verification.results import Verdict, failed, not_checked, ok
-from control.operations.verification.scratch import Scratch
-from control.operations.verification.site import Site
+from clickhouse_byoc.contract.names import INGRESS_NAMESPACE
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import CLIENT_SERVICE, Document
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.endpoint import Endpoint, trust_in
+from clickhouse_byoc.operations.verification.results import Verdict, failed, not_checked, ok
+from clickhouse_byoc.operations.verification.scratch import Scratch
+from clickhouse_byoc.operations.verification.site import Site
 
 PUBLIC, PRIVATE = "ingress-public", "ingress-private"
 MIN_VALIDITY = timedelta(days=7)

@@ -6,10 +6,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
-from control.operations.errors import OperationError
-from control.operations.verification.results import Verdict, failed
-from control.operations.verification.scratch import Scratch
-from control.operations.verification.site import Site
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.verification.results import Verdict, failed
+from clickhouse_byoc.operations.verification.scratch import Scratch
+from clickhouse_byoc.operations.verification.site import Site
 
 Seen = TypeVar("Seen")
 

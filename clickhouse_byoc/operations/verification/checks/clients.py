@@ -7,13 +7,16 @@ import re
 from dataclasses import dataclass
 from datetime import timedelta
 
-from control.operations.allowlist import Network, allowlist
-from control.operations.verification.checks.certificate import find_endpoint, without_endpoints
-from control.operations.verification.checks.check import Check
-from control.operations.verification.checks.start import NOBODY
-from control.operations.verification.endpoint import Endpoint
-from control.operations.verification.results import Verdict, failed, ok
-from control.operations.verification.scratch import (
+from clickhouse_byoc.operations.services.allowlist import Network, allowlist
+from clickhouse_byoc.operations.verification.checks.certificate import (
+    find_endpoint,
+    without_endpoints,
+)
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.start import NOBODY
+from clickhouse_byoc.operations.verification.endpoint import Endpoint
+from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
+from clickhouse_byoc.operations.verification.scratch import (
     SQL_TIMEOUT_S,
     USER,
     Answer,

@@ -8,15 +8,15 @@ import re
 from dataclasses import dataclass
 from xml.etree import ElementTree
 
-from control.contract.names import NAMESPACE
-from control.operations.cloud_traits import CloudTraits
-from control.operations.cluster import CONFIG_MAP, POD, Document
-from control.operations.errors import OperationError
-from control.operations.verification.checks.check import Check
-from control.operations.verification.checks.start import BUCKET
-from control.operations.verification.results import Verdict, failed, ok
-from control.operations.verification.scratch import Answer, Scratch
-from control.warehouses.server.statements import literal
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cloud_traits import CloudTraits
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, POD, Document
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.start import BUCKET
+from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
+from clickhouse_byoc.operations.verification.scratch import Answer, Scratch
+from clickhouse_byoc.warehouses.server.statements import literal
 
 GUARD = "s3_allow_server_credentials_in_user_queries"
 UNKNOWN_SETTING, CONSTRAINT_VIOLATION, ACCESS_DENIED, S3_ERROR = 115, 452, 497, 499

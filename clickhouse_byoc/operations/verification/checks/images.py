@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from control.contract.names import APP_LABEL, WAREHOUSE_LABEL
-from control.operations.cluster import EVERYWHERE, POD, Document
-from control.operations.deployments.cluster_state import PART_OF
-from control.operations.verification.checks.check import Check
-from control.operations.verification.checks.start import (
+from clickhouse_byoc.contract.names import APP_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.operations.cluster import EVERYWHERE, POD, Document
+from clickhouse_byoc.operations.deployments.cluster_state import PART_OF
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.start import (
     IMAGES,
     PULL_FAILURES,
     containers_of,
     waiting_of,
 )
-from control.operations.verification.results import Verdict, failed, not_checked, ok
-from control.operations.verification.scratch import Scratch
-from control.warehouses.manifests.parts import SERVER_APP
+from clickhouse_byoc.operations.verification.results import Verdict, failed, not_checked, ok
+from clickhouse_byoc.operations.verification.scratch import Scratch
+from clickhouse_byoc.warehouses.manifests.parts import SERVER_APP
 
 
 def observe_images(scratch: Scratch) -> list[Document]:

@@ -7,13 +7,13 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import timedelta
 
-from control.operations.errors import UnreachableError
-from control.operations.metrics import connect_prometheus
-from control.operations.verification.checks.check import Check
-from control.operations.verification.results import Status, Verdict, failed, ok
-from control.operations.verification.scratch import Scratch
-from control.operations.verification.site import Site
-from control.prometheus import MetricsError, Prometheus
+from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
+from clickhouse_byoc.errors import UnreachableError
+from clickhouse_byoc.operations.metrics import connect_prometheus
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.results import Status, Verdict, failed, ok
+from clickhouse_byoc.operations.verification.scratch import Scratch
+from clickhouse_byoc.operations.verification.site import Site
 
 SCRAPE_TIMEOUT = timedelta(seconds=90)
 SERIES = {

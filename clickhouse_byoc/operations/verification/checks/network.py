@@ -9,15 +9,15 @@ from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
 
-from control.contract.names import NAMESPACE, SERVICE_LABEL, WAREHOUSE_LABEL
-from control.operations.cluster import Document
-from control.operations.verification.checks.check import Check
-from control.operations.verification.checks.start import DNS
-from control.operations.verification.ownership import NETWORK_POLICY
-from control.operations.verification.results import Verdict, failed, ok
-from control.operations.verification.scratch import Answer, Scratch
-from control.operations.verification.site import Nodes, Site
-from control.warehouses.server.statements import literal
+from clickhouse_byoc.contract.names import NAMESPACE, SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.operations.cluster import Document
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.start import DNS
+from clickhouse_byoc.operations.verification.ownership import NETWORK_POLICY
+from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
+from clickhouse_byoc.operations.verification.scratch import Answer, Scratch
+from clickhouse_byoc.operations.verification.site import Nodes, Site
+from clickhouse_byoc.warehouses.server.statements import literal
 
 OPEN, CLOSED_INBOUND, CLOSED_OUTBOUND = 9701, 9702, 9703
 """Nothing listens on them. A policy opens the first in both directions, and each of the others in

@@ -10,14 +10,14 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from itertools import count
 
-from control.operations.errors import OperationError
-from control.operations.service_changes import Memory
-from control.operations.verification.checks.check import Check
-from control.operations.verification.checks.start import NODES, wait_for_replicas
-from control.operations.verification.plan import Size
-from control.operations.verification.results import Verdict, failed, ok
-from control.operations.verification.scratch import SQL_TIMEOUT_S, Answer, Scratch
-from control.scaling.steps import Reason
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.services.changes import Memory
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.start import NODES, wait_for_replicas
+from clickhouse_byoc.operations.verification.plan import Size
+from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
+from clickhouse_byoc.operations.verification.scratch import SQL_TIMEOUT_S, Answer, Scratch
+from clickhouse_byoc.scaling.steps import Reason
 
 TABLE, BATCH_ROWS = "load", 1_000
 PAUSE_S = 0.5

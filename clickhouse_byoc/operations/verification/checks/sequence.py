@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from control.operations.errors import InvalidRequestError
-from control.operations.verification.checks import (
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.operations.verification.checks import (
     alerts,
     backup,
     certificate,
@@ -20,9 +20,9 @@ from control.operations.verification.checks import (
     start,
     storage,
 )
-from control.operations.verification.checks.check import Check
-from control.operations.verification.results import Status
-from control.operations.verification.site import Site
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.results import Status
+from clickhouse_byoc.operations.verification.site import Site
 
 CHECKS: tuple[Check[Any], ...] = (
     start.START,

@@ -5,16 +5,16 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass
 
-from control.contract.names import SERVICE_LABEL
-from control.operations import service_state
-from control.operations.durations import duration
-from control.operations.verification.checks.check import Check
-from control.operations.verification.checks.clients import allow
-from control.operations.verification.checks.resize import REPORT
-from control.operations.verification.checks.storage import TABLE, checksum_of
-from control.operations.verification.results import Verdict, failed, ok
-from control.operations.verification.scratch import Answer, Scratch
-from control.operations.verification.site import Nodes
+from clickhouse_byoc.contract.names import SERVICE_LABEL
+from clickhouse_byoc.operations.durations import duration
+from clickhouse_byoc.operations.services import state as service_state
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.clients import allow
+from clickhouse_byoc.operations.verification.checks.resize import REPORT
+from clickhouse_byoc.operations.verification.checks.storage import TABLE, checksum_of
+from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
+from clickhouse_byoc.operations.verification.scratch import Answer, Scratch
+from clickhouse_byoc.operations.verification.site import Nodes
 
 WAKE_TIMEOUT_S = 330.0
 """A little longer than the activator holds a client."""

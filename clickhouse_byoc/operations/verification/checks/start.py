@@ -8,18 +8,18 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
-from control.contract.moments import optional_moment
-from control.contract.names import NAMESPACE
-from control.operations import service_state
-from control.operations.cluster import Document
-from control.operations.deployments.cluster_state import first_reason
-from control.operations.errors import OperationError
-from control.operations.service_changes import Memory, NewService
-from control.operations.service_view import ServiceView
-from control.operations.verification.checks.check import Check
-from control.operations.verification.plan import FIRST_SIZE, KEEPER_GIB, VOLUME_GIB
-from control.operations.verification.results import Verdict, failed, ok
-from control.operations.verification.scratch import Scratch, is_running
+from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import Document
+from clickhouse_byoc.operations.deployments.cluster_state import first_reason
+from clickhouse_byoc.operations.services import state as service_state
+from clickhouse_byoc.operations.services.changes import Memory, NewService
+from clickhouse_byoc.operations.services.view import ServiceView
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.plan import FIRST_SIZE, KEEPER_GIB, VOLUME_GIB
+from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
+from clickhouse_byoc.operations.verification.scratch import Scratch, is_running
 
 NOBODY = "192.0.2.1/32"
 """Reserved for documentation. A client of the local cloud can have any loopback address."""

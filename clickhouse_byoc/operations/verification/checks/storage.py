@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from control.operations.verification.checks.check import Check
-from control.operations.verification.checks.start import BUCKET
-from control.operations.verification.results import Verdict, failed, ok
-from control.operations.verification.scratch import Scratch
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.start import BUCKET
+from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
+from clickhouse_byoc.operations.verification.scratch import Scratch
 
 TABLE, ROWS = "sample", 100_000
 GENERATED = f"SELECT number AS id, hex(sipHash128(number)) AS text FROM numbers({ROWS})"

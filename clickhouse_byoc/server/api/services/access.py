@@ -12,17 +12,21 @@ from fastapi import APIRouter, Response
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from control.operations.cluster import Document
-from control.operations.errors import OperationError
-from control.server.api.access import ServiceAccess, on_service
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.api.service_bodies import PasswordBody, PrivateEndpointBody, QueryEndpointBody
-from control.server.api.services import SERVICE, services_of, warehouses_of
-from control.server.database.tables.organization import Key
-from control.server.database.tables.query_endpoint import QueryEndpoint
-from control.server.identity.permissions import Permission
-from control.warehouses.server.credentials import random_password
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import Document
+from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.services.bodies import (
+    PasswordBody,
+    PrivateEndpointBody,
+    QueryEndpointBody,
+)
+from clickhouse_byoc.server.api.services.lifecycle import SERVICE, services_of, warehouses_of
+from clickhouse_byoc.server.database.tables.organization import Key
+from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.warehouses.server.credentials import random_password
 
 AT_ONCE = timedelta(0)
 """The old password is revoked, because it may have leaked."""

@@ -8,11 +8,11 @@ from uuid import UUID
 
 from pydantic import AfterValidator, Field, model_validator
 
-from control.contract.service_schema import MOST_TAGS, TAG_KEY, TAG_VALUE
-from control.operations.allowlist import Network, cidr_of
-from control.operations.service_scaling import Scaling
-from control.operations.weekly_schedule import WeeklyEntry
-from control.server.api.bodies import Body
+from clickhouse_byoc.contract.service_schema import MOST_TAGS, TAG_KEY, TAG_VALUE
+from clickhouse_byoc.operations.services.allowlist import Network, cidr_of
+from clickhouse_byoc.operations.services.scaling import Scaling
+from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry
+from clickhouse_byoc.server.api.bodies import Body
 
 WORKERS = 3
 """The deprecated fields give the memory of this many replicas."""

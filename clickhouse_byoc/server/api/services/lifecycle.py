@@ -9,27 +9,27 @@ from uuid import UUID
 from fastapi import APIRouter, Query, Response
 from sqlalchemy import delete
 
-from control.operations.allowlist import changed_allowlist
-from control.operations.backups import Backups, Source
-from control.operations.cluster import BACKUP, WAREHOUSE, Document
-from control.operations.errors import OperationError
-from control.operations.service_creation import (
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.backups.backups import Backups, Source
+from clickhouse_byoc.operations.cluster import BACKUP, WAREHOUSE, Document
+from clickhouse_byoc.operations.services.allowlist import changed_allowlist
+from clickhouse_byoc.operations.services.creation import (
     CreatedService,
     ServiceCreation,
     ServiceRequest,
     service_spec,
 )
-from control.operations.services import Services
-from control.operations.warehouses import Warehouses
-from control.server.api.access import (
+from clickhouse_byoc.operations.services.services import Services
+from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
+from clickhouse_byoc.server.api.access import (
     OrganizationAccess,
     ServiceAccess,
     on_organization,
     on_service,
 )
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.api.service_bodies import (
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.services.bodies import (
     EndpointBody,
     IdChange,
     NewServiceBody,
@@ -37,19 +37,31 @@ from control.server.api.service_bodies import (
     StateBody,
     TagChange,
 )
-from control.server.api.service_responses import changed_answer, service_answer, services_answer
-from control.server.api.tag_filter import wanted_tags
-from control.server.clusters.cluster_state import uid_of
-from control.server.database.tables.infrastructure import Infrastructure, InfrastructureState
-from control.server.database.tables.query_endpoint import QueryEndpoint
-from control.server.identity.permissions import Permission
-from control.server.quotas import (
+from clickhouse_byoc.server.api.services.responses import (
+    changed_answer,
+    service_answer,
+    services_answer,
+)
+from clickhouse_byoc.server.api.tag_filter import wanted_tags
+from clickhouse_byoc.server.clusters.cluster_state import uid_of
+from clickhouse_byoc.server.database.tables.infrastructure import (
+    Infrastructure,
+    InfrastructureState,
+)
+from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.quotas import (
     largest_replicas,
     refuse_growth_beyond_quotas,
     refuse_new_service_beyond_quotas,
 )
-from control.server.services.service_document import service_document
-from control.server.services.service_state import CAN_BE_DELETED, ServiceState, signs_in, state_of
+from clickhouse_byoc.server.services.service_document import service_document
+from clickhouse_byoc.server.services.service_state import (
+    CAN_BE_DELETED,
+    ServiceState,
+    signs_in,
+    state_of,
+)
 
 SERVICES = "/organizations/{organization_id}/services"
 SERVICE = SERVICES + "/{service_id}"

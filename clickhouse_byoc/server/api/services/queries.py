@@ -9,12 +9,12 @@ from typing import Annotated, Any
 from fastapi import APIRouter, Query, Response
 from pydantic.alias_generators import to_camel
 
-from control.operations.query_shapes import LONGEST, Order, QueryShape
-from control.operations.service_queries import service_queries
-from control.operations.service_view import service_view
-from control.server.api.access import ServiceAccess, on_service
-from control.server.api.responses import success
-from control.server.identity.permissions import Permission
+from clickhouse_byoc.operations.services.queries import service_queries
+from clickhouse_byoc.operations.services.query_shapes import LONGEST, Order, QueryShape
+from clickhouse_byoc.operations.services.view import service_view
+from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.identity.permissions import Permission
 
 LONGEST_MINUTES = int(LONGEST.total_seconds() // 60)
 

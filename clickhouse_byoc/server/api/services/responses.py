@@ -10,12 +10,12 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
-from control.server.api.access import OrganizationAccess, ServiceAccess
-from control.server.api.responses import instant
-from control.server.api.tag_filter import has_tags
-from control.server.clusters.cluster_state import ClusterState
-from control.server.clusters.clusters import KnownService
-from control.server.identity.permissions import UNNAMED_SERVICE, Permission
+from clickhouse_byoc.server.api.access import OrganizationAccess, ServiceAccess
+from clickhouse_byoc.server.api.responses import instant
+from clickhouse_byoc.server.api.tag_filter import has_tags
+from clickhouse_byoc.server.clusters.cluster_state import ClusterState
+from clickhouse_byoc.server.clusters.clusters import KnownService
+from clickhouse_byoc.server.identity.permissions import UNNAMED_SERVICE, Permission
 
 STATE_AGE = "X-State-Age"
 """In seconds. Sent if a cluster cannot be reached, with its last known state."""

@@ -7,24 +7,29 @@ from typing import Annotated, Any
 
 from fastapi import APIRouter, Response
 
-from control.operations.cluster import Document
-from control.operations.service_scaling import Scaling
-from control.operations.weekly_schedule import SUNDAY_FIRST, WeeklyEntry, rules
-from control.scaling.upgrading import WINDOW_HOURS
-from control.server.api.access import ServiceAccess, on_service
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.api.service_bodies import EntryBody, ScalingBody, ScheduleBody, WindowBody
-from control.server.api.service_responses import changed_answer
-from control.server.api.services import (
+from clickhouse_byoc.operations.cluster import Document
+from clickhouse_byoc.operations.services.scaling import Scaling
+from clickhouse_byoc.operations.services.weekly_schedule import SUNDAY_FIRST, WeeklyEntry, rules
+from clickhouse_byoc.scaling.upgrading import WINDOW_HOURS
+from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.services.bodies import (
+    EntryBody,
+    ScalingBody,
+    ScheduleBody,
+    WindowBody,
+)
+from clickhouse_byoc.server.api.services.lifecycle import (
     SERVICE,
     record_changes,
     require_warehouse,
     services_of,
     warehouses_of,
 )
-from control.server.identity.permissions import Permission
-from control.server.services.scaling_document import base_sizes, schedule_document
+from clickhouse_byoc.server.api.services.responses import changed_answer
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.services.scaling_document import base_sizes, schedule_document
 
 router = APIRouter()
 Scaler = Annotated[ServiceAccess, on_service(Permission.MANAGE_SCALING)]

@@ -6,14 +6,14 @@ from typing import Annotated, Any
 
 from fastapi import APIRouter, Response
 
-from control.contract.query_settings import QUERY_SETTINGS, QuerySetting, Value
-from control.operations.query_settings import checked_settings, known_setting
-from control.server.api.access import ServiceAccess, on_service
-from control.server.api.problems import ApiError, Problem
-from control.server.api.responses import success
-from control.server.api.service_bodies import SettingsBody
-from control.server.api.services import SERVICE, services_of
-from control.server.identity.permissions import Permission
+from clickhouse_byoc.contract.query_settings import QUERY_SETTINGS, QuerySetting, Value
+from clickhouse_byoc.operations.services.query_settings import checked_settings, known_setting
+from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.services.bodies import SettingsBody
+from clickhouse_byoc.server.api.services.lifecycle import SERVICE, services_of
+from clickhouse_byoc.server.identity.permissions import Permission
 
 SETTINGS = SERVICE + "/clickhouseSettings"
 

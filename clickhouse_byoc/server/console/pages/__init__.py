@@ -1,6 +1,6 @@
 """The pages of the console, by subject."""
 
-from control.server.console.pages import (
+from clickhouse_byoc.server.console.pages import (
     access,
     activity,
     create_service,

@@ -9,9 +9,9 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.forms import Sent, SentLists, number
-from control.server.console.page import Opened, Page
-from control.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.forms import Sent, SentLists, number
+from clickhouse_byoc.server.console.page import Opened, Page
+from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix="/organizations/{organization_id}/access")
 SCOPES = {

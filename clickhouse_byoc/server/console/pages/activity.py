@@ -10,8 +10,8 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.activity_rows import ActivityRow, activity_rows
-from control.server.console.page import Opened, Page
+from clickhouse_byoc.server.console.activity_rows import ActivityRow, activity_rows
+from clickhouse_byoc.server.console.page import Opened, Page
 
 router = APIRouter(prefix="/organizations/{organization_id}/activity")
 FIELDS = ("createdAt", "type", "actorType", "actorDetails", "actorIpAddress", "serviceId")

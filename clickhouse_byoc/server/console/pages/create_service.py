@@ -8,10 +8,10 @@ from uuid import UUID
 from fastapi import APIRouter, Query
 from starlette.responses import Response
 
-from control.server.console.allowlist import allowlist_fields, chosen_allowlist
-from control.server.console.forms import Form, Sent, number
-from control.server.console.page import Opened, Page
-from control.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.allowlist import allowlist_fields, chosen_allowlist
+from clickhouse_byoc.server.console.forms import Form, Sent, number
+from clickhouse_byoc.server.console.page import Opened, Page
+from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix="/organizations/{organization_id}/services")
 DEFAULTS = {"replicas": "2", "idle": "15", "sleeps": "yes", "access": "readWrite"}

@@ -9,10 +9,10 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.charts import RANGES, by_topic, charts
-from control.server.console.forms import Sent, tags
-from control.server.console.page import Opened, Page
-from control.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.charts import RANGES, by_topic, charts
+from clickhouse_byoc.server.console.forms import Sent, tags
+from clickhouse_byoc.server.console.page import Opened, Page
+from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix="/organizations/{organization_id}/infrastructure")
 BOARDS = {

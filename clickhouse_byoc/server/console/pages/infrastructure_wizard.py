@@ -8,10 +8,10 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.forms import Form, Sent, tags
-from control.server.console.page import Opened, Page
-from control.server.console.public_api import RefusedError
-from control.server.console.wizard.clouds import WIZARDS
+from clickhouse_byoc.server.console.forms import Form, Sent, tags
+from clickhouse_byoc.server.console.page import Opened, Page
+from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.wizard.clouds import WIZARDS
 
 router = APIRouter(prefix="/organizations/{organization_id}/infrastructure/new")
 

@@ -7,8 +7,8 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.pages.service import Shown
-from control.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.pages.service import Shown
+from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix="/organizations/{organization_id}/services/{service_id}/logs")
 RANGES = {

@@ -9,9 +9,9 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.forms import Form, Sent, SentLists, number
-from control.server.console.pages.service import WEEKDAYS, ServicePage, Shown
-from control.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.forms import Form, Sent, SentLists, number
+from clickhouse_byoc.server.console.pages.service import WEEKDAYS, ServicePage, Shown
+from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix="/organizations/{organization_id}/services/{service_id}")
 Entry = Mapping[str, Any]

@@ -9,14 +9,14 @@ from uuid import UUID
 from fastapi import APIRouter, Depends
 from starlette.responses import HTMLResponse, Response
 
-from control.server.console.allowlist import allowlist_change, allowlist_fields
-from control.server.console.charts import RANGES, by_topic, charts
-from control.server.console.connecting import examples
-from control.server.console.forms import Sent, difference, number, tags
-from control.server.console.page import Opened, Page
-from control.server.console.public_api import RefusedError
-from control.server.console.rendering import rendered
-from control.server.console.terraform import service_resource
+from clickhouse_byoc.server.console.allowlist import allowlist_change, allowlist_fields
+from clickhouse_byoc.server.console.charts import RANGES, by_topic, charts
+from clickhouse_byoc.server.console.connecting import examples
+from clickhouse_byoc.server.console.forms import Sent, difference, number, tags
+from clickhouse_byoc.server.console.page import Opened, Page
+from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.rendering import rendered
+from clickhouse_byoc.server.console.terraform import service_resource
 
 router = APIRouter(prefix="/organizations/{organization_id}/services/{service_id}")
 PERIODS = [

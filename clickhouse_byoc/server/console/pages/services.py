@@ -10,9 +10,9 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.forms import Sent
-from control.server.console.navigation import SERVICE_TABS
-from control.server.console.page import Opened
+from clickhouse_byoc.server.console.forms import Sent
+from clickhouse_byoc.server.console.navigation import SERVICE_TABS
+from clickhouse_byoc.server.console.page import Opened
 
 router = APIRouter(prefix="/organizations/{organization_id}/services")
 Service = Mapping[str, Any]

@@ -5,10 +5,10 @@ from __future__ import annotations
 from fastapi import APIRouter, Request
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 
-from control.server.console.forms import Sent
-from control.server.console.page import api_of
-from control.server.console.public_api import RefusedError
-from control.server.console.rendering import rendered
+from clickhouse_byoc.server.console.forms import Sent
+from clickhouse_byoc.server.console.page import api_of
+from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.rendering import rendered
 
 router = APIRouter()
 

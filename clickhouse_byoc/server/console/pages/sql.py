@@ -8,10 +8,10 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.forms import Sent
-from control.server.console.pages.service import ServicePage, Shown
-from control.server.console.public_api import RefusedError
-from control.server.console.sql_result import (
+from clickhouse_byoc.server.console.forms import Sent
+from clickhouse_byoc.server.console.pages.service import ServicePage, Shown
+from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.sql_result import (
     MAX_ROWS,
     TABLE_FORMAT,
     Row,

@@ -9,7 +9,7 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from control.server.console.page import Opened
+from clickhouse_byoc.server.console.page import Opened
 
 router = APIRouter(prefix="/organizations/{organization_id}/usage")
 SPANS = {"7": "1 week", "14": "2 weeks", "31": "31 days"}

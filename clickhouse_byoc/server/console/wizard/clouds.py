@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from control.server.console.wizard.aws.wizard import WIZARD as AWS
-from control.server.console.wizard.gcp.wizard import WIZARD as GCP
+from clickhouse_byoc.server.console.wizard.aws.wizard import WIZARD as AWS
+from clickhouse_byoc.server.console.wizard.gcp.wizard import WIZARD as GCP
 
 WIZARDS = {"aws": AWS, "gcp": GCP}

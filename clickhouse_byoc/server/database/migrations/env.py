@@ -1,11 +1,11 @@
-"""Read by Alembic, which control/server/database/upgrade.py runs."""
+"""Read by Alembic, which clickhouse_byoc/server/database/upgrade.py runs."""
 
 from __future__ import annotations
 
 from alembic import context
 
-from control.server.database.tables import Table
-from control.server.database.upgrade import rendered
+from clickhouse_byoc.server.database.tables import Table
+from clickhouse_byoc.server.database.upgrade import rendered
 
 context.configure(
     connection=context.config.attributes["connection"],

@@ -10,8 +10,8 @@ from typing import Any
 from sqlalchemy import ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from control.server.database.tables.base import Table, now
-from control.server.database.tables.organization import ORGANIZATION
+from clickhouse_byoc.server.database.tables.base import Table, now
+from clickhouse_byoc.server.database.tables.organization import ORGANIZATION
 
 
 class InfrastructureState(StrEnum):

@@ -10,7 +10,7 @@ from typing import Any
 from sqlalchemy import ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from control.server.database.tables.base import Table, now
+from clickhouse_byoc.server.database.tables.base import Table, now
 
 ORGANIZATION = "organizations.id"
 
@@ -94,7 +94,7 @@ class Key(Table):
 
 
 class Role(Table):
-    """A custom role. System roles are in control/server/identity/system_roles.py."""
+    """A custom role. System roles are in clickhouse_byoc/server/identity/system_roles.py."""
 
     __tablename__ = "roles"
     __table_args__ = (UniqueConstraint("organization_id", "name"),)

@@ -7,8 +7,8 @@ import uuid
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from control.server.database.tables.base import Table
-from control.server.database.tables.organization import ORGANIZATION
+from clickhouse_byoc.server.database.tables.base import Table
+from clickhouse_byoc.server.database.tables.organization import ORGANIZATION
 
 
 class QueryEndpoint(Table):

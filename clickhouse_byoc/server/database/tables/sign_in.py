@@ -8,7 +8,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from control.server.database.tables.base import Table, now
+from clickhouse_byoc.server.database.tables.base import Table, now
 
 
 class BrowserSession(Table):

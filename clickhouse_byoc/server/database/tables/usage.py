@@ -9,8 +9,8 @@ from typing import Any
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from control.server.database.tables.base import Table
-from control.server.database.tables.organization import ORGANIZATION
+from clickhouse_byoc.server.database.tables.base import Table
+from clickhouse_byoc.server.database.tables.organization import ORGANIZATION
 
 
 class UsageHour(Table):

@@ -5,10 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from local.aws.iam.call_reading import Call
-from local.aws.iam.calls.facts import Context, Facts, pairs, request_tags, resource_tags
-from local.aws.iam.calls.passing import pass_role, service_linked_role
-from local.aws.iam.evaluation import Ask
+from clickhouse_byoc.local.aws.iam.call_reading import Call
+from clickhouse_byoc.local.aws.iam.calls.facts import (
+    Context,
+    Facts,
+    pairs,
+    request_tags,
+    resource_tags,
+)
+from clickhouse_byoc.local.aws.iam.calls.passing import pass_role, service_linked_role
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
 KINDS = {
     "acl": "network-acl",

@@ -4,11 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from local.aws.iam.call_reading import Call
-from local.aws.iam.calls.facts import Facts, names, pairs, request_tags, resource_tags
-from local.aws.iam.calls.launching import launch
-from local.aws.iam.calls.passing import pass_role, service_linked_role
-from local.aws.iam.evaluation import Ask
+from clickhouse_byoc.local.aws.iam.call_reading import Call
+from clickhouse_byoc.local.aws.iam.calls.facts import (
+    Facts,
+    names,
+    pairs,
+    request_tags,
+    resource_tags,
+)
+from clickhouse_byoc.local.aws.iam.calls.launching import launch
+from clickhouse_byoc.local.aws.iam.calls.passing import pass_role, service_linked_role
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
 EKS, PODS = "eks.amazonaws.com", "pods.eks.amazonaws.com"
 

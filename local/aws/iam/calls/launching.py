@@ -5,9 +5,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from local.aws.iam.call_reading import Call
-from local.aws.iam.calls.facts import Facts, pairs, request_tags, resource_tags
-from local.aws.iam.evaluation import Ask
+from clickhouse_byoc.local.aws.iam.call_reading import Call
+from clickhouse_byoc.local.aws.iam.calls.facts import Facts, pairs, request_tags, resource_tags
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
 STARTED = ("instance", "network-interface", "volume")
 AMAZONS = {"ec2:Owner": "amazon"}

@@ -4,9 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from local.aws.iam.call_reading import Call
-from local.aws.iam.calls.facts import Facts, names, pairs, request_tags, resource_tags
-from local.aws.iam.evaluation import Ask
+from clickhouse_byoc.local.aws.iam.call_reading import Call
+from clickhouse_byoc.local.aws.iam.calls.facts import (
+    Facts,
+    names,
+    pairs,
+    request_tags,
+    resource_tags,
+)
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
 GROUP_CALLS = names(
     "AssociateKmsKey CreateLogGroup CreateLogStream DeleteLogGroup DeleteRetentionPolicy"

@@ -5,9 +5,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from local.aws.iam.call_reading import Call
-from local.aws.iam.calls.facts import Facts
-from local.aws.iam.evaluation import Ask
+from clickhouse_byoc.local.aws.iam.call_reading import Call
+from clickhouse_byoc.local.aws.iam.calls.facts import Facts
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
 
 def pass_role(role_arn: str, service: str, associated: Iterable[str] = ()) -> Ask:

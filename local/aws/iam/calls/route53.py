@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from local.aws.iam.call_reading import Call
-from local.aws.iam.calls.facts import Context, Facts
-from local.aws.iam.evaluation import Ask
+from clickhouse_byoc.local.aws.iam.call_reading import Call
+from clickhouse_byoc.local.aws.iam.calls.facts import Context, Facts
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
 RESOURCES = {
     "ChangeResourceRecordSets": ("hostedzone", "HostedZoneId"),

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from local.aws.iam.call_reading import Call
-from local.aws.iam.calls.facts import Context, Facts, names
-from local.aws.iam.calls.passing import pass_role
-from local.aws.iam.evaluation import Ask
+from clickhouse_byoc.local.aws.iam.call_reading import Call
+from clickhouse_byoc.local.aws.iam.calls.facts import Context, Facts, names
+from clickhouse_byoc.local.aws.iam.calls.passing import pass_role
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
 S3 = "s3.amazonaws.com"
 BUCKET_ACTIONS = {

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
-from local.aws.iam import authorization
-from local.aws.iam.call_reading import Call
-from local.aws.iam.calls import ec2, eks, iam, kms, logs, ram, route53, s3
-from local.aws.iam.calls.facts import Context, Facts, pairs, request_tags
-from local.aws.iam.evaluation import Ask
+from clickhouse_byoc.local.aws.iam import authorization
+from clickhouse_byoc.local.aws.iam.call_reading import Call
+from clickhouse_byoc.local.aws.iam.calls import ec2, eks, iam, kms, logs, ram, route53, s3
+from clickhouse_byoc.local.aws.iam.calls.facts import Context, Facts, pairs, request_tags
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
 Reader = Callable[[Call, Facts], Iterator[Ask]]
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.resource import AwsResource
-from local.plugins.aws.tags import from_pairs, pairs, specification
-from local.plugins.provider import Props
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.resource import AwsResource
+from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs, specification
+from clickhouse_byoc.local.plugins.provider import Props
 
 Document = dict[str, Any]
 

@@ -5,10 +5,16 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pascal
-from local.plugins.aws.ec2.base import Document, Ec2Resource, filters, tags_of
-from local.plugins.provider import PluginError, Property, Props, Schema, in_any_order
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pascal
+from clickhouse_byoc.local.plugins.aws.ec2.base import Document, Ec2Resource, filters, tags_of
+from clickhouse_byoc.local.plugins.provider import (
+    PluginError,
+    Property,
+    Props,
+    Schema,
+    in_any_order,
+)
 
 LISTS = (
     *("networkLoadBalancerArns", "gatewayLoadBalancerArns"),

@@ -6,10 +6,10 @@ import zlib
 from collections.abc import Collection
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pick, props, request
-from local.plugins.aws.ec2.base import Document, Ec2Resource, filters, tags_of
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pick, props, request
+from clickhouse_byoc.local.plugins.aws.ec2.base import Document, Ec2Resource, filters, tags_of
+from clickhouse_byoc.local.plugins.provider import (
     PluginError,
     Property,
     Props,

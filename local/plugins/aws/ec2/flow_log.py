@@ -2,11 +2,11 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pick, props, request
-from local.plugins.aws.ec2.base import Ec2Resource, tags_of
-from local.plugins.aws.role_delay import once_roles_are_known
-from local.plugins.provider import PluginError, Property, Props, Schema
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pick, props, request
+from clickhouse_byoc.local.plugins.aws.ec2.base import Ec2Resource, tags_of
+from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.provider import PluginError, Property, Props, Schema
 
 SOURCES = {
     "vpcId": ("VPC", "vpc-"),

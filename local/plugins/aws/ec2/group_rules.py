@@ -7,10 +7,10 @@ import zlib
 from collections.abc import Collection
 from typing import ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pascal
-from local.plugins.aws.ec2.base import Document, Ec2Resource, filters, tags_of
-from local.plugins.aws.ec2.rules import (
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pascal
+from clickhouse_byoc.local.plugins.aws.ec2.base import Document, Ec2Resource, filters, tags_of
+from clickhouse_byoc.local.plugins.aws.ec2.rules import (
     Rule,
     allow,
     normal_protocol,
@@ -18,8 +18,14 @@ from local.plugins.aws.ec2.rules import (
     rules_of_block,
     rules_of_permissions,
 )
-from local.plugins.aws.ec2.security_groups import DIRECTIONS, look
-from local.plugins.provider import PluginError, Property, Props, Schema, in_any_order
+from clickhouse_byoc.local.plugins.aws.ec2.security_groups import DIRECTIONS, look
+from clickhouse_byoc.local.plugins.provider import (
+    PluginError,
+    Property,
+    Props,
+    Schema,
+    in_any_order,
+)
 
 SOURCES = ("cidrIpv4", "cidrIpv6", "prefixListId", "referencedSecurityGroupId")
 PORTS = ("fromPort", "toPort")

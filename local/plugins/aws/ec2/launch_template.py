@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import as_text, props, to_api
-from local.plugins.aws.ec2.base import Ec2Resource, tags_of
-from local.plugins.aws.names import named, unique_name
-from local.plugins.aws.tags import from_pairs, pairs
-from local.plugins.provider import Property, Props, Schema, in_any_order
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import as_text, props, to_api
+from clickhouse_byoc.local.plugins.aws.ec2.base import Ec2Resource, tags_of
+from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs
+from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, in_any_order
 
 SWITCH = Property(same=as_text)
 """A switch that programs write as text."""

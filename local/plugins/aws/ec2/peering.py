@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pick, request
-from local.plugins.aws.ec2.base import Document, Ec2Resource, tags_of
-from local.plugins.provider import PluginError, Property, Props, Schema
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pick, request
+from clickhouse_byoc.local.plugins.aws.ec2.base import Document, Ec2Resource, tags_of
+from clickhouse_byoc.local.plugins.provider import PluginError, Property, Props, Schema
 
 OPTIONS = {"allowRemoteVpcDnsResolution": Property(default=False)}
 SIDES = {

@@ -6,11 +6,11 @@ import zlib
 from collections.abc import Collection, Mapping
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pascal, pick
-from local.plugins.aws.ec2.base import Document, Ec2Resource, filters, tags_of
-from local.plugins.aws.failures import missing_is_fine
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pascal, pick
+from clickhouse_byoc.local.plugins.aws.ec2.base import Document, Ec2Resource, filters, tags_of
+from clickhouse_byoc.local.plugins.aws.failures import missing_is_fine
+from clickhouse_byoc.local.plugins.provider import (
     Call,
     Failure,
     InvalidInputsError,

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.ec2.base import Document, Ec2Resource, filters, tags_of
-from local.plugins.aws.ec2.rules import (
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.ec2.base import Document, Ec2Resource, filters, tags_of
+from clickhouse_byoc.local.plugins.aws.ec2.rules import (
     BLOCK,
     allow,
     blocks_of_rules,
@@ -16,8 +16,8 @@ from local.plugins.aws.ec2.rules import (
     rules_of_permissions,
     same_rules,
 )
-from local.plugins.aws.names import named, unique_name
-from local.plugins.provider import Property, Props, Schema
+from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.provider import Property, Props, Schema
 
 DIRECTIONS = {"ingress": "IpPermissions", "egress": "IpPermissionsEgress"}
 RULES = {

@@ -5,9 +5,15 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.ec2.base import Document, Ec2Resource, first, tags_of
-from local.plugins.provider import PluginError, Property, Props, Schema, in_any_order
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.ec2.base import Document, Ec2Resource, first, tags_of
+from clickhouse_byoc.local.plugins.provider import (
+    PluginError,
+    Property,
+    Props,
+    Schema,
+    in_any_order,
+)
 
 OPTIONS = {
     "applianceModeSupport": "ApplianceModeSupport",

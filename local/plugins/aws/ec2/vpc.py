@@ -3,10 +3,10 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pascal, pick, request
-from local.plugins.aws.ec2.base import Ec2Resource, filters, tags_of
-from local.plugins.provider import Property, Props, Schema
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pascal, pick, request
+from clickhouse_byoc.local.plugins.aws.ec2.base import Ec2Resource, filters, tags_of
+from clickhouse_byoc.local.plugins.provider import Property, Props, Schema
 
 SWITCHES = ("enableDnsSupport", "enableDnsHostnames", "enableNetworkAddressUsageMetrics")
 

@@ -3,11 +3,16 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pick, request
-from local.plugins.aws.eks.base import EksResource, finish_update, is_active, without_none
-from local.plugins.aws.role_delay import once_roles_are_known
-from local.plugins.provider import Property, Props, Schema, as_json, in_any_order
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pick, request
+from clickhouse_byoc.local.plugins.aws.eks.base import (
+    EksResource,
+    finish_update,
+    is_active,
+    without_none,
+)
+from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, as_json, in_any_order
 
 IDENTITY: Schema = {
     "roleArn": Property(required=True),

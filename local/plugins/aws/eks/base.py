@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.resource import AwsResource
-from local.plugins.provider import PluginError, Props
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.resource import AwsResource
+from clickhouse_byoc.local.plugins.provider import PluginError, Props
 
 FAILED = ("CREATE_FAILED", "DELETE_FAILED", "FAILED", "DEGRADED", "UPDATE_FAILED")
 

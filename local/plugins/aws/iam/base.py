@@ -6,10 +6,10 @@ import json
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.resource import AwsResource
-from local.plugins.aws.tags import pairs
-from local.plugins.provider import Property, Props
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.resource import AwsResource
+from clickhouse_byoc.local.plugins.aws.tags import pairs
+from clickhouse_byoc.local.plugins.provider import Property, Props
 
 
 class IamResource(AwsResource):

@@ -5,13 +5,19 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pick, request
-from local.plugins.aws.iam.base import PATH, IamResource, tags_argument, text, without_none
-from local.plugins.aws.iam.role import attached
-from local.plugins.aws.names import named, unique_name
-from local.plugins.aws.tags import from_pairs
-from local.plugins.provider import Property, Props, Schema, as_json
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pick, request
+from clickhouse_byoc.local.plugins.aws.iam.base import (
+    PATH,
+    IamResource,
+    tags_argument,
+    text,
+    without_none,
+)
+from clickhouse_byoc.local.plugins.aws.iam.role import attached
+from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.tags import from_pairs
+from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, as_json
 
 MOST_VERSIONS = 5
 

@@ -3,14 +3,20 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pick, request
-from local.plugins.aws.failures import missing_is_fine
-from local.plugins.aws.iam.base import PATH, IamResource, tags_argument, text, without_none
-from local.plugins.aws.names import named, unique_name
-from local.plugins.aws.role_delay import once_roles_are_known
-from local.plugins.aws.tags import from_pairs
-from local.plugins.provider import Property, Props, Schema, as_json, in_any_order
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pick, request
+from clickhouse_byoc.local.plugins.aws.failures import missing_is_fine
+from clickhouse_byoc.local.plugins.aws.iam.base import (
+    PATH,
+    IamResource,
+    tags_argument,
+    text,
+    without_none,
+)
+from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.aws.tags import from_pairs
+from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, as_json, in_any_order
 
 INLINE = {"name": Property(), "policy": Property(same=as_json)}
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.resource import AwsResource
-from local.plugins.aws.tags import from_pairs, pairs
-from local.plugins.provider import Props
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.resource import AwsResource
+from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs
+from clickhouse_byoc.local.plugins.provider import Props
 
 
 class LbResource(AwsResource):

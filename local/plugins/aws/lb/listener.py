@@ -3,10 +3,10 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import pick, props, request
-from local.plugins.aws.lb.base import LbResource, tags_argument, tags_of
-from local.plugins.provider import Property, Props, Schema, in_any_order
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import pick, props, request
+from clickhouse_byoc.local.plugins.aws.lb.base import LbResource, tags_argument, tags_of
+from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, in_any_order
 
 ACTION: Schema = {
     "type": Property(required=True),

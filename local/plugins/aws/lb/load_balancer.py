@@ -3,9 +3,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import as_text, pick, request
-from local.plugins.aws.lb.base import (
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import as_text, pick, request
+from clickhouse_byoc.local.plugins.aws.lb.base import (
     LbResource,
     as_attribute,
     attributes_argument,
@@ -14,8 +14,14 @@ from local.plugins.aws.lb.base import (
     tags_argument,
     tags_of,
 )
-from local.plugins.aws.names import named, unique_name
-from local.plugins.provider import PluginError, Property, Props, Schema, in_any_order
+from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.provider import (
+    PluginError,
+    Property,
+    Props,
+    Schema,
+    in_any_order,
+)
 
 ATTRIBUTES = {
     "clientKeepAlive": "client_keep_alive.seconds",

@@ -3,9 +3,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import as_text, pick, request
-from local.plugins.aws.lb.base import (
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import as_text, pick, request
+from clickhouse_byoc.local.plugins.aws.lb.base import (
     LbResource,
     attributes_argument,
     plain,
@@ -14,8 +14,8 @@ from local.plugins.aws.lb.base import (
     tags_argument,
     tags_of,
 )
-from local.plugins.aws.names import named, unique_name
-from local.plugins.provider import Property, Props, Schema
+from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.provider import Property, Props, Schema
 
 ATTRIBUTES = {
     "connectionTermination": "deregistration_delay.connection_termination.enabled",

@@ -5,12 +5,12 @@ from typing import Any, ClassVar
 
 from botocore.exceptions import ClientError
 
-from local.plugins.aws.cloud import Aws, partition
-from local.plugins.aws.failures import is_not_found
-from local.plugins.aws.names import unique_name
-from local.plugins.aws.resource import AwsResource
-from local.plugins.aws.tags import from_pairs, pairs
-from local.plugins.provider import AutoName, Property, Props, Schema
+from clickhouse_byoc.local.plugins.aws.cloud import Aws, partition
+from clickhouse_byoc.local.plugins.aws.failures import is_not_found
+from clickhouse_byoc.local.plugins.aws.names import unique_name
+from clickhouse_byoc.local.plugins.aws.resource import AwsResource
+from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs
+from clickhouse_byoc.local.plugins.provider import AutoName, Property, Props, Schema
 
 MOST_KEYS = 1000
 HOSTED_ZONES = {

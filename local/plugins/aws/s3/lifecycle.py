@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import props, to_api
-from local.plugins.aws.s3.settings import BUCKET, OWNER, BucketSetting, shape
-from local.plugins.aws.tags import from_pairs, pairs
-from local.plugins.provider import Property, Props, Schema, in_any_order
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import props, to_api
+from clickhouse_byoc.local.plugins.aws.s3.settings import BUCKET, OWNER, BucketSetting, shape
+from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs
+from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, in_any_order
 
 SIZES = {"objectSizeGreaterThan": Property(), "objectSizeLessThan": Property()}
 FILTER: Schema = {

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import props, to_api
-from local.plugins.aws.s3.settings import BUCKET, BucketSetting, shape
-from local.plugins.provider import Property, Props, Schema, in_any_order
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import props, to_api
+from clickhouse_byoc.local.plugins.aws.s3.settings import BUCKET, BucketSetting, shape
+from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, in_any_order
 
 STATUS: Schema = {"status": Property(required=True)}
 MINUTES: Schema = {"minutes": Property(required=True)}

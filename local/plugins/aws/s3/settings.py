@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any, ClassVar
 
-from local.plugins.aws.cloud import Aws
-from local.plugins.aws.documents import props, to_api
-from local.plugins.aws.resource import AwsResource
-from local.plugins.provider import Property, Props, Schema, as_json
+from clickhouse_byoc.local.plugins.aws.cloud import Aws
+from clickhouse_byoc.local.plugins.aws.documents import props, to_api
+from clickhouse_byoc.local.plugins.aws.resource import AwsResource
+from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, as_json
 
 BUCKET = Property(required=True, replaces=True)
 OWNER = Property(replaces=True, write_only=True)

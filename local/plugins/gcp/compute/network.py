@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from local.plugins.gcp.api import Gcp
-from local.plugins.gcp.links import relative
-from local.plugins.gcp.mapping import Names
-from local.plugins.gcp.resource import NAME, GcpResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import Props
+from clickhouse_byoc.local.plugins.gcp.api import Gcp
+from clickhouse_byoc.local.plugins.gcp.links import relative
+from clickhouse_byoc.local.plugins.gcp.mapping import Names
+from clickhouse_byoc.local.plugins.gcp.resource import NAME, GcpResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import Props
 
 
 class Network(GcpResource):

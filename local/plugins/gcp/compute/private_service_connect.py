@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from local.plugins.gcp.mapping import Names
-from local.plugins.gcp.resource import NAME, GcpResource
-from local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.gcp.mapping import Names
+from clickhouse_byoc.local.plugins.gcp.resource import NAME, GcpResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
 
 
 class ForwardingRule(GcpResource):

@@ -6,11 +6,11 @@ from collections.abc import Collection
 from dataclasses import replace
 from ipaddress import IPv4Network
 
-from local.plugins.gcp.api import Gcp
-from local.plugins.gcp.mapping import Document, Names
-from local.plugins.gcp.resource import NAME, GcpResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import UNKNOWN, Call, Diff, Props, State
+from clickhouse_byoc.local.plugins.gcp.api import Gcp
+from clickhouse_byoc.local.plugins.gcp.mapping import Document, Names
+from clickhouse_byoc.local.plugins.gcp.resource import NAME, GcpResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import UNKNOWN, Call, Diff, Props, State
 
 
 class Subnetwork(GcpResource):

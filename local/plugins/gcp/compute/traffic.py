@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from local.plugins.gcp.mapping import Document, Names
-from local.plugins.gcp.resource import NAME, GcpResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import Props
+from clickhouse_byoc.local.plugins.gcp.mapping import Document, Names
+from clickhouse_byoc.local.plugins.gcp.resource import NAME, GcpResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import Props
 
 
 class Firewall(GcpResource):

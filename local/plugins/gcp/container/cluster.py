@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any, Final
 
-from local.plugins.gcp.api import Gcp
-from local.plugins.gcp.container.names import CLUSTER_NAMES
-from local.plugins.gcp.container.replacements import CLUSTER_REPLACES
-from local.plugins.gcp.mapping import Document, take
-from local.plugins.gcp.resource import GcpResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import AutoName, Call, PluginError, Props, State
+from clickhouse_byoc.local.plugins.gcp.api import Gcp
+from clickhouse_byoc.local.plugins.gcp.container.names import CLUSTER_NAMES
+from clickhouse_byoc.local.plugins.gcp.container.replacements import CLUSTER_REPLACES
+from clickhouse_byoc.local.plugins.gcp.mapping import Document, take
+from clickhouse_byoc.local.plugins.gcp.resource import GcpResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import AutoName, Call, PluginError, Props, State
 
 WISHES: Final = {
     "clusterAutoscaling": "desiredClusterAutoscaling",

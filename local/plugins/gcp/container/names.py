@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from local.plugins.gcp.mapping import Names, below
+from clickhouse_byoc.local.plugins.gcp.mapping import Names, below
 
 NODE_CONFIG: Final = {
     "effectiveTaints": "taints",

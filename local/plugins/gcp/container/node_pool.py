@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from local.plugins.gcp.api import Gcp
-from local.plugins.gcp.container.names import NODE_POOL_NAMES
-from local.plugins.gcp.container.replacements import NODE_POOL_REPLACES
-from local.plugins.gcp.links import last, relative
-from local.plugins.gcp.mapping import Document
-from local.plugins.gcp.resource import GcpResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import AutoName, Props
+from clickhouse_byoc.local.plugins.gcp.api import Gcp
+from clickhouse_byoc.local.plugins.gcp.container.names import NODE_POOL_NAMES
+from clickhouse_byoc.local.plugins.gcp.container.replacements import NODE_POOL_REPLACES
+from clickhouse_byoc.local.plugins.gcp.links import last, relative
+from clickhouse_byoc.local.plugins.gcp.mapping import Document
+from clickhouse_byoc.local.plugins.gcp.resource import GcpResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import AutoName, Props
 
 WRAPPED = {"labels": "labels", "resourceLabels": "labels", "tags": "tags", "taints": "taints"}
 """Fields of a node's configuration that an update holds in a message."""

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from local.plugins.gcp.api import Gcp
-from local.plugins.gcp.links import last
-from local.plugins.gcp.mapping import Document, Names
-from local.plugins.gcp.resource import GcpResource, MaskedResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import Props
+from clickhouse_byoc.local.plugins.gcp.api import Gcp
+from clickhouse_byoc.local.plugins.gcp.links import last
+from clickhouse_byoc.local.plugins.gcp.mapping import Document, Names
+from clickhouse_byoc.local.plugins.gcp.resource import GcpResource, MaskedResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import Props
 
 MASKS = {"displayName": "display_name", "description": "description"}
 

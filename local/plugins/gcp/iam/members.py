@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, ClassVar
 
-from local.plugins.gcp.api import Gcp
-from local.plugins.gcp.failures import RefusedError
-from local.plugins.gcp.links import last, relative
-from local.plugins.gcp.mapping import Document
-from local.plugins.gcp.resource import GcpResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import PluginError, Props
+from clickhouse_byoc.local.plugins.gcp.api import Gcp
+from clickhouse_byoc.local.plugins.gcp.failures import RefusedError
+from clickhouse_byoc.local.plugins.gcp.links import last, relative
+from clickhouse_byoc.local.plugins.gcp.mapping import Document
+from clickhouse_byoc.local.plugins.gcp.resource import GcpResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import PluginError, Props
 
 TRIES = 12
 VERSION = 3

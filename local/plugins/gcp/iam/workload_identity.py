@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from local.plugins.gcp.api import Gcp
-from local.plugins.gcp.mapping import Document
-from local.plugins.gcp.resource import MaskedResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import Props
+from clickhouse_byoc.local.plugins.gcp.api import Gcp
+from clickhouse_byoc.local.plugins.gcp.mapping import Document
+from clickhouse_byoc.local.plugins.gcp.resource import MaskedResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import Props
 
 POOL = "projects/{project}/locations/global/workloadIdentityPools/{workloadIdentityPoolId}"
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
 
-from local.plugins.gcp.api import Gcp
-from local.plugins.gcp.links import relative
-from local.plugins.gcp.mapping import Document, Names
-from local.plugins.gcp.resource import NAME, GcpResource, MaskedResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import Props
+from clickhouse_byoc.local.plugins.gcp.api import Gcp
+from clickhouse_byoc.local.plugins.gcp.links import relative
+from clickhouse_byoc.local.plugins.gcp.mapping import Document, Names
+from clickhouse_byoc.local.plugins.gcp.resource import NAME, GcpResource, MaskedResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import Props
 
 
 class KeyRing(GcpResource):

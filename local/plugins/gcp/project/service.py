@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from local.plugins.gcp.api import Gcp
-from local.plugins.gcp.mapping import Document
-from local.plugins.gcp.resource import GcpResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import Props
+from clickhouse_byoc.local.plugins.gcp.api import Gcp
+from clickhouse_byoc.local.plugins.gcp.mapping import Document
+from clickhouse_byoc.local.plugins.gcp.resource import GcpResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import Props
 
 
 class Service(GcpResource):

@@ -6,11 +6,11 @@ from collections.abc import Collection, Mapping
 from typing import Any, Final
 from urllib.parse import quote
 
-from local.plugins.gcp.api import Gcp
-from local.plugins.gcp.mapping import Document, Names, take
-from local.plugins.gcp.resource import GcpResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import AutoName, PluginError, Props
+from clickhouse_byoc.local.plugins.gcp.api import Gcp
+from clickhouse_byoc.local.plugins.gcp.mapping import Document, Names, take
+from clickhouse_byoc.local.plugins.gcp.resource import GcpResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import AutoName, PluginError, Props
 
 LIVE: Final = {"ARCHIVED": False, "LIVE": True}
 

@@ -6,11 +6,11 @@ import base64
 from collections.abc import Collection
 from urllib.parse import quote
 
-from local.plugins.gcp.api import Gcp
-from local.plugins.gcp.mapping import Document, Names
-from local.plugins.gcp.resource import GcpResource
-from local.plugins.gcp.schemas import Rules
-from local.plugins.provider import Asset, AutoName, PluginError, Props
+from clickhouse_byoc.local.plugins.gcp.api import Gcp
+from clickhouse_byoc.local.plugins.gcp.mapping import Document, Names
+from clickhouse_byoc.local.plugins.gcp.resource import GcpResource
+from clickhouse_byoc.local.plugins.gcp.schemas import Rules
+from clickhouse_byoc.local.plugins.provider import Asset, AutoName, PluginError, Props
 
 TEXT = "text/plain; charset=utf-8"
 

@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from control.cli.ci.gcp.tables import TABLES
-from control.cli.ci.plans.steps import UNKNOWN
-from control.cli.ci.risks.danger import RiskCategory
-from infra.gcp.pending import AGAIN, KINDS
+from clickhouse_byoc.cli.ci.gcp.tables import TABLES
+from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN
+from clickhouse_byoc.cli.ci.risks.danger import RiskCategory
+from clickhouse_byoc.infra.gcp.pending import AGAIN, KINDS
 from tests.control.cli.ci.planned import step
 from tests.control.cli.ci.test_danger import found
 

@@ -6,16 +6,16 @@ import json
 from dataclasses import replace
 from xml.etree import ElementTree as ET
 
-from control.cli.ci.permissions.diff import permission_changes
-from control.cli.ci.plans.policy_results import Level, PolicyResult, RuleFacts, known_rules
-from control.cli.ci.plans.review import Review, document
-from control.cli.ci.plans.saved_plan import Facts, SavedPlan
-from control.cli.ci.plans.steps import SEALED, Step
-from control.cli.ci.reports.junit import junit
-from control.cli.ci.reports.sarif import sarif
-from control.cli.ci.reports.summary import MOST_CHARACTERS, summary
-from control.cli.ci.risks.danger import dangers
-from control.operations.redaction import MASK
+from clickhouse_byoc.cli.ci.permissions.diff import permission_changes
+from clickhouse_byoc.cli.ci.plans.policy_results import Level, PolicyResult, RuleFacts, known_rules
+from clickhouse_byoc.cli.ci.plans.review import Review, document
+from clickhouse_byoc.cli.ci.plans.saved_plan import Facts, SavedPlan
+from clickhouse_byoc.cli.ci.plans.steps import SEALED, Step
+from clickhouse_byoc.cli.ci.reports.junit import junit
+from clickhouse_byoc.cli.ci.reports.sarif import sarif
+from clickhouse_byoc.cli.ci.reports.summary import MOST_CHARACTERS, summary
+from clickhouse_byoc.cli.ci.risks.danger import dangers
+from clickhouse_byoc.operations.redaction import MASK
 from tests.control.cli.ci.planned import step
 
 FACTS = Facts(stack="prod", base="b" * 40, commit="c" * 40, tree="d" * 40, state="e" * 64)

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from control.cli.ci.plans.saved_plan import (
+from clickhouse_byoc.cli.ci.plans.saved_plan import (
     PLAN,
     PREVIEW,
     Facts,
@@ -23,10 +23,10 @@ from control.cli.ci.plans.saved_plan import (
     load,
     saved,
 )
-from control.cli.ci.plans.source import read_source, resolved
-from control.cli.errors import UsageError, exit_code
-from control.operations.deployments.deployment_state import SECRET_MARK
-from control.operations.deployments.state_digest import state_digest
+from clickhouse_byoc.cli.ci.plans.source import read_source, resolved
+from clickhouse_byoc.cli.errors import UsageError, exit_code
+from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK
+from clickhouse_byoc.operations.deployments.state_digest import state_digest
 
 FACTS = Facts(stack="prod", base="b" * 40, commit="c" * 40, tree="d" * 40, state="e" * 64)
 SECRET = {SECRET_MARK: "1b47061264138c4ac30d75fd1eb44270", "ciphertext": "v1:one"}

@@ -15,15 +15,15 @@ from typing import Any
 
 from prometheus_client import CollectorRegistry
 
-from control.controller.activator.connection import ConnectionHandler
-from control.controller.activator.directory import Directory
-from control.controller.activator.limits import Limits
-from control.controller.activator.listeners import Listeners
-from control.controller.activator.listening_ports import REPLICA_PORTS
-from control.controller.activator.metrics import Metrics
-from control.controller.activator.target import Network, target_from
-from control.controller.activator.waker import Waker
-from control.controller.cluster import ClusterError, Key
+from clickhouse_byoc.controller.activator.connection import ConnectionHandler
+from clickhouse_byoc.controller.activator.directory import Directory
+from clickhouse_byoc.controller.activator.limits import Limits
+from clickhouse_byoc.controller.activator.listeners import Listeners
+from clickhouse_byoc.controller.activator.listening_ports import REPLICA_PORTS
+from clickhouse_byoc.controller.activator.metrics import Metrics
+from clickhouse_byoc.controller.activator.target import Network, target_from
+from clickhouse_byoc.controller.activator.waker import Waker
+from clickhouse_byoc.controller.cluster import ClusterError, Key
 
 PORT = 20_400
 QUICK = Limits(

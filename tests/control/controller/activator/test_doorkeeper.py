@@ -12,8 +12,8 @@ from datetime import timedelta
 
 import pytest
 
-from control.controller.activator import identification
-from control.controller.activator.proxy_header import SIGNATURE
+from clickhouse_byoc.controller.activator import identification
+from clickhouse_byoc.controller.activator.proxy_header import SIGNATURE
 from tests.control.controller.activator.door import (
     HOST,
     NATIVE,

@@ -8,9 +8,9 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as some
 
-from control.controller.activator.client_hello import Found, read_hello
-from control.controller.activator.first_bytes import FirstWords, http_words, native_words
-from control.controller.activator.proxy_header import (
+from clickhouse_byoc.controller.activator.client_hello import Found, read_hello
+from clickhouse_byoc.controller.activator.first_bytes import FirstWords, http_words, native_words
+from clickhouse_byoc.controller.activator.proxy_header import (
     SIGNATURE,
     BadProxyHeaderError,
     read_proxy_header,

@@ -7,24 +7,28 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from control.operations.aws.traits import TRAITS as AWS
-from control.operations.backup_view import backup_view, restore_view
-from control.operations.gcp.traits import TRAITS as GCP
-from control.operations.verification.checks.alerts import Delivery
-from control.operations.verification.checks.backup import Restore, has_ended
-from control.operations.verification.checks.certificate import Balancer, Handshake, Resolution
-from control.operations.verification.checks.clients import Listing, Visit
-from control.operations.verification.checks.identity import Attempts, Identity
-from control.operations.verification.checks.metrics import Scraped
-from control.operations.verification.checks.network import Paths
-from control.operations.verification.checks.resize import Load, Resize
-from control.operations.verification.checks.sequence import CHECKS
-from control.operations.verification.checks.sleep import Sleep
-from control.operations.verification.checks.start import Start, hopeless
-from control.operations.verification.checks.storage import Stored
-from control.operations.verification.plan import Size
-from control.operations.verification.results import Status
-from control.operations.verification.scratch import Answer
+from clickhouse_byoc.operations.aws.traits import TRAITS as AWS
+from clickhouse_byoc.operations.backups.view import backup_view, restore_view
+from clickhouse_byoc.operations.gcp.traits import TRAITS as GCP
+from clickhouse_byoc.operations.verification.checks.alerts import Delivery
+from clickhouse_byoc.operations.verification.checks.backup import Restore, has_ended
+from clickhouse_byoc.operations.verification.checks.certificate import (
+    Balancer,
+    Handshake,
+    Resolution,
+)
+from clickhouse_byoc.operations.verification.checks.clients import Listing, Visit
+from clickhouse_byoc.operations.verification.checks.identity import Attempts, Identity
+from clickhouse_byoc.operations.verification.checks.metrics import Scraped
+from clickhouse_byoc.operations.verification.checks.network import Paths
+from clickhouse_byoc.operations.verification.checks.resize import Load, Resize
+from clickhouse_byoc.operations.verification.checks.sequence import CHECKS
+from clickhouse_byoc.operations.verification.checks.sleep import Sleep
+from clickhouse_byoc.operations.verification.checks.start import Start, hopeless
+from clickhouse_byoc.operations.verification.checks.storage import Stored
+from clickhouse_byoc.operations.verification.plan import Size
+from clickhouse_byoc.operations.verification.results import Status
+from clickhouse_byoc.operations.verification.scratch import Answer
 
 NOW = datetime(2027, 1, 1, tzinfo=UTC)
 JUDGES = {check.name: check.judge for check in CHECKS}

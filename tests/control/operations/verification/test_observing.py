@@ -15,19 +15,19 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import httpx
 import pytest
 
-from components.kubernetes.monitoring.alertmanager import alertmanager_document
-from control.operations.verification.checks import alerts
-from control.operations.verification.checks.certificate import (
+from clickhouse_byoc.components.kubernetes.monitoring.alertmanager import alertmanager_document
+from clickhouse_byoc.operations.verification.checks import alerts
+from clickhouse_byoc.operations.verification.checks.certificate import (
     Balancer,
     judge_certificate,
     shake_hands,
 )
-from control.operations.verification.checks.clients import Visit
-from control.operations.verification.checks.resize import running_load
-from control.operations.verification.endpoint import Endpoint
-from control.operations.verification.polling import Poller
-from control.operations.verification.results import Status
-from control.operations.verification.scratch import Answer, answer_of
+from clickhouse_byoc.operations.verification.checks.clients import Visit
+from clickhouse_byoc.operations.verification.checks.resize import running_load
+from clickhouse_byoc.operations.verification.endpoint import Endpoint
+from clickhouse_byoc.operations.verification.polling import Poller
+from clickhouse_byoc.operations.verification.results import Status
+from clickhouse_byoc.operations.verification.scratch import Answer, answer_of
 from tests.control.ingress.proxy import AUTHORITY, DOMAIN, running_proxy, service
 from tests.genuine_prometheus import is_ready
 from tests.programs import with_its_data

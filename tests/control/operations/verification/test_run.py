@@ -13,20 +13,20 @@ from functools import partial
 import pytest
 from lightkube import Client
 
-from control.contract.names import NAMESPACE
-from control.contract.objects import warehouse_from
-from control.contract.verification import DATA_LEFT, labels_of
-from control.controller.kubernetes.events import event_document
-from control.operations.cluster import BACKUP, EVENT, SECRET, WAREHOUSE, Cluster
-from control.operations.errors import OperationError
-from control.operations.service_changes import NewService
-from control.operations.verification import ownership, run
-from control.operations.verification.checks.check import Check
-from control.operations.verification.ownership import RunCluster, find_owned, heartbeat
-from control.operations.verification.plan import make_plan
-from control.operations.verification.results import CheckResult, Status, ok
-from control.operations.verification.scratch import Scratch
-from control.operations.warehouses import Warehouses, object_document
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.contract.verification import DATA_LEFT, labels_of
+from clickhouse_byoc.controller.kubernetes.events import event_document
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import BACKUP, EVENT, SECRET, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.services.changes import NewService
+from clickhouse_byoc.operations.verification import ownership, run
+from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.ownership import RunCluster, find_owned, heartbeat
+from clickhouse_byoc.operations.verification.plan import make_plan
+from clickhouse_byoc.operations.verification.results import CheckResult, Status, ok
+from clickhouse_byoc.operations.verification.scratch import Scratch
+from clickhouse_byoc.operations.warehouses.warehouses import Warehouses, object_document
 from tests.control.cli.conftest import byoc, folder, terminal
 
 __all__ = ["byoc", "folder", "terminal"]

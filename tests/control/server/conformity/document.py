@@ -11,9 +11,9 @@ from typing import Any
 from fastapi.dependencies.models import Dependant
 from fastapi.routing import APIRoute
 
-from control.server.api import unavailable
-from control.server.api.access import OnOrganization, OnService
-from control.server.app import ROUTERS
+from clickhouse_byoc.server.api import unavailable
+from clickhouse_byoc.server.api.access import OnOrganization, OnService
+from clickhouse_byoc.server.app import ROUTERS
 from tests.control.server.conformity.activity_types import activity_types
 from tests.control.server.conformity.reduce_document import REDUCED
 

@@ -9,17 +9,17 @@ from uuid import uuid4
 
 import pytest
 
-from control.operations.cluster import SERVICE, WAREHOUSE, Cluster
-from control.operations.deployments.account_check import Group
-from control.operations.deployments.preflight import Check, Preflight
-from control.operations.deployments.site import Site
-from control.operations.errors import AlreadyExistsError
-from control.operations.service_changes import NewService
-from control.operations.services import Services
-from control.operations.warehouses import Warehouses
-from control.server.database.tables.infrastructure import Infrastructure
-from control.server.database.tables.organization import Member, Person
-from control.server.provisioning import new_infrastructure
+from clickhouse_byoc.errors import AlreadyExistsError
+from clickhouse_byoc.infra.preflight.account_check import Group
+from clickhouse_byoc.infra.site import Site
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.deployments.preflight import Check, Preflight
+from clickhouse_byoc.operations.services.changes import NewService
+from clickhouse_byoc.operations.services.services import Services
+from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.database.tables.organization import Member, Person
+from clickhouse_byoc.server.provisioning import new_infrastructure
 from tests.control.server.conftest import Api
 
 WAREHOUSE_NAME, SERVICE_NAME = "conformity", "conformity-primary"

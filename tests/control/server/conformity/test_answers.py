@@ -19,7 +19,7 @@ from schemathesis.specs.openapi.checks import (
     status_code_conformance,
 )
 
-from control.operations.cluster import Cluster
+from clickhouse_byoc.operations.cluster import Cluster
 from tests.control.server.conformity.document import built, key_of, strict_document
 from tests.control.server.conformity.resources import Resources, accounts_without_a_cloud
 from tests.control.server.conftest import opened

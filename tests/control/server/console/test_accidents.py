@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from control.server.console.navigation import MAIN, SERVICE_TABS
-from control.server.console.rendering import TEMPLATES
+from clickhouse_byoc.server.console.navigation import MAIN, SERVICE_TABS
+from clickhouse_byoc.server.console.rendering import TEMPLATES
 from tests.control.server.console.fake_browser import FakeBrowser
 from tests.control.server.identity.holders import activities, role_id
 

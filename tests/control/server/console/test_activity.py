@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
-from control.server.console.activity_rows import activity_rows
-from control.server.console.pages.activity import table
+from clickhouse_byoc.server.console.activity_rows import activity_rows
+from clickhouse_byoc.server.console.pages.activity import table
 from tests.control.server.console.fake_browser import FakeBrowser
 from tests.control.server.identity.holders import result
 

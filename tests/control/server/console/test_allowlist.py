@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 from lightkube import Client
 
-from control.contract.names import NAMESPACE
-from control.ingress.routes import routed_service
-from control.operations.cluster import SERVICE, Cluster
-from control.server.console.allowlist import allowlist_change, allowlist_fields
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.ingress.routes import routed_service
+from clickhouse_byoc.operations.cluster import SERVICE, Cluster
+from clickhouse_byoc.server.console.allowlist import allowlist_change, allowlist_fields
 from tests.control.ingress.proxy import (
     AUTHORITY,
     DOMAIN,

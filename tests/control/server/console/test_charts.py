@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from control.server.console.charts import by_topic, charts
+from clickhouse_byoc.server.console.charts import by_topic, charts
 
 GIB = 1024**3
 

@@ -4,11 +4,11 @@ from datetime import timedelta
 
 import pytest
 
-from control.server.body_limit import LARGEST_BODY_BYTES
-from control.server.console.pages import services
-from control.server.database.tables.base import now
-from control.server.database.tables.organization import Invitation, Key
-from control.server.identity import password_throttling
+from clickhouse_byoc.server.body_limit import LARGEST_BODY_BYTES
+from clickhouse_byoc.server.console.pages import services
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.organization import Invitation, Key
+from clickhouse_byoc.server.identity import password_throttling
 from tests.control.server.conftest import Api, found
 from tests.control.server.console.fake_browser import Document, FakeBrowser
 from tests.control.server.identity.holders import activities, new_key, result, role_id

@@ -1,11 +1,11 @@
 import pytest
 
-from control.server.console.forms import access_list, difference, number, tags
-from control.server.console.pages.scaling import week
-from control.server.console.pages.services import matches, warehouses
-from control.server.console.pages.sign_in import own_path
-from control.server.console.public_api import RefusedError
-from control.server.console.terraform import service_resource
+from clickhouse_byoc.server.console.forms import access_list, difference, number, tags
+from clickhouse_byoc.server.console.pages.scaling import week
+from clickhouse_byoc.server.console.pages.services import matches, warehouses
+from clickhouse_byoc.server.console.pages.sign_in import own_path
+from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.terraform import service_resource
 
 PRIMARY = {
     "id": "1",

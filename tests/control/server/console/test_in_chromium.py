@@ -10,7 +10,7 @@ import pytest
 import uvicorn
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
-from control.server.serving import listener
+from clickhouse_byoc.server.serving import listener
 from tests.browser import OPTIONS, browser
 from tests.control.server.conftest import PASSWORD, Api
 from tests.control.server.identity.holders import new_key, result

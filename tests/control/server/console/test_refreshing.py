@@ -8,9 +8,9 @@ from werkzeug.middleware.shared_data import SharedDataMiddleware
 from werkzeug.utils import redirect
 from werkzeug.wrappers import Request, Response
 
-from control.server.console.console import STATIC
-from control.server.console.rendering import rendered
-from local.gcp.storage.serving import serving
+from clickhouse_byoc.local.gcp.storage.serving import serving
+from clickhouse_byoc.server.console.console import STATIC
+from clickhouse_byoc.server.console.rendering import rendered
 from tests.browser import OPTIONS, browser
 
 PATIENCE_MS = 60_000

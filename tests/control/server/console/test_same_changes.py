@@ -6,9 +6,9 @@ from typing import Any
 import pytest
 from lightkube import Client
 
-from control.operations.cluster import Cluster, Document, Kind
-from control.operations.service_changes import apply_patch
-from control.server.database.tables.organization import Activity, Assignment, Role
+from clickhouse_byoc.operations.cluster import Cluster, Document, Kind
+from clickhouse_byoc.operations.services.changes import apply_patch
+from clickhouse_byoc.server.database.tables.organization import Activity, Assignment, Role
 from tests.control.cli.conftest import Byoc, byoc, folder  # noqa: F401 - fixtures
 from tests.control.server.console.fake_browser import FakeBrowser
 from tests.control.server.console.ways import SHOP, SIDE, WAYS, Request, Ways, between, memory

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from control.server.console.pages.infrastructure_wizard import request_body
+from clickhouse_byoc.server.console.pages.infrastructure_wizard import request_body
 
 FILLED = {
     "cloud": "gcp",

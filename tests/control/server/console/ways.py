@@ -7,8 +7,8 @@ from uuid import UUID
 
 from lightkube import Client
 
-from control.contract.names import NAMESPACE
-from control.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play
 from tests.control.server.console.fake_browser import FakeBrowser

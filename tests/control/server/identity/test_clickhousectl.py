@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 import uvicorn
 
-from control.server.app import create_app
+from clickhouse_byoc.server.app import create_app
 from tests.control.server.conftest import Api, no_cluster, open_plane
 from tests.control.server.identity.holders import ORGANIZATION, policy
 

@@ -3,8 +3,8 @@ from uuid import UUID
 
 import pytest
 
-from control.server.database.tables.organization import Key
-from control.server.identity.secrets import digest
+from clickhouse_byoc.server.database.tables.organization import Key
+from clickhouse_byoc.server.identity.secrets import digest
 from tests.control.server.conftest import Api, found
 from tests.control.server.identity.holders import (
     ORGANIZATION,

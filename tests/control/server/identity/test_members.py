@@ -1,8 +1,8 @@
 import pytest
 from starlette.testclient import TestClient
 
-from control.server.identity.founding import found_organization
-from control.server.settings import Mail
+from clickhouse_byoc.server.identity.founding import found_organization
+from clickhouse_byoc.server.settings import Mail
 from tests.control.server.conftest import PASSWORD, Api, no_cluster, open_plane
 from tests.control.server.identity.holders import activities, error, new_role, result, role_id
 from tests.control.server.identity.mail_server import MailServer

@@ -7,7 +7,7 @@ import pytest
 from joserfc.jwk import RSAKey
 from starlette.testclient import TestClient
 
-from control.server import settings
+from clickhouse_byoc.server import settings
 from tests.control.server.conftest import PASSWORD, Api, no_cluster, open_plane
 from tests.control.server.identity.holders import result, role_id
 from tests.control.server.identity.open_id_provider import (

@@ -6,20 +6,20 @@ from uuid import uuid4
 
 import pytest
 
-from control.server.api.problems import ApiError
-from control.server.database.tables.infrastructure import (
+from clickhouse_byoc.server.api.problems import ApiError
+from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     InfrastructureState,
     KnownCluster,
 )
-from control.server.database.tables.organization import Activity, ActorKind
-from control.server.identity.caller import Caller
-from control.server.identity.recording import activity
-from control.server.quotas import (
+from clickhouse_byoc.server.database.tables.organization import Activity, ActorKind
+from clickhouse_byoc.server.identity.caller import Caller
+from clickhouse_byoc.server.identity.recording import activity
+from clickhouse_byoc.server.quotas import (
     refuse_growth_beyond_quotas,
     refuse_new_service_beyond_quotas,
 )
-from control.server.settings import Quotas
+from clickhouse_byoc.server.settings import Quotas
 from tests.control.server.conftest import Api, found, no_cluster, open_plane
 from tests.control.server.identity.holders import activities, error, new_key, result
 

@@ -8,8 +8,8 @@ from threading import Barrier
 import pytest
 from starlette.testclient import TestClient
 
-from control.server.app import create_app
-from control.server.database.tables.organization import Key, Member
+from clickhouse_byoc.server.app import create_app
+from clickhouse_byoc.server.database.tables.organization import Key, Member
 from tests.control.server.conftest import Api, no_cluster, open_plane, opened, serving
 from tests.control.server.identity.holders import new_key, result, role_id
 from tests.control.server.postgres import new_database

@@ -3,7 +3,7 @@
 import pytest
 from argon2 import Type, extract_parameters
 
-from control.server.identity.secrets import hash_password, password_matches
+from clickhouse_byoc.server.identity.secrets import hash_password, password_matches
 
 
 @pytest.fixture

@@ -3,9 +3,9 @@ from datetime import timedelta
 import pytest
 from starlette.testclient import TestClient
 
-from control.server.database.tables.sign_in import BrowserSession, FailedSignIns
-from control.server.identity import password_throttling
-from control.server.identity.password_throttling import Subject, wait_after
+from clickhouse_byoc.server.database.tables.sign_in import BrowserSession, FailedSignIns
+from clickhouse_byoc.server.identity import password_throttling
+from clickhouse_byoc.server.identity.password_throttling import Subject, wait_after
 from tests.control.server.conftest import PASSWORD, Api, no_cluster, open_plane
 from tests.control.server.identity.holders import activities, error, result
 from tests.control.server.shared_routes import app_of

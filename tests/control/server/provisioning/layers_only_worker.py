@@ -5,11 +5,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from control.operations.deployments import program
-from control.server.provisioning import worker
+from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.server.provisioning import worker
 
 PROGRAM = """
-from infra.config import load
+from clickhouse_byoc.infra.config import load
 
 if load().cloud == "gcp":
     from tests.infra.gcp.layers_program import build

@@ -7,12 +7,12 @@ from typing import Any
 import pytest
 import yaml
 
-from control.operations.deployments import program
-from control.server.provisioning import new_infrastructure
-from control.server.provisioning.infrastructures import facts_of
-from control.server.provisioning.stack_file import Changes, changed_stack_file
-from control.server.settings import Provisioning
-from infra.gcp.preflight import site
+from clickhouse_byoc.infra.gcp.preflight import site
+from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.server.provisioning import new_infrastructure
+from clickhouse_byoc.server.provisioning.infrastructures import facts_of
+from clickhouse_byoc.server.provisioning.stack_file import Changes, changed_stack_file
+from clickhouse_byoc.server.settings import Provisioning
 from tests.control.server.conftest import Api
 from tests.control.server.provisioning.test_infrastructures import (
     PASSED,

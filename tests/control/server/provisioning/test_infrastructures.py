@@ -12,21 +12,21 @@ from uuid import UUID
 import pytest
 from sqlalchemy import select, update
 
-from control.operations.cluster import SERVICE
-from control.operations.deployments.account_check import Group
-from control.operations.deployments.preflight import Check, Preflight
-from control.operations.deployments.site import NewVpc, Site
-from control.server.database.tables.base import now
-from control.server.database.tables.infrastructure import (
+from clickhouse_byoc.infra.preflight.account_check import Group
+from clickhouse_byoc.infra.site import NewVpc, Site
+from clickhouse_byoc.operations.cluster import SERVICE
+from clickhouse_byoc.operations.deployments.preflight import Check, Preflight
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     InfrastructureState,
     KnownCluster,
     Run,
     RunState,
 )
-from control.server.database.tables.organization import Activity
-from control.server.provisioning import new_infrastructure
-from control.server.provisioning.infrastructures import register, unregister
+from clickhouse_byoc.server.database.tables.organization import Activity
+from clickhouse_byoc.server.provisioning import new_infrastructure
+from clickhouse_byoc.server.provisioning.infrastructures import register, unregister
 from tests.control.server.conftest import Api, found
 
 REQUEST = {

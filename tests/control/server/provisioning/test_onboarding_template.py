@@ -5,10 +5,13 @@ from pathlib import Path
 
 import pytest
 
-from control.operations.errors import InvalidRequestError
-from control.server.provisioning.new_infrastructure import NewInfrastructure, onboarding_template
-from control.server.settings import Provisioning
-from local.control_plane import local_settings
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.local.control_plane import local_settings
+from clickhouse_byoc.server.provisioning.new_infrastructure import (
+    NewInfrastructure,
+    onboarding_template,
+)
+from clickhouse_byoc.server.settings import Provisioning
 
 OPERATOR = "222222222222"
 SETTINGS = Provisioning(deployment="lake", defaults={"access": {"operatorAccount": OPERATOR}})

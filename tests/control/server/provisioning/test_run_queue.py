@@ -11,18 +11,18 @@ from uuid import UUID
 import pytest
 from sqlalchemy import select, update
 
-from control.server.database.database import Database
-from control.server.database.tables.base import now
-from control.server.database.tables.infrastructure import (
+from clickhouse_byoc.server.database.database import Database
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     InfrastructureState,
     Run,
     RunOperation,
     RunState,
 )
-from control.server.database.tables.organization import Organization
-from control.server.database.upgrade import upgrade
-from control.server.provisioning.run_queue import (
+from clickhouse_byoc.server.database.tables.organization import Organization
+from clickhouse_byoc.server.database.upgrade import upgrade
+from clickhouse_byoc.server.provisioning.run_queue import (
     LEASE,
     Hold,
     cancel,
@@ -33,7 +33,7 @@ from control.server.provisioning.run_queue import (
     release_dead,
     report,
 )
-from control.server.settings import Provisioning
+from clickhouse_byoc.server.settings import Provisioning
 from tests.control.server.postgres import new_database
 
 LIMITS = Provisioning(memory_gib=3, run_memory_gib=1, attempts=2)

@@ -3,19 +3,19 @@ from pathlib import Path
 import pytest
 import yaml
 
-from components.kubernetes.release import VERSION
-from control.operations.deployments import program
-from control.server.provisioning.infrastructures import facts_of
-from control.server.provisioning.stack_file import (
+from clickhouse_byoc.components.kubernetes.release import VERSION
+from clickhouse_byoc.infra.aws.preflight.cluster import reach_in_doubt
+from clickhouse_byoc.infra.config import load_file
+from clickhouse_byoc.infra.preflight.images import problem_before_up
+from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.server.provisioning.infrastructures import facts_of
+from clickhouse_byoc.server.provisioning.stack_file import (
     Changes,
     changed_stack_file,
     merged,
     new_stack_file,
     with_engine_keys,
 )
-from infra.aws.preflight.cluster import reach_in_doubt
-from infra.config import load_file
-from infra.preflight.images import problem_before_up
 
 REQUEST = {
     "name": "clickhouse",

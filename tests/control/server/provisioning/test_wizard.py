@@ -15,15 +15,15 @@ import pytest
 import uvicorn
 from playwright.sync_api import Page, expect, sync_playwright
 
-from control.operations.deployments.environment import PATH_PREFIX
-from control.server.app import create_app
-from control.server.control_plane import open_control_plane
-from control.server.database.upgrade import upgrade
-from control.server.provisioning.workers import Workers
-from control.server.serving import listener
-from control.server.settings import Provisioning, RateLimit, Settings
-from local.gcp.settings import DEFAULT_PROJECT
-from permissions.gcp.onboarding.plan import APIS
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.operations.deployments.environment import PATH_PREFIX
+from clickhouse_byoc.permissions.gcp.onboarding.plan import APIS
+from clickhouse_byoc.server.app import create_app
+from clickhouse_byoc.server.control_plane import open_control_plane
+from clickhouse_byoc.server.database.upgrade import upgrade
+from clickhouse_byoc.server.provisioning.workers import Workers
+from clickhouse_byoc.server.serving import listener
+from clickhouse_byoc.server.settings import Provisioning, RateLimit, Settings
 from tests.browser import OPTIONS, browser
 from tests.control.server.conftest import PASSWORD, found
 from tests.local.aws.cloud import CUSTOMER, REGION, started_local_aws

@@ -13,12 +13,12 @@ from typing import Any
 import pytest
 from starlette.testclient import TestClient
 
-from control.operations.deployments.environment import PATH_PREFIX
-from control.server.app import create_app
-from control.server.control_plane import open_control_plane
-from control.server.database.upgrade import upgrade
-from control.server.provisioning.workers import Workers
-from control.server.settings import Provisioning, RateLimit, Settings
+from clickhouse_byoc.operations.deployments.environment import PATH_PREFIX
+from clickhouse_byoc.server.app import create_app
+from clickhouse_byoc.server.control_plane import open_control_plane
+from clickhouse_byoc.server.database.upgrade import upgrade
+from clickhouse_byoc.server.provisioning.workers import Workers
+from clickhouse_byoc.server.settings import Provisioning, RateLimit, Settings
 from tests.control.server.conftest import found
 from tests.local.aws.cloud import CUSTOMER, REGION, LocalAws, started_local_aws
 from tests.local.plugins.aws_project import aws_project

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from botocore.exceptions import ClientError
 
-from infra.aws.access.changes import (
+from clickhouse_byoc.infra.aws.access.changes import (
     DENY_ALL,
     SILENCE,
     Entrance,
@@ -21,12 +21,12 @@ from infra.aws.access.changes import (
     find_seen,
     targets,
 )
-from infra.aws.access.cluster_roles import entrances
-from infra.config import parse
-from permissions.aws.names import Scope
-from permissions.aws.operator.access_roles import phase_role, phase_roles
-from permissions.aws.reading import reading_role_arn, reading_role_name
-from permissions.phases import Phase
+from clickhouse_byoc.infra.aws.access.cluster_roles import entrances
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_role, phase_roles
+from clickhouse_byoc.permissions.aws.reading import reading_role_arn, reading_role_name
+from clickhouse_byoc.permissions.phases import Phase
 from tests.infra.config.documents import changed
 
 SCOPE = Scope(

@@ -11,11 +11,11 @@ import pytest
 import yaml
 from typer.testing import CliRunner
 
-from control.operations.deployments import operator_access
-from control.operations.deployments.operator_access import Level
-from control.operations.errors import InvalidRequestError, OperationError
-from infra.access.command import app
-from infra.aws.access import steps
+from clickhouse_byoc.cli.access.commands import app
+from clickhouse_byoc.errors import InvalidRequestError, OperationError
+from clickhouse_byoc.infra.aws.access import steps
+from clickhouse_byoc.operations.deployments import operator_access
+from clickhouse_byoc.operations.deployments.operator_access import Level
 from tests.infra.aws.access.test_changes import ACCESS, SILENT, Account, onboarded, refusal, silent
 from tests.infra.config.documents import GOOD, Document
 

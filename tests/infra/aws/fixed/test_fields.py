@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 import yaml
 
-from infra.aws.fixed.fields import changed as problems_of
-from infra.aws.fixed.recorded import Recorded, recorded
-from infra.config import parse
-from infra.fixed.guard import problems
-from infra.fixed.keys import RecordedKey
+from clickhouse_byoc.infra.aws.fixed.fields import changed as problems_of
+from clickhouse_byoc.infra.aws.fixed.recorded import Recorded, recorded
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.fixed.guard import problems
+from clickhouse_byoc.infra.fixed.keys import RecordedKey
 from tests.components.aws.deployments import deployed
 from tests.infra.config.documents import GOOD, OWN_VPC, Document, changed, without
 

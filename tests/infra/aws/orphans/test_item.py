@@ -4,9 +4,9 @@ from collections.abc import Mapping
 
 import pytest
 
-from infra.aws.orphans.item import Item, belonging
-from infra.aws.orphans.recorded import of_state
-from permissions.aws.names import Scope
+from clickhouse_byoc.infra.aws.orphans.item import Item, belonging
+from clickhouse_byoc.infra.aws.orphans.recorded import of_state
+from clickhouse_byoc.permissions.aws.names import Scope
 
 ACME = Scope(name="acme", region="eu-central-1", account="1" * 12)
 CLUSTER = "clickhouse-cloud-acme"

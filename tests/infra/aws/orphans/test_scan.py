@@ -15,13 +15,13 @@ import yaml
 from botocore.exceptions import ClientError
 from typer.testing import CliRunner
 
-from infra.aws.orphans import account
-from infra.aws.orphans.dns_records import DNS_RECORDS
-from infra.aws.orphans.scan import KINDS, left_of, look, nothing
-from infra.orphans.command import app, leftovers
-from infra.orphans.scan import Scan
-from permissions.aws.audit import AUDIT, ORPHANS
-from permissions.aws.names import Scope
+from clickhouse_byoc.cli.orphans import app, leftovers
+from clickhouse_byoc.infra.aws.orphans import account
+from clickhouse_byoc.infra.aws.orphans.dns_records import DNS_RECORDS
+from clickhouse_byoc.infra.aws.orphans.scan import KINDS, left_of, look, nothing
+from clickhouse_byoc.infra.orphans.scan import Scan
+from clickhouse_byoc.permissions.aws.audit import AUDIT, ORPHANS
+from clickhouse_byoc.permissions.aws.names import Scope
 from tests.infra.config.documents import Document, changed
 
 REGION = "us-east-1"

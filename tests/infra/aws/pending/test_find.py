@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from infra.aws.pending.find import roles_of
-from infra.config import parse
+from clickhouse_byoc.infra.aws.pending.find import roles_of
+from clickhouse_byoc.infra.config import parse
 from tests.infra.config.documents import Document, changed
 
 ROLE = "arn:aws:iam::111111111111:role/ClickHouseManagementRole"

@@ -4,10 +4,10 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from components.aws.inventory import Mark
-from control.operations.deployments.pending_plan import Fate
-from infra.aws.pending.candidate import Candidate, Life
-from infra.aws.pending.ownership import sight
+from clickhouse_byoc.components.aws.inventory import Mark
+from clickhouse_byoc.infra.aws.pending.candidate import Candidate, Life
+from clickhouse_byoc.infra.aws.pending.ownership import sight
+from clickhouse_byoc.infra.pending.plan import Fate
 
 OURS = {"clickhouse-byoc-deployment": "acme", "Name": "acme-x"}
 THEIRS = {"clickhouse-byoc-deployment": "other"}

@@ -2,10 +2,10 @@
 
 import pytest
 
-from components.aws.inventory import BY_THE_STACK, Mark
-from infra.aws.pending.candidate import PendingKind
-from infra.aws.pending.kinds import KINDS
-from permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.components.aws.inventory import BY_THE_STACK, Mark
+from clickhouse_byoc.infra.aws.pending.candidate import PendingKind
+from clickhouse_byoc.infra.aws.pending.kinds import KINDS
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
 
 OWNERS = frozenset({"iam:GetInstanceProfile", "iam:GetOpenIDConnectProvider", "iam:GetPolicy"})
 """Of kinds that onboarding alone makes, and its owner with it."""

@@ -14,8 +14,8 @@ import pytest
 import yaml
 from botocore.exceptions import ClientError
 
-from control.operations.deployments.pending_plan import Fate, Pending
-from infra.pending.find import sights
+from clickhouse_byoc.infra.pending.find import sights
+from clickhouse_byoc.infra.pending.plan import Fate, Pending
 from tests.infra.config.documents import Document, changed
 
 REGION = "us-east-1"

@@ -9,10 +9,10 @@ from typing import Any
 import boto3
 from botocore.exceptions import ClientError
 
-from control.operations.aws.clients import ClientOf
-from local.aws.eks.versions import addon_versions, cluster_versions
-from local.aws.iam.calls.table import as_aws_asks
-from local.aws.iam.evaluation import Ask, Policies, Principal, decide
+from clickhouse_byoc.infra.aws.clients import ClientOf
+from clickhouse_byoc.local.aws.eks.versions import addon_versions, cluster_versions
+from clickhouse_byoc.local.aws.iam.calls.table import as_aws_asks
+from clickhouse_byoc.local.aws.iam.evaluation import Ask, Policies, Principal, decide
 
 REGION = "us-east-1"
 DAY = date(2026, 12, 18)

@@ -12,7 +12,7 @@ PEER = IPv4Address("192.168.0.9")
 
 @pytest.fixture(autouse=True)
 def aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    monkeypatch.setattr("infra.aws.preflight.cluster.own_addresses", lambda: [PEER])
+    monkeypatch.setattr("clickhouse_byoc.infra.aws.preflight.cluster.own_addresses", lambda: [PEER])
     with moto_account():
         yield
 
@@ -20,4 +20,4 @@ def aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 @pytest.fixture(autouse=True)
 def registries(monkeypatch: pytest.MonkeyPatch) -> None:
     """None is asked here: tests/infra/images has one of its own."""
-    monkeypatch.setattr("infra.aws.support.is_emulated", lambda environment: True)
+    monkeypatch.setattr("clickhouse_byoc.infra.aws.support.is_emulated", lambda environment: True)

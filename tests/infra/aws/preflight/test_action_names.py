@@ -2,9 +2,9 @@
 
 import pytest
 
-from infra.aws.preflight.action_names import in_words
-from infra.aws.preflight.rights import GROUPS
-from permissions.aws.operator import OPERATOR_ROWS
+from clickhouse_byoc.infra.aws.preflight.action_names import in_words
+from clickhouse_byoc.infra.aws.preflight.rights import GROUPS
+from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
 
 NAMES = {
     "eks:CreateCluster": "Create EKS cluster",

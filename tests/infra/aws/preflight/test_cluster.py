@@ -6,15 +6,15 @@ from typing import Any
 
 import pytest
 
-from control.operations.deployments.account_check import CheckResult, Outcome
-from infra.aws.preflight.cluster import (
+from clickhouse_byoc.infra.aws.preflight.cluster import (
     check_addon_versions,
     check_administrators,
     check_reach,
     check_version,
     reach_in_doubt,
 )
-from infra.config import parse
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
 from tests.infra.aws.preflight.account import Eks, client_of
 from tests.infra.config.documents import GOOD, Document, changed
 
@@ -78,7 +78,9 @@ REACH: dict[str, tuple[Document, str | None]] = {
 def test_a_new_cluster_that_is_not_reached_from_here_is_a_problem(
     document: Document, remedy: str | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("infra.aws.preflight.cluster.own_addresses", lambda: [OUTSIDE])
+    monkeypatch.setattr(
+        "clickhouse_byoc.infra.aws.preflight.cluster.own_addresses", lambda: [OUTSIDE]
+    )
     config = parse(document)
     found = only(check_reach(config, client_of()))
     assert found.outcome is (Outcome.OK if remedy is None else Outcome.PROBLEM)
@@ -89,7 +91,9 @@ def test_a_new_cluster_that_is_not_reached_from_here_is_a_problem(
 def test_a_cluster_that_exists_or_answers_on_this_machine_is_reached(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("infra.aws.preflight.cluster.own_addresses", lambda: [OUTSIDE])
+    monkeypatch.setattr(
+        "clickhouse_byoc.infra.aws.preflight.cluster.own_addresses", lambda: [OUTSIDE]
+    )
     assert only(check_reach(parse(GOOD), client_of(eks=Existing()))).outcome is Outcome.OK
     monkeypatch.setenv("AWS_ENDPOINT_URL", "http://127.0.0.1:4566")
     assert only(check_reach(parse(GOOD), client_of())).outcome is Outcome.OK

@@ -3,10 +3,10 @@
 import pytest
 from moto.route53.models import HostedZoneIdentifier
 
-from control.operations.deployments.account_check import Outcome
-from infra.aws.preflight.hosted_zone import check_hosted_zone
-from infra.config import parse
-from local.aws import route53
+from clickhouse_byoc.infra.aws.preflight.hosted_zone import check_hosted_zone
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.preflight.account_check import Outcome
+from clickhouse_byoc.local.aws import route53
 from tests.infra.aws.preflight.account import client_of
 from tests.infra.config.documents import changed
 

@@ -9,13 +9,13 @@ from email.utils import format_datetime
 import boto3
 import pytest
 
-from control.operations.aws.clients import ClientOf, clients
-from control.operations.deployments.account_check import CheckResult, Outcome
-from infra.aws.preflight.identity import clock, enter
-from infra.aws.preflight.run import CHECKS, Look, run_preflight
-from infra.config import parse
-from infra.config.stack import StackConfig
-from infra.preflight.finding import ok
+from clickhouse_byoc.infra.aws.clients import ClientOf, clients
+from clickhouse_byoc.infra.aws.preflight.identity import clock, enter
+from clickhouse_byoc.infra.aws.preflight.run import CHECKS, Look, run_preflight
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
+from clickhouse_byoc.infra.preflight.finding import ok
 from tests.infra.aws.preflight.account import client_of, refusal
 from tests.infra.config.documents import GOOD, Document, changed
 

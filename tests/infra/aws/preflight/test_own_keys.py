@@ -9,15 +9,21 @@ import boto3
 import pytest
 import yaml
 
-from components.aws.key_policies import SPECS, KeyPurpose, key_policy, needs, statement
-from control.operations.aws.clients import clients
-from control.operations.deployments.account_check import CheckResult, Outcome
-from infra.aws.preflight.key_policy import Caller, UnclearPolicyError, allows
-from infra.aws.preflight.own_keys import OwnKey, check_own_keys, policy_results
-from infra.config import parse
-from infra.config.stack import StackConfig
-from infra.preflight import before_up
-from permissions.aws.names import Scope
+from clickhouse_byoc.components.aws.key_policies import (
+    SPECS,
+    KeyPurpose,
+    key_policy,
+    needs,
+    statement,
+)
+from clickhouse_byoc.infra.aws.clients import clients
+from clickhouse_byoc.infra.aws.preflight.key_policy import Caller, UnclearPolicyError, allows
+from clickhouse_byoc.infra.aws.preflight.own_keys import OwnKey, check_own_keys, policy_results
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.preflight import before_up
+from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
+from clickhouse_byoc.permissions.aws.names import Scope
 from tests.infra.aws.preflight.account import REGION
 from tests.infra.config.documents import GOOD, changed
 
@@ -227,7 +233,7 @@ def test_an_up_is_refused_for_a_key_that_would_end_it_in_its_middle(tmp_path: Pa
 
 
 def test_without_own_keys_an_up_asks_nobody(tmp_path: Path, monkeypatch: Any) -> None:
-    monkeypatch.setattr("infra.aws.preflight.run.clients", None)
+    monkeypatch.setattr("clickhouse_byoc.infra.aws.preflight.run.clients", None)
     by_id = changed("network.zones", ["use1-az1", "use1-az2", "use1-az4"])
     reached = changed("cluster.apiAllowedCidrs", ["52.95.0.0/24"], by_id)
     assert before_up.problems(stack_file(tmp_path, reached), os.environ) is None

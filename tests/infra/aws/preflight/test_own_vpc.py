@@ -7,10 +7,10 @@ from typing import Any
 import boto3
 import pytest
 
-from control.operations.deployments.account_check import CheckResult, Outcome
-from infra.aws.preflight.own_vpc import check_own_vpc
-from infra.config import parse
-from infra.config.stack import StackConfig
+from clickhouse_byoc.infra.aws.preflight.own_vpc import check_own_vpc
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
 from tests.infra.aws.preflight.account import REGION, ZONES, client_of
 from tests.infra.config.documents import GOOD, own_vpc
 

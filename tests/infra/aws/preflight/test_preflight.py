@@ -9,11 +9,11 @@ import pytest
 import yaml
 from typer.testing import CliRunner
 
-from control.operations.deployments.account_check import Outcome
-from infra.aws.preflight import run
-from infra.aws.preflight.run import run_preflight
-from infra.config import parse
-from infra.preflight.command import app
+from clickhouse_byoc.cli.preflight import app
+from clickhouse_byoc.infra.aws.preflight import run
+from clickhouse_byoc.infra.aws.preflight.run import run_preflight
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.preflight.account_check import Outcome
 from tests.infra.aws.preflight.account import Quotas, client_of, refusal
 from tests.infra.aws.preflight.test_quotas import PLENTY
 from tests.infra.config.documents import GOOD, Document, changed

@@ -3,9 +3,9 @@
 import boto3
 import pytest
 
-from control.operations.deployments.account_check import CheckResult, Outcome
-from infra.aws.preflight.quotas import QUOTAS, check_quota, cpus_needed, disk_tib
-from infra.config import parse
+from clickhouse_byoc.infra.aws.preflight.quotas import QUOTAS, check_quota, cpus_needed, disk_tib
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
 from tests.infra.aws.preflight.account import REGION, Quotas, client_of
 from tests.infra.config.documents import GOOD, OWN_VPC, Document, changed
 

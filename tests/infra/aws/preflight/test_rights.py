@@ -5,16 +5,16 @@ from dataclasses import replace
 
 import pytest
 
-from control.operations.deployments.account_check import CheckResult, Outcome
-from infra.aws import scope
-from infra.aws.preflight.rights import check_rights
-from infra.config import parse
-from local.aws.iam.evaluation import Policies
-from permissions.aws.documents import document
-from permissions.aws.operator.access_roles import phase_role
-from permissions.aws.operator.boundary import operator_boundary
-from permissions.aws.rows import Feature
-from permissions.phases import Phase
+from clickhouse_byoc.infra.aws import scope
+from clickhouse_byoc.infra.aws.preflight.rights import check_rights
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
+from clickhouse_byoc.local.aws.iam.evaluation import Policies
+from clickhouse_byoc.permissions.aws.documents import document
+from clickhouse_byoc.permissions.aws.operator.access_roles import phase_role
+from clickhouse_byoc.permissions.aws.operator.boundary import operator_boundary
+from clickhouse_byoc.permissions.aws.rows import Feature
+from clickhouse_byoc.permissions.phases import Phase
 from tests.infra.aws.preflight.account import Simulator, client_of
 from tests.infra.config.documents import GOOD, Document, changed
 

@@ -2,15 +2,15 @@
 
 from typing import Any
 
-from control.operations.deployments.account_check import Outcome
-from infra.aws.preflight.zones import (
+from clickhouse_byoc.infra.aws.preflight.zones import (
     check_instance_types,
     check_interface_endpoints,
     check_zones,
     may_be_closed,
     pool_offers,
 )
-from infra.config import parse
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.preflight.account_check import Outcome
 from tests.infra.aws.preflight.account import ZONES, client_of
 from tests.infra.config.documents import GOOD, changed
 

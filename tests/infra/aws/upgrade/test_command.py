@@ -9,7 +9,7 @@ import yaml
 from moto import mock_aws
 from typer.testing import CliRunner
 
-from infra.upgrade.command import app
+from clickhouse_byoc.cli.upgrade_plan import app
 from tests.infra.config.documents import GOOD
 
 

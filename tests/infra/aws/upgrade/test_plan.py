@@ -5,9 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from components.aws.addon_fit import addon_set, misfits
-from components.aws.eks_releases import ADDON_VERSIONS, Addon, minor
-from infra.aws.upgrade.plan import (
+from clickhouse_byoc.cli.upgrade_plan import ups
+from clickhouse_byoc.components.aws.addon_fit import addon_set, misfits
+from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, Addon, minor
+from clickhouse_byoc.infra.aws.upgrade.plan import (
     Part,
     Pool,
     Running,
@@ -18,7 +19,6 @@ from infra.aws.upgrade.plan import (
     skipped,
     taken,
 )
-from infra.upgrade.command import ups
 
 OPTIONAL = {Addon.CERT_MANAGER, Addon.EXTERNAL_DNS}
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from local.aws.iam.authorization import action, matching, overlap
-from local.aws.iam.calls.table import UnknownCallError, as_aws_asks
-from local.aws.iam.evaluation import Ask
+from clickhouse_byoc.local.aws.iam.authorization import action, matching, overlap
+from clickhouse_byoc.local.aws.iam.calls.table import UnknownCallError, as_aws_asks
+from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
 EC2 = "arn:aws:ec2:eu-central-1:111111111111:"
 REGION = {"aws:RequestedRegion": "eu-central-1"}

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from local.aws.iam.evaluation import (
+from clickhouse_byoc.local.aws.iam.evaluation import (
     Ask,
     Delegation,
     Policies,

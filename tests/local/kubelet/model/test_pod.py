@@ -1,5 +1,5 @@
-from local.kubelet.model.action import HttpGet, RunCommand, Wait
-from local.kubelet.model.container import ContainerKind, RestartPolicy
+from clickhouse_byoc.local.kubelet.model.action import HttpGet, RunCommand, Wait
+from clickhouse_byoc.local.kubelet.model.container import ContainerKind, RestartPolicy
 from tests.local.kubelet.documents import container, pod
 
 

@@ -2,7 +2,7 @@ from decimal import Decimal
 
 import pytest
 
-from local.kubelet.model.quantity import divided, parse_quantity, whole_bytes
+from clickhouse_byoc.local.kubelet.model.quantity import divided, parse_quantity, whole_bytes
 
 AMOUNTS = {
     "500m": Decimal("0.5"),

@@ -4,7 +4,7 @@ import struct
 
 import pytest
 
-from local.kubelet.network.dns import DnsServer, answer, read_question
+from clickhouse_byoc.local.kubelet.network.dns import DnsServer, answer, read_question
 
 NAMES = {"db.data.svc.cluster.local": ("127.1.32.7", "127.1.32.8"), "data.svc.cluster.local": ()}
 
@@ -44,16 +44,19 @@ def test_what_is_no_question_gets_no_answer(message):
 
 
 def test_other_names_are_passed_on_and_a_silent_server_is_spared(monkeypatch):
-    monkeypatch.setattr("local.kubelet.network.dns.UPSTREAM_TIMEOUT_S", 0.2)
+    monkeypatch.setattr("clickhouse_byoc.local.kubelet.network.dns.UPSTREAM_TIMEOUT_S", 0.2)
 
     async def talk():
         server = DnsServer(NAMES.get, "cluster.local")
         loop = asyncio.get_running_loop()
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as silent:
             silent.bind(("127.203.9.2", 0))
-            monkeypatch.setattr("local.kubelet.network.dns.DNS_PORT", silent.getsockname()[1])
             monkeypatch.setattr(
-                "local.kubelet.network.dns.machine_nameservers", lambda: ["127.203.9.2"]
+                "clickhouse_byoc.local.kubelet.network.dns.DNS_PORT", silent.getsockname()[1]
+            )
+            monkeypatch.setattr(
+                "clickhouse_byoc.local.kubelet.network.dns.machine_nameservers",
+                lambda: ["127.203.9.2"],
             )
             began_s = loop.time()
             codes = [(await server.reply(question("example.com")))[3] & 15 for _ in range(20)]

@@ -1,7 +1,7 @@
 from dataclasses import replace
 
-from local.kubelet.network.names import addresses, hosts_text, records
-from local.kubelet.network.names_service import Names
+from clickhouse_byoc.local.kubelet.network.names import addresses, hosts_text, records
+from clickhouse_byoc.local.kubelet.network.names_service import Names
 from tests.local.kubelet.documents import pod
 from tests.local.kubelet.network.test_service_table import OTHER, POD, service
 

@@ -9,8 +9,8 @@ import socket
 
 import pytest
 
-from local.kubelet.network.service_proxy import ServiceProxy
-from local.kubelet.network.service_table import Backends, Place
+from clickhouse_byoc.local.kubelet.network.service_proxy import ServiceProxy
+from clickhouse_byoc.local.kubelet.network.service_table import Backends, Place
 
 ADDRESSES = itertools.count(1)
 

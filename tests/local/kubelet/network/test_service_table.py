@@ -2,7 +2,7 @@ from dataclasses import replace
 
 import pytest
 
-from local.kubelet.network.service_table import (
+from clickhouse_byoc.local.kubelet.network.service_table import (
     Backends,
     Member,
     Place,

@@ -2,10 +2,10 @@ from __future__ import annotations
 
 import pytest
 
-from local.kubelet.nodes.gke_view import nodes_of
-from local.kubelet.nodes.instance_types import GIB
-from local.kubelet.nodes.machine_types import machine_type
-from local.kubelet.nodes.node_spec import Taint
+from clickhouse_byoc.local.kubelet.nodes.gke_view import nodes_of
+from clickhouse_byoc.local.kubelet.nodes.instance_types import GIB
+from clickhouse_byoc.local.kubelet.nodes.machine_types import machine_type
+from clickhouse_byoc.local.kubelet.nodes.node_spec import Taint
 
 POOL = {
     "name": "workload",

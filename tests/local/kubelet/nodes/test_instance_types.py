@@ -1,6 +1,6 @@
 import pytest
 
-from local.kubelet.nodes.instance_types import GIB, instance_type
+from clickhouse_byoc.local.kubelet.nodes.instance_types import GIB, instance_type
 
 TYPES = {
     "m6i.large": (2, 8, "amd64"),

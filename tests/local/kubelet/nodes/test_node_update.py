@@ -1,7 +1,13 @@
 from dataclasses import replace
 
-from local.kubelet.nodes.node_spec import MANAGED, NodeFacts, NodeSpec, Taint, node_object
-from local.kubelet.nodes.node_update import update_patch
+from clickhouse_byoc.local.kubelet.nodes.node_spec import (
+    MANAGED,
+    NodeFacts,
+    NodeSpec,
+    Taint,
+    node_object,
+)
+from clickhouse_byoc.local.kubelet.nodes.node_update import update_patch
 
 TAINT = Taint(key="pool", value="workload", effect="NoSchedule")
 SPEC = NodeSpec(name="node-a", labels={"pool": "workload"}, taints=(TAINT,))

@@ -2,8 +2,8 @@ from ipaddress import IPv4Network
 
 import pytest
 
-from local.kubelet.errors import KubeletError
-from local.kubelet.pods.addresses import Addresses
+from clickhouse_byoc.local.kubelet.errors import KubeletError
+from clickhouse_byoc.local.kubelet.pods.addresses import Addresses
 
 NETWORK = IPv4Network("127.1.64.0/29")
 

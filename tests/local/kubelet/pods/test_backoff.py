@@ -1,6 +1,6 @@
 import pytest
 
-from local.kubelet.pods.backoff import Backoff, BackoffLimits, duration_text
+from clickhouse_byoc.local.kubelet.pods.backoff import Backoff, BackoffLimits, duration_text
 
 LIMITS = BackoffLimits()
 

@@ -1,9 +1,9 @@
 import pytest
 
-from local.kubelet.errors import ConfigurationError
-from local.kubelet.pods.configs import ConfigKind, ConfigRef, Configs, references
-from local.kubelet.pods.env import render, service_variables
-from local.kubelet.pods.fields import PodFacts
+from clickhouse_byoc.local.kubelet.errors import ConfigurationError
+from clickhouse_byoc.local.kubelet.pods.configs import ConfigKind, ConfigRef, Configs, references
+from clickhouse_byoc.local.kubelet.pods.env import render, service_variables
+from clickhouse_byoc.local.kubelet.pods.fields import PodFacts
 from tests.local.kubelet.documents import container, pod
 
 CONFIGS = Configs(

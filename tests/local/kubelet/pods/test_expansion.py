@@ -1,6 +1,6 @@
 import pytest
 
-from local.kubelet.pods.expansion import expand
+from clickhouse_byoc.local.kubelet.pods.expansion import expand
 
 CASES = {
     "$(NAME)": "db",

@@ -2,7 +2,7 @@ from itertools import product
 
 import pytest
 
-from local.kubelet.pods.plan import Plan, Seen, Stage, decide
+from clickhouse_byoc.local.kubelet.pods.plan import Plan, Seen, Stage, decide
 from tests.local.kubelet.documents import container, pod
 
 NOW_S = 1000.0

@@ -2,9 +2,14 @@ from dataclasses import replace
 
 import pytest
 
-from local.kubelet.pods.container_state import ContainerView, Ended, Running, Waiting
-from local.kubelet.pods.phase import Phase, phase_of
-from local.kubelet.pods.status import PodView, Verdict, status_of
+from clickhouse_byoc.local.kubelet.pods.container_state import (
+    ContainerView,
+    Ended,
+    Running,
+    Waiting,
+)
+from clickhouse_byoc.local.kubelet.pods.phase import Phase, phase_of
+from clickhouse_byoc.local.kubelet.pods.status import PodView, Verdict, status_of
 from tests.local.kubelet.documents import container, pod
 
 NOW_S = 1_800_000_000.0

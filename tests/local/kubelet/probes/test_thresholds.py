@@ -1,5 +1,5 @@
-from local.kubelet.model.action import Probe, RunCommand
-from local.kubelet.probes.thresholds import ProbeRecord, observed
+from clickhouse_byoc.local.kubelet.model.action import Probe, RunCommand
+from clickhouse_byoc.local.kubelet.probes.thresholds import ProbeRecord, observed
 
 PROBE = Probe(
     action=RunCommand(command=("true",)),

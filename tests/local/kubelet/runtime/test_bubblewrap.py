@@ -2,8 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from local.kubelet.runtime.bubblewrap import Bubblewrap
-from local.kubelet.runtime.jail import Bind, Jail
+from clickhouse_byoc.local.kubelet.runtime.bubblewrap import Bubblewrap
+from clickhouse_byoc.local.kubelet.runtime.jail import Bind, Jail
 
 
 @pytest.fixture

@@ -2,8 +2,8 @@ import asyncio
 import os
 import re
 
-from local.kubelet.runtime.container_log import ContainerLog, Rotation
-from local.kubelet.runtime.log_reader import LogQuery, read_log
+from clickhouse_byoc.local.kubelet.runtime.container_log import ContainerLog, Rotation
+from clickhouse_byoc.local.kubelet.runtime.log_reader import LogQuery, read_log
 
 LINE = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z (stdout|stderr) ([FP]) (.*)")
 

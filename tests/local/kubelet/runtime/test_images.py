@@ -2,8 +2,8 @@ import json
 
 import pytest
 
-from local.kubelet.errors import ImageError, ImageOnItsWayError
-from local.kubelet.runtime.images import Image, ImageMap, repository
+from clickhouse_byoc.local.kubelet.errors import ImageError, ImageOnItsWayError
+from clickhouse_byoc.local.kubelet.runtime.images import Image, ImageMap, repository
 from tests.local.kubelet.documents import container, pod
 
 NAMES = {

@@ -7,14 +7,19 @@ from dataclasses import replace
 import psutil
 import pytest
 
-from local.kubelet.errors import StartError
-from local.kubelet.runtime.bubblewrap import find_bubblewrap
-from local.kubelet.runtime.container_log import ContainerLog, Rotation
-from local.kubelet.runtime.execution import CommandTimeoutError, Inside, environment_of, run
-from local.kubelet.runtime.jail import DEFAULT_PATH, Jail
-from local.kubelet.runtime.plain import Plain
-from local.kubelet.runtime.process import ContainerProcess, start
-from local.kubelet.runtime.process_id import identify
+from clickhouse_byoc.local.kubelet.errors import StartError
+from clickhouse_byoc.local.kubelet.runtime.bubblewrap import find_bubblewrap
+from clickhouse_byoc.local.kubelet.runtime.container_log import ContainerLog, Rotation
+from clickhouse_byoc.local.kubelet.runtime.execution import (
+    CommandTimeoutError,
+    Inside,
+    environment_of,
+    run,
+)
+from clickhouse_byoc.local.kubelet.runtime.jail import DEFAULT_PATH, Jail
+from clickhouse_byoc.local.kubelet.runtime.plain import Plain
+from clickhouse_byoc.local.kubelet.runtime.process import ContainerProcess, start
+from clickhouse_byoc.local.kubelet.runtime.process_id import identify
 
 
 @pytest.fixture(params=["bubblewrap", "plain"])

@@ -2,7 +2,7 @@ import os
 import subprocess
 import sys
 
-from local.kubelet.runtime.usage import (
+from clickhouse_byoc.local.kubelet.runtime.usage import (
     ProcessFacts,
     scan,
     tree,

@@ -4,7 +4,7 @@ import asyncio
 import struct
 import zlib
 
-from local.kubelet.server.spdy import (
+from clickhouse_byoc.local.kubelet.server.spdy import (
     DICTIONARY,
     FIN,
     PING,

@@ -10,10 +10,10 @@ from typing import Any, cast
 
 import pytest
 
-from local.kubelet.pods.manager import PodManager
-from local.kubelet.server import volume_metrics
-from local.kubelet.server.volume_metrics import ClaimedVolume, Fill, VolumeMetrics
-from local.kubelet.volumes.claims import Claims
+from clickhouse_byoc.local.kubelet.pods.manager import PodManager
+from clickhouse_byoc.local.kubelet.server import volume_metrics
+from clickhouse_byoc.local.kubelet.server.volume_metrics import ClaimedVolume, Fill, VolumeMetrics
+from clickhouse_byoc.local.kubelet.volumes.claims import Claims
 from tests.waiting import wait_for
 
 VOLUME = ClaimedVolume(namespace="n", claim="data", folder=Path("/data"), capacity_bytes=100)

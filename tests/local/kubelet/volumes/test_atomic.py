@@ -1,4 +1,4 @@
-from local.kubelet.volumes.atomic import FileContent, current_version, write_payload
+from clickhouse_byoc.local.kubelet.volumes.atomic import FileContent, current_version, write_payload
 
 
 def files(**texts):

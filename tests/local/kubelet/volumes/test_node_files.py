@@ -2,8 +2,8 @@ from pathlib import Path
 
 import pytest
 
-from local.kubelet.model.pod import read_pod
-from local.kubelet.volumes.node_files import place_on, pod_logs
+from clickhouse_byoc.local.kubelet.model.pod import read_pod
+from clickhouse_byoc.local.kubelet.volumes.node_files import place_on, pod_logs
 
 PLACES = {
     "/var/log/pods": "{nodes}/a/var/log/pods",

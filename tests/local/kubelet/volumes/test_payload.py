@@ -2,10 +2,10 @@ import asyncio
 
 import pytest
 
-from local.kubelet.errors import MountError
-from local.kubelet.pods.configs import ConfigKind, ConfigRef, Configs
-from local.kubelet.pods.fields import PodFacts
-from local.kubelet.volumes.payload import TokenWish, payload_of
+from clickhouse_byoc.local.kubelet.errors import MountError
+from clickhouse_byoc.local.kubelet.pods.configs import ConfigKind, ConfigRef, Configs
+from clickhouse_byoc.local.kubelet.pods.fields import PodFacts
+from clickhouse_byoc.local.kubelet.volumes.payload import TokenWish, payload_of
 from tests.local.kubelet.documents import pod
 
 CONFIGS = Configs(

@@ -1,8 +1,8 @@
 import pytest
 
-from local.kubelet.errors import ConfigurationError
-from local.kubelet.volumes.mounter import Volume
-from local.kubelet.volumes.placement import binds_of
+from clickhouse_byoc.local.kubelet.errors import ConfigurationError
+from clickhouse_byoc.local.kubelet.volumes.mounter import Volume
+from clickhouse_byoc.local.kubelet.volumes.placement import binds_of
 from tests.local.kubelet.documents import container, pod
 
 

@@ -1,9 +1,9 @@
 import asyncio
 import time
 
-from local.kubelet.cluster.objects import timestamp
-from local.kubelet.volumes.payload import TokenWish
-from local.kubelet.volumes.tokens import PodTokens
+from clickhouse_byoc.local.kubelet.cluster.objects import timestamp
+from clickhouse_byoc.local.kubelet.volumes.payload import TokenWish
+from clickhouse_byoc.local.kubelet.volumes.tokens import PodTokens
 from tests.local.kubelet.documents import pod
 
 WISH = TokenWish(audience="sts", expires_after_s=600)

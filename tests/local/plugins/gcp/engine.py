@@ -13,15 +13,15 @@ from typing import Any, NoReturn
 from google.protobuf import struct_pb2
 from pulumi.runtime.proto import provider_pb2, resource_pb2
 
-from local.gcp.call import Request
-from local.gcp.cloud import Cloud
-from local.gcp.environment import environment
-from local.plugins.gcp.api import Api
-from local.plugins.gcp.config import GcpConfig, read_config
-from local.plugins.gcp.failures import RefusedError, message_of
-from local.plugins.gcp.provider import GcpProvider
-from local.plugins.gcp.table import TYPES
-from local.plugins.server import ProviderServer
+from clickhouse_byoc.local.gcp.call import Request
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.environment import environment
+from clickhouse_byoc.local.plugins.gcp.api import Api
+from clickhouse_byoc.local.plugins.gcp.config import GcpConfig, read_config
+from clickhouse_byoc.local.plugins.gcp.failures import RefusedError, message_of
+from clickhouse_byoc.local.plugins.gcp.provider import GcpProvider
+from clickhouse_byoc.local.plugins.gcp.table import TYPES
+from clickhouse_byoc.local.plugins.server import ProviderServer
 from tests.engine import MemoryMonitor, _run_isolated, plain
 
 LABELS = {"clickhouse-byoc": "true"}

@@ -6,8 +6,8 @@ import json
 from pathlib import Path
 from typing import Any
 
-from local.gcp.environment import environment
-from local.gcp.settings import DEFAULT_PROJECT
+from clickhouse_byoc.local.gcp.environment import environment
+from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT
 from tests.local.gcp.server import LocalGcp
 from tests.local.plugins.project import Project, new_project
 
@@ -18,7 +18,7 @@ DEFAULT_LABELS = {"clickhouse-byoc": "true"}
 def gcp_project(folder: Path, cli: Path, gcp: LocalGcp) -> Project:
     folder.mkdir(exist_ok=True)
     project = new_project(folder, cli)
-    project.add_plugin("pulumi-resource-gcp", "local.plugins.gcp")
+    project.add_plugin("pulumi-resource-gcp", "clickhouse_byoc.local.plugins.gcp")
     project.env = environment(gcp.url, DEFAULT_PROJECT, REGION)
     configure(project)
     return project

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from local.gcp.environment import environment
-from local.plugins.gcp.config import CONFIG_KEYS, SERVICES, read_config
-from local.plugins.gcp.provider import GcpProvider
-from local.plugins.provider import Call, InvalidInputsError
-from local.plugins.sdk import provider_settings
+from clickhouse_byoc.local.gcp.environment import environment
+from clickhouse_byoc.local.plugins.gcp.config import CONFIG_KEYS, SERVICES, read_config
+from clickhouse_byoc.local.plugins.gcp.provider import GcpProvider
+from clickhouse_byoc.local.plugins.provider import Call, InvalidInputsError
+from clickhouse_byoc.local.plugins.sdk import provider_settings
 from tests.local.gcp.clients import PROJECT, client, new_cloud
 from tests.local.plugins.gcp.engine import Engine, InProcessApi
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from local.plugins.gcp.table import TYPES
+from clickhouse_byoc.local.plugins.gcp.table import TYPES
 from tests.local.gcp.server import LocalGcp, started_local_gcp
 from tests.local.plugins.gcp.project import gcp_project
 from tests.local.plugins.project import Project

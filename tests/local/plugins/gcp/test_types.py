@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
-from local.gcp.cloud import Cloud
-from local.gcp.settings import Settings
-from local.plugins.gcp.table import TYPES
+from clickhouse_byoc.local.gcp.cloud import Cloud
+from clickhouse_byoc.local.gcp.settings import Settings
+from clickhouse_byoc.local.plugins.gcp.table import TYPES
 from tests.local.plugins.gcp.changes import ALL, REPLACES, UPDATES
 from tests.local.plugins.gcp.drift import REPAIRS, interfere
 from tests.local.plugins.gcp.engine import Engine, values

@@ -9,9 +9,9 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
-from local.plugins.kubernetes import client as client_module
-from local.plugins.kubernetes.client import ApiError, Client, Unreachable
-from local.plugins.kubernetes.kubeconfig import ClusterAccess
+from clickhouse_byoc.local.plugins.kubernetes import client as client_module
+from clickhouse_byoc.local.plugins.kubernetes.client import ApiError, Client, Unreachable
+from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import ClusterAccess
 
 
 class Scripted(ThreadingHTTPServer):

@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 
-from local.plugins.kubernetes.comparing import held, importable, with_data
-from local.plugins.kubernetes.discovery import ObjectKind
+from clickhouse_byoc.local.plugins.kubernetes.comparing import held, importable, with_data
+from clickhouse_byoc.local.plugins.kubernetes.discovery import ObjectKind
 
 BUILT_IN = ObjectKind(api_version="apps/v1", kind="Deployment")
 CUSTOM = ObjectKind(api_version="example.test/v1", kind="Thing")

@@ -2,10 +2,10 @@
 
 import pytest
 
-from local.plugins.kubernetes.helm_chart import CHART
-from local.plugins.kubernetes.helm_release import TYPE, HelmRelease
-from local.plugins.kubernetes.provider import connected
-from local.plugins.provider import Call, InvalidInputsError, PluginError
+from clickhouse_byoc.local.plugins.kubernetes.helm_chart import CHART
+from clickhouse_byoc.local.plugins.kubernetes.helm_release import TYPE, HelmRelease
+from clickhouse_byoc.local.plugins.kubernetes.provider import connected
+from clickhouse_byoc.local.plugins.provider import Call, InvalidInputsError, PluginError
 
 pytestmark = pytest.mark.cluster
 

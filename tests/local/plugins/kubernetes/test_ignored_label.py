@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from components.kubernetes.images import VERSION_LABEL as LABEL
-from components.kubernetes.kept_versions import IGNORED
-from local.plugins.kubernetes.client import Client
-from local.plugins.kubernetes.kubeconfig import parse_kubeconfig
+from clickhouse_byoc.components.kubernetes.images import VERSION_LABEL as LABEL
+from clickhouse_byoc.components.kubernetes.kept_versions import IGNORED
+from clickhouse_byoc.local.plugins.kubernetes.client import Client
+from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import parse_kubeconfig
 from tests.kube_api import KubeApi
 from tests.local.plugins.project import Project
 

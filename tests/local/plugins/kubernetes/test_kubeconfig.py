@@ -12,8 +12,8 @@ from typing import Any
 import pytest
 import yaml
 
-from local.plugins.kubernetes.credentials import Credentials
-from local.plugins.kubernetes.kubeconfig import (
+from clickhouse_byoc.local.plugins.kubernetes.credentials import Credentials
+from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import (
     ExecPlugin,
     KubeconfigError,
     User,

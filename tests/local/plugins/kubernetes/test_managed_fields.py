@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from local.plugins.kubernetes.managed_fields import handed_over
+from clickhouse_byoc.local.plugins.kubernetes.managed_fields import handed_over
 
 
 def entry(manager: str, operation: str, *fields: str, **more: str) -> dict[str, Any]:

@@ -11,14 +11,14 @@ from typing import Any
 
 import pytest
 
-from local.plugins.kubernetes import objects
-from local.plugins.kubernetes.client import APPLY, ApiError, Client
-from local.plugins.kubernetes.cluster import Cluster, FieldConflictError, Settings
-from local.plugins.kubernetes.discovery import UnknownKindError
-from local.plugins.kubernetes.identity import ObjectName, kind_of_type
-from local.plugins.kubernetes.kubeconfig import parse_kubeconfig
-from local.plugins.kubernetes.objects import ClusterObject, ObjectExistsError
-from local.plugins.provider import (
+from clickhouse_byoc.local.plugins.kubernetes import objects
+from clickhouse_byoc.local.plugins.kubernetes.client import APPLY, ApiError, Client
+from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster, FieldConflictError, Settings
+from clickhouse_byoc.local.plugins.kubernetes.discovery import UnknownKindError
+from clickhouse_byoc.local.plugins.kubernetes.identity import ObjectName, kind_of_type
+from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import parse_kubeconfig
+from clickhouse_byoc.local.plugins.kubernetes.objects import ClusterObject, ObjectExistsError
+from clickhouse_byoc.local.plugins.provider import (
     UNKNOWN,
     Call,
     CancelledError,
@@ -28,7 +28,7 @@ from local.plugins.provider import (
     Props,
     State,
 )
-from local.plugins.resource import Diff
+from clickhouse_byoc.local.plugins.resource import Diff
 from tests.kube_api import KubeApi
 from tests.waiting import wait_for
 

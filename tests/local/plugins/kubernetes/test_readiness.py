@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from local.plugins.kubernetes.readiness import (
+from clickhouse_byoc.local.plugins.kubernetes.readiness import (
     READY,
     Readiness,
     Rule,

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from local.plugins.kubernetes.discovery import ObjectKind
-from local.plugins.kubernetes.replacing import delete_first, marked
-from local.plugins.provider import Change, Kind
+from clickhouse_byoc.local.plugins.kubernetes.discovery import ObjectKind
+from clickhouse_byoc.local.plugins.kubernetes.replacing import delete_first, marked
+from clickhouse_byoc.local.plugins.provider import Change, Kind
 
 REPLACING = {
     ("v1", "ConfigMap"): [("metadata", "name"), ("metadata", "namespace"), ("data", "a")],

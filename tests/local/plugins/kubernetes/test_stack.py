@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from local.plugins.kubernetes.client import ApiError, Client
-from local.plugins.kubernetes.kubeconfig import parse_kubeconfig
+from clickhouse_byoc.local.plugins.kubernetes.client import ApiError, Client
+from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import parse_kubeconfig
 from tests.kube_api import KubeApi
 from tests.local.plugins.project import Project
 from tests.waiting import wait_for

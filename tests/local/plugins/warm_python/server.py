@@ -17,9 +17,13 @@ import threading
 import traceback
 from pathlib import Path
 
-from control.garbage_collection import NEW_OBJECTS
+from clickhouse_byoc.common.garbage_collection import NEW_OBJECTS
 
-ALWAYS = ("pulumi", "local.plugins.server", "local.plugins.aws.provider")
+ALWAYS = (
+    "pulumi",
+    "clickhouse_byoc.local.plugins.server",
+    "clickhouse_byoc.local.plugins.aws.provider",
+)
 SDKS = ("pulumi_aws.", "pulumi_gcp.", "pulumi_kubernetes.")
 """Their packages are imported here once a fork has needed them."""
 FLAGS = ("-u", "-P", "-I")

@@ -1,0 +1,94 @@
+"""Makes the top-level names of earlier releases aliases of this package's modules.
+
+`import components.aws.network` in a checkout then gives the same classes as
+`import clickhouse_byoc.components.aws.network`. Only importing such a name activates this.
+"""
+
+import sys
+from importlib import import_module
+from importlib.abc import InspectLoader, MetaPathFinder
+from importlib.machinery import ModuleSpec
+from importlib.util import find_spec
+from types import CodeType, ModuleType
+from typing import cast
+
+PACKAGE = "clickhouse_byoc"
+MOVED = {
+    "control.operations.access_requests": "operations.access.requests",
+    "control.operations.access_view": "operations.access.view",
+    "control.operations.allowlist": "operations.services.allowlist",
+    "control.operations.aws.clients": "infra.aws.clients",
+    "control.operations.aws.credentials": "infra.aws.credentials",
+    "control.operations.backup_view": "operations.backups.view",
+    "control.operations.backups": "operations.backups.backups",
+    "control.operations.copy_progress": "operations.services.copy_progress",
+    "control.operations.deployments.account_check": "infra.preflight.account_check",
+    "control.operations.deployments.layers": "infra.state_layers",
+    "control.operations.deployments.pending_plan": "infra.pending.plan",
+    "control.operations.deployments.pulumi_cli": "infra.pulumi_cli",
+    "control.operations.deployments.site": "infra.site",
+    "control.operations.deployments.stack_form": "infra.stack_form",
+    "control.operations.errors": "errors",
+    "control.operations.keeper_recovery": "operations.warehouses.keeper_recovery",
+    "control.operations.query_settings": "operations.services.query_settings",
+    "control.operations.query_shapes": "operations.services.query_shapes",
+    "control.operations.restore_source": "operations.backups.restore_source",
+    "control.operations.service_changes": "operations.services.changes",
+    "control.operations.service_costs": "operations.services.costs",
+    "control.operations.service_creation": "operations.services.creation",
+    "control.operations.service_health": "operations.services.health",
+    "control.operations.service_logs": "operations.services.logs",
+    "control.operations.service_names": "operations.services.names",
+    "control.operations.service_queries": "operations.services.queries",
+    "control.operations.service_rules": "operations.services.rules",
+    "control.operations.service_scaling": "operations.services.scaling",
+    "control.operations.service_state": "operations.services.state",
+    "control.operations.service_view": "operations.services.view",
+    "control.operations.services": "operations.services.services",
+    "control.operations.this_machine": "common.this_machine",
+    "control.operations.warehouse_upgrade": "operations.warehouses.upgrade",
+    "control.operations.warehouse_view": "operations.warehouses.view",
+    "control.operations.warehouses": "operations.warehouses.warehouses",
+    "control.operations.weekly_schedule": "operations.services.weekly_schedule",
+}
+"""Modules for use cases that have another place in the package than they had in `control`."""
+
+
+def add_alias(root: str) -> None:
+    """For the `__init__.py` of a top-level folder. Does nothing for its name in the package."""
+    if "." not in root:
+        sys.meta_path.insert(0, AliasFinder(root))
+
+
+class AliasFinder(MetaPathFinder):
+    def __init__(self, root: str) -> None:
+        self.root = root
+
+    def find_spec(self, name: str, path: object = None, target: object = None) -> ModuleSpec | None:
+        if name.partition(".")[0] != self.root or name == self.root:
+            return None
+        found = find_spec(f"{PACKAGE}.{MOVED.get(name) or name.removeprefix('control.')}")
+        if found is None:
+            return None
+        spec = ModuleSpec(name, AliasLoader(found), origin=found.origin)
+        spec.submodule_search_locations = found.submodule_search_locations
+        return spec
+
+
+class AliasLoader(InspectLoader):
+    def __init__(self, real: ModuleSpec) -> None:
+        self.real = real
+
+    def exec_module(self, module: ModuleType) -> None:
+        """An empty package stays a module of its own, because a submodule may now have the name of
+        a package."""
+        real = import_module(self.real.name)
+        if not hasattr(real, "__path__") or not module.__name__.startswith("control."):
+            sys.modules[module.__name__] = real
+
+    def get_code(self, fullname: str) -> CodeType | None:
+        """For `python -m`."""
+        return cast(InspectLoader, self.real.loader).get_code(self.real.name)
+
+    def get_source(self, fullname: str) -> str | None:
+        return cast(InspectLoader, self.real.loader).get_source(self.real.name)
