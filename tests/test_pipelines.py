@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import runpy
+import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -195,15 +196,19 @@ def test_both_systems_know_the_same_pull_request_stages() -> None:
 def test_a_release_tells_the_rights_that_it_adds(tmp_path: Path) -> None:
     """GitLab's job on two revisions of a clone, of which the later one has a row more."""
     clone = tmp_path / "clone"
-    for folder in ("permissions", "ci", "control"):
+    for folder in ("permissions", "ci"):
         copied(ROOT / folder, clone / folder)
+    (clone / "clickhouse_byoc").mkdir()
+    for name in ("__init__.py", "earlier_names.py"):
+        shutil.copy(ROOT / "clickhouse_byoc" / name, clone / "clickhouse_byoc")
+    (clone / "clickhouse_byoc" / "permissions").symlink_to("../permissions")
     (clone / ".venv").symlink_to(Path(sys.executable).parent.parent)
     git = ["git", "-C", str(clone), "-c", "user.name=t", "-c", "user.email=t@example.com"]
     subprocess.run([*git, "init", "--quiet"], check=True)
     rows = clone / "permissions" / "aws" / "operator" / "logs.py"
     for tag, text in (("v1", rows.read_text()), ("v2", rows.read_text() + ROW)):
         rows.write_text(text)
-        subprocess.run([*git, "add", "permissions"], check=True)
+        subprocess.run([*git, "add", "permissions", "clickhouse_byoc"], check=True)
         subprocess.run([*git, "commit", "--quiet", "--message", tag], check=True)
         subprocess.run([*git, "tag", tag], check=True)
     (clone / "Makefile").write_text("venv:\n")

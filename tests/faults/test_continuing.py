@@ -40,7 +40,7 @@ pytestmark = [pytest.mark.engine, pytest.mark.timeout(2400)]
 WHOLE_PROGRAM = """
     import runpy
 
-    runpy.run_module("infra", run_name="__main__")
+    runpy.run_module("clickhouse_byoc.infra", run_name="__main__")
 """
 FEW_AT_ONCE = Options(parallel=2)
 """So that layers do not end together."""

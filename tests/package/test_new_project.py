@@ -16,8 +16,9 @@ import yaml
 from packaging.requirements import Requirement
 
 from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.cli.new import new
 from clickhouse_byoc.operations.projects import requirement
-from clickhouse_byoc.operations.projects.files import files, new
+from clickhouse_byoc.operations.projects.files import files
 from tests.package.wheel import PROJECT
 
 BYOC = Path(sys.executable).with_name("byoc")

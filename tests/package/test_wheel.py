@@ -7,7 +7,7 @@ from zipfile import ZipFile
 
 import pytest
 
-from tests.package.wheel import build_wheel, copy_sources, tracked_files
+from tests.package.wheel import PROJECT, build_wheel, copy_sources, tracked_files
 
 PACKAGE = "clickhouse_byoc"
 FOLDERS = {PACKAGE, "components", "control", "infra", "local", "permissions", "policies"}
@@ -28,6 +28,7 @@ def test_an_installation_offers_one_importable_name(names: set[str]) -> None:
 
 def test_every_file_of_the_product_is_in_the_wheel(names: set[str]) -> None:
     folders = [Path(name) for name in tracked_files() if name.partition("/")[0] in FOLDERS]
+    folders = [file for file in folders if not (PROJECT / file).is_symlink()]
     inside = {str(Path(PACKAGE, *file.parts[file.parts[0] == PACKAGE :])) for file in folders}
     assert len(inside) > 900
     assert inside - names == set()

@@ -19,14 +19,14 @@ def tracked_files() -> list[str]:
         text=True,
         check=True,
     ).stdout
-    return [name for name in filter(None, listed.split("\0")) if (PROJECT / name).is_file()]
+    return [name for name in filter(None, listed.split("\0")) if (PROJECT / name).exists()]
 
 
 def copy_sources(folder: Path) -> None:
     for name in tracked_files():
         target = folder / name
         target.parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy(PROJECT / name, target)
+        shutil.copy(PROJECT / name, target, follow_symlinks=False)
 
 
 def build_wheel(sources: Path, folder: Path) -> Path:

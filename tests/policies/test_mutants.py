@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-import policies
+from clickhouse_byoc import policies
 from clickhouse_byoc.policies import rules
 from clickhouse_byoc.policies.catalog import AnyRule, rules_in
 from tests.policies.case import changed
@@ -81,7 +81,7 @@ RULE_TEXTS = {name: (FOLDER / f"{name}.py").read_text() for name in FILES}
 
 
 def needs(text: str, names: Collection[str]) -> bool:
-    return any(f"from policies.{name} import" in text for name in names)
+    return any(f"from clickhouse_byoc.policies.{name} import" in text for name in names)
 
 
 def users(changed_module: str) -> list[str]:
@@ -113,10 +113,12 @@ def pack_notices(name: str, mutant: Mutant, monkeypatch: pytest.MonkeyPatch) -> 
             for each in affected:
                 code = changed_code if each == name else compiled(PACK / f"{each}.py")
                 # Dataclasses look their module up while they are made.
-                patch.setitem(sys.modules, f"policies.{each}", types.ModuleType("policies.x"))
-                module = sys.modules[f"policies.{each}"]
+                patch.setitem(
+                    sys.modules, f"clickhouse_byoc.policies.{each}", types.ModuleType("policies.x")
+                )
+                module = sys.modules[f"clickhouse_byoc.policies.{each}"]
                 exec(code, module.__dict__)
-            if not facts_hold(name, sys.modules[f"policies.{name}"]):
+            if not facts_hold(name, sys.modules[f"clickhouse_byoc.policies.{name}"]):
                 return True
             return not all(
                 is_right(rule)
@@ -134,7 +136,7 @@ def facts_hold(name: str, module: types.ModuleType) -> bool:
 
 @pytest.mark.parametrize("name", SHARED)
 def test_shared_modules_answer_as_they_must(name: str) -> None:
-    module = importlib.import_module(f"policies.{name}")
+    module = importlib.import_module(f"clickhouse_byoc.policies.{name}")
     for number, (ask, answer) in enumerate(FACTS.get(name, ())):
         assert (number, ask(module)) == (number, answer)
 

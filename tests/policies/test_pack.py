@@ -21,6 +21,7 @@ from pulumi_policy import (
 from pulumi_policy.policy import PolicyCustomTimeouts
 from pulumi_policy.proxy import UNKNOWN_STRING_VALUE, UnknownValueError, unknown_checking_proxy
 
+from clickhouse_byoc.cli.policy import read_settings
 from clickhouse_byoc.policies import rules
 from clickhouse_byoc.policies.catalog import all_rules, rules_in, rules_of
 from clickhouse_byoc.policies.cel import Cel
@@ -83,7 +84,8 @@ def test_a_rule_says_what_it_is(rule: Rule | StackRule) -> None:
 
 
 def test_the_reference_is_current() -> None:
-    assert (ROOT / "docs" / "policies.md").read_text() == markdown(), "run: byoc policy docs"
+    page = markdown(read_settings())
+    assert (ROOT / "docs" / "policies.md").read_text() == page, "run: byoc policy docs"
 
 
 def test_the_settings_of_the_pack_are_sound_and_every_exemption_says_why() -> None:

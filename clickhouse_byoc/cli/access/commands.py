@@ -9,6 +9,7 @@ import typer
 
 from clickhouse_byoc.cli.access.requests import register
 from clickhouse_byoc.cli.config import StackFileOption, read_stack, stack_file, usage_errors
+from clickhouse_byoc.common.folders import CODE
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.operator_access import Level
@@ -33,14 +34,14 @@ def show(
 ) -> None:
     """Show every permission of the operator with its resource, condition, part and phase."""
     from clickhouse_byoc.infra.access.table import lines
-    from clickhouse_byoc.infra.access.versions import PROJECT, read_rows
+    from clickhouse_byoc.infra.access.versions import read_rows
     from clickhouse_byoc.operations.deployments import operator_access
 
     with usage_errors():
         access = operator_access.show(stack_file(stack, Path.cwd()))
     if as_json:
         cloud = read_stack(stack)[1].cloud
-        document = {**access.policies, "cloud": cloud, "rows": read_rows(PROJECT, cloud)}
+        document = {**access.policies, "cloud": cloud, "rows": read_rows(CODE, cloud)}
         typer.echo(json.dumps(document, indent=2))
         return
     for line in lines(access):

@@ -304,7 +304,8 @@ def test_a_comment_is_no_option(typed: list[str], expected: list[str]) -> None:
 def test_the_client_for_http_loads_without_what_is_not_used() -> None:
     program = (
         "import sys; from clickhouse_byoc.cli.unused_imports import block_unused_imports;"
-        " block_unused_imports(); import httpx, httpcore; print(*{'hpack', 'rich'} & set(sys.modules))"
+        " block_unused_imports(); import httpx, httpcore;"
+        " print(*{'hpack', 'rich'} & set(sys.modules))"
     )
     told = subprocess.run([sys.executable, "-c", program], capture_output=True, check=True)
     assert told.stdout == b"\n"

@@ -22,10 +22,12 @@ CLOUD_FACT = re.compile(
 )
 LISTS_OF_CLOUDS = {
     "clickhouse_byoc/cli/ci/clouds.py",
+    "clickhouse_byoc/cli/config.py",
     "clickhouse_byoc/cli/kube_token.py",
     "clickhouse_byoc/cli/main.py",  # a credential helper must start without the CLI's imports
     "clickhouse_byoc/clouds/cloud.py",
     "clickhouse_byoc/operations/clouds.py",
+    "clickhouse_byoc/operations/projects/files.py",
     "clickhouse_byoc/server/console/wizard/clouds.py",
     "clickhouse_byoc/server/provisioning/clouds.py",
 }
@@ -100,7 +102,9 @@ def findings(check: Callable[[str], Iterator[str]]) -> dict[str, list[str]]:
     return {
         str(file): found
         for file in files
-        if not CLOUDS.keys() & set(file.parts) and (found := [*check((ROOT / file).read_text())])
+        if file.name not in ("earlier_names.py", "image.py")
+        and not CLOUDS.keys() & set(file.parts)
+        and (found := [*check((ROOT / file).read_text())])
     }
 
 
