@@ -10,9 +10,9 @@ from datetime import UTC, datetime
 
 import numpy as np
 
+from clickhouse_byoc.contract.scaling import Policy
 from clickhouse_byoc.controller.autoscaler.window_store import WINDOW_MINUTES, Kind, WindowStore
 from clickhouse_byoc.controller.cluster import Key
-from clickhouse_byoc.scaling.sizing import Policy
 from clickhouse_byoc.scaling.vertical import Facts, decide
 
 GOAL_S, GOAL_MB = 1.0, 500

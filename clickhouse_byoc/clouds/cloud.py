@@ -12,7 +12,7 @@ from pkgutil import iter_modules
 from typing import TYPE_CHECKING, Protocol, cast
 
 import clickhouse_byoc.clouds
-from clickhouse_byoc.warehouses.server.cloud import ServerCloud
+from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 if TYPE_CHECKING:
     from clickhouse_byoc.controller.backup_interfaces import ObjectStore

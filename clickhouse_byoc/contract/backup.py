@@ -16,10 +16,6 @@ TWO_DAYS = timedelta(hours=48)
 MOST_MISSING = 100
 
 
-def unapplied(table: str) -> str:
-    return f"unfinished mutations or updates of {table}"
-
-
 class BackupPhase(StrEnum):
     PENDING = "Pending"
     RUNNING = "Running"
@@ -121,23 +117,6 @@ class BackupPlan:
     @property
     def retention(self) -> timedelta:
         return timedelta(hours=self.retention_hours)
-
-
-@dataclass(frozen=True, kw_only=True)
-class BackupLimits:
-    full_every: timedelta = timedelta(days=7)
-    longest_chain: int = 7
-    """Maximum number of backups that a restore has to read: a full one and its increments."""
-    attempts: int = 5
-    first_retry: timedelta = timedelta(minutes=5)
-    longest_retry: timedelta = timedelta(minutes=60)
-    catch_up: timedelta = timedelta(minutes=10)
-    """How long a backup waits for rows that were inserted on other replicas, and for mutations."""
-    unreachable: timedelta = timedelta(minutes=10)
-    """How long the replica that writes a backup may be unresponsive."""
-    poll: timedelta = timedelta(seconds=2)
-    look: timedelta = timedelta(minutes=5)
-    failed_kept: timedelta = timedelta(days=7)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -5,9 +5,7 @@ from dataclasses import asdict
 from datetime import datetime, timedelta
 from typing import Any
 
-from clickhouse_byoc.contract.moments import moment_from, moment_text, optional_text
-from clickhouse_byoc.contract.names import API_VERSION, FINALIZER, KEEP_FILES, WAREHOUSE_LABEL
-from clickhouse_byoc.warehouses.backups.backup import (
+from clickhouse_byoc.contract.backup import (
     Backup,
     BackupPhase,
     BackupPlan,
@@ -19,6 +17,8 @@ from clickhouse_byoc.warehouses.backups.backup import (
     TableFigures,
     Trigger,
 )
+from clickhouse_byoc.contract.moments import moment_from, moment_text, optional_text
+from clickhouse_byoc.contract.names import API_VERSION, FINALIZER, KEEP_FILES, WAREHOUSE_LABEL
 
 Document = Mapping[str, Any]
 Status = dict[str, Any]

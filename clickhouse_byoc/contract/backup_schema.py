@@ -1,5 +1,6 @@
 """The schema of Backup and the backup sections of Warehouse."""
 
+from clickhouse_byoc.contract.backup import PERIOD_HOURS, RETENTION_HOURS, BackupPhase
 from clickhouse_byoc.contract.schema_parts import (
     Schema,
     choice,
@@ -11,7 +12,6 @@ from clickhouse_byoc.contract.schema_parts import (
     text,
     whole,
 )
-from clickhouse_byoc.warehouses.backups.backup import PERIOD_HOURS, RETENTION_HOURS, BackupPhase
 
 BUCKET_PATTERN = r"^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$"
 ROLE_PATTERN = r"^arn:aws[a-z-]*:iam::[0-9]{12}:role/(.+/)?ClickHouseAccessRole-[^/]+$"

@@ -1,4 +1,4 @@
-"""The record of a recovery from a Keeper that lost its data, and when one may start."""
+"""The record of a recovery from a Keeper that lost its data."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -14,13 +14,6 @@ from clickhouse_byoc.contract.moments import (
 )
 
 MAX_NOTES, MAX_NOTE_LENGTH = 200, 1000
-
-
-class KeeperData(StrEnum):
-    PRESENT = "Present"
-    LOST = "Lost"
-    UNKNOWN = "Unknown"
-    """Keeper does not serve, but its volumes may have the data."""
 
 
 class RecoveryPhase(StrEnum):
@@ -46,20 +39,6 @@ class Recovery:
     @property
     def active(self) -> bool:
         return self.phase not in (RecoveryPhase.DONE, RecoveryPhase.REFUSED)
-
-
-def why_refused(data: KeeperData, profile: str) -> str:
-    """Empty if a recovery may delete the volumes of Keeper."""
-    if data is KeeperData.PRESENT:
-        return "Keeper still has its data"
-    if data is KeeperData.UNKNOWN:
-        return "Keeper does not serve, but a majority of its volumes may still have the data"
-    if profile != "replicated":
-        return (
-            f"with the storage profile {profile}, only Keeper knew which objects the replicas"
-            " share; restore a backup instead"
-        )
-    return ""
 
 
 def trouble_message(warehouse: str, recovery: Recovery | None, *, lost: bool) -> str:

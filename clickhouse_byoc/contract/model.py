@@ -6,13 +6,12 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from clickhouse_byoc.scaling.upgrading import Channel, Images, Release, Window
-from clickhouse_byoc.warehouses.backups.backup import BackupPlan
-from clickhouse_byoc.warehouses.backups.restore import Restore, RestoreFrom
-from clickhouse_byoc.warehouses.keeper.ensemble import Ensemble, first_members
-from clickhouse_byoc.warehouses.keeper.recovery import Recovery, trouble_message
-from clickhouse_byoc.warehouses.lifecycle.idle_state import Requests
-from clickhouse_byoc.warehouses.server.cloud import ServerCloud
+from clickhouse_byoc.contract.backup import BackupPlan
+from clickhouse_byoc.contract.keeper_ensemble import Ensemble, first_members
+from clickhouse_byoc.contract.keeper_recovery import Recovery, trouble_message
+from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
+from clickhouse_byoc.contract.restore import Restore, RestoreFrom
+from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 GIB = 1024**3
 UNIT_GIB = 4
@@ -94,6 +93,14 @@ class Volume:
 class Idle:
     enabled: bool = False
     after: timedelta = timedelta(minutes=15)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Requests:
+    """Values of the two annotations with which a user or the activator makes a request."""
+
+    wake: str = ""
+    sleep: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)

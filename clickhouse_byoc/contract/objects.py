@@ -1,12 +1,15 @@
 """Convert Kubernetes documents to the model."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from clickhouse_byoc.contract import service_schema, warehouse_schema
+from clickhouse_byoc.contract.backup_record import plan_from
 from clickhouse_byoc.contract.defaults import with_defaults
+from clickhouse_byoc.contract.keeper_ensemble import ensemble_from
+from clickhouse_byoc.contract.keeper_recovery import recovery_from
 from clickhouse_byoc.contract.model import (
     UNIT_GIB,
     Access,
@@ -16,6 +19,7 @@ from clickhouse_byoc.contract.model import (
     Encryption,
     Idle,
     KeeperSize,
+    Requests,
     Retention,
     Role,
     Service,
@@ -27,15 +31,11 @@ from clickhouse_byoc.contract.model import (
 from clickhouse_byoc.contract.moments import moment_from as moment_from
 from clickhouse_byoc.contract.moments import moment_text as moment_text
 from clickhouse_byoc.contract.names import ACTIVATE, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
+from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
+from clickhouse_byoc.contract.restore import recorded_restore, restore_from_section
+from clickhouse_byoc.contract.scaling import WEEKDAYS
+from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.contract.verification import run_of
-from clickhouse_byoc.scaling.upgrading import Channel, Images, Release, Window
-from clickhouse_byoc.warehouses.backups.backup_record import plan_from
-from clickhouse_byoc.warehouses.backups.restore_record import recorded_restore, restore_from_section
-from clickhouse_byoc.warehouses.keeper.ensemble import ensemble_from
-from clickhouse_byoc.warehouses.keeper.recovery import recovery_from
-from clickhouse_byoc.warehouses.lifecycle.idle_state import Requests
-from clickhouse_byoc.warehouses.lifecycle.scaling_settings import WEEKDAYS, schedule_text
-from clickhouse_byoc.warehouses.server.cloud import ServerCloud
 
 Document = Mapping[str, Any]
 
@@ -142,6 +142,10 @@ def within_bounds(memory: Document) -> int:
     """Bounds apply at once, no matter who chose the size."""
     wanted: int = memory.get("gib", memory["minGib"])
     return int(min(max(wanted, memory["minGib"]), memory["maxGib"]))
+
+
+def schedule_text(rules: Sequence[Mapping[str, Any]]) -> str:
+    return json.dumps(list(rules), sort_keys=True) if rules else ""
 
 
 def idle_from(idle: Document) -> Idle:

@@ -1,21 +1,111 @@
-"""Convert restores to and from Kubernetes documents."""
+"""The request for a restore and its recorded state, and their Kubernetes documents."""
 
 from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+from enum import StrEnum
 from typing import Any
 
+from clickhouse_byoc.contract.backup import MOST_MISSING, Place
+from clickhouse_byoc.contract.backup_record import moment_in, place_from, place_status
 from clickhouse_byoc.contract.moments import optional_text
-from clickhouse_byoc.warehouses.backups.backup import MOST_MISSING
-from clickhouse_byoc.warehouses.backups.backup_record import moment_in, place_from, place_status
-from clickhouse_byoc.warehouses.backups.restore import (
-    MOST_NAMED,
-    Restore,
-    RestoreFrom,
-    RestorePhase,
-    RestoreReason,
-    RestoreStage,
-)
 
 Document = Mapping[str, Any]
+MOST_NAMED = 20
+
+
+class RestorePhase(StrEnum):
+    PENDING = "Pending"
+    CHOSEN = "Chosen"
+    RESTORING = "Restoring"
+    DONE = "Done"
+    FAILED = "Failed"
+
+
+class RestoreStage(StrEnum):
+    """Tables are created first, with merges stopped, so that the statistics can be compared
+    exactly."""
+
+    STRUCTURE = "structure"
+    DATA = "data"
+    REWRITTEN = "rewritten"
+    """Objects that get another definition than in the backup. They need the restored users."""
+    COMPARE = "compare"
+
+
+class RestoreReason(StrEnum):
+    NO_BACKUP = "NoSuchBackup"
+    NOT_DONE = "BackupNotDone"
+    INCOMPLETE = "BaseMissing"
+    CHOSEN = "BackupChosen"
+    NO_REPLICA = "NoReplicaServes"
+    STARTED = "Started"
+    RESTORING = "Restoring"
+    STATEMENT_FAILED = "StatementFailed"
+    REPLICA_LOST = "ReplicaLost"
+    BACKING_OFF = "BackingOff"
+    FETCHING = "Fetching"
+    COMPARED = "Compared"
+    SAME = "FiguresEqual"
+    DIFFERENT = "FiguresDiffer"
+    NOT_COMPARED = "NoFigures"
+
+
+@dataclass(frozen=True, kw_only=True)
+class RestoreFrom:
+    """Exactly one of backup, warehouse and location is set."""
+
+    backup: str = ""
+    warehouse: str = ""
+    at: datetime | None = None
+    location: Place | None = None
+    path: str = ""
+    drill: bool = False
+    """The restored objects are never activated."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Restore:
+    """Recorded state of a restore. `place` is kept, because the server configuration depends on
+    it."""
+
+    phase: RestorePhase = RestorePhase.PENDING
+    reason: RestoreReason = RestoreReason.NO_BACKUP
+    message: str = ""
+    backup: str = ""
+    place: Place | None = None
+    path: str = ""
+    databases: tuple[str, ...] = ()
+    local_databases: tuple[str, ...] = ()
+    stage: RestoreStage = RestoreStage.STRUCTURE
+    id: str = ""
+    attempt: int = 0
+    """Attempt at the statement of this stage; the operation ID ends with it."""
+    retry_at: datetime | None = None
+    first_error: str = ""
+    """First error of this stage. Later attempts may only report that tables are not empty."""
+    sent: bool = False
+    rid: str = ""
+    started_at: datetime | None = None
+    finished_at: datetime | None = None
+    tables: int = 0
+    differing: tuple[str, ...] = ()
+    not_restored: tuple[str, ...] = ()
+    """What the original had and the new warehouse lacks."""
+    rewritten: int = 0
+    inactive: tuple[str, ...] = ()
+    """The first of `inactive_count` objects that wait for the activation."""
+    inactive_count: int = 0
+    activation_seen: str = ""
+    """The last request for activation that was answered."""
+    activation_error: str = ""
+
+    @property
+    def ended(self) -> bool:
+        return self.phase in (RestorePhase.DONE, RestorePhase.FAILED)
+
+    def because(self, reason: RestoreReason, message: str = "") -> "Restore":
+        return replace(self, reason=reason, message=message)
 
 
 def restore_from_section(section: Document | None) -> RestoreFrom | None:

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from clickhouse_byoc.contract.scaling import DAYS, MOST_ENTRIES
 from clickhouse_byoc.contract.schema_parts import (
     Schema,
     choice,
@@ -12,12 +13,10 @@ from clickhouse_byoc.contract.schema_parts import (
     text,
     whole,
 )
-from clickhouse_byoc.scaling.schedule import MOST_ENTRIES
 
 SMALLEST_GIB, LARGEST_GIB, STEP_GIB = 8, 356, 4
 MOST_REPLICAS = 20
 CLOCK = "^([01][0-9]|2[0-3]):[0-5][0-9]$"
-DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
 
 
 def replica_memory(description: str, **more: Any) -> Schema:

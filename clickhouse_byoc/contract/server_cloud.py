@@ -1,8 +1,18 @@
 """How servers use the cloud. The cloud's folder in `clouds` creates these values."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from clickhouse_byoc.warehouses.server.xml_document import Node
+
+@dataclass(frozen=True)
+class FromEnv:
+    """A value that the server reads from its environment, so it is not in this file. It is in the
+    copy that the server writes: see `PREPROCESSED_FOLDER`."""
+
+    variable: str
+
+
+DiskSetting = str | bool | FromEnv | Mapping[str, str]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -13,7 +23,7 @@ class ObjectStorage:
     """Region that requests are signed for; empty if they are not signed."""
     endpoint_elsewhere: str = ""
     """Endpoint of another region, which replaces {region}; empty if one endpoint serves all."""
-    identity: tuple[tuple[str, Node], ...] = ()
+    identity: tuple[tuple[str, DiskSetting], ...] = ()
     """Settings with which a disk uses the identity of its pod."""
     own_credentials: bool = False
     """Whether a bucket can have a role or access keys of its own."""
@@ -23,7 +33,7 @@ class ObjectStorage:
             return self.endpoint
         return self.endpoint_elsewhere.format(region=region)
 
-    def signing(self, region: str = "") -> dict[str, Node]:
+    def signing(self, region: str = "") -> dict[str, DiskSetting]:
         """The disk's setting for the region of its bucket."""
         return {"region": region or self.region} if self.region else {}
 

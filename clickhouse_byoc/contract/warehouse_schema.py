@@ -7,8 +7,11 @@ from clickhouse_byoc.contract.backup_schema import (
     RESTORE_FROM,
     RESTORE_STATUS,
 )
+from clickhouse_byoc.contract.keeper_ensemble import Standing
+from clickhouse_byoc.contract.keeper_recovery import RecoveryPhase
 from clickhouse_byoc.contract.names import WAREHOUSE_NAME_MAX
-from clickhouse_byoc.contract.scaling_schema import DAYS
+from clickhouse_byoc.contract.releases import WINDOW_HOURS
+from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.contract.schema_parts import (
     CONDITIONS,
     Schema,
@@ -23,12 +26,9 @@ from clickhouse_byoc.contract.schema_parts import (
     text,
     whole,
 )
-from clickhouse_byoc.scaling.upgrading import WINDOW_HOURS
-from clickhouse_byoc.warehouses.keeper.ensemble import Standing
-from clickhouse_byoc.warehouses.keeper.recovery import RecoveryPhase
-from clickhouse_byoc.warehouses.server.data_keys import MOST_DATA_KEYS
 
 VERSION_PATTERN = r"^[0-9]+\.[0-9]+(\.[0-9]+){0,2}(-[a-z0-9.]+)?$"
+MOST_DATA_KEYS = 50
 IMAGE_PATTERN = r"^[a-z0-9][a-zA-Z0-9._:@/-]*$"
 
 MEMBERS = [1, 3, 5]

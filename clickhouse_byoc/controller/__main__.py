@@ -17,6 +17,7 @@ from clickhouse_byoc.clouds.cloud import DEFAULT, VARIABLE, Cloud, find_cloud
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.access_interfaces import AccessTools
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
 from clickhouse_byoc.controller.autoscaler.instruments import Instruments
@@ -47,7 +48,6 @@ from clickhouse_byoc.controller.query_durations import QueryDurations, keep_coun
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
 from clickhouse_byoc.controller.reconcile.service import World
 from clickhouse_byoc.controller.running import running
-from clickhouse_byoc.scaling.vertical import Mode
 from clickhouse_byoc.telemetry.health_server import serve
 
 RID_LETTERS = "bcdfghjklmnpqrstvwxz0123456789"

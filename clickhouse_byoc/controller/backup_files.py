@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from clickhouse_byoc.contract.backup import Place
 from clickhouse_byoc.controller.backup_interfaces import ObjectStore, StoreError
-from clickhouse_byoc.warehouses.backups.backup import Place, unapplied
-from clickhouse_byoc.warehouses.backups.completeness import unmutated
+from clickhouse_byoc.warehouses.backups.completeness import unapplied, unmutated
 from clickhouse_byoc.warehouses.backups.definition import Definition
 from clickhouse_byoc.warehouses.backups.manifest import (
     DEFINITIONS,

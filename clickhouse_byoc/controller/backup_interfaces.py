@@ -5,14 +5,16 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Protocol
 
+from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
 from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.restore import Restore
 from clickhouse_byoc.controller.backup_metrics import BackupMetrics
 from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
-from clickhouse_byoc.warehouses.backups.backup import Backup, BackupLimits, Place, TableFigures
 from clickhouse_byoc.warehouses.backups.completeness import LeftOut
 from clickhouse_byoc.warehouses.backups.decision import Progress, Sleeping
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
-from clickhouse_byoc.warehouses.backups.restore import OperationState, Restore
+from clickhouse_byoc.warehouses.backups.limits import BackupLimits
+from clickhouse_byoc.warehouses.backups.restore import OperationState
 from clickhouse_byoc.warehouses.backups.table_statistics import PartName
 
 

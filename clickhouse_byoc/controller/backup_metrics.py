@@ -4,7 +4,7 @@ from datetime import datetime, timedelta
 
 from prometheus_client import CollectorRegistry, Counter, Gauge
 
-from clickhouse_byoc.warehouses.backups.backup import Backup
+from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.warehouses.backups.chain import finished
 
 RESULTS = ("done", "failed")

@@ -8,8 +8,9 @@ from enum import StrEnum
 from fractions import Fraction
 from math import ceil
 
+from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.scaling.sizing import UNIT_BYTES, UNIT_MILLICORES, WindowSummary
-from clickhouse_byoc.scaling.vertical import COVERAGE_FOR_SHRINKING_PERCENT, Mode
+from clickhouse_byoc.scaling.vertical import COVERAGE_FOR_SHRINKING_PERCENT
 
 CADENCE = timedelta(minutes=10)
 """Interval between decisions, and the window that decides on scaling up."""

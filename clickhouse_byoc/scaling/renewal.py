@@ -3,9 +3,9 @@
 from dataclasses import replace
 from datetime import datetime
 
+from clickhouse_byoc.contract.releases import Window
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, ReplicaSeen
 from clickhouse_byoc.scaling.steps import Reason, State
-from clickhouse_byoc.scaling.upgrading import Window
 
 
 def is_outdated(seen: ObservedReplicas, replica: ReplicaSeen) -> bool:

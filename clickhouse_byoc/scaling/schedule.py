@@ -5,27 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta
-from enum import IntEnum
 from itertools import pairwise
 from zoneinfo import ZoneInfo
 
-MOST_ENTRIES = 10
+from clickhouse_byoc.contract.scaling import MOST_ENTRIES, Weekday
+
 CHECKED_DAYS = 370
 """How far ahead to check for overlaps. This covers every clock change of a year."""
 DAY = timedelta(days=1)
 MINUTE = timedelta(minutes=1)
-
-
-class Weekday(IntEnum):
-    """Numbered like `datetime.date.weekday`."""
-
-    MONDAY = 0
-    TUESDAY = 1
-    WEDNESDAY = 2
-    THURSDAY = 3
-    FRIDAY = 4
-    SATURDAY = 5
-    SUNDAY = 6
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
+from clickhouse_byoc.contract.scaling import Policy
 from clickhouse_byoc.scaling.thresholds import (
     CLASSIC_THRESHOLD_ABOVE,
     CLASSIC_THRESHOLDS,
@@ -25,11 +26,6 @@ from clickhouse_byoc.scaling.thresholds import (
 GIB = 1024**3
 UNIT_MILLICORES = 1000
 UNIT_BYTES = 4 * GIB
-
-
-class Policy(StrEnum):
-    CLASSIC = "classic"
-    TARGET_TRACKING = "target_tracking"
 
 
 class Driver(StrEnum):

@@ -5,21 +5,15 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import UTC, datetime, time, timedelta
+from datetime import datetime, timedelta
 from enum import StrEnum
 
-from clickhouse_byoc.scaling.schedule import Weekday
-
-WINDOW_LENGTH = timedelta(hours=6)
-WINDOW_HOURS = (0, 6, 12, 18)
-WEEK = timedelta(weeks=1)
-
-
-class Channel(StrEnum):
-    FAST = "fast"
-    DEFAULT = "default"
-    SLOW = "slow"
-
+from clickhouse_byoc.contract.releases import (
+    Channel,
+    Images,
+    Release,
+    Window,
+)
 
 LAG = {
     Channel.FAST: timedelta(0),
@@ -34,39 +28,6 @@ class Currency(StrEnum):
 
     CURRENT = "Current"
     WAITS_FOR_WINDOW = "WaitsForWindow"
-
-
-@dataclass(frozen=True, kw_only=True)
-class Release:
-    version: str
-    released_at: datetime
-
-
-@dataclass(frozen=True, kw_only=True)
-class Window:
-    """Weekly six-hour window, in UTC, in which an upgrade may start."""
-
-    weekday: Weekday
-    start_hour: int
-
-    def is_open(self, now: datetime) -> bool:
-        return now - self.last_opening(now) < WINDOW_LENGTH
-
-    def last_opening(self, now: datetime) -> datetime:
-        today = datetime.combine(now.astimezone(UTC).date(), time(self.start_hour), UTC)
-        opening = today - timedelta(days=(today.weekday() - self.weekday) % 7)
-        return opening if opening <= now else opening - WEEK
-
-    def next_opening(self, now: datetime) -> datetime:
-        return self.last_opening(now) + WEEK
-
-
-@dataclass(frozen=True, kw_only=True)
-class Images:
-    """Images of the servers and of Keeper; empty if unknown."""
-
-    server: str = ""
-    keeper: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -6,8 +6,8 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
+from clickhouse_byoc.contract.scaling import Mode, Policy
 from clickhouse_byoc.scaling.sizing import (
-    Policy,
     Recommendation,
     WindowSummary,
     out_of_memory_floor,
@@ -19,12 +19,6 @@ SHORT_WINDOW = timedelta(hours=3)
 COVERAGE_FOR_SHRINKING_PERCENT = 95
 FIRST_SUPPRESSION = timedelta(minutes=5)
 LONGEST_SUPPRESSION = timedelta(minutes=60)
-
-
-class Mode(StrEnum):
-    OFF = "off"
-    RECOMMEND = "recommend"
-    APPLY = "apply"
 
 
 class Reason(StrEnum):

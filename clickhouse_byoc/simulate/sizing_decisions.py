@@ -6,7 +6,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
-from clickhouse_byoc.scaling import horizontal, sizing, vertical
+from clickhouse_byoc.contract.scaling import Policy as SizingPolicy
+from clickhouse_byoc.scaling import horizontal, vertical
 from clickhouse_byoc.scaling.precedence import Memory, Present, follow_schedule
 from clickhouse_byoc.scaling.schedule import Entry
 from clickhouse_byoc.scaling.sizing import WindowSummary
@@ -105,7 +106,7 @@ class Played:
                 max_units=most,
                 replicas=self.size.replicas,
                 is_primary=False,
-                policy=sizing.Policy(self.setting.policy),
+                policy=SizingPolicy(self.setting.policy),
                 long=known.long,
                 short=known.short,
                 target_in_flight=in_flight,

@@ -13,7 +13,8 @@ from clickhouse_byoc.contract.model import (
     tag_of,
 )
 from clickhouse_byoc.contract.moments import moment_text
-from clickhouse_byoc.scaling.upgrading import Currency, Images, Upgrade, decide, offered
+from clickhouse_byoc.contract.releases import Images
+from clickhouse_byoc.scaling.upgrading import Currency, Upgrade, decide, offered
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
 

@@ -11,6 +11,7 @@ from clickhouse_byoc.contract.model import Access as Access
 from clickhouse_byoc.contract.model import Disk as Disk
 from clickhouse_byoc.contract.model import Role as Role
 from clickhouse_byoc.contract.names import SERVICE_NAME_MAX, WAREHOUSE_NAME_MAX
+from clickhouse_byoc.contract.releases import Channel
 from clickhouse_byoc.contract.scaling_schema import (
     LARGEST_GIB,
     MOST_REPLICAS,
@@ -29,7 +30,6 @@ from clickhouse_byoc.infra.config.section import (
     matching,
     wrong,
 )
-from clickhouse_byoc.scaling.upgrading import Channel
 from clickhouse_byoc.warehouses.admission import MOST_SERVICES
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.contract.scaling_schema import DAYS
+from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.infra.config.cluster import NEW_CLUSTERS
 from clickhouse_byoc.local.environment import turn_off_debug_log
 from tests.stack.checkout import Checkout, clone

@@ -130,8 +130,8 @@ def drill(
     from clickhouse_byoc.cli.backups.tables import print_restore
     from clickhouse_byoc.cli.connection import backups_of
     from clickhouse_byoc.cli.waiting import progress_lines
+    from clickhouse_byoc.contract.restore import RestoreReason
     from clickhouse_byoc.operations.backups.backups import Source
-    from clickhouse_byoc.warehouses.backups.restore import RestoreReason
 
     backups = backups_of(stack, namespace)
     if backup is None:

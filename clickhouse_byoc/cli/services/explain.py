@@ -126,7 +126,8 @@ def figures_of(spec: Mapping[str, Any], units: int, figures: Mapping[str, Any]) 
 
 
 def cpu_figure(spec: Mapping[str, Any], units: int, figures: Mapping[str, Any]) -> Figure:
-    from clickhouse_byoc.scaling.sizing import Policy, edges
+    from clickhouse_byoc.contract.scaling import Policy
+    from clickhouse_byoc.scaling.sizing import edges
 
     policy = Policy((spec.get("scaling") or {}).get("policy", Policy.CLASSIC))
     band = edges(policy, units=units, replicas=spec["replicas"])

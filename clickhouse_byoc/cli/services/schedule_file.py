@@ -23,7 +23,8 @@ def rules_in(file: Path, today: date) -> list[dict[str, Any]]:
     """Normalizes the rules to the spelling of a Service's spec."""
     from clickhouse_byoc.common.text_files import FileError
     from clickhouse_byoc.common.yaml_files import plain, read_nodes
-    from clickhouse_byoc.scaling.schedule import MOST_ENTRIES, problems
+    from clickhouse_byoc.contract.scaling import MOST_ENTRIES
+    from clickhouse_byoc.scaling.schedule import problems
 
     try:
         rules = plain(read_nodes(file))
@@ -76,7 +77,7 @@ def zone(typed: str) -> str:
 
 def days_of(typed: Any) -> Iterator[Any]:
     """Accepts a day such as Sunday or a range such as Mon-Fri."""
-    from clickhouse_byoc.contract.scaling_schema import DAYS
+    from clickhouse_byoc.contract.scaling import DAYS
 
     names = dict(zip(DAY_NAMES, DAYS, strict=True))
     parts = [part.strip().casefold() for part in str(typed).split("-")]

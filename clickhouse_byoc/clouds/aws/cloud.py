@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from clickhouse_byoc.clouds.aws.servers import s3_servers
 from clickhouse_byoc.clouds.cloud import Cloud
-from clickhouse_byoc.warehouses.server.cloud import ServerCloud
+from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 if TYPE_CHECKING:
     from clickhouse_byoc.controller.backup_interfaces import ObjectStore

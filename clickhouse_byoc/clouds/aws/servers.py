@@ -1,6 +1,6 @@
 """How servers use S3."""
 
-from clickhouse_byoc.warehouses.server.cloud import ObjectStorage, ServerCloud
+from clickhouse_byoc.contract.server_cloud import ObjectStorage, ServerCloud
 
 ENDPOINT = "https://s3.{region}.amazonaws.com"
 

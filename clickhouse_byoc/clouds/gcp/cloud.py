@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from clickhouse_byoc.clouds.cloud import Cloud
 from clickhouse_byoc.clouds.gcp.servers import gcs_servers
-from clickhouse_byoc.warehouses.server.cloud import ServerCloud
+from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 if TYPE_CHECKING:
     from clickhouse_byoc.controller.backup_interfaces import ObjectStore

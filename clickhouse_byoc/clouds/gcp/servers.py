@@ -2,8 +2,7 @@
 
 import os
 
-from clickhouse_byoc.warehouses.server.cloud import ObjectStorage, ServerCloud
-from clickhouse_byoc.warehouses.server.xml_document import FromEnv, Node
+from clickhouse_byoc.contract.server_cloud import DiskSetting, FromEnv, ObjectStorage, ServerCloud
 
 HOST = "storage.googleapis.com"
 EMULATOR = "STORAGE_EMULATOR_HOST"
@@ -12,7 +11,7 @@ EMULATOR = "STORAGE_EMULATOR_HOST"
 
 def gcs_servers() -> ServerCloud:
     emulator = os.environ.get(EMULATOR)
-    identity: tuple[tuple[str, Node], ...] = (("http_client", "gcp_oauth"),)
+    identity: tuple[tuple[str, DiskSetting], ...] = (("http_client", "gcp_oauth"),)
     return ServerCloud(
         storage=ObjectStorage(
             endpoint=f"{'http' if emulator else 'https'}://{HOST}",
@@ -23,7 +22,7 @@ def gcs_servers() -> ServerCloud:
     )
 
 
-def through(emulator: str) -> tuple[tuple[str, Node], ...]:
+def through(emulator: str) -> tuple[tuple[str, DiskSetting], ...]:
     """Servers use Google's protocol only with Google's host name, so the emulator is their proxy.
     Its pods have the address of their metadata server in a variable, as Google's libraries do."""
     return (("proxy", {"uri": emulator}), ("metadata_service", FromEnv("GCE_METADATA_HOST")))

@@ -13,6 +13,7 @@ import structlog
 
 from clickhouse_byoc.common.prometheus import MetricsError
 from clickhouse_byoc.contract.model import UNIT_GIB
+from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.autoscaler.crashes import crashes_by_service
 from clickhouse_byoc.controller.autoscaler.decision import (
     SCHEDULE_BEGAN,
@@ -35,7 +36,6 @@ from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient, Ku
 from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.scaling import horizontal, vertical
 from clickhouse_byoc.scaling.precedence import By, TargetChange
-from clickhouse_byoc.scaling.vertical import Mode
 from clickhouse_byoc.warehouses.lifecycle.scaling_state import SCALED, memory_status, scaled_mark
 from clickhouse_byoc.warehouses.lifecycle.status import changed
 

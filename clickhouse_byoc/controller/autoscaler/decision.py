@@ -5,10 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.contract.scaling import Policy
 from clickhouse_byoc.controller.autoscaler.service_size import Subject
 from clickhouse_byoc.scaling import horizontal, vertical
 from clickhouse_byoc.scaling.precedence import By, Memory, TargetChange, follow_schedule, notice
-from clickhouse_byoc.scaling.sizing import MemorySpread, Policy, WindowSummary
+from clickhouse_byoc.scaling.sizing import MemorySpread, WindowSummary
 
 NOTHING = WindowSummary(
     cpu_peak_millicores=0,

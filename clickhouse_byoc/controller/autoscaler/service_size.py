@@ -9,11 +9,12 @@ from typing import Any
 
 from clickhouse_byoc.contract.model import UNIT_GIB, Service
 from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.clickhouse.activity import in_flight
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.scaling.precedence import Memory, Present
 from clickhouse_byoc.scaling.steps import State
-from clickhouse_byoc.scaling.vertical import Failure, Mode
+from clickhouse_byoc.scaling.vertical import Failure
 from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 from clickhouse_byoc.warehouses.lifecycle.scaling_settings import (
     ScalingSettings,

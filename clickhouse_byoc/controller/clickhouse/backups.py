@@ -4,17 +4,18 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from datetime import timedelta
 
+from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
+from clickhouse_byoc.contract.restore import Restore, RestoreStage
 from clickhouse_byoc.controller.backup_interfaces import RefusedError
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
 from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
 from clickhouse_byoc.warehouses.backups import completeness, inactive_objects
 from clickhouse_byoc.warehouses.backups import statements as backup_statements
-from clickhouse_byoc.warehouses.backups.backup import Backup, Place, TableFigures
 from clickhouse_byoc.warehouses.backups.completeness import LeftOut
 from clickhouse_byoc.warehouses.backups.decision import OnReplica, Progress
 from clickhouse_byoc.warehouses.backups.inactive_objects import Change
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
-from clickhouse_byoc.warehouses.backups.restore import OperationState, Restore, RestoreStage
+from clickhouse_byoc.warehouses.backups.restore import OperationState
 from clickhouse_byoc.warehouses.backups.table_statistics import PartName, figures
 from clickhouse_byoc.warehouses.server import statements
 

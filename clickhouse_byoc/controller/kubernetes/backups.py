@@ -4,18 +4,19 @@ import base64
 from collections.abc import Callable, Collection, Mapping, Sequence
 from datetime import datetime
 
-from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.contract.names import FINALIZER, WAKE
-from clickhouse_byoc.controller.backup_interfaces import RefusedError
-from clickhouse_byoc.controller.cluster import ClusterError
-from clickhouse_byoc.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient
-from clickhouse_byoc.controller.kubernetes.events import event_document
-from clickhouse_byoc.warehouses.backups.backup import Backup
-from clickhouse_byoc.warehouses.backups.backup_record import (
+from clickhouse_byoc.contract.backup import Backup
+from clickhouse_byoc.contract.backup_record import (
     backup_from,
     backup_status,
     scheduled_backup,
 )
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.names import FINALIZER, WAKE
+from clickhouse_byoc.contract.restore import RestorePhase
+from clickhouse_byoc.controller.backup_interfaces import RefusedError
+from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient
+from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.warehouses.backups.decision import Sleeping
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
 from clickhouse_byoc.warehouses.backups.isolation_record import (
@@ -24,7 +25,6 @@ from clickhouse_byoc.warehouses.backups.isolation_record import (
     isolation_secret,
     secret_name,
 )
-from clickhouse_byoc.warehouses.backups.restore import RestorePhase
 from clickhouse_byoc.warehouses.lifecycle.idle_state import BACKUP_CALL
 from clickhouse_byoc.warehouses.lifecycle.status import changed
 

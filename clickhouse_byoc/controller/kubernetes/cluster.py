@@ -17,6 +17,7 @@ from clickhouse_byoc.contract.names import (
     WAREHOUSE_LABEL,
 )
 from clickhouse_byoc.contract.objects import deployment_from, service_from, warehouse_from
+from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.controller.cluster import (
     ClusterError,
     Key,
@@ -54,7 +55,6 @@ from clickhouse_byoc.warehouses.manifests.data_keys import (
 from clickhouse_byoc.warehouses.manifests.parts import keeper_selector, service_selector
 from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from clickhouse_byoc.warehouses.manifests.service import service_manifests
-from clickhouse_byoc.warehouses.server.cloud import ServerCloud
 from clickhouse_byoc.warehouses.server.credentials import credentials_manifest
 from clickhouse_byoc.warehouses.server.data_keys import WRAPPED_FILE, DataKey, keyring_from
 

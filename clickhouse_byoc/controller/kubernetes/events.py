@@ -3,10 +3,10 @@
 from datetime import datetime
 from typing import Any
 
+from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import API_VERSION, MANAGER
 from clickhouse_byoc.contract.objects import moment_text
-from clickhouse_byoc.warehouses.backups.backup import Backup
 
 LONGEST_MESSAGE = 1000
 

@@ -5,10 +5,10 @@ from dataclasses import replace
 import structlog
 
 from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.restore import RestorePhase
 from clickhouse_byoc.controller.backup_interfaces import RefusedError
 from clickhouse_byoc.controller.reconcile.restore import report
 from clickhouse_byoc.controller.reconcile.service import World
-from clickhouse_byoc.warehouses.backups.restore import RestorePhase
 
 log = structlog.get_logger("controller")
 

@@ -7,6 +7,7 @@ from typing import Any
 
 import structlog
 
+from clickhouse_byoc.contract.backup import MOST_MISSING, Backup, BackupReason
 from clickhouse_byoc.contract.backup_schema import MOST_TABLES
 from clickhouse_byoc.contract.model import Desired, Service, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
@@ -20,7 +21,6 @@ from clickhouse_byoc.controller.reconcile.activation import (
 from clickhouse_byoc.controller.reconcile.restore import reconcile_restore
 from clickhouse_byoc.controller.reconcile.service import NOW, World
 from clickhouse_byoc.scaling.replicas import PodPhase
-from clickhouse_byoc.warehouses.backups.backup import MOST_MISSING, Backup, BackupReason
 from clickhouse_byoc.warehouses.backups.chain import bases, finished
 from clickhouse_byoc.warehouses.backups.decision import (
     BackupAction,

@@ -4,12 +4,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 from datetime import timedelta
 
+from clickhouse_byoc.contract.keeper_ensemble import Standing, first_members
 from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.releases import Images
 from clickhouse_byoc.controller.cluster import Cluster, WarehouseObservation
 from clickhouse_byoc.controller.reconcile.service import World
 from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
-from clickhouse_byoc.scaling.upgrading import Images
-from clickhouse_byoc.warehouses.keeper.ensemble import Standing, first_members
 from clickhouse_byoc.warehouses.keeper.members import (
     EnsembleSeen,
     MemberSeen,

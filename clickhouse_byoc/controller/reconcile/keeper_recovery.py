@@ -11,6 +11,8 @@ from functools import cached_property
 
 import structlog
 
+from clickhouse_byoc.contract.keeper_ensemble import Standing
+from clickhouse_byoc.contract.keeper_recovery import Recovery, RecoveryPhase, limited
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer, WarehouseObservation
@@ -20,14 +22,7 @@ from clickhouse_byoc.controller.keeper_recovery.workspace import Workspace
 from clickhouse_byoc.controller.reconcile.keeper_copy import serving_address
 from clickhouse_byoc.controller.reconcile.service import World
 from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
-from clickhouse_byoc.warehouses.keeper.ensemble import Standing
-from clickhouse_byoc.warehouses.keeper.recovery import (
-    KeeperData,
-    Recovery,
-    RecoveryPhase,
-    limited,
-    why_refused,
-)
+from clickhouse_byoc.warehouses.keeper.recovery import KeeperData, why_refused
 
 NEW_REPLICA_TIMEOUT = timedelta(minutes=15)
 """A replica that never had clients is not waited for any longer."""

@@ -6,7 +6,16 @@ from datetime import timedelta
 
 import structlog
 
+from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.restore import (
+    MOST_NAMED,
+    Restore,
+    RestorePhase,
+    RestoreReason,
+    RestoreStage,
+    restore_status,
+)
 from clickhouse_byoc.controller.backup_files import BackupFiles
 from clickhouse_byoc.controller.backup_interfaces import (
     BackupTools,
@@ -17,24 +26,17 @@ from clickhouse_byoc.controller.backup_interfaces import (
 from clickhouse_byoc.controller.cluster import ClusterError, Key, Login, Peer
 from clickhouse_byoc.controller.reconcile.service import NOW, World
 from clickhouse_byoc.scaling.replicas import PodPhase
-from clickhouse_byoc.warehouses.backups.backup import Backup
 from clickhouse_byoc.warehouses.backups.isolation import Isolated, isolate, own_disk
 from clickhouse_byoc.warehouses.backups.restore import (
-    MOST_NAMED,
     OperationState,
-    Restore,
     RestoreAction,
-    RestorePhase,
-    RestoreReason,
     RestoreSeen,
-    RestoreStage,
     RestoreStep,
     choose,
     compare,
     failed,
     next_restore_step,
 )
-from clickhouse_byoc.warehouses.backups.restore_record import restore_status
 from clickhouse_byoc.warehouses.backups.table_statistics import databases_of
 from clickhouse_byoc.warehouses.lifecycle.status import changed
 from clickhouse_byoc.warehouses.server.statements import database_uuid

@@ -1,10 +1,10 @@
 """Erases what the replicas of a scratch warehouse of `byoc verify` have left in the data bucket."""
 
+from clickhouse_byoc.contract.backup import Place
 from clickhouse_byoc.contract.model import Deployment, Retention, Warehouse
 from clickhouse_byoc.contract.verification import DATA_LEFT
 from clickhouse_byoc.controller.backup_interfaces import StoreError
 from clickhouse_byoc.controller.reconcile.service import World
-from clickhouse_byoc.warehouses.backups.backup import Place
 
 
 def erase_scratch_data(warehouse: Warehouse, deployment: Deployment, world: World) -> bool:

@@ -6,6 +6,7 @@ from datetime import timedelta
 from typing import Any
 
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
+from clickhouse_byoc.contract.restore import RestorePhase
 from clickhouse_byoc.controller.cluster import ClusterError, Key, WarehouseObservation
 from clickhouse_byoc.controller.reconcile.keeper_change import (
     LOOK_AGAIN,
@@ -27,7 +28,6 @@ from clickhouse_byoc.controller.reconcile.warehouse_keys import (
     look_at_keys,
 )
 from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
-from clickhouse_byoc.warehouses.backups.restore import RestorePhase
 from clickhouse_byoc.warehouses.backups.restore_conditions import activation_conditions
 from clickhouse_byoc.warehouses.keeper.members import MemberStep
 from clickhouse_byoc.warehouses.keeper.recovery import KeeperData

@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
+from clickhouse_byoc.contract.backup_record import backup_document
 from clickhouse_byoc.contract.names import ACTIVATE, KEEP_FILES, NAMESPACE
 from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
 from clickhouse_byoc.operations.backups.restore_source import check_names, check_source
@@ -20,7 +21,6 @@ from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Clust
 from clickhouse_byoc.operations.services.changes import object_document
 from clickhouse_byoc.operations.services.services import Services, existing_object, request
 from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
-from clickhouse_byoc.warehouses.backups.backup_record import backup_document
 
 REFUSED = ("NoWarehouse", "NoBackupBucket")
 SHARED = (

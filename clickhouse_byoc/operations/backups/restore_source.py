@@ -9,17 +9,17 @@ from clickhouse_byoc.errors import OperationError
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
+    from clickhouse_byoc.contract.backup import Backup
     from clickhouse_byoc.operations.cluster import Cluster
-    from clickhouse_byoc.warehouses.backups.backup import Backup
 
 
 def check_source(cluster: Cluster, namespace: str, source: dict[str, Any]) -> None:
     """Raises OperationError if there is no usable backup. A backup in progress is acceptable."""
+    from clickhouse_byoc.contract.backup import BackupPhase
+    from clickhouse_byoc.contract.backup_record import backup_from
+    from clickhouse_byoc.contract.restore import RestorePhase, restore_from_section
     from clickhouse_byoc.operations.cluster import BACKUP
-    from clickhouse_byoc.warehouses.backups.backup import BackupPhase
-    from clickhouse_byoc.warehouses.backups.backup_record import backup_from
-    from clickhouse_byoc.warehouses.backups.restore import RestorePhase, choose
-    from clickhouse_byoc.warehouses.backups.restore_record import restore_from_section
+    from clickhouse_byoc.warehouses.backups.restore import choose
 
     backups = [backup_from(each) for each in cluster.list(BACKUP, namespace)]
     asked = restore_from_section(source)

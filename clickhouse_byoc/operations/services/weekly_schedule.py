@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from clickhouse_byoc.contract.scaling_schema import DAYS
+from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.scaling.schedule import problems
 from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from

@@ -6,6 +6,7 @@ import secrets
 from dataclasses import dataclass
 from datetime import timedelta
 
+from clickhouse_byoc.contract.keeper_recovery import RecoveryPhase
 from clickhouse_byoc.contract.names import RECOVER_KEEPER
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
@@ -14,7 +15,7 @@ from clickhouse_byoc.operations.services.view import ServiceView, service_view
 from clickhouse_byoc.operations.waiting import Progress, no_progress, wait_until
 from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, WarehouseView
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
-from clickhouse_byoc.warehouses.keeper.recovery import KeeperData, RecoveryPhase, why_refused
+from clickhouse_byoc.warehouses.keeper.recovery import KeeperData, why_refused
 
 AT_REST = ("Running", "Scaling", "Idle", "Stopped", "Deleting")
 

@@ -7,7 +7,8 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
 
-from clickhouse_byoc.contract.scaling_schema import DAYS
+from clickhouse_byoc.contract.releases import WINDOW_HOURS
+from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document
 from clickhouse_byoc.operations.services.copy_progress import describe_slowest, moving
@@ -21,7 +22,6 @@ from clickhouse_byoc.operations.waiting import (
     wait_until,
 )
 from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, is_heard
-from clickhouse_byoc.scaling.upgrading import WINDOW_HOURS
 
 RESTING = ("Idle", "Stopped")
 """Phases of services that get the new version at their next start."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
+from clickhouse_byoc.contract.keeper_recovery import Recovery, recovery_from
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.operations.services.view import UNKNOWN, ConditionView, Document, conditions_of
-from clickhouse_byoc.warehouses.keeper.recovery import Recovery, recovery_from
 
 NOT_HEARD = "the controller has not seen the change yet"
 

@@ -10,7 +10,7 @@ from datetime import UTC, datetime, timedelta
 
 from clickhouse_byoc.contract.defaults import field_of
 from clickhouse_byoc.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMESPACE
-from clickhouse_byoc.contract.warehouse_schema import SPEC
+from clickhouse_byoc.contract.warehouse_schema import MOST_DATA_KEYS, SPEC
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.operations.cluster import (
     CONFIG_MAP,
@@ -25,7 +25,6 @@ from clickhouse_byoc.operations.services.services import existing_object
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
 from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, WarehouseView, warehouse_view
-from clickhouse_byoc.warehouses.server.data_keys import MOST_DATA_KEYS
 from clickhouse_byoc.warehouses.server.passwords import OVERLAP_MINUTES
 
 NOT_ACCEPTED = ("Accepted", "False")

@@ -10,6 +10,13 @@ from uuid import UUID
 from fastapi import APIRouter, Response
 from pydantic import field_validator
 
+from clickhouse_byoc.contract.backup import (
+    PERIOD_HOURS,
+    PERIOD_HOURS_WITH_START,
+    RETENTION_HOURS,
+    BackupPhase,
+)
+from clickhouse_byoc.contract.backup_record import plan_from
 from clickhouse_byoc.operations.backups.backups import Backups
 from clickhouse_byoc.operations.backups.view import BackupView, backup_view
 from clickhouse_byoc.operations.cluster import BACKUP, Document
@@ -21,13 +28,6 @@ from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.clusters.cluster_state import uid_of
 from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.identity.permissions import Permission
-from clickhouse_byoc.warehouses.backups.backup import (
-    PERIOD_HOURS,
-    PERIOD_HOURS_WITH_START,
-    RETENTION_HOURS,
-    BackupPhase,
-)
-from clickhouse_byoc.warehouses.backups.backup_record import plan_from
 
 SERVICE_PATH = "/organizations/{organization_id}/services/{service_id}"
 STATUSES = {

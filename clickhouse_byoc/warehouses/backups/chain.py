@@ -3,7 +3,8 @@
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 
-from clickhouse_byoc.warehouses.backups.backup import Backup, BackupLimits, Place, RequestedType
+from clickhouse_byoc.contract.backup import Backup, Place, RequestedType
+from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 
 
 def choose_base(

@@ -134,3 +134,7 @@ def unsaved(databases: Iterable[str]) -> str:
 
 def unqueried(databases: Iterable[str]) -> str:
     return UNQUERIED.format(among=among(databases), ours=literal(AUTHENTICATION))
+
+
+def unapplied(table: str) -> str:
+    return f"unfinished mutations or updates of {table}"

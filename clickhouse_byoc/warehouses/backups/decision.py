@@ -6,17 +6,17 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from clickhouse_byoc.warehouses.backups.backup import (
+from clickhouse_byoc.contract.backup import (
     Backup,
-    BackupLimits,
     BackupPhase,
     BackupPlan,
     BackupReason,
     BackupType,
     Place,
-    unapplied,
 )
 from clickhouse_byoc.warehouses.backups.chain import choose_base, dependents
+from clickhouse_byoc.warehouses.backups.completeness import unapplied
+from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 from clickhouse_byoc.warehouses.backups.retention import expired
 from clickhouse_byoc.warehouses.backups.schedule import next_due
 

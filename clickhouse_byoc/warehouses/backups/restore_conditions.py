@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.warehouses.backups.restore import Restore, RestorePhase
+from clickhouse_byoc.contract.restore import Restore, RestorePhase
 from clickhouse_byoc.warehouses.lifecycle.phases import RESTORE_FAILED, Phase
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 

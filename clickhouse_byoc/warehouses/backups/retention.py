@@ -4,8 +4,9 @@ restored."""
 from collections.abc import Collection, Iterable
 from datetime import datetime
 
-from clickhouse_byoc.warehouses.backups.backup import Backup, BackupLimits, BackupPhase
+from clickhouse_byoc.contract.backup import Backup, BackupPhase
 from clickhouse_byoc.warehouses.backups.chain import bases, finished
+from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 
 
 def expired(

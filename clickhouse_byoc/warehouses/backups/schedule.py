@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from datetime import datetime, timedelta
 
-from clickhouse_byoc.warehouses.backups.backup import DAY, Backup, BackupPlan, Trigger
+from clickhouse_byoc.contract.backup import DAY, Backup, BackupPlan, Trigger
 
 
 def next_due(

@@ -2,11 +2,11 @@
 
 from collections.abc import Mapping
 
+from clickhouse_byoc.contract.backup import Place
 from clickhouse_byoc.contract.model import Deployment, Warehouse
-from clickhouse_byoc.warehouses.backups.backup import Place
+from clickhouse_byoc.contract.server_cloud import FromEnv, ObjectStorage
 from clickhouse_byoc.warehouses.manifests.parts import Manifest, env_from_secret
-from clickhouse_byoc.warehouses.server.cloud import ObjectStorage
-from clickhouse_byoc.warehouses.server.xml_document import FromEnv, Node
+from clickhouse_byoc.warehouses.server.xml_document import Node
 
 KEY_ID, KEY = "access_key_id", "secret_access_key"
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import unquote
 
-from clickhouse_byoc.warehouses.backups.backup import TableFigures
+from clickhouse_byoc.contract.backup import TableFigures
 
 CHECKSUM_BITS = 128
 FILE_NAME = re.compile(rb"<name>data/([^/<]+)/([^/<]+)/([^/<]+)/[^<]*</name>")

@@ -7,6 +7,7 @@ which the server list differs. The list is therefore not part of the hash that r
 from collections.abc import Collection
 from datetime import timedelta
 
+from clickhouse_byoc.contract.keeper_ensemble import FIRST_MEMBER, Ensemble, Standing
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.ports import (
     KEEPER_CONTROL_PORT,
@@ -14,9 +15,9 @@ from clickhouse_byoc.contract.ports import (
     KEEPER_RAFT_PORT,
     METRICS_PORT,
 )
-from clickhouse_byoc.warehouses.keeper.ensemble import FIRST_MEMBER, Ensemble, Standing
+from clickhouse_byoc.contract.server_cloud import FromEnv
 from clickhouse_byoc.warehouses.manifests.parts import LISTEN_ADDRESS
-from clickhouse_byoc.warehouses.server.xml_document import FromEnv, Node, xml_document
+from clickhouse_byoc.warehouses.server.xml_document import Node, xml_document
 
 ROOT = "/var/lib/clickhouse-keeper"
 READY_PATH = "/ready"

@@ -3,6 +3,7 @@
 import hashlib
 from dataclasses import replace
 
+from clickhouse_byoc.contract.keeper_ensemble import FIRST_MEMBER, Ensemble
 from clickhouse_byoc.contract.model import Deployment, Warehouse, keeper_image
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.contract.ports import (
@@ -12,7 +13,6 @@ from clickhouse_byoc.contract.ports import (
     METRICS_PORT,
 )
 from clickhouse_byoc.warehouses.keeper.config import READY_PATH, ROOT, config_files, keeper_config
-from clickhouse_byoc.warehouses.keeper.ensemble import FIRST_MEMBER, Ensemble
 from clickhouse_byoc.warehouses.manifests.parts import (
     LISTENING,
     NO_WATCHDOG,

@@ -10,8 +10,8 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
+from clickhouse_byoc.contract.keeper_ensemble import Ensemble, Member, Standing, first_members
 from clickhouse_byoc.scaling.steps import Reason
-from clickhouse_byoc.warehouses.keeper.ensemble import Ensemble, Member, Standing, first_members
 
 RESEND_AFTER = timedelta(minutes=5)
 """A configuration reaches a pod within two minutes, and is applied within seconds."""

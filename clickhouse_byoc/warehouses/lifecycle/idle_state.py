@@ -5,17 +5,11 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Any
 
+from clickhouse_byoc.contract.model import Requests
+
 SLEEP_REQUEST_LASTS = timedelta(minutes=10)
 BACKUP_CALL = "backup-"
 """Prefix of wake requests made for a backup."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class Requests:
-    """Values of the two annotations with which a user or the activator makes a request."""
-
-    wake: str = ""
-    sleep: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)

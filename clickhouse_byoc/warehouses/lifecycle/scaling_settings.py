@@ -9,13 +9,11 @@ from functools import lru_cache
 from typing import Any
 
 from clickhouse_byoc.contract.model import UNIT_GIB
-from clickhouse_byoc.contract.scaling_schema import DAYS
-from clickhouse_byoc.scaling.schedule import Entry, Target, Weekday, entry_problems, problems
-from clickhouse_byoc.scaling.sizing import Policy
-from clickhouse_byoc.scaling.vertical import Mode
+from clickhouse_byoc.contract.objects import schedule_text
+from clickhouse_byoc.contract.scaling import DAYS, WEEKDAYS, Mode, Policy
+from clickhouse_byoc.scaling.schedule import Entry, Target, entry_problems, problems
 
 STRENGTH = (Mode.OFF, Mode.RECOMMEND, Mode.APPLY)
-WEEKDAYS = dict(zip(DAYS, Weekday, strict=True))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -82,7 +80,3 @@ def schedule_name(rules: Sequence[Mapping[str, Any]]) -> str:
     if not rules:
         return ""
     return hashlib.sha256(schedule_text(rules).encode()).hexdigest()[:16]
-
-
-def schedule_text(rules: Sequence[Mapping[str, Any]]) -> str:
-    return json.dumps(list(rules), sort_keys=True) if rules else ""

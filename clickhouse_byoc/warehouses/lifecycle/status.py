@@ -5,6 +5,8 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
+from clickhouse_byoc.contract.keeper_ensemble import ensemble_rows
+from clickhouse_byoc.contract.keeper_recovery import recovery_status
 from clickhouse_byoc.contract.model import UNIT_GIB, Service, Warehouse, tag_of
 from clickhouse_byoc.contract.objects import moment_from, moment_text
 from clickhouse_byoc.scaling.idling import Awake
@@ -12,8 +14,6 @@ from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Replica
 from clickhouse_byoc.scaling.selection import capacity
 from clickhouse_byoc.scaling.steps import Operation, Reason, State, Step
 from clickhouse_byoc.warehouses.admission import Verdict
-from clickhouse_byoc.warehouses.keeper.ensemble import ensemble_rows
-from clickhouse_byoc.warehouses.keeper.recovery import recovery_status
 from clickhouse_byoc.warehouses.lifecycle.idle_state import (
     IdleMemory,
     idle_memory_from,

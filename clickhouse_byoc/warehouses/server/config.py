@@ -13,6 +13,7 @@ from clickhouse_byoc.contract.ports import (
     NATIVE_TLS_PORT,
     TCP_PORT,
 )
+from clickhouse_byoc.contract.server_cloud import FromEnv
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks
 from clickhouse_byoc.warehouses.keeper.config import keeper_hosts
 from clickhouse_byoc.warehouses.manifests.parts import LISTEN_ADDRESS
@@ -27,7 +28,7 @@ from clickhouse_byoc.warehouses.server.storage_profiles import (
     PROFILES,
     storage_configuration,
 )
-from clickhouse_byoc.warehouses.server.xml_document import FromEnv, Node, xml_document
+from clickhouse_byoc.warehouses.server.xml_document import Node, xml_document
 
 TLS_FOLDER = "/etc/clickhouse-tls"
 OLD_PROTOCOLS = "sslv2,sslv3,tlsv1,tlsv1_1"

@@ -7,7 +7,6 @@ from enum import StrEnum
 
 from clickhouse_byoc.warehouses.server.xml_document import Node, Numbered, xml_document
 
-MOST_DATA_KEYS = 50
 KEY_BYTES = 32
 ALGORITHM = "AES_256_CTR"
 WRAPPED_FILE = "data-keys.json"

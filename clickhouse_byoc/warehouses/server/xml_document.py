@@ -5,17 +5,11 @@ from dataclasses import dataclass
 from typing import Union
 from xml.etree import ElementTree
 
+from clickhouse_byoc.contract.server_cloud import FromEnv
+
 Node = Union[
-    str, int, bool, "FromEnv", "Including", "Numbered", Mapping[str, "Node"], Sequence["Node"]
+    str, int, bool, FromEnv, "Including", "Numbered", Mapping[str, "Node"], Sequence["Node"]
 ]
-
-
-@dataclass(frozen=True)
-class FromEnv:
-    """A value that the server reads from its environment, so it is not in this file. It is in the
-    copy that the server writes: see `PREPROCESSED_FOLDER`."""
-
-    variable: str
 
 
 @dataclass(frozen=True, kw_only=True)

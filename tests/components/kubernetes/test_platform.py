@@ -14,7 +14,7 @@ from clickhouse_byoc.components.kubernetes.release import VERSION
 from clickhouse_byoc.contract.crds import crd_documents
 from clickhouse_byoc.contract.model import Deployment as ControllerDeployment
 from clickhouse_byoc.contract.objects import deployment_from
-from clickhouse_byoc.scaling.upgrading import Release
+from clickhouse_byoc.contract.releases import Release
 from clickhouse_byoc.warehouses.manifests.parts import PRIORITY_CLASS
 from tests.components.kubernetes.baseline import (
     DEPLOYMENT,

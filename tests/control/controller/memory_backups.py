@@ -5,15 +5,16 @@ from dataclasses import dataclass, field
 
 from prometheus_client import CollectorRegistry
 
+from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
+from clickhouse_byoc.contract.restore import Restore
 from clickhouse_byoc.controller.backup_interfaces import BackupTools, RefusedError, StoreError
 from clickhouse_byoc.controller.backup_metrics import BackupMetrics
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.kubernetes.backups import KubeBackups
-from clickhouse_byoc.warehouses.backups.backup import Backup, Place, TableFigures
 from clickhouse_byoc.warehouses.backups.completeness import LeftOut
 from clickhouse_byoc.warehouses.backups.decision import OnReplica, Progress
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
-from clickhouse_byoc.warehouses.backups.restore import OperationState, Restore
+from clickhouse_byoc.warehouses.backups.restore import OperationState
 from clickhouse_byoc.warehouses.backups.table_statistics import PartName
 from tests.control.controller.memory_kube import MemoryKube
 

@@ -9,10 +9,10 @@ from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.contract.objects import moment_text
+from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
 from clickhouse_byoc.controller.autoscaler.instruments import Instruments
 from clickhouse_byoc.controller.autoscaler.measured import Measured
-from clickhouse_byoc.scaling.vertical import Mode
 from clickhouse_byoc.warehouses.lifecycle.scaling_state import SCALED
 from tests.control.controller.memory_kube import Died, MemoryKube
 from tests.control.controller.memory_prometheus import MemoryPrometheus

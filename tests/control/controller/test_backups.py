@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 from prometheus_client import Gauge
 
+from clickhouse_byoc.contract.backup_record import backup_document
 from clickhouse_byoc.contract.names import FINALIZER, GROUP, WAKE
-from clickhouse_byoc.warehouses.backups.backup import BackupLimits
-from clickhouse_byoc.warehouses.backups.backup_record import backup_document
+from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 from tests.control.controller.memory_backups import ORDERS
 from tests.control.controller.memory_kube import START
 from tests.control.controller.stage import PRIMARY, SMALL, Stage

@@ -7,9 +7,9 @@ from datetime import timedelta
 
 import pytest
 
+from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.scaling.horizontal import Decision, Facts, Reason, decide
 from clickhouse_byoc.scaling.sizing import GIB, MemorySpread, WindowSummary
-from clickhouse_byoc.scaling.vertical import Mode
 
 SPREAD = MemorySpread(count=60, total_mib=60, total_squares_mib=60)
 

@@ -7,11 +7,10 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from clickhouse_byoc.contract.scaling import MOST_ENTRIES, Weekday
 from clickhouse_byoc.scaling.schedule import (
-    MOST_ENTRIES,
     Entry,
     Target,
-    Weekday,
     all_occurrences,
     first_day,
     instant,

@@ -4,20 +4,9 @@ from itertools import product
 
 import pytest
 
-from clickhouse_byoc.scaling.schedule import Weekday
-from clickhouse_byoc.scaling.upgrading import (
-    LAG,
-    WINDOW_HOURS,
-    Channel,
-    Currency,
-    Images,
-    Release,
-    Upgrade,
-    Window,
-    decide,
-    newer,
-    offered,
-)
+from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel, Images, Release, Window
+from clickhouse_byoc.contract.scaling import Weekday
+from clickhouse_byoc.scaling.upgrading import LAG, Currency, Upgrade, decide, newer, offered
 
 SUNDAY_MORNING = Window(weekday=Weekday.SUNDAY, start_hour=6)
 OPENING = datetime(2026, 1, 11, 6, tzinfo=UTC)

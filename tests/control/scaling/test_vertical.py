@@ -9,8 +9,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clickhouse_byoc.scaling.sizing import GIB, Driver, MemorySpread, Policy, WindowSummary
-from clickhouse_byoc.scaling.vertical import Decision, Facts, Failure, Mode, Reason, decide
+from clickhouse_byoc.contract.scaling import Mode, Policy
+from clickhouse_byoc.scaling.sizing import GIB, Driver, MemorySpread, WindowSummary
+from clickhouse_byoc.scaling.vertical import Decision, Facts, Failure, Reason, decide
 
 NOW = datetime(2026, 5, 1, 12, tzinfo=UTC)
 STEADY_SPREAD = MemorySpread(count=100, total_mib=100_000, total_squares_mib=100_000_000)

@@ -3,15 +3,15 @@
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
-from clickhouse_byoc.warehouses.backups.backup import (
+from clickhouse_byoc.contract.backup import (
     Backup,
-    BackupLimits,
     BackupPhase,
     BackupReason,
     BackupType,
     Place,
     Trigger,
 )
+from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 
 NOW = datetime(2026, 3, 10, 12, tzinfo=UTC)
 HOUR = timedelta(hours=1)

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from itertools import combinations
 
-from clickhouse_byoc.warehouses.keeper.ensemble import Ensemble, Standing, first_members
+from clickhouse_byoc.contract.keeper_ensemble import Ensemble, Standing, first_members
 from clickhouse_byoc.warehouses.keeper.members import (
     EnsembleSeen,
     KeeperReport,

@@ -2,7 +2,7 @@ from dataclasses import replace
 
 import pytest
 
-from clickhouse_byoc.warehouses.backups.backup import (
+from clickhouse_byoc.contract.backup import (
     Backup,
     BackupPhase,
     BackupPlan,

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from clickhouse_byoc.warehouses.backups.backup import Backup, BackupPhase
+from clickhouse_byoc.contract.backup import Backup, BackupPhase
 from clickhouse_byoc.warehouses.backups.chain import bases, finished
 from clickhouse_byoc.warehouses.backups.retention import expired
 from tests.control.warehouses.backup_samples import HOUR, LIMITS, NOW, RUNNING, WAITING, done

@@ -10,10 +10,10 @@ import pytest
 
 from clickhouse_byoc.clouds.gcp.backup_store import GcsStore
 from clickhouse_byoc.clouds.gcp.servers import gcs_servers
+from clickhouse_byoc.contract.backup import BackupPlan, OwnBucket
+from clickhouse_byoc.contract.backup_record import backup_status
 from clickhouse_byoc.contract.model import Disk, Encryption, Warehouse
 from clickhouse_byoc.warehouses.admission import Refusal, admit
-from clickhouse_byoc.warehouses.backups.backup import BackupPlan, OwnBucket
-from clickhouse_byoc.warehouses.backups.backup_record import backup_status
 from clickhouse_byoc.warehouses.manifests.replica import pod_spec
 from clickhouse_byoc.warehouses.server.config import server_config
 from tests.control.warehouses.backup_samples import RUNNING

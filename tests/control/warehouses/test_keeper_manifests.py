@@ -9,10 +9,10 @@ from xml.etree import ElementTree
 
 import pytest
 
+from clickhouse_byoc.contract.keeper_ensemble import Ensemble, Member, Standing, first_members
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.local.kubelet.pods.env import LISTENING_EVERYWHERE
 from clickhouse_byoc.warehouses.keeper.config import ROOT
-from clickhouse_byoc.warehouses.keeper.ensemble import Ensemble, Member, Standing, first_members
 from clickhouse_byoc.warehouses.keeper.manifests import (
     CONFIG_FOLDER,
     EMPTY_VOLUME,

@@ -5,8 +5,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from clickhouse_byoc.scaling.steps import Reason
-from clickhouse_byoc.warehouses.keeper.ensemble import (
+from clickhouse_byoc.contract.keeper_ensemble import (
     Ensemble,
     Member,
     Standing,
@@ -14,6 +13,7 @@ from clickhouse_byoc.warehouses.keeper.ensemble import (
     ensemble_rows,
     first_members,
 )
+from clickhouse_byoc.scaling.steps import Reason
 from clickhouse_byoc.warehouses.keeper.members import (
     RESEND_AFTER,
     EnsembleSeen,

@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from clickhouse_byoc.contract.model import Desired, Front, Idle
+from clickhouse_byoc.contract.model import Desired, Front, Idle, Requests
 from clickhouse_byoc.scaling.idling import Awake
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
 from clickhouse_byoc.scaling.steps import Action, Reason, WantedReplicas
@@ -15,7 +15,6 @@ from clickhouse_byoc.warehouses.lifecycle.client_routing import activator_port, 
 from clickhouse_byoc.warehouses.lifecycle.idle_state import (
     SLEEP_REQUEST_LASTS,
     IdleMemory,
-    Requests,
     awake,
     falling_asleep,
     noticed,

@@ -3,16 +3,18 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from clickhouse_byoc.warehouses.backups.backup import Backup, TableFigures
-from clickhouse_byoc.warehouses.backups.restore import (
-    OperationState,
+from clickhouse_byoc.contract.backup import Backup, TableFigures
+from clickhouse_byoc.contract.restore import (
     Restore,
-    RestoreAction,
     RestoreFrom,
     RestorePhase,
     RestoreReason,
-    RestoreSeen,
     RestoreStage,
+)
+from clickhouse_byoc.warehouses.backups.restore import (
+    OperationState,
+    RestoreAction,
+    RestoreSeen,
     choose,
     compare,
     next_restore_step,

@@ -1,8 +1,8 @@
 from dataclasses import replace
 from datetime import timedelta
 
-from clickhouse_byoc.scaling.schedule import Weekday
-from clickhouse_byoc.scaling.upgrading import Channel, Images, Release, Window
+from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
+from clickhouse_byoc.contract.scaling import Weekday
 from clickhouse_byoc.warehouses.manifests.replica import spec_hash
 from clickhouse_byoc.warehouses.versions import next_images, upgrade_condition, wanted_images
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, NOW

@@ -6,11 +6,11 @@ import pytest
 
 from clickhouse_byoc.contract import model
 from clickhouse_byoc.contract.defaults import field_of
+from clickhouse_byoc.contract.releases import Channel
 from clickhouse_byoc.contract.schema_parts import Schema
 from clickhouse_byoc.contract.service_schema import SPEC as SERVICE
 from clickhouse_byoc.contract.warehouse_schema import SPEC as WAREHOUSE
 from clickhouse_byoc.infra.config import warehouses as config
-from clickhouse_byoc.scaling.upgrading import Channel
 
 CHOICES = [
     (SERVICE, "role", model.Role),

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.contract.backup import BackupPlan
 from clickhouse_byoc.contract.model import Disk
 from clickhouse_byoc.local.clickhouse.engine import Engine
-from clickhouse_byoc.warehouses.backups.backup import BackupPlan
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks, places
 from clickhouse_byoc.warehouses.server.config import tables
 from clickhouse_byoc.warehouses.server.xml_document import xml_document

@@ -16,10 +16,10 @@ from moto.server import ThreadedMotoServer
 from clickhouse_byoc.clouds.aws.data_keys import KmsKeys
 from clickhouse_byoc.clouds.aws.key_opener import KmsOpener
 from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.contract.backup import BackupPlan
 from clickhouse_byoc.contract.model import Deployment, Disk, Encryption
 from clickhouse_byoc.data_keys.opener import opened, write_opened
 from clickhouse_byoc.local.clickhouse.engine import Engine
-from clickhouse_byoc.warehouses.backups.backup import BackupPlan
 from clickhouse_byoc.warehouses.backups.statements import SELF_CONTAINED
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks, backup_place
 from clickhouse_byoc.warehouses.manifests.data_keys import context_of

@@ -11,9 +11,9 @@ import httpx
 import pytest
 
 from clickhouse_byoc.clouds.gcp.servers import gcs_servers
+from clickhouse_byoc.contract.backup import BackupPlan
 from clickhouse_byoc.contract.model import Deployment, Disk
 from clickhouse_byoc.local.clickhouse.engine import Engine
-from clickhouse_byoc.warehouses.backups.backup import BackupPlan
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks, backup_place
 from clickhouse_byoc.warehouses.server.storage_profiles import POLICY, storage_configuration
 from clickhouse_byoc.warehouses.server.xml_document import xml_document

@@ -9,6 +9,8 @@ from pathlib import Path
 
 import pytest
 
+from clickhouse_byoc.contract import keeper_ensemble
+from clickhouse_byoc.contract.keeper_ensemble import Ensemble, Standing, first_members
 from clickhouse_byoc.controller.reconcile.keeper_reports import HttpKeeperReports
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.local.clickhouse.keeper import WAITING_PORTS
@@ -16,8 +18,6 @@ from clickhouse_byoc.local.clickhouse.keeper_membership import one_step
 from clickhouse_byoc.local.clickhouse.keeper_metrics import say
 from clickhouse_byoc.local.clickhouse.zookeeper import Member
 from clickhouse_byoc.scaling.steps import Reason
-from clickhouse_byoc.warehouses.keeper import ensemble as keeper_ensemble
-from clickhouse_byoc.warehouses.keeper.ensemble import Ensemble, Standing, first_members
 from clickhouse_byoc.warehouses.keeper.members import EnsembleSeen, MemberSeen, next_member_step
 from tests.local.clickhouse.documents import write_keeper
 from tests.local.clickhouse.processes import KEEPER_PORT, METRICS_PORT, Keeper, ended_afterwards

@@ -11,7 +11,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 
 from clickhouse_byoc.local.clickhouse.engine import Engine
-from clickhouse_byoc.warehouses.backups.backup import BackupLimits
+from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 from tests.local.clickhouse.processes import QueryError, Server
 from tests.local.clickhouse.two_warehouses import TwoWarehouses, operator, s3_client, two_warehouses
 from tests.waiting import wait_for

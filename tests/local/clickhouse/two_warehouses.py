@@ -16,6 +16,7 @@ from moto.server import ThreadedMotoServer
 
 from clickhouse_byoc.clouds.aws.backup_store import S3Store
 from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.contract.backup_record import backup_document
 from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.names import ACTIVATE, GROUP, REPLICA_LABEL, SERVICE_LABEL
 from clickhouse_byoc.controller.clickhouse.backups import SqlBackups
@@ -23,7 +24,6 @@ from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Row
 from clickhouse_byoc.controller.cluster import Key, Login
 from clickhouse_byoc.controller.kubernetes.backups import KubeBackups
 from clickhouse_byoc.local.clickhouse.engine import Engine
-from clickhouse_byoc.warehouses.backups.backup_record import backup_document
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks
 from clickhouse_byoc.warehouses.server.storage_profiles import POLICY, storage_configuration
 from clickhouse_byoc.warehouses.server.xml_document import xml_document
