@@ -13,6 +13,7 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Any
 
+from clickhouse_byoc.common.folders import CODE, PACKAGE
 from clickhouse_byoc.local.cache import GIB, building, cache_dir, require_disk_space
 from clickhouse_byoc.local.catalog import CLICKHOUSE
 from clickhouse_byoc.local.clickhouse import zookeeper
@@ -32,7 +33,6 @@ KEEPER_IMAGE = "clickhouse/clickhouse-keeper"
 SERVER, KEEPER = "clickhouse-server", "clickhouse-keeper"
 EMBEDDED_RUNS_ON = Machine("linux", "amd64")
 HERE = Path(__file__).parent
-CHECKOUT = HERE.parent.parent
 REQUIREMENTS = HERE / "requirements.lock"
 INSTALLED_BYTES = GIB
 INSTALL_TIMEOUT_S = 900
@@ -112,7 +112,7 @@ def embedded_engine(env: Mapping[str, str], say: Say, machine: Machine) -> Engin
         )
     keeper = zookeeper.provision(cache_dir(env), env, say)
     packages = install_engine(cache_dir(env), env, say)
-    own = [str(CHECKOUT / "local"), *interpreter_folders()]
+    own = [str(PACKAGE), str(CODE / "local"), *interpreter_folders()]
     return Engine(
         kind=EngineKind.EMBEDDED,
         version="26.9.2",
@@ -137,7 +137,7 @@ def interpreter_folders() -> list[str]:
 
 
 def python_env(*folders: Path) -> dict[str, str]:
-    path = ":".join(str(folder) for folder in (CHECKOUT, *folders))
+    path = ":".join(str(folder) for folder in (*folders, PACKAGE.parent))
     return {"PYTHONPATH": path, "PYTHONDONTWRITEBYTECODE": "1"}
 
 
