@@ -6,9 +6,10 @@
 
 import sys
 from importlib import import_module
-from importlib.abc import InspectLoader, MetaPathFinder
+from importlib.abc import InspectLoader, Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec
 from importlib.util import find_spec
+from pkgutil import resolve_name
 from types import CodeType, ModuleType
 from typing import cast
 
@@ -27,6 +28,7 @@ MOVED = {
     "control.operations.deployments.pending_plan": "infra.pending.plan",
     "control.operations.deployments.pulumi_cli": "infra.pulumi_cli",
     "control.operations.deployments.site": "infra.site",
+    "control.operations.deployments.stack_facts": "infra.stack_facts",
     "control.operations.deployments.stack_form": "infra.stack_form",
     "control.operations.errors": "errors",
     "control.operations.keeper_recovery": "operations.warehouses.keeper_recovery",
@@ -52,6 +54,25 @@ MOVED = {
     "control.operations.weekly_schedule": "operations.services.weekly_schedule",
 }
 """Modules for use cases that have another place in the package than they had in `control`."""
+RENAMED = {
+    "control.operations.deployments.program": {
+        "access_steps": "operations.deployments.operator_access:change",
+        "account_problems": "infra.preflight.before_up:account_problems",
+        "checks_of_site": "infra.preflight.account:checks_of_site",
+        "checks_of_stack": "infra.preflight.account:checks_of_stack",
+        "compare_access": "operations.deployments.operator_access:compare",
+        "configuration_of_site": "infra.preflight.account:configuration_of_site",
+        "configuration_problems": "infra.config.file_problems:configuration_problems",
+        "fixed_changes": "infra.fixed.guard:problems",
+        "leftovers": "infra.orphans.search:find_leftovers",
+        "onboarding_template": "operations.deployments.operator_access:onboarding_template",
+        "operator_access": "operations.deployments.operator_access:show",
+        "stack_defaults": "operations.projects.files:stack_defaults",
+        "stack_facts": "infra.stack_facts:stack_facts",
+        "write_program": "operations.projects.files:write_program",
+    },
+}
+"""Classes and functions that have another name or module, as `module:name`, by earlier module."""
 
 
 def add_alias(root: str) -> None:
@@ -69,10 +90,17 @@ class AliasFinder(MetaPathFinder):
             return None
         found = find_spec(f"{PACKAGE}.{MOVED.get(name) or name.removeprefix('control.')}")
         if found is None:
-            return None
+            return ModuleSpec(name, RenamedLoader()) if name in RENAMED else None
         spec = ModuleSpec(name, AliasLoader(found), origin=found.origin)
         spec.submodule_search_locations = found.submodule_search_locations
         return spec
+
+
+class RenamedLoader(Loader):
+    """For a module that no longer exists."""
+
+    def exec_module(self, module: ModuleType) -> None:
+        add_renamed(module)
 
 
 class AliasLoader(InspectLoader):
@@ -83,7 +111,10 @@ class AliasLoader(InspectLoader):
         """An empty package stays a module of its own, because a submodule may now have the name of
         a package."""
         real = import_module(self.real.name)
-        if not hasattr(real, "__path__") or not module.__name__.startswith("control."):
+        if module.__name__ in RENAMED:
+            vars(module).update(vars(real) | vars(module))
+            add_renamed(module)
+        elif not hasattr(real, "__path__") or not module.__name__.startswith("control."):
             sys.modules[module.__name__] = real
 
     def get_code(self, fullname: str) -> CodeType | None:
@@ -92,3 +123,8 @@ class AliasLoader(InspectLoader):
 
     def get_source(self, fullname: str) -> str | None:
         return cast(InspectLoader, self.real.loader).get_source(self.real.name)
+
+
+def add_renamed(module: ModuleType) -> None:
+    for name, place in RENAMED[module.__name__].items():
+        setattr(module, name, resolve_name(f"{PACKAGE}.{place}"))

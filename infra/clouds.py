@@ -4,17 +4,17 @@ module `support` and add a case below."""
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Protocol, TypeVar
 
+from clickhouse_byoc.infra.access.values import Level, OperatorAccess
+from clickhouse_byoc.infra.access.values import Step as AccessStep
 from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.config.stack import Cloud
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan
 from clickhouse_byoc.infra.pending.plan import Pending, Sight
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
 from clickhouse_byoc.infra.site import Site
 from clickhouse_byoc.infra.stack_form import StackForm
 from clickhouse_byoc.infra.upgrade.step import Step
-from clickhouse_byoc.operations.deployments.operator_access import Level, OperatorAccess
-from clickhouse_byoc.operations.deployments.operator_access import Step as AccessStep
-from clickhouse_byoc.operations.deployments.program import Environment
 
 Resource = Mapping[str, Any]
 """A resource in a stack's state."""
@@ -113,8 +113,8 @@ class CloudSupport(Protocol[Config]):
         """Whether the cloud is emulated on this machine, where nodes pull no images."""
 
 
-def support_of(cloud: Cloud) -> CloudSupport[Any]:
-    match cloud:
+def support_of(cloud: str) -> CloudSupport[Any]:
+    match Cloud(cloud):
         case Cloud.AWS:
             from clickhouse_byoc.infra.aws import support as aws
 

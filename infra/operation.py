@@ -2,7 +2,7 @@
 
 import os
 
-from clickhouse_byoc.operations.deployments.program import OPERATION
+OPERATION = "BYOC_OPERATION"
 
 
 def is_removal() -> bool:

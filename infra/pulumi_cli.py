@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 from collections.abc import Mapping, Sequence
 from pathlib import Path
+from typing import Any
 
 from clickhouse_byoc.errors import OperationError
 
@@ -50,3 +52,7 @@ def read(arguments: Sequence[str], project: Path, environment: Mapping[str, str]
             CommandResult(stdout=done.stdout, stderr=done.stderr, code=done.returncode)
         )
     return done.stdout
+
+
+def state_in(export: str) -> dict[str, Any]:
+    return dict(json.loads(export).get("deployment") or {})

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from clickhouse_byoc.operations.clouds import DEFAULT
+from clickhouse_byoc.common.clouds import DEFAULT_CLOUD
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -38,7 +38,7 @@ class Site:
     """The deployment's name, which is the prefix of its resources' names."""
     region: str
     account: str
-    cloud: str = DEFAULT.name
+    cloud: str = DEFAULT_CLOUD.value
     network: NewVpc | OwnVpc = field(default_factory=NewVpc)
     external_id: str | None = None
     """The external ID of the access role that onboarding created. Without it, the environment's

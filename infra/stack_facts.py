@@ -1,5 +1,7 @@
 """Plain values from a stack file, for callers that do not know the configuration."""
 
+from collections.abc import Mapping
+from dataclasses import dataclass
 from ipaddress import IPv4Network, collapse_addresses
 from pathlib import Path
 from typing import Any
@@ -14,10 +16,36 @@ from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.gcp.storage import Removal as GcpRemoval
 from clickhouse_byoc.infra.config.platform import SharedEndpointsConfig
 from clickhouse_byoc.infra.config.stack import StackConfig
-from clickhouse_byoc.operations.deployments.stack_facts import StackFacts
+
+
+@dataclass(frozen=True, kw_only=True)
+class StackFacts:
+    name: str
+    cloud: str
+    region: str
+    account: str
+    tags: Mapping[str, str]
+    vpc_cidr: str
+    zones: tuple[str, ...]
+    keeps_data: bool
+    """Whether the buckets with data survive the deletion of the deployment."""
+    own_vpc: str | None
+    """ID of the customer's VPC. None: the deployment creates one."""
+    private_subnets: tuple[str, ...]
+    pod_ranges: tuple[str, ...] = ()
+    """Of an own network on Google Cloud."""
+    host_project: str | None = None
+    """Of a shared VPC on Google Cloud."""
+    domain: str | None
+    """Without it, there are no load balancers."""
+    has_private_load_balancer: bool
+    has_public_load_balancer: bool
+    private_link_domain: str | None
+    """Parent of the host names of services over private link. None: it is switched off."""
 
 
 def stack_facts(file: Path) -> StackFacts:
+    """Raises InvalidRequestError if the stack file is not valid."""
     try:
         config = load_file(file)
     except ConfigError as error:

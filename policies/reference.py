@@ -45,6 +45,11 @@ or one with an exemption in the stack, returns a warning and writes to the audit
 """
 
 
+def rule_rows(settings: Settings) -> list[dict[str, Any]]:
+    """Every rule, as `byoc policy list --json` prints it."""
+    return [row(rule, settings) for rule in all_rules()]
+
+
 def row(rule: AnyRule, settings: Settings) -> dict[str, Any]:
     return {
         "name": rule.name,

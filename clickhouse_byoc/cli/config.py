@@ -1,9 +1,8 @@
 """`byoc config`: the configuration's schema, reference and check. Needs no cloud and no stack."""
 
 import json
-import re
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -63,12 +62,13 @@ def check(
     from clickhouse_byoc.components.aws.eks_releases import today
     from clickhouse_byoc.infra.config import load_file
     from clickhouse_byoc.infra.config.document import from_file
+    from clickhouse_byoc.infra.config.file_problems import configuration_problems
     from clickhouse_byoc.infra.config.node_autoscaler import older_words
     from clickhouse_byoc.infra.config.notes import notes
 
     failed = False
     for path in stack_files(stack, Path.cwd()):
-        if found := problems(path):
+        if found := configuration_problems(path):
             failed = True
             typer.echo(found, err=True)
             continue
@@ -77,32 +77,6 @@ def check(
             typer.echo(f"{path.name}: {words}", err=True)
     if failed:
         raise typer.Exit(BAD_CONFIG)
-
-
-def problems(file: Path) -> str | None:
-    """All problems of a stack file as one text. `byoc up` checks this before planning."""
-    from clickhouse_byoc.common.text_files import FileError
-    from clickhouse_byoc.common.yaml_files import read_yaml_text
-    from clickhouse_byoc.infra.config import ConfigError, load_file
-
-    with suppress(FileError):  # reported below
-        if places := list(placeholders(read_yaml_text(file))):
-            return "\n".join([f"{file.name}: {len(places)} values to fill in.", *places])
-    try:
-        load_file(file)
-    except ConfigError as error:
-        return str(error)
-    return None
-
-
-PLACEHOLDER = re.compile(r"""\s*(?:-|[\w:]+:)\s+["']?(<[^<>]+>)""")
-
-
-def placeholders(text: str) -> Iterator[str]:
-    """The placeholders of `byoc new` that are still in the file."""
-    for number, line in enumerate(text.splitlines(), start=1):
-        if found := PLACEHOLDER.match(line):
-            yield f"  line {number}: {found[1]}"
 
 
 def read_stack(stack: str | None) -> tuple[Path, "AnyConfig"]:

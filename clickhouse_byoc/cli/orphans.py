@@ -38,7 +38,7 @@ def orphans(
     import os
 
     from clickhouse_byoc.infra.clouds import support_of
-    from clickhouse_byoc.infra.orphans.report import as_document, print_leftovers
+    from clickhouse_byoc.infra.orphans.report import as_document, lines
 
     file, config = read_stack(stack)
     support = support_of(config.cloud)
@@ -49,26 +49,9 @@ def orphans(
     if as_json:
         typer.echo(json.dumps(as_document(found), indent=2))
     else:
-        print_leftovers(config.name, found)
+        typer.echo("\n".join(lines(config.name, found)))
     if not found.is_clean:
         raise typer.Exit(LEFT)
-
-
-def leftovers(file: Path, environment: Mapping[str, str]) -> tuple[bool, dict[str, Any], list[str]]:
-    """For `byoc destroy`: whether nothing is left, and the result as a document and as lines."""
-    from clickhouse_byoc.infra.clouds import support_of
-    from clickhouse_byoc.infra.config import ConfigError, load_file
-    from clickhouse_byoc.infra.orphans.report import as_document, lines
-    from clickhouse_byoc.infra.orphans.scan import Scan, Unknown
-
-    try:
-        config = load_file(file)
-        found = support_of(config.cloud).leftovers(config, environment, ())
-    except ConfigError as error:
-        why = f"{file.name} cannot be read: {len(error.problems)} problems"
-        found = Scan(orphans=(), unknown=(Unknown(kind="everything", why=why),))
-        return False, as_document(found), lines(file.name, found)
-    return found.is_clean, as_document(found), lines(config.name, found)
 
 
 def standing(file: Path) -> Sequence[Mapping[str, Any]]:

@@ -27,11 +27,12 @@ def list_rules(
 ) -> None:
     """List every rule with its severity and level."""
     from clickhouse_byoc.policies.catalog import all_rules
+    from clickhouse_byoc.policies.reference import rule_rows
 
-    if as_json:
-        typer.echo(json.dumps(rule_rows(), indent=2))
-        return
     settings = read_settings()
+    if as_json:
+        typer.echo(json.dumps(rule_rows(settings), indent=2))
+        return
     for rule in all_rules():
         level = settings.level(rule)
         typer.echo(f"{rule.name:44} {rule.severity:9} {level:10} {rule.summary}")
@@ -115,15 +116,6 @@ def docs() -> None:
     from clickhouse_byoc.policies.reference import markdown
 
     typer.echo(markdown(read_settings()), nl=False)
-
-
-def rule_rows() -> list[dict[str, Any]]:
-    """Every rule, as `list --json` prints it."""
-    from clickhouse_byoc.policies.catalog import all_rules
-    from clickhouse_byoc.policies.reference import row
-
-    settings = read_settings()
-    return [row(rule, settings) for rule in all_rules()]
 
 
 def read_settings() -> Any:

@@ -7,3 +7,15 @@ INSTALLED = not (PACKAGE / "infra").is_symlink()
 """In a checkout, the package has links to folders at the top of the repository."""
 CODE = PACKAGE if INSTALLED else PACKAGE.parent
 """The folder with infra, components and policies, and the files that `byoc new` copies."""
+SHARED = (
+    "Pulumi.local.yaml",
+    "Pulumi.local-gcp.yaml",
+    "policies/config.json",
+    ".github/actions/setup/action.yml",
+    *(f".github/workflows/{name}.yml" for name in ("preview", "apply", "deploy-stack", "drift")),
+    *(f"ci/{name}" for name in ("preview.sh", "apply.sh", "drift.sh")),
+    *(f"ci/{name}" for name in ("gitlab_note.py", "google_login")),
+)
+"""Files that are copied from `CODE` into a new project."""
+GITLAB = ".gitlab-ci.yml"
+DISTRIBUTION = "clickhouse-byoc"

@@ -11,8 +11,8 @@ from urllib.parse import urlsplit
 from pydantic import BaseModel, ConfigDict, Field, ValidationError, field_validator
 from pydantic.alias_generators import to_camel
 
+from clickhouse_byoc.common.clouds import Cloud
 from clickhouse_byoc.errors import InvalidRequestError
-from clickhouse_byoc.operations.deployments.program import supported_clouds
 
 
 class Section(BaseModel):
@@ -160,9 +160,8 @@ class Settings(Section):
     @field_validator("usage_records")
     @classmethod
     def are_clouds(cls, records: dict[str, UsageRecords]) -> dict[str, UsageRecords]:
-        clouds = supported_clouds()
-        if unknown := sorted(records.keys() - clouds):
-            raise ValueError(f"{unknown[0]!r} is not one of {', '.join(sorted(clouds))}")
+        if unknown := sorted(records.keys() - set(Cloud)):
+            raise ValueError(f"{unknown[0]!r} is not one of {', '.join(Cloud)}")
         return records
 
     @property

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from clickhouse_byoc.operations.deployments.operator_access import OperatorAccess, Permission
+from clickhouse_byoc.infra.access.values import OperatorAccess, Permission
 from clickhouse_byoc.permissions.phases import Phase
 
 LETTERS = {Phase.PROVISION: "P", Phase.OPERATE: "O", Phase.DEPROVISION: "D"}

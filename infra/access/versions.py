@@ -13,9 +13,9 @@ from typing import Any
 from clickhouse_byoc.common.folders import CODE
 from clickhouse_byoc.common.text_files import FileError, read_json
 from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.access.values import Difference
 from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config.stack import Cloud
-from clickhouse_byoc.operations.deployments.operator_access import Difference
 
 CURRENT = "current"
 

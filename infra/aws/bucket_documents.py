@@ -4,7 +4,8 @@ import json
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from clickhouse_byoc.infra.aws.clients import Environment, clients
+from clickhouse_byoc.infra.aws.clients import clients
+from clickhouse_byoc.infra.environment import Environment
 
 
 def document_reader(

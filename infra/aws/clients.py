@@ -15,8 +15,8 @@ from urllib.parse import urlsplit
 
 from clickhouse_byoc.common.this_machine import in_home, is_on_this_machine
 from clickhouse_byoc.infra.aws.credentials import credentials_in
+from clickhouse_byoc.infra.environment import Environment
 
-Environment = Mapping[str, str]
 ClientOf = Callable[[str], Any]
 """Returns the client of a service in the deployment's region. Add a region to use another one:
 kms@eu-west-1."""

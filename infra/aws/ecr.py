@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from clickhouse_byoc.infra.aws.clients import Environment, clients
+from clickhouse_byoc.infra.aws.clients import clients
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.images.manifest import ImageError
 from clickhouse_byoc.infra.images.reference import Reference
 

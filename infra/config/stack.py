@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
+from clickhouse_byoc.common.clouds import Cloud as Cloud
 from clickhouse_byoc.infra.config import deletions
 from clickhouse_byoc.infra.config.aws.access import AccessConfig
 from clickhouse_byoc.infra.config.aws.encryption import EncryptionConfig
@@ -30,11 +31,6 @@ if TYPE_CHECKING:
 class StackKind(StrEnum):
     DEPLOYMENT = "deployment"
     ONBOARDING = "onboarding"
-
-
-class Cloud(StrEnum):
-    AWS = "aws"
-    GCP = "gcp"
 
 
 SpokenName = Annotated[

@@ -4,8 +4,8 @@ from collections.abc import Callable, Iterator
 from typing import Any
 from urllib.parse import quote
 
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.gcp.google import google_in
-from clickhouse_byoc.operations.deployments.program import Environment
 
 
 def document_reader(bucket: str, environment: Environment) -> Callable[[str], Iterator[Any]]:

@@ -1,7 +1,7 @@
 """Whether Google Cloud is emulated on this machine, as by the local cloud."""
 
 from clickhouse_byoc.common.this_machine import is_on_this_machine
-from clickhouse_byoc.operations.deployments.program import Environment
+from clickhouse_byoc.infra.environment import Environment
 
 ENDPOINT = "GOOGLE_CONTAINER_CUSTOM_ENDPOINT"
 """The Pulumi provider reads it too."""

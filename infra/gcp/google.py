@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from clickhouse_byoc.common.this_machine import in_home
-from clickhouse_byoc.operations.deployments.program import Environment
+from clickhouse_byoc.infra.environment import Environment
 
 SCOPES = ["https://www.googleapis.com/auth/cloud-platform"]
 TIMEOUT_S = (3, 10)

@@ -4,18 +4,18 @@ that only read a project do not load the provider's SDK."""
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
+from clickhouse_byoc.infra.access.values import Level, OperatorAccess
+from clickhouse_byoc.infra.access.values import Step as AccessStep
 from clickhouse_byoc.infra.clouds import Program, Resource
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.problem import Problem
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan
 from clickhouse_byoc.infra.pending.plan import Pending, Sight
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
 from clickhouse_byoc.infra.site import Site
 from clickhouse_byoc.infra.stack_form import StackForm
 from clickhouse_byoc.infra.upgrade.step import Step
-from clickhouse_byoc.operations.deployments.operator_access import Level, OperatorAccess
-from clickhouse_byoc.operations.deployments.operator_access import Step as AccessStep
-from clickhouse_byoc.operations.deployments.program import Environment
 
 
 def provider(config: GcpStackConfig) -> Any:

@@ -18,8 +18,6 @@ Resource = Mapping[str, Any]
 
 def find_resources(file: Path, environment: Mapping[str, str]) -> Sequence[Resource]:
     """Those of the stack's state. None without a stack, or without a login to its backend."""
-    from clickhouse_byoc.operations.deployments.deployment import state_in
-
     if not file.with_name("Pulumi.yaml").is_file():
         return ()
     words = ["stack", "export", "--stack", file.stem.removeprefix("Pulumi.")]
@@ -27,7 +25,7 @@ def find_resources(file: Path, environment: Mapping[str, str]) -> Sequence[Resou
         done = pulumi_cli.run(words, file.parent, environment)
     except OperationError:
         return ()
-    return () if done.returncode else state_in(done.stdout).get("resources") or ()
+    return () if done.returncode else pulumi_cli.state_in(done.stdout).get("resources") or ()
 
 
 def with_kept_images(config: AnyConfig, resources: Sequence[Resource]) -> AnyConfig:

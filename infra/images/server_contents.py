@@ -10,10 +10,9 @@ from contextlib import suppress
 from importlib.metadata import PackageNotFoundError, distribution, version
 from pathlib import Path
 
-from clickhouse_byoc.common.folders import CODE, PACKAGE
+from clickhouse_byoc.common.folders import CODE, DISTRIBUTION, GITLAB, PACKAGE, SHARED
 from clickhouse_byoc.infra.images.contents import MACHINES, add_dependencies
 from clickhouse_byoc.infra.images.manifest import ImageError
-from clickhouse_byoc.operations.projects.files import DISTRIBUTION, GITLAB, SHARED
 
 LOCK = Path(__file__).with_name("server.lock")
 APP, PROGRAMS = Path("app"), Path("opt", "byoc", "bin")

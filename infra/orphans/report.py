@@ -1,9 +1,7 @@
-"""Prints leftovers as text or JSON."""
+"""Leftovers as text or JSON."""
 
 import dataclasses
 from typing import Any
-
-import typer
 
 from clickhouse_byoc.infra.orphans.scan import Scan
 
@@ -13,11 +11,6 @@ def as_document(found: Scan) -> dict[str, Any]:
         "orphans": [dataclasses.asdict(each) for each in found.orphans],
         "unknown": [dataclasses.asdict(each) for each in found.unknown],
     }
-
-
-def print_leftovers(name: str, found: Scan) -> None:
-    for line in lines(name, found):
-        typer.echo(line)
 
 
 def lines(name: str, found: Scan) -> list[str]:

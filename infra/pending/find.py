@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from pathlib import Path
 
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight
-from clickhouse_byoc.operations.deployments.program import Environment
 
 
 def sights(

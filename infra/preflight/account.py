@@ -8,11 +8,11 @@ from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.config.stack import Cloud
 from clickhouse_byoc.infra.config.valid import explained, load_valid
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.images.kept import find_resources, with_kept_images
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, Group
 from clickhouse_byoc.infra.preflight.passphrase import check_passphrase
 from clickhouse_byoc.infra.site import Site
-from clickhouse_byoc.operations.deployments.program import Environment
 
 
 def checks_of_stack(file: Path, environment: Environment) -> list[AccountCheck]:

@@ -2,14 +2,20 @@
 
 from pathlib import Path
 
-from clickhouse_byoc.operations.deployments.program import Environment
+from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.config import ConfigError, load_file
+from clickhouse_byoc.infra.environment import Environment
+from clickhouse_byoc.infra.preflight.images import problem_before_up
+
+
+def account_problems(file: Path, environment: Environment) -> str | None:
+    """Those of the images and of the account, as one text."""
+    found = (problem_before_up(file, environment), problems(file, environment))
+    return "\n".join(filter(None, found)) or None
 
 
 def problems(file: Path, environment: Environment) -> str | None:
     """All problems as one text. `up` itself reports what could not be checked."""
-    from clickhouse_byoc.infra.clouds import support_of
-    from clickhouse_byoc.infra.config import ConfigError, load_file
-
     try:
         config = load_file(file)
     except ConfigError:

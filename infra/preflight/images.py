@@ -9,6 +9,7 @@ from clickhouse_byoc.components.kubernetes.images import is_unpublished
 from clickhouse_byoc.components.kubernetes.names import ImageName
 from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.images.deployed import architectures_of, images_of
 from clickhouse_byoc.infra.images.outdated import (
     LABEL,
@@ -20,7 +21,6 @@ from clickhouse_byoc.infra.images.outdated import (
 )
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
 from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
-from clickhouse_byoc.operations.deployments.program import Environment
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.images.manifest import ImageError

@@ -6,9 +6,9 @@ from pathlib import Path
 import yaml
 
 from clickhouse_byoc.common.yaml_files import read_yaml_text
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
 from clickhouse_byoc.infra.preflight.finding import ok, problem
-from clickhouse_byoc.operations.deployments.program import Environment
 
 AREA, SUBJECT = "state", "passphrase"
 VARIABLE = "PULUMI_CONFIG_PASSPHRASE"

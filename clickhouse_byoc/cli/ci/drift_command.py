@@ -34,14 +34,14 @@ def drift(stack: StackOption = None, out: OutOption = OUT) -> None:
     from clickhouse_byoc.cli.deployments.outcome_json import document
     from clickhouse_byoc.cli.deployments.terminal import Terminal
     from clickhouse_byoc.cli.stack import open_checked_stack
-    from clickhouse_byoc.operations.deployments import program
+    from clickhouse_byoc.infra.access.profile import profile
     from clickhouse_byoc.operations.deployments.acting import Acting
     from clickhouse_byoc.operations.deployments.lifecycle import preview_refresh
     from clickhouse_byoc.operations.deployments.runs import Options
 
     folder = results_folder(out)
     deployment = open_checked_stack(stack, Acting.READ)
-    by_reader = program.profile(deployment.stack_file) is not None
+    by_reader = profile(deployment.stack_file) is not None
     options = Options(exclude=UNSEEN if by_reader else ())
     outcome = preview_refresh(deployment, options, Terminal())
     found = outcome.progress.changed

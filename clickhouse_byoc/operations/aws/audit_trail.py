@@ -8,7 +8,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from clickhouse_byoc.infra.aws.clients import Environment, clients
+from clickhouse_byoc.infra.aws.clients import clients
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.operations.deployments.audit_log import Who
 
 GLOBAL_REGION = "us-east-1"

@@ -17,8 +17,8 @@ from typing import TYPE_CHECKING
 
 from clickhouse_byoc.common.this_machine import in_home
 from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.access import profile as stack_profile
 from clickhouse_byoc.infra.aws.clients import FILES
-from clickhouse_byoc.operations.deployments import program
 from clickhouse_byoc.operations.deployments.acting import Acting
 
 if TYPE_CHECKING:
@@ -40,7 +40,7 @@ class Profile:
 
 def profile_of(file: Path) -> Profile | None:
     """The AWS profile that the program of a stack file uses, if any."""
-    found = program.profile(file)
+    found = stack_profile.profile(file)
     return None if found is None else Profile(**found)
 
 

@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Any
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.names import NAMESPACE, POOL_LABEL, SERVICE_LABEL
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.deployments import program
 from clickhouse_byoc.operations.services.view import UNKNOWN, ServiceView
 from clickhouse_byoc.operations.warehouses.view import WarehouseView
 
@@ -65,7 +64,9 @@ class ClusterState:
     services: tuple[ServiceView, ...] | None = None
 
     def support_warnings(self) -> list[str]:
-        return program.support_warnings(
+        from clickhouse_byoc.infra.end_of_support.running import warnings
+
+        return warnings(
             self.version,
             {each.name: each.version for each in self.warehouses or ()},
             {image for each in self.workloads or () for image in each.images},

@@ -125,17 +125,13 @@ def recorded_state(
         options = ["--show-secrets"] if decrypted else []
         args = ["stack", "export", *options, "--stack", stack]
         text = pulumi_cli.read(args, project, environment)
-    return state_in(text)
+    return pulumi_cli.state_in(text)
 
 
 def selected_state(project: Path, environment: Mapping[str, str]) -> dict[str, Any] | None:
     """The recorded state of the selected stack. None if there is none or it cannot be read."""
     done = pulumi_cli.run(["stack", "export"], project, environment)
-    return None if done.returncode else state_in(done.stdout)
-
-
-def state_in(export: str) -> dict[str, Any]:
-    return dict(json.loads(export).get("deployment") or {})
+    return None if done.returncode else pulumi_cli.state_in(done.stdout)
 
 
 def connect(project: Path, stack: str, environment: Mapping[str, str]) -> Cluster:

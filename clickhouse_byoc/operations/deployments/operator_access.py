@@ -2,77 +2,52 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
-from enum import StrEnum
 from pathlib import Path
 from typing import Any
 
-from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.infra.access import versions
+from clickhouse_byoc.infra.access.values import (
+    Difference,
+    Level,
+    OperatorAccess,
+    Permission,
+    Role,
+    Step,
+)
+from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.config.valid import load_valid
+from clickhouse_byoc.infra.environment import Environment
 
-Environment = Mapping[str, str]
-
-
-class Level(StrEnum):
-    """The operator's remaining access."""
-
-    ALL = "all"
-    OPERATE = "operate"
-    NONE = "none"
-
-
-@dataclass(frozen=True, kw_only=True)
-class Role:
-    name: str
-    description: str
-
-
-@dataclass(frozen=True, kw_only=True)
-class Permission:
-    action: str
-    resource: str
-    component: str
-    """The part of the deployment that needs it."""
-    phases: tuple[str, ...]
-    """Phases of the deployment in which the operator has it."""
-    conditions: tuple[str, ...]
-    reason: str
-    """Why it cannot be limited to a resource; empty if it is."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class OperatorAccess:
-    roles: tuple[Role, ...]
-    permissions: tuple[Permission, ...]
-    policies: Mapping[str, Any]
-    """Roles and boundaries with their policy documents."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class Difference:
-    """Permissions with role, action, resource, phases and conditions."""
-
-    added: Sequence[Mapping[str, Any]]
-    removed: Sequence[Mapping[str, Any]]
-
-
-@dataclass(frozen=True, kw_only=True)
-class Step:
-    """A change in the account that has not been made yet."""
-
-    text: str
-    make: Callable[[], None]
+__all__ = [
+    "Difference",
+    "Level",
+    "OperatorAccess",
+    "Permission",
+    "Role",
+    "Step",
+    "change",
+    "compare",
+    "onboarding_template",
+    "show",
+]
 
 
 def show(file: Path) -> OperatorAccess:
     """Raises InvalidRequestError if the stack file gives no operator access."""
-    return program.operator_access(file)
+    config = load_valid(file)
+    return support_of(config.cloud).operator_access(config)
+
+
+def onboarding_template(file: Path, tool: str) -> dict[str, Any]:
+    """What the account's owner creates for the operator, for cloudformation or terraform."""
+    config = load_valid(file)
+    return support_of(config.cloud).onboarding_template(config, tool)
 
 
 def compare(before: str, after: str = "current", cloud: str | None = None) -> Difference:
     """Each is `current`, a file written by `byoc access show --json`, or a Git revision of this
     program. Raises InvalidRequestError for anything else. Saved files name their cloud."""
-    return program.compare_access(before, after, cloud)
+    return versions.compare(before, after, cloud)
 
 
 def change(file: Path, level: Level, environment: Environment) -> tuple[Step, ...]:
@@ -81,4 +56,5 @@ def change(file: Path, level: Level, environment: Environment) -> tuple[Step, ..
     Needs the credentials of the account's owner. Raises InvalidRequestError if they are for another
     account.
     """
-    return program.access_steps(file, level, environment)
+    config = load_valid(file)
+    return support_of(config.cloud).access_steps(config, level, environment)

@@ -89,10 +89,11 @@ def once_made(
 def looked(
     deployment: Deployment, creates: Sequence[Pending], *, leaving: bool
 ) -> Mapping[str, Sight]:
-    from clickhouse_byoc.operations.deployments import pending_objects, program
+    from clickhouse_byoc.infra.pending import find
+    from clickhouse_byoc.operations.deployments import pending_objects
 
     sights = dict(
-        program.created(deployment.stack_file, creates, deployment.environment, leaving=leaving)
+        find.sights(deployment.stack_file, creates, deployment.environment, leaving=leaving)
     )
     left = [each for each in creates if each.urn not in sights]
     sights |= pending_objects.sights(deployment, left, leaving=leaving)

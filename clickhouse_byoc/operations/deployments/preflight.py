@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from clickhouse_byoc.infra.environment import Environment
+from clickhouse_byoc.infra.preflight import account
 from clickhouse_byoc.infra.preflight.account_check import (
     AccountCheck,
     CheckResult,
@@ -15,9 +17,6 @@ from clickhouse_byoc.infra.preflight.account_check import (
     Permission,
 )
 from clickhouse_byoc.infra.site import Site
-from clickhouse_byoc.operations.deployments import program
-
-Environment = Mapping[str, str]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -50,12 +49,12 @@ class Preflight:
 
 def check_stack(file: Path, environment: Environment) -> Preflight:
     """Raises InvalidRequestError if the stack file is invalid or describes no deployment."""
-    return preflight_of(program.checks_of_stack(file, environment))
+    return preflight_of(account.checks_of_stack(file, environment))
 
 
 def check_site(site: Site, environment: Environment) -> Preflight:
     """Needs no stack file. Raises InvalidRequestError if a value is invalid."""
-    return preflight_of(program.checks_of_site(site, environment))
+    return preflight_of(account.checks_of_site(site, environment))
 
 
 def configuration(site: Site, environment: Environment) -> dict[str, Any]:
@@ -63,7 +62,7 @@ def configuration(site: Site, environment: Environment) -> dict[str, Any]:
 
     `check_site` checks the same ones. Raises InvalidRequestError if a value is invalid.
     """
-    return program.configuration_of_site(site, environment)
+    return account.configuration_of_site(site, environment)
 
 
 def preflight_of(found: Sequence[AccountCheck]) -> Preflight:

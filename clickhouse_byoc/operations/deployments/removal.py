@@ -12,9 +12,10 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from clickhouse_byoc.infra.operation import OPERATION
 from clickhouse_byoc.infra.state_layers import resource_of
 from clickhouse_byoc.operations.clouds import CLOUDS
-from clickhouse_byoc.operations.deployments import lifecycle, operation, program
+from clickhouse_byoc.operations.deployments import lifecycle, operation
 from clickhouse_byoc.operations.deployments.acting import Acting
 from clickhouse_byoc.operations.deployments.data_at_stake import AtStake, at_stake
 from clickhouse_byoc.operations.deployments.deployment import Deployment, open_deployment
@@ -69,7 +70,7 @@ def unguard(
     nothing else."""
     deployment = lifecycle.open_checked(project, stack, environment)
     if buckets := kept(deployment.state().get("resources") or ()):
-        deployment.set_variable(program.OPERATION, "unguard")
+        deployment.set_variable(OPERATION, "unguard")
         lifecycle.up(deployment, Options(target=sorted(buckets)), listener)
 
 
@@ -125,7 +126,9 @@ def delete(
 
 
 def leftovers(deployment: Deployment) -> Leftovers:
-    is_clean, document, lines = program.leftovers(deployment.stack_file, deployment.environment)
+    from clickhouse_byoc.infra.orphans.search import find_leftovers
+
+    is_clean, document, lines = find_leftovers(deployment.stack_file, deployment.environment)
     return Leftovers(is_clean=is_clean, document=document, lines=lines)
 
 
@@ -138,7 +141,7 @@ def with_program(deployment: Deployment, options: Options) -> Options:
     content = yaml.safe_load(file.read_text()) if file.is_file() else None
     if not names_access_role((content or {}).get("config") or {}):
         return options
-    deployment.set_variable(program.OPERATION, "destroy")
+    deployment.set_variable(OPERATION, "destroy")
     return replace(options, run_program=True)
 
 

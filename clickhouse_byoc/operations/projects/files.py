@@ -8,29 +8,17 @@ from importlib.metadata import distribution
 from pathlib import Path
 from typing import Annotated, Any
 
-from clickhouse_byoc.common.folders import CODE
+from clickhouse_byoc.common.folders import CODE, DISTRIBUTION, GITLAB, SHARED
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.projects.requirement import requirement, vendored_wheel, write_wheel
 
-DISTRIBUTION = "clickhouse-byoc"
 TEMPLATE = Path(__file__).with_name("template")
 STACK_FILES = Path(__file__).with_name("stack_files")
 """A folder for each cloud."""
 DEFAULT_CLOUD = "aws"
 NAME = "NAME"
 """Placeholder for the deployment's name in the template's text and file names."""
-SHARED = (
-    "Pulumi.local.yaml",
-    "Pulumi.local-gcp.yaml",
-    "policies/config.json",
-    ".github/actions/setup/action.yml",
-    *(f".github/workflows/{name}.yml" for name in ("preview", "apply", "deploy-stack", "drift")),
-    *(f"ci/{name}" for name in ("preview.sh", "apply.sh", "drift.sh")),
-    *(f"ci/{name}" for name in ("gitlab_note.py", "google_login")),
-)
-"""Files that are copied from the checkout."""
 PROGRAM = ("Pulumi.yaml", "__main__.py")
-GITLAB = ".gitlab-ci.yml"
 CHECKOUT_JOBS = ("test", "permissions")
 """GitLab jobs to leave out, because they need the checkout's sources."""
 

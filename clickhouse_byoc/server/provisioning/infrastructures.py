@@ -20,10 +20,10 @@ from clickhouse_byoc.errors import (
     NotFoundError,
     OperationError,
 )
-from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.stack_facts import StackFacts, stack_facts
 from clickhouse_byoc.operations.deployments.deployment import stack_file
 from clickhouse_byoc.operations.deployments.preflight import Preflight
-from clickhouse_byoc.operations.deployments.stack_facts import StackFacts
 from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.database.tables.infrastructure import (
@@ -166,7 +166,7 @@ class Infrastructures:
         domain = self.facts(infrastructure).private_link_domain
         if domain is None:
             raise NotFoundError("Private link is not enabled on this infrastructure.")
-        form = program.stack_form(infrastructure.cloud_provider)
+        form = support_of(infrastructure.cloud_provider).stack_form()
         found = self.projects.output(infrastructure, form.private_link)
         if not found:
             raise NotFoundError("Private link is not ready yet.")
@@ -179,7 +179,7 @@ class Infrastructures:
             Infrastructure.deployment == name,
             Infrastructure.state != InfrastructureState.TERMINATED,
         )
-        if program.stack_form(request.cloud).one_for_each_region:
+        if support_of(request.cloud).stack_form().one_for_each_region:
             same = same.where(Infrastructure.region_id == request.region)
         with self.database.read() as session:
             if (region := session.scalar(same)) is not None:
@@ -205,7 +205,7 @@ def facts_of(text: str) -> StackFacts:
     with tempfile.TemporaryDirectory() as folder:
         file = stack_file(Path(folder), "infrastructure")
         file.write_text(text)
-        return program.stack_facts(file)
+        return stack_facts(file)
 
 
 def change_stack_file(
@@ -215,7 +215,7 @@ def change_stack_file(
     if changes == Changes():
         return {}
     refuse_maintained(found)
-    form = program.stack_form(found.cloud_provider)
+    form = support_of(found.cloud_provider).stack_form()
     check_switches(changes, facts_of(found.stack_file))
     text = changed_stack_file(found.stack_file, changes, dict(defaults), form)
     if text == found.stack_file:
@@ -269,7 +269,7 @@ def register(
 
     `environment_file` is a JSON object with variables for Pulumi and the cloud's SDK.
     """
-    facts = program.stack_facts(stack_file(project, stack))
+    facts = stack_facts(stack_file(project, stack))
     known = session.scalar(
         select(Infrastructure).where(
             Infrastructure.organization_id == organization_id,

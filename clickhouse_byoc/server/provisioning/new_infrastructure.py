@@ -8,15 +8,18 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from clickhouse_byoc.common.clouds import Cloud
 from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.site import NewVpc, OwnVpc, Site
-from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.operations.deployments import operator_access
 from clickhouse_byoc.operations.deployments.preflight import (
     Check,
     Preflight,
     check_stack,
     configuration,
 )
+from clickhouse_byoc.operations.projects.files import stack_defaults
 from clickhouse_byoc.server.provisioning.clouds import OPERATOR_SETTINGS, cloud_of
 from clickhouse_byoc.server.provisioning.projects import Projects
 from clickhouse_byoc.server.provisioning.stack_file import (
@@ -50,11 +53,11 @@ class NewInfrastructure:
 
     @property
     def is_supported(self) -> bool:
-        return self.cloud in program.supported_clouds()
+        return self.cloud in set(Cloud)
 
     @property
     def zones(self) -> tuple[str, ...]:
-        return program.stack_form(self.cloud).zones(self.region, self.zone_letters)
+        return support_of(self.cloud).stack_form().zones(self.region, self.zone_letters)
 
     def site(self, settings: Provisioning) -> Site:
         access = settings.defaults_of(self.cloud).get("access") or {}
@@ -106,31 +109,33 @@ def planned_stack_file(request: NewInfrastructure, projects: Projects) -> str:
             f"The private subnets are in {', '.join(found['network']['zones'])},"
             f" not in {', '.join(request.zones)}."
         )
-    return new_stack_file(found, usual(request.cloud, settings), program.stack_form(request.cloud))
+    return new_stack_file(
+        found, usual(request.cloud, settings), support_of(request.cloud).stack_form()
+    )
 
 
 def usual(cloud: str, settings: Provisioning) -> dict[str, Any]:
     """The keys that every deployment gets."""
-    return merged(program.stack_defaults(cloud), settings.defaults_of(cloud))
+    return merged(stack_defaults(cloud), settings.defaults_of(cloud))
 
 
 def onboarding_template(request: NewInfrastructure, tool: str, settings: Provisioning) -> Any:
     """The roles that the account's owner creates first. Nothing is read from the account."""
     if not request.is_supported:
         raise unsupported(request)
-    form = program.stack_form(request.cloud)
+    form = support_of(request.cloud).stack_form()
     if tool not in form.tools:
         raise InvalidRequestError(f"tool: {tool!r} is not one of {', '.join(form.tools)}.")
     if problem := onboarding_problem(request.cloud, settings):
         raise InvalidRequestError(problem)
     values = {"region": request.region, "account": request.account}
     defaults = filled(usual(request.cloud, settings), values)
-    keys = program.onboarding_keys(request.site(settings), defaults)
+    keys = support_of(request.cloud).onboarding_keys(request.site(settings), defaults)
     text = text_of({"config": {f"{NAMESPACE}{name}": value for name, value in keys.items()}})
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, "Pulumi.new.yaml")
         file.write_text(text)
-        return program.onboarding_template(file, tool)
+        return operator_access.onboarding_template(file, tool)
 
 
 def onboarding_problem(cloud: str, settings: Provisioning) -> str | None:

@@ -17,7 +17,6 @@ from typing import Any
 
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import Cluster
-from clickhouse_byoc.operations.deployments import program
 from clickhouse_byoc.operations.deployments.deployment import (
     Deployment,
     open_deployment,
@@ -25,6 +24,7 @@ from clickhouse_byoc.operations.deployments.deployment import (
 )
 from clickhouse_byoc.operations.deployments.deployment_state import output_text
 from clickhouse_byoc.operations.deployments.environment import applied, read_environment
+from clickhouse_byoc.operations.projects import files
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.settings import Settings
 
@@ -50,7 +50,7 @@ class Projects:
         if infrastructure.project is not None:
             return Path(infrastructure.project)
         folder = self._own_folder(infrastructure)
-        program.write_program(folder)
+        files.write_program(folder)
         file = stack_file(folder, infrastructure.stack)
         if not file.is_file() or file.read_text() != infrastructure.stack_file:
             replace_file(file, infrastructure.stack_file)

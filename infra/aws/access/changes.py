@@ -12,7 +12,7 @@ from typing import Any
 
 from botocore.exceptions import ClientError
 
-from clickhouse_byoc.operations.deployments.operator_access import Level
+from clickhouse_byoc.infra.access.values import Level
 from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.aws.operator.access_roles import phase_roles
 from clickhouse_byoc.permissions.aws.operator.cluster import ADMIN_POLICY

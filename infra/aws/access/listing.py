@@ -2,9 +2,9 @@
 
 from typing import Any
 
+from clickhouse_byoc.infra.access.values import OperatorAccess, Permission, Role
 from clickhouse_byoc.infra.aws.access.onboarding_settings import planned
 from clickhouse_byoc.infra.config.stack import StackConfig
-from clickhouse_byoc.operations.deployments.operator_access import OperatorAccess, Permission, Role
 from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan
 from clickhouse_byoc.permissions.aws.rows import Condition, Grant
 from clickhouse_byoc.permissions.phases import Phase

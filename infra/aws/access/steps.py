@@ -5,12 +5,13 @@ from contextlib import contextmanager
 from typing import Any
 
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
+from clickhouse_byoc.infra.access.values import Level, Step
 from clickhouse_byoc.infra.aws.access.changes import RoleChange, apply, decide, find_seen, targets
 from clickhouse_byoc.infra.aws.access.cluster_roles import entrances
-from clickhouse_byoc.infra.aws.clients import Environment, clients
+from clickhouse_byoc.infra.aws.clients import clients
 from clickhouse_byoc.infra.aws.scope import scope
 from clickhouse_byoc.infra.config.stack import StackConfig
-from clickhouse_byoc.operations.deployments.operator_access import Level, Step
+from clickhouse_byoc.infra.environment import Environment
 
 
 def access_steps(config: StackConfig, level: Level, environment: Environment) -> tuple[Step, ...]:

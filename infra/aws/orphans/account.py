@@ -3,12 +3,13 @@
 from collections.abc import Sequence
 from typing import Any
 
-from clickhouse_byoc.infra.aws.clients import ClientOf, Environment, clients
+from clickhouse_byoc.infra.aws.clients import ClientOf, clients
 from clickhouse_byoc.infra.aws.orphans.expected import of_onboarding
 from clickhouse_byoc.infra.aws.orphans.recorded import Resource, of_state
 from clickhouse_byoc.infra.aws.orphans.scan import look
 from clickhouse_byoc.infra.aws.scope import scope
 from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan, Unknown
 from clickhouse_byoc.permissions.aws.audit import AUDIT, ORPHANS
 from clickhouse_byoc.permissions.aws.documents import document

@@ -5,9 +5,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.components.aws.inventory import INVENTORY, Mark
-from clickhouse_byoc.infra.aws.clients import ClientOf, Environment, assume_role, clients
+from clickhouse_byoc.infra.aws.clients import ClientOf, assume_role, clients
 from clickhouse_byoc.infra.aws.pending.candidate import PendingKind, Place
 from clickhouse_byoc.infra.aws.pending.kinds import KINDS
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight
 
 if TYPE_CHECKING:

@@ -7,13 +7,10 @@ from typing import Any
 from clickhouse_byoc.common.this_machine import is_on_this_machine
 from clickhouse_byoc.components.aws.addon_fit import addon_set
 from clickhouse_byoc.components.aws.eks_releases import Addon, Support, support_of, today
-from clickhouse_byoc.infra.aws.clients import (
-    ClientOf,
-    Environment,
-    is_emulated,
-)
+from clickhouse_byoc.infra.aws.clients import ClientOf, is_emulated
 from clickhouse_byoc.infra.aws.scope import api_networks, scope
 from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
 from clickhouse_byoc.infra.preflight.finding import ok, problem
 

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
-from clickhouse_byoc.infra.aws.clients import THREADS, ClientOf, Environment, clients
+from clickhouse_byoc.infra.aws.clients import THREADS, ClientOf, clients
 from clickhouse_byoc.infra.aws.preflight.cluster import (
     check_addon_versions,
     check_administrators,
@@ -26,6 +26,7 @@ from clickhouse_byoc.infra.aws.preflight.zones import (
     may_be_closed,
 )
 from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult, Group
 from clickhouse_byoc.infra.preflight.finding import unknown
 from clickhouse_byoc.infra.preflight.images import check_images

@@ -5,12 +5,13 @@ from typing import Any
 
 from clickhouse_byoc.components.aws.eks_releases import CLOSED_ZONE_IDS
 from clickhouse_byoc.errors import InvalidRequestError
-from clickhouse_byoc.infra.aws.clients import ClientOf, Environment, clients
+from clickhouse_byoc.infra.aws.clients import ClientOf, clients
 from clickhouse_byoc.infra.aws.preflight.identity import enter
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.config.aws.regions import zone_names
 from clickhouse_byoc.infra.config.aws.zones import FEWEST_ZONES
 from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.site import NewVpc, OwnVpc, Site
 from clickhouse_byoc.permissions.aws.names import Scope, partition_of
 from clickhouse_byoc.permissions.aws.operator.access_roles import phase_roles

@@ -4,11 +4,12 @@ from typing import Any
 
 from clickhouse_byoc.components.aws.eks_releases import Addon
 from clickhouse_byoc.components.aws.node_pool import POOL_LABEL, PoolPurpose
-from clickhouse_byoc.infra.aws.clients import Environment, clients
+from clickhouse_byoc.infra.aws.clients import clients
 from clickhouse_byoc.infra.aws.preflight.identity import enter
 from clickhouse_byoc.infra.aws.scope import scope
 from clickhouse_byoc.infra.aws.upgrade.plan import Pool, Running, TargetVersions, plan
 from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.upgrade.step import Step, UpgradeError
 
 

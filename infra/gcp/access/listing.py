@@ -3,10 +3,10 @@
 from typing import Any
 
 from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.access.values import OperatorAccess, Permission, Role
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.gcp.access.onboarding_settings import pipelines, planned, wanted
 from clickhouse_byoc.infra.gcp.scope import features, makes_accounts, scope
-from clickhouse_byoc.operations.deployments.operator_access import OperatorAccess, Permission, Role
 from clickhouse_byoc.permissions.gcp.deployment import created_accounts
 from clickhouse_byoc.permissions.gcp.onboarding.gcloud import gcloud
 from clickhouse_byoc.permissions.gcp.onboarding.plan import AccessAccount, condition

@@ -9,11 +9,11 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 
 from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.infra.access.values import Level, Step
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.gcp.google import LOG_IN, Google, GoogleError, google_in
 from clickhouse_byoc.infra.gcp.scope import scope
-from clickhouse_byoc.operations.deployments.operator_access import Level, Step
-from clickhouse_byoc.operations.deployments.program import Environment
 from clickhouse_byoc.permissions.gcp.ci import CiAccount
 from clickhouse_byoc.permissions.gcp.onboarding.plan import READ
 from clickhouse_byoc.permissions.phases import Phase

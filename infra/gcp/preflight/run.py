@@ -5,6 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.gcp.google import Google, GoogleError, google_in
 from clickhouse_byoc.infra.gcp.preflight import capacity, customer_resources, project, quotas
 from clickhouse_byoc.infra.preflight.account_check import (
@@ -15,7 +16,6 @@ from clickhouse_byoc.infra.preflight.account_check import (
 )
 from clickhouse_byoc.infra.preflight.finding import problem, unknown
 from clickhouse_byoc.infra.preflight.images import check_images
-from clickhouse_byoc.operations.deployments.program import Environment
 
 AT_ONCE = 8
 

@@ -9,9 +9,9 @@ from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.config.gcp.addresses import prefix_for
 from clickhouse_byoc.infra.config.gcp.node_pools import DEFAULT_POOLS
 from clickhouse_byoc.infra.config.stack import Cloud
+from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.gcp.google import GoogleError, google_in
 from clickhouse_byoc.infra.site import NewVpc, OwnVpc, Site
-from clickhouse_byoc.operations.deployments.program import Environment
 from clickhouse_byoc.permissions.gcp.names import Scope
 from clickhouse_byoc.permissions.phases import Phase
 

@@ -29,8 +29,8 @@ from clickhouse_byoc.operations.aws.profile import (
     section,
     use_profile,
 )
-from clickhouse_byoc.operations.deployments import program
 from clickhouse_byoc.operations.deployments.acting import Acting
+from tests.control.cli.no_program import PROFILE_OF_STACK
 from tests.infra.config.documents import Document, changed
 from tests.local.aws.cloud import started_local_aws
 
@@ -75,7 +75,7 @@ class Opened:
 
 @pytest.fixture
 def opened(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Opened:
-    monkeypatch.setattr(program, "profile", lambda file: vars(PROFILE))
+    monkeypatch.setattr(PROFILE_OF_STACK, lambda file: vars(PROFILE))
     (tmp_path / "config").write_text(THEIRS)
     monkeypatch.setenv("AWS_CONFIG_FILE", str(tmp_path / "config"))
     return Opened(project=tmp_path)
@@ -119,7 +119,7 @@ def test_a_profile_that_the_caller_has_is_left_alone(opened: Opened) -> None:
 def test_a_program_that_takes_its_role_on_itself_is_given_nothing(
     opened: Opened, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(program, "profile", lambda file: None)
+    monkeypatch.setattr(PROFILE_OF_STACK, lambda file: None)
     assert given(opened, Acting.CHANGE) == {}
 
 

@@ -212,9 +212,8 @@ def test_a_killed_byoc_takes_the_engine_with_it_in_order(project: Project) -> No
 def started(project: Project) -> subprocess.Popen[bytes]:
     code = (
         "from clickhouse_byoc.cli import main; import sys;"
-        " from clickhouse_byoc.operations.deployments import program as asked;"
-        " asked.configuration_problems = asked.account_problems = lambda *_: None;"
-        " asked.fixed_changes = lambda file, resources: None;"
+        f" sys.path.append({str(Path(__file__).parents[3])!r}); import pytest;"
+        " from tests.control.cli.no_program import no_program; no_program(pytest.MonkeyPatch());"
         " sys.argv = ['byoc', 'up', '--yes']; main.main()"
     )
     with (project.folder / "said").open("wb") as out:

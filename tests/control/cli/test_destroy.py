@@ -9,10 +9,9 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.operations.deployments import program
 from clickhouse_byoc.operations.deployments.removal import names_access_role
 from tests.control.cli.conftest import Byoc
-from tests.control.cli.no_program import no_program
+from tests.control.cli.no_program import FIXED_CHANGES, LEFTOVERS, no_program
 from tests.control.cli.sample_program import Project, sample_project
 
 ROLE = "arn:aws:iam::111111111111:role/ClickHouseManagementRole-provision"
@@ -51,7 +50,7 @@ def test_what_is_left_in_the_account_ends_a_destroy_with_1_and_a_second_one_look
     project: Project, byoc: Byoc, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     found: list[Any] = [(False, LEFT, ["aws ec2 delete-volume --volume-id vol-1"])]
-    monkeypatch.setattr(program, "leftovers", lambda *_: found[0])
+    monkeypatch.setattr(LEFTOVERS, lambda *_: found[0])
     left = byoc("destroy", "--yes")
     assert left.code == 1
     assert "aws ec2 delete-volume --volume-id vol-1" in left.out
@@ -72,7 +71,7 @@ def test_what_is_fixed_is_refused_before_anything_is_planned(
         seen.append(len(resources))
         return "byoc:network.cidr: cannot be changed"
 
-    monkeypatch.setattr(program, "fixed_changes", guard)
+    monkeypatch.setattr(FIXED_CHANGES, guard)
     refused = byoc("up", "--yes")
     assert refused.code == 2
     assert "byoc:network.cidr: cannot be changed" in refused.err

@@ -9,9 +9,8 @@ from pathlib import Path
 import pytest
 
 from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight
-from clickhouse_byoc.operations.deployments import program
 from tests.control.cli.conftest import Byoc
-from tests.control.cli.no_program import no_program
+from tests.control.cli.no_program import CREATED, no_program
 from tests.control.cli.sample_program import Project, sample_project, set_step
 
 pytestmark = pytest.mark.engine
@@ -53,7 +52,7 @@ def sees(monkeypatch: pytest.MonkeyPatch, *sights: Sight) -> None:
         sight = left.pop(0) if len(left) > 1 else left[0]
         return {each.urn: sight for each in creates}
 
-    monkeypatch.setattr(program, "created", find)
+    monkeypatch.setattr(CREATED, find)
 
 
 def test_what_was_made_is_taken_in_and_not_made_twice(

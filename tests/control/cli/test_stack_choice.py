@@ -13,8 +13,10 @@ import pytest
 from clickhouse_byoc.cli import stack
 from clickhouse_byoc.cli.errors import CliError, UsageError
 from clickhouse_byoc.cli.stack import choose
-from clickhouse_byoc.operations.deployments import deployment, program
+from clickhouse_byoc.infra.config.file_problems import configuration_problems
+from clickhouse_byoc.operations.deployments import deployment
 from tests.control.cli.conftest import Byoc
+from tests.control.cli.no_program import CONFIGURATION_PROBLEMS
 
 
 @dataclass(frozen=True)
@@ -98,7 +100,7 @@ def test_without_pulumi_it_says_where_to_get_it(
     project: Path, byoc: Byoc, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("PATH", "/nowhere")
-    monkeypatch.setattr(program, "configuration_problems", lambda file: None)
+    monkeypatch.setattr(CONFIGURATION_PROBLEMS, lambda file: None)
     answer = byoc("preview", "--stack", "acme")
     assert answer.code == 1
     assert "The Pulumi CLI is not on PATH" in answer.err
@@ -133,7 +135,7 @@ def test_a_bad_configuration_ends_with_2_before_the_engine_starts(
         seen.append(file)
         return "Pulumi.acme.yaml: 2 problems, nothing was planned.\n  byoc:account: ..."
 
-    monkeypatch.setattr(program, "configuration_problems", check)
+    monkeypatch.setattr(CONFIGURATION_PROBLEMS, check)
     answer = byoc(*command, "--stack", "acme")
     assert answer.code == 2
     assert "2 problems" in answer.err
@@ -142,7 +144,7 @@ def test_a_bad_configuration_ends_with_2_before_the_engine_starts(
 
 
 def test_the_check_of_the_program_s_package_is_found() -> None:
-    found = program.configuration_problems(Path(__file__).parent / "empty.yaml")
+    found = configuration_problems(Path(__file__).parent / "empty.yaml")
     assert "3 problems" in (found or "")
 
 

@@ -26,6 +26,7 @@ LISTS_OF_CLOUDS = {
     "clickhouse_byoc/cli/kube_token.py",
     "clickhouse_byoc/cli/main.py",  # a credential helper must start without the CLI's imports
     "clickhouse_byoc/clouds/cloud.py",
+    "clickhouse_byoc/common/clouds.py",
     "clickhouse_byoc/operations/clouds.py",
     "clickhouse_byoc/operations/projects/files.py",
     "clickhouse_byoc/server/console/wizard/clouds.py",

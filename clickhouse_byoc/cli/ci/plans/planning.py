@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.cli.ci.permissions.diff import permission_changes
 from clickhouse_byoc.cli.ci.plans.policy_results import PolicyResult, known_rules, result_of
@@ -58,11 +58,17 @@ def packs(project: Path, chosen: list[str] | None) -> list[str]:
     return [str(own)] if (own / "PulumiPolicy.yaml").is_file() else []
 
 
+def policy_rules() -> list[dict[str, Any]]:
+    from clickhouse_byoc.cli.policy import read_settings
+    from clickhouse_byoc.policies.reference import rule_rows
+
+    return rule_rows(read_settings())
+
+
 def preview(
     deployment: Deployment, source: Source, base: str, out: Path, policy_packs: list[str]
 ) -> tuple[Review, Outcome]:
     from clickhouse_byoc.cli.deployments.terminal import Terminal
-    from clickhouse_byoc.operations.deployments import program
     from clickhouse_byoc.operations.deployments.operation import PREVIEW
     from clickhouse_byoc.operations.deployments.runs import Options, attempt
 
@@ -81,7 +87,7 @@ def preview(
         permissions=permissions,
         dangers=tuple(dangers(steps, permissions)),
         policies=results,
-        rules=tuple(known_rules(program.policy_rules(), results)) if policy_packs else (),
+        rules=tuple(known_rules(policy_rules(), results)) if policy_packs else (),
         failures=tuple(failures(outcome, results)),
         warnings=tuple(
             redacted(text) for text in outcome.progress.warnings if POLICY_NOTE not in text

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.operations.projects import files
 from clickhouse_byoc.server.provisioning import worker
 
 PROGRAM = """
@@ -18,7 +18,7 @@ else:
 
 build()
 """
-write_whole_program = program.write_program
+write_whole_program = files.write_program
 
 
 def write_program(folder: Path) -> None:
@@ -27,5 +27,5 @@ def write_program(folder: Path) -> None:
 
 
 if __name__ == "__main__":
-    program.write_program = write_program
+    files.write_program = write_program
     worker.main()

@@ -5,9 +5,11 @@ import yaml
 
 from clickhouse_byoc.components.kubernetes.release import VERSION
 from clickhouse_byoc.infra.aws.preflight.cluster import reach_in_doubt
+from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config import load_file
+from clickhouse_byoc.infra.config.file_problems import configuration_problems
 from clickhouse_byoc.infra.preflight.images import problem_before_up
-from clickhouse_byoc.operations.deployments import program
+from clickhouse_byoc.operations.projects.files import stack_defaults
 from clickhouse_byoc.server.provisioning.infrastructures import facts_of
 from clickhouse_byoc.server.provisioning.stack_file import (
     Changes,
@@ -28,15 +30,15 @@ OPERATOR = {
     "endpoints": {"domain": "{region}.clickhouse.example.com", "tlsSecret": "own-certificate"},
     "access": {"operatorAccount": "222222222222", "externalId": "agreed-with-acme"},
 }
-FORM = program.stack_form("aws")
-DEFAULTS = program.stack_defaults("aws")
+FORM = support_of("aws").stack_form()
+DEFAULTS = stack_defaults("aws")
 TEXT = new_stack_file(REQUEST, merged(DEFAULTS, OPERATOR), FORM)
 
 
 def test_a_new_stack_file_is_valid_and_as_byoc_new_suggests(tmp_path: Path) -> None:
     file = tmp_path / "Pulumi.new.yaml"
     file.write_text(new_stack_file(REQUEST, DEFAULTS, FORM))
-    assert program.configuration_problems(file) is None
+    assert configuration_problems(file) is None
     config = yaml.safe_load(file.read_text())["config"]
     assert config["byoc:storage"] == {"removal": "guarded"}
     assert [pool["name"] for pool in config["byoc:cluster"]["nodePools"]] == ["system", "workload"]

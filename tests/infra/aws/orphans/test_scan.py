@@ -15,11 +15,12 @@ import yaml
 from botocore.exceptions import ClientError
 from typer.testing import CliRunner
 
-from clickhouse_byoc.cli.orphans import app, leftovers
+from clickhouse_byoc.cli.orphans import app
 from clickhouse_byoc.infra.aws.orphans import account
 from clickhouse_byoc.infra.aws.orphans.dns_records import DNS_RECORDS
 from clickhouse_byoc.infra.aws.orphans.scan import KINDS, left_of, look, nothing
 from clickhouse_byoc.infra.orphans.scan import Scan
+from clickhouse_byoc.infra.orphans.search import find_leftovers
 from clickhouse_byoc.permissions.aws.audit import AUDIT, ORPHANS
 from clickhouse_byoc.permissions.aws.names import Scope
 from tests.infra.config.documents import Document, changed
@@ -239,7 +240,7 @@ def test_the_command_ends_with_1_where_something_is_left(
     left = CliRunner().invoke(app, ["--stack", str(file)])
     assert left.exit_code == 1
     assert "aws iam delete-role-policy --role-name acme-us-east-1-thanos" in left.stdout
-    clean_now, document, lines = leftovers(file, os.environ)
+    clean_now, document, lines = find_leftovers(file, os.environ)
     assert not clean_now
     assert len(document["orphans"]) == 6
     assert "6 resources are left" in lines[0]
@@ -258,7 +259,7 @@ def test_credentials_of_another_account_see_nothing(
 def test_a_bad_configuration_ends_with_2_and_is_unknown_after_a_destroy(tmp_path: Path) -> None:
     file = stack_file(tmp_path, changed("region", "moon-1"))
     assert CliRunner().invoke(app, ["--stack", str(file)]).exit_code == 2
-    clean, document, _ = leftovers(file, os.environ)
+    clean, document, _ = find_leftovers(file, os.environ)
     assert not clean
     assert document["unknown"][0]["kind"] == "everything"
 

@@ -1,0 +1,57 @@
+"""The operator's access to an account, in terms that all clouds share."""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Any
+
+
+class Level(StrEnum):
+    """The operator's remaining access."""
+
+    ALL = "all"
+    OPERATE = "operate"
+    NONE = "none"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Role:
+    name: str
+    description: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class Permission:
+    action: str
+    resource: str
+    component: str
+    """The part of the deployment that needs it."""
+    phases: tuple[str, ...]
+    """Phases of the deployment in which the operator has it."""
+    conditions: tuple[str, ...]
+    reason: str
+    """Why it cannot be limited to a resource; empty if it is."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class OperatorAccess:
+    roles: tuple[Role, ...]
+    permissions: tuple[Permission, ...]
+    policies: Mapping[str, Any]
+    """Roles and boundaries with their policy documents."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Difference:
+    """Permissions with role, action, resource, phases and conditions."""
+
+    added: Sequence[Mapping[str, Any]]
+    removed: Sequence[Mapping[str, Any]]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Step:
+    """A change in the account that has not been made yet."""
+
+    text: str
+    make: Callable[[], None]
