@@ -34,8 +34,15 @@ def send_sql(
         ),
     ] = None,
     database: Annotated[
-        str, typer.Option("--database", "-d", metavar="NAME", help="Database.")
-    ] = "default",
+        str | None,
+        typer.Option(
+            "--database",
+            "-d",
+            metavar="NAME",
+            help="Database. Default: default; with --replica, the user's default database.",
+            show_default=False,
+        ),
+    ] = None,
     user: Annotated[str, typer.Option("--user", "-u", metavar="NAME", help="User.")] = "default",
     rows: Annotated[
         str | None,
@@ -80,8 +87,9 @@ def send_sql(
         cluster, view = services.cluster, services.get(service)
         secret = partial(password, cluster, view, user)
         if replica is None:
+            database = database or "default"
             target = find_target(cluster, view, user, secret, direct=direct, stay=len(found) > 1)
-        else:
+        else:  # a replica that is being removed may have dropped `default`
             target = replica_target(cluster, view, replica, user, secret, direct=direct)
         with client_for(cluster, target) as client:
             send_all(client, target, found, source, database=database, output_format=output_format)

@@ -30,18 +30,19 @@ statement is sent."""
 class Session:
     """USE, SET and temporary tables apply to the statements that follow."""
 
-    database: str
+    database: str | None
     statements: int
     id: str = field(default_factory=lambda: str(uuid.uuid4()))
 
     def parameters(self, number: int) -> dict[str, str]:
         """Only the first request sets the database, since it would override USE. The later ones
         require the session to exist, so that another replica does not start a new one."""
+        chosen = {} if self.database is None else {"database": self.database}
         if self.statements == 1:
-            return {"database": self.database}
+            return chosen
         named = {"session_id": self.id, "session_timeout": str(SESSION_TIMEOUT_S)}
         if number == 0:
-            return named | {"database": self.database}
+            return named | chosen
         last = {"close_session": "1"} if number == self.statements - 1 else {}
         return named | {"session_check": "1"} | last
 
@@ -52,7 +53,7 @@ def send_all(
     statements: list[Statement],
     source: RowSource,
     *,
-    database: str,
+    database: str | None,
     output_format: str | None,
 ) -> None:
     """Stops at the first statement that fails."""

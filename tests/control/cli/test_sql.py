@@ -74,6 +74,19 @@ def test_statements_from_stdin_format_and_database(byoc: Byoc, clickhouse: FakeC
 
 
 @pytest.mark.cluster
+def test_one_replica_needs_no_default_database(
+    byoc: Byoc, clickhouse: FakeClickHouse, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def service_target(cluster: Any, view: Any, _rid: str, *login: Any, direct: bool) -> Target:
+        return sql_target.find_target(cluster, view, *login, direct=direct, stay=False)
+
+    monkeypatch.setattr(sql_target, "replica_target", service_target)
+    byoc("sql", "sqlp", "SELECT 1", "--replica", "leaving").ok()
+    byoc("sql", "sqlp", "SELECT 1", "--replica", "leaving", "--database", "mine").ok()
+    assert [each.params.get("database") for each in clickhouse.seen] == [None, "mine"]
+
+
+@pytest.mark.cluster
 def test_rows_of_an_insert_come_from_a_file(
     byoc: Byoc, clickhouse: FakeClickHouse, folder: Path
 ) -> None:

@@ -55,6 +55,7 @@ class Typed:
         *,
         stdin: bytes | None = None,
         file: Path | None = None,
+        database: str | None = "default",
         user: str = "default",
         password: str = DEFAULT_PASSWORD,
     ) -> str:
@@ -65,7 +66,7 @@ class Typed:
         found = wanted(script, rows)
         self.capture.readouterr()
         with RowSource(found, file=rows, stdin=True) as source, httpx.Client() as client:
-            send_all(client, target, found, source, database="default", output_format=None)
+            send_all(client, target, found, source, database=database, output_format=None)
         out, err = self.capture.readouterr()
         self.told = err.decode()
         return out.decode()
@@ -80,6 +81,14 @@ def test_use_holds_for_the_statements_after_it(sql: Typed) -> None:
     sql("CREATE DATABASE shop ENGINE = Memory; CREATE TABLE prices (n Int8) ORDER BY n")
     sql("USE shop; CREATE TABLE prices (n Int8) ORDER BY n; USE shop; DROP TABLE prices")
     assert sql("EXISTS shop.prices; EXISTS default.prices") == "0\n1\n"
+
+
+def test_a_replica_that_has_set_its_default_database_aside_runs_statements(sql: Typed) -> None:
+    sql.server.query("RENAME DATABASE default TO aside", database="system")
+    try:
+        assert sql("EXISTS DATABASE default; SELECT 1", database=None) == "0\n1\n"
+    finally:
+        sql.server.query("RENAME DATABASE aside TO default", database="system")
 
 
 def test_settings_and_temporary_tables_hold_too(sql: Typed) -> None:
