@@ -44,6 +44,7 @@ from clickhouse_byoc.controller.kubernetes.volume_growth import keep_growing
 from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
 from clickhouse_byoc.controller.operator import Operator
 from clickhouse_byoc.controller.parallel_queries import SideBySide
+from clickhouse_byoc.controller.patch_cleanup import PatchCleanup, keep_cleaning
 from clickhouse_byoc.controller.query_durations import QueryDurations, keep_counting
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
 from clickhouse_byoc.controller.reconcile.service import World
@@ -76,6 +77,9 @@ def main() -> None:
         kube=kube,
         autoscaler=autoscaler,
         query_durations=query_durations,
+        patch_cleanup=PatchCleanup(
+            cluster=world.cluster, sql=HttpSql(), namespace=asked.namespace, ask=SideBySide()
+        ),
         lease=lease,
     )
     serve(asked.address, ports, registry, controller.problem)
@@ -88,6 +92,7 @@ class Controller:
     kube: CachedKube
     autoscaler: Autoscaler
     query_durations: QueryDurations
+    patch_cleanup: PatchCleanup
     lease: Lease
     started: bool = False
     """False while another controller holds the lease and this one waits."""
@@ -120,6 +125,7 @@ class Controller:
             tasks = [
                 asyncio.create_task(keep_ticking(self.autoscaler)),
                 asyncio.create_task(keep_counting(self.query_durations)),
+                asyncio.create_task(keep_cleaning(self.patch_cleanup)),
                 asyncio.create_task(keep_growing(self.kube, self.lease)),
             ]
             try:

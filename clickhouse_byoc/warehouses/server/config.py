@@ -20,6 +20,7 @@ from clickhouse_byoc.warehouses.manifests.parts import LISTEN_ADDRESS
 from clickhouse_byoc.warehouses.server.data_keys import KEYS_FILE, KEYS_FOLDER
 from clickhouse_byoc.warehouses.server.shared_database import (
     DATABASE_SETTINGS,
+    REPLICATED_TABLE_SETTINGS,
     TABLE_SETTINGS,
     known_to,
 )
@@ -236,6 +237,7 @@ def tables(
         "format_schema_path": "/var/lib/clickhouse/format_schemas/",
         "storage_configuration": storage_configuration(deployment, warehouse, rid),
         "merge_tree": settings,
+        "replicated_merge_tree": known_to(image, REPLICATED_TABLE_SETTINGS),
         "database_replicated": known_to(image, DATABASE_SETTINGS)
         | {"collection_name": AUTHENTICATION},
         "default_replica_path": "/clickhouse/tables/{uuid}/{shard}",

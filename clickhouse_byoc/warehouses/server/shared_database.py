@@ -49,6 +49,12 @@ TABLE_SETTINGS = {
     "prefer_fetch_merged_part_size_threshold": Setting(0),
 }
 
+REPLICATED_TABLE_SETTINGS = {
+    # A replica that gets a lightweight update before the rows would drop it on all replicas.
+    # The controller drops patches instead: see patch_parts.py.
+    "remove_unused_patch_parts": Setting(0, since=(25, 8)),
+}
+
 DATABASE_SETTINGS = {
     # Otherwise an INSERT into a Distributed table writes to every replica, and each copy is
     # replicated again.
