@@ -20,7 +20,8 @@ from fastapi import FastAPI, Response
 from starlette.types import ASGIApp, Message
 
 from benchmarks.measure import Run, in_turn, report_ratio
-from clickhouse_byoc.operations.cluster import Cluster, Document
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.server.app import create_app
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState, Documents
 from clickhouse_byoc.server.clusters.clusters import Clusters

@@ -13,11 +13,11 @@ from lightkube import Client, KubeConfig
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.common.logs import configure_logs
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.controller.__main__ import build_world, now
 from clickhouse_byoc.controller.clickhouse.paced_databases import PacedDatabases
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
-from clickhouse_byoc.controller.kubernetes.client import Document
 from clickhouse_byoc.controller.operator import Operator
 from clickhouse_byoc.controller.running import running
 from clickhouse_byoc.object_cache.informer import Scope

@@ -1,9 +1,10 @@
 """The warehouse in which the deployment keeps its logs."""
 
+from clickhouse_byoc.contract.limits import MIN_PRIMARY_REPLICAS
 from clickhouse_byoc.contract.names import LOG_STORE
 from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.config.logs import LogsConfig
-from clickhouse_byoc.infra.config.warehouses import FEWEST_PRIMARY_REPLICAS, WarehouseConfig
+from clickhouse_byoc.infra.config.warehouses import WarehouseConfig
 
 NOBODY = "127.0.0.1/32"
 """As the only allowed network: clients cannot reach it through the load balancers."""
@@ -21,7 +22,7 @@ def log_store(logs: LogsConfig) -> WarehouseConfig:
     service = {
         "name": LOG_STORE,
         "role": "primary",
-        "replicas": FEWEST_PRIMARY_REPLICAS,
+        "replicas": MIN_PRIMARY_REPLICAS,
         "memoryGib": logs.memory_gib,
         "allowedCidrs": [NOBODY],
     }

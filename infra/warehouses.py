@@ -12,6 +12,7 @@ from typing import Any
 import pulumi
 import pulumi_kubernetes as kubernetes
 
+from clickhouse_byoc.contract.limits import NEW_SYSTEM_TABLES
 from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
 from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
 
@@ -96,7 +97,7 @@ def warehouse_spec(warehouse: WarehouseConfig) -> dict[str, Any]:
         },
         "replicaVolume": {"sizeGib": warehouse.volume_gib},
         "channel": warehouse.channel.value,
-        "systemTables": "granted",
+        "systemTables": NEW_SYSTEM_TABLES,
     }
     if warehouse.tde:
         spec["encryption"] = {}

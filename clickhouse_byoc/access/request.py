@@ -1,6 +1,5 @@
 """A request for time-limited access, as the controller sees it."""
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from enum import StrEnum
@@ -9,14 +8,13 @@ from typing import Any
 from clickhouse_byoc.contract.access_schema import LONGEST_LOG, SPEC
 from clickhouse_byoc.contract.access_scopes import Scope
 from clickhouse_byoc.contract.defaults import with_defaults
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import (
     moment_from,
     moment_text,
     optional_moment,
     optional_text,
 )
-
-Document = Mapping[str, Any]
 
 
 class Phase(StrEnum):
@@ -90,9 +88,9 @@ class AccessRequest:
         return f"service {self.service}" if self.service else "the infrastructure"
 
 
-def request_from(document: Document) -> AccessRequest:
+def request_from(document: ReadOnlyDocument) -> AccessRequest:
     meta, spec = document["metadata"], with_defaults(SPEC, document["spec"])
-    status: Document = document.get("status") or {}
+    status: ReadOnlyDocument = document.get("status") or {}
     return AccessRequest(
         name=meta["name"],
         namespace=meta["namespace"],
@@ -110,7 +108,7 @@ def request_from(document: Document) -> AccessRequest:
     )
 
 
-def verdict_from(section: Document | None) -> Verdict | None:
+def verdict_from(section: ReadOnlyDocument | None) -> Verdict | None:
     if section is None:
         return None
     return Verdict(
@@ -121,15 +119,15 @@ def verdict_from(section: Document | None) -> Verdict | None:
     )
 
 
-def end_from(section: Document | None) -> End | None:
+def end_from(section: ReadOnlyDocument | None) -> End | None:
     return End(by=section["by"], reason=section.get("reason", "")) if section else None
 
 
-def event_from(item: Document) -> Event:
+def event_from(item: ReadOnlyDocument) -> Event:
     return Event(at=moment_from(item["at"]), by=item["by"], what=item["what"])
 
 
-def state_from(status: Document) -> State:
+def state_from(status: ReadOnlyDocument) -> State:
     return State(
         phase=Phase(status.get("phase", Phase.PENDING)),
         reason=status.get("reason", ""),

@@ -12,15 +12,15 @@ GIB = re.compile(r"(\d{1,9})\s*(?:g|gb|gi|gib)?", re.IGNORECASE)
 
 def memory_gib(typed: str | int) -> int:
     """Accepts 8, 8GB, 8Gi and "8 GiB" as the same size: replicas have whole GiB."""
-    from clickhouse_byoc.contract.scaling_schema import LARGEST_GIB, SMALLEST_GIB, STEP_GIB
+    from clickhouse_byoc.contract.limits import MAX_MEMORY_GIB, MIN_MEMORY_GIB, UNIT_GIB
 
     found = GIB.fullmatch(str(typed).strip())
     value = int(found[1]) if found else 0
-    if SMALLEST_GIB <= value <= LARGEST_GIB and value % STEP_GIB == 0:
+    if MIN_MEMORY_GIB <= value <= MAX_MEMORY_GIB and value % UNIT_GIB == 0:
         return value
     raise typer.BadParameter(
-        f"{typed} is not a valid replica size. Use a multiple of {STEP_GIB} GiB from"
-        f" {SMALLEST_GIB} to {LARGEST_GIB}, {near(value)}."
+        f"{typed} is not a valid replica size. Use a multiple of {UNIT_GIB} GiB from"
+        f" {MIN_MEMORY_GIB} to {MAX_MEMORY_GIB}, {near(value)}."
     )
 
 
@@ -54,10 +54,10 @@ def length(typed: str | timedelta) -> timedelta:
 
 def near(value: int) -> str:
     """The nearest valid sizes."""
-    from clickhouse_byoc.contract.scaling_schema import LARGEST_GIB, SMALLEST_GIB, STEP_GIB
+    from clickhouse_byoc.contract.limits import MAX_MEMORY_GIB, MIN_MEMORY_GIB, UNIT_GIB
 
-    lower = min(max(value - value % STEP_GIB, SMALLEST_GIB), LARGEST_GIB)
-    upper = min(lower + STEP_GIB, LARGEST_GIB)
+    lower = min(max(value - value % UNIT_GIB, MIN_MEMORY_GIB), MAX_MEMORY_GIB)
+    upper = min(lower + UNIT_GIB, MAX_MEMORY_GIB)
     return f"such as {lower}" if lower == upper else f"such as {lower} or {upper}"
 
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from clickhouse_byoc.cli.output import age, column, print_json, print_table, say
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.operations.cluster import Document
+    from clickhouse_byoc.contract.documents import Document
 
 
 def print_events(found: list[Document], *, of: str, as_json: bool) -> None:

@@ -7,6 +7,7 @@ from typing import Annotated
 import typer
 
 from clickhouse_byoc.cli.amounts import memory_gib, replica_count
+from clickhouse_byoc.contract.limits import MAX_MEMORY_GIB, MIN_MEMORY_GIB, UNIT_GIB
 
 NameArgument = Annotated[str, typer.Argument(metavar="SERVICE", help="Name of the service.")]
 WarehouseArgument = Annotated[
@@ -46,7 +47,8 @@ MemoryOption = Annotated[
     typer.Option(
         metavar="GIB",
         parser=memory_gib,
-        help="Memory per replica: a multiple of 4 from 8 to 356.",
+        help=f"Memory per replica: a multiple of {UNIT_GIB} from {MIN_MEMORY_GIB} to"
+        f" {MAX_MEMORY_GIB}.",
         show_default=False,
     ),
 ]

@@ -7,10 +7,8 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
-PERIOD_HOURS = (6, 8, 12, 16, 20, 24, 36, 48)
-PERIOD_HOURS_WITH_START = (24, 48)
-"""A start time means every day, or every other day."""
-RETENTION_HOURS = tuple(range(24, 1080 + 1, 24))
+from clickhouse_byoc.contract.limits import DEFAULT_PERIOD_HOURS, DEFAULT_RETENTION_HOURS
+
 DAY = timedelta(hours=24)
 TWO_DAYS = timedelta(hours=48)
 MOST_MISSING = 100
@@ -36,8 +34,8 @@ class RequestedType(StrEnum):
 
 
 class Trigger(StrEnum):
-    SCHEDULE = "schedule"
     ON_DEMAND = "onDemand"
+    SCHEDULE = "schedule"
 
 
 class BackupReason(StrEnum):
@@ -100,8 +98,8 @@ class OwnBucket:
 @dataclass(frozen=True, kw_only=True)
 class BackupPlan:
     enabled: bool = True
-    period_hours: int = 24
-    retention_hours: int = 24
+    period_hours: int = DEFAULT_PERIOD_HOURS
+    retention_hours: int = DEFAULT_RETENTION_HOURS
     start_hour: int | None = None
     own_bucket: OwnBucket | None = None
 

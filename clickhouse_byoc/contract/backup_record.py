@@ -17,15 +17,15 @@ from clickhouse_byoc.contract.backup import (
     TableFigures,
     Trigger,
 )
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import moment_from, moment_text, optional_text
 from clickhouse_byoc.contract.names import API_VERSION, FINALIZER, KEEP_FILES, WAREHOUSE_LABEL
 
-Document = Mapping[str, Any]
 Status = dict[str, Any]
 LONGEST_MESSAGE = 1000
 
 
-def plan_from(section: Document) -> BackupPlan:
+def plan_from(section: ReadOnlyDocument) -> BackupPlan:
     """The `backup` section of the spec of a warehouse."""
     start = section.get("startTime")
     own = section.get("bucket")
@@ -38,7 +38,7 @@ def plan_from(section: Document) -> BackupPlan:
     )
 
 
-def own_bucket_from(section: Document) -> OwnBucket:
+def own_bucket_from(section: ReadOnlyDocument) -> OwnBucket:
     return OwnBucket(
         bucket=section["name"],
         path=section.get("path", ""),
@@ -49,9 +49,9 @@ def own_bucket_from(section: Document) -> OwnBucket:
     )
 
 
-def backup_from(document: Document) -> Backup:
+def backup_from(document: ReadOnlyDocument) -> Backup:
     meta, spec = document["metadata"], document["spec"]
-    status: Document = document.get("status") or {}
+    status: ReadOnlyDocument = document.get("status") or {}
     retention = spec.get("retentionHours")
     return Backup(
         name=meta["name"],
@@ -72,7 +72,7 @@ def backup_from(document: Document) -> Backup:
     )
 
 
-def recorded(status: Document) -> dict[str, Any]:
+def recorded(status: ReadOnlyDocument) -> dict[str, Any]:
     """Backup fields stored in its status."""
     made = status.get("type")
     place = status.get("place")
@@ -147,7 +147,7 @@ def backup_status(backup: Backup, scheme: str) -> Status:
     }
 
 
-def place_from(section: Document) -> Place:
+def place_from(section: ReadOnlyDocument) -> Place:
     return Place(
         bucket=section["bucket"],
         prefix=section["prefix"],
@@ -192,5 +192,5 @@ def backup_document(name: str, namespace: str, spec: Mapping[str, Any]) -> dict[
     }
 
 
-def moment_in(section: Document, name: str) -> datetime | None:
+def moment_in(section: ReadOnlyDocument, name: str) -> datetime | None:
     return moment_from(section[name]) if section.get(name) else None

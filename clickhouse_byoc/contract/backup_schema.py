@@ -1,6 +1,12 @@
 """The schema of Backup and the backup sections of Warehouse."""
 
-from clickhouse_byoc.contract.backup import PERIOD_HOURS, RETENTION_HOURS, BackupPhase
+from clickhouse_byoc.contract.backup import Backup, BackupPhase, BackupPlan, RequestedType, Trigger
+from clickhouse_byoc.contract.limits import (
+    DEFAULT_PERIOD_HOURS,
+    DEFAULT_RETENTION_HOURS,
+    PERIOD_HOURS,
+    RETENTION_HOURS,
+)
 from clickhouse_byoc.contract.schema_parts import (
     Schema,
     choice,
@@ -10,6 +16,7 @@ from clickhouse_byoc.contract.schema_parts import (
     rule,
     switch,
     text,
+    values_of,
     whole,
 )
 
@@ -46,18 +53,18 @@ ONE_IDENTITY = rule(
 PLAN = record(
     "Scheduled backups of the warehouse, written by its primary.",
     {
-        "enabled": switch("Enables scheduled backups.", default=True),
+        "enabled": switch("Enables scheduled backups.", default=BackupPlan.enabled),
         "periodHours": whole(
             "Hours between backups. With startTime, 48 means every other day.",
             enum=list(PERIOD_HOURS),
-            default=24,
+            default=DEFAULT_PERIOD_HOURS,
         ),
         "retentionHours": whole(
             "Hours to keep a backup, in whole days. The newest good backup is always kept.",
             minimum=RETENTION_HOURS[0],
             maximum=RETENTION_HOURS[-1],
             multipleOf=24,
-            default=24,
+            default=DEFAULT_RETENTION_HOURS,
         ),
         "startTime": text(
             "Start hour in UTC, as HH:00. Takes precedence over periodHours.",
@@ -257,8 +264,8 @@ ROOT: Schema = record(
                 ),
                 "type": choice(
                     "Full, or incremental where possible.",
-                    ["auto", "full"],
-                    default="auto",
+                    values_of(RequestedType),
+                    default=Backup.requested_type.value,
                 ),
                 "retentionHours": whole(
                     "Hours to keep this backup; defaults to the retention of the warehouse.",
@@ -266,7 +273,7 @@ ROOT: Schema = record(
                     maximum=87600,
                 ),
                 "trigger": choice(
-                    "What requested the backup.", ["onDemand", "schedule"], default="onDemand"
+                    "What requested the backup.", values_of(Trigger), default=Backup.trigger.value
                 ),
                 "scheduledFor": moment("Scheduled time of the backup."),
             },

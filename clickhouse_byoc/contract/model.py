@@ -9,12 +9,20 @@ from enum import StrEnum
 from clickhouse_byoc.contract.backup import BackupPlan
 from clickhouse_byoc.contract.keeper_ensemble import Ensemble, first_members
 from clickhouse_byoc.contract.keeper_recovery import Recovery, trouble_message
+from clickhouse_byoc.contract.limits import (
+    DEFAULT_IDLE_MINUTES,
+    DEFAULT_IDLING,
+    DEFAULT_KEEPER_MEMBERS,
+    DEFAULT_KEEPER_MEMORY_GIB,
+    DEFAULT_KEEPER_VOLUME_GIB,
+    DEFAULT_VOLUME_GIB,
+    UNIT_GIB,
+)
 from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
 from clickhouse_byoc.contract.restore import Restore, RestoreFrom
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 GIB = 1024**3
-UNIT_GIB = 4
 
 
 class Role(StrEnum):
@@ -77,22 +85,22 @@ class Size:
 
 @dataclass(frozen=True, kw_only=True)
 class KeeperSize:
-    replicas: int = 3
-    memory_gib: int = 2
-    volume_gib: int = 10
+    replicas: int = DEFAULT_KEEPER_MEMBERS
+    memory_gib: int = DEFAULT_KEEPER_MEMORY_GIB
+    volume_gib: int = DEFAULT_KEEPER_VOLUME_GIB
     image: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Volume:
-    size_gib: int = 100
+    size_gib: int = DEFAULT_VOLUME_GIB
     storage_class: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Idle:
-    enabled: bool = False
-    after: timedelta = timedelta(minutes=15)
+    enabled: bool = DEFAULT_IDLING
+    after: timedelta = timedelta(minutes=DEFAULT_IDLE_MINUTES)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -8,10 +8,11 @@ from typing import Any
 from clickhouse_byoc.contract import service_schema, warehouse_schema
 from clickhouse_byoc.contract.backup_record import plan_from
 from clickhouse_byoc.contract.defaults import with_defaults
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_ensemble import ensemble_from
 from clickhouse_byoc.contract.keeper_recovery import recovery_from
+from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import (
-    UNIT_GIB,
     Access,
     Deployment,
     Desired,
@@ -37,13 +38,11 @@ from clickhouse_byoc.contract.scaling import WEEKDAYS
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.contract.verification import run_of
 
-Document = Mapping[str, Any]
 
-
-def warehouse_from(document: Document) -> Warehouse:
+def warehouse_from(document: ReadOnlyDocument) -> Warehouse:
     meta = document["metadata"]
     spec = with_defaults(warehouse_schema.SPEC, document.get("spec") or {})
-    status: Document = document.get("status") or {}
+    status: ReadOnlyDocument = document.get("status") or {}
     keeper, volume = spec["keeper"], spec["replicaVolume"]
     return Warehouse(
         name=meta["name"],
@@ -88,25 +87,27 @@ def warehouse_from(document: Document) -> Warehouse:
     )
 
 
-def encryption_from(section: Document | None, status: Document) -> Encryption | None:
+def encryption_from(
+    section: ReadOnlyDocument | None, status: ReadOnlyDocument
+) -> Encryption | None:
     if section is None:
         return None
     made = (status.get("encryption") or {}).get("dataKeys", 0)
     return Encryption(wanted=section["dataKeys"], made=made)
 
 
-def window_from(window: Document | None) -> Window | None:
+def window_from(window: ReadOnlyDocument | None) -> Window | None:
     if window is None:
         return None
     return Window(weekday=WEEKDAYS[window["weekday"]], start_hour=window["startHourUtc"])
 
 
-def images_from(status: Document) -> Images:
+def images_from(status: ReadOnlyDocument) -> Images:
     keeper = status.get("keeper") or {}
     return Images(server=status.get("image", ""), keeper=keeper.get("image", ""))
 
 
-def service_from(document: Document) -> Service:
+def service_from(document: ReadOnlyDocument) -> Service:
     meta = document["metadata"]
     spec = with_defaults(service_schema.SPEC, document["spec"])
     memory = spec["memory"]
@@ -138,7 +139,7 @@ def service_from(document: Document) -> Service:
     )
 
 
-def within_bounds(memory: Document) -> int:
+def within_bounds(memory: ReadOnlyDocument) -> int:
     """Bounds apply at once, no matter who chose the size."""
     wanted: int = memory.get("gib", memory["minGib"])
     return int(min(max(wanted, memory["minGib"]), memory["maxGib"]))
@@ -148,14 +149,14 @@ def schedule_text(rules: Sequence[Mapping[str, Any]]) -> str:
     return json.dumps(list(rules), sort_keys=True) if rules else ""
 
 
-def idle_from(idle: Document) -> Idle:
+def idle_from(idle: ReadOnlyDocument) -> Idle:
     return Idle(
         enabled=idle["enabled"],
         after=timedelta(minutes=idle["timeoutMinutes"]),
     )
 
 
-def tls_from(tls: Document | None) -> Tls | None:
+def tls_from(tls: ReadOnlyDocument | None) -> Tls | None:
     return Tls(secret=tls["secret"], hosts=tuple(tls.get("hosts") or ())) if tls else None
 
 

@@ -1,6 +1,5 @@
 """The request for a restore and its recorded state, and their Kubernetes documents."""
 
-from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
@@ -8,9 +7,9 @@ from typing import Any
 
 from clickhouse_byoc.contract.backup import MOST_MISSING, Place
 from clickhouse_byoc.contract.backup_record import moment_in, place_from, place_status
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_text
 
-Document = Mapping[str, Any]
 MOST_NAMED = 20
 
 
@@ -108,7 +107,7 @@ class Restore:
         return replace(self, reason=reason, message=message)
 
 
-def restore_from_section(section: Document | None) -> RestoreFrom | None:
+def restore_from_section(section: ReadOnlyDocument | None) -> RestoreFrom | None:
     """`spec.restoreFrom` of a warehouse."""
     if not section:
         return None
@@ -123,7 +122,7 @@ def restore_from_section(section: Document | None) -> RestoreFrom | None:
     )
 
 
-def recorded_restore(status: Document | None) -> Restore | None:
+def recorded_restore(status: ReadOnlyDocument | None) -> Restore | None:
     """`status.restore` of a warehouse."""
     if not status:
         return None

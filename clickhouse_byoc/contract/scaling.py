@@ -1,5 +1,6 @@
-"""Sizes of replicas, and the settings for autoscaling and schedules."""
+"""The settings of a service for autoscaling and its schedule."""
 
+from dataclasses import dataclass
 from enum import IntEnum, StrEnum
 
 MOST_ENTRIES = 10
@@ -30,3 +31,28 @@ class Mode(StrEnum):
 class Policy(StrEnum):
     CLASSIC = "classic"
     TARGET_TRACKING = "target_tracking"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Horizontal:
+    min_replicas: int
+    max_replicas: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class Autoscaling:
+    mode: Mode = Mode.OFF
+    policy: Policy = Policy.CLASSIC
+    horizontal: Horizontal | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class ScheduleRule:
+    name: str
+    at: str
+    """HH:MM, like `until`."""
+    until: str = ""
+    zone: str = "UTC"
+    days: tuple[str, ...] = DAYS
+    replicas: int | None = None
+    memory_gib: int | None = None

@@ -2,7 +2,22 @@
 
 from typing import Any
 
-from clickhouse_byoc.contract.scaling import DAYS, MOST_ENTRIES
+from clickhouse_byoc.contract.limits import (
+    MAX_MEMORY_GIB,
+    MAX_REPLICAS,
+    MAX_RULE_NAME_LENGTH,
+    MIN_MEMORY_GIB,
+    MIN_PRIMARY_REPLICAS,
+    UNIT_GIB,
+)
+from clickhouse_byoc.contract.scaling import (
+    DAYS,
+    MOST_ENTRIES,
+    Autoscaling,
+    Mode,
+    Policy,
+    ScheduleRule,
+)
 from clickhouse_byoc.contract.schema_parts import (
     Schema,
     choice,
@@ -11,17 +26,16 @@ from clickhouse_byoc.contract.schema_parts import (
     record,
     rule,
     text,
+    values_of,
     whole,
 )
 
-SMALLEST_GIB, LARGEST_GIB, STEP_GIB = 8, 356, 4
-MOST_REPLICAS = 20
 CLOCK = "^([01][0-9]|2[0-3]):[0-5][0-9]$"
 
 
 def replica_memory(description: str, **more: Any) -> Schema:
     return whole(
-        description, minimum=SMALLEST_GIB, maximum=LARGEST_GIB, multipleOf=STEP_GIB, **more
+        description, minimum=MIN_MEMORY_GIB, maximum=MAX_MEMORY_GIB, multipleOf=UNIT_GIB, **more
     )
 
 
@@ -49,8 +63,8 @@ MEMORY = record(
 HORIZONTAL = record(
     "Scale by the number of replicas of a fixed size, instead of by the size of each replica.",
     {
-        "minReplicas": whole("Lower bound.", minimum=1, maximum=MOST_REPLICAS),
-        "maxReplicas": whole("Upper bound.", minimum=1, maximum=MOST_REPLICAS),
+        "minReplicas": whole("Lower bound.", minimum=1, maximum=MAX_REPLICAS),
+        "maxReplicas": whole("Upper bound.", minimum=1, maximum=MAX_REPLICAS),
     },
     required=["minReplicas", "maxReplicas"],
     rules=[
@@ -66,10 +80,10 @@ SCALING = record(
     {
         "mode": choice(
             "Turn autoscaling off, only recommend a size, or apply it.",
-            ["off", "recommend", "apply"],
-            default="off",
+            values_of(Mode),
+            default=Autoscaling.mode.value,
         ),
-        "policy": choice("Sizing policy.", ["classic", "target_tracking"], default="classic"),
+        "policy": choice("Sizing policy.", values_of(Policy), default=Autoscaling.policy.value),
         "horizontal": HORIZONTAL,
     },
     default={},
@@ -84,8 +98,8 @@ HORIZONTAL_RULES = (
     ),
     rule(
         "!has(self.scaling) || !has(self.scaling.horizontal) || self.role != 'primary'"
-        " || self.scaling.horizontal.minReplicas >= 2",
-        "the primary of a warehouse needs at least 2 replicas: raise"
+        f" || self.scaling.horizontal.minReplicas >= {MIN_PRIMARY_REPLICAS}",
+        f"the primary of a warehouse needs at least {MIN_PRIMARY_REPLICAS} replicas: raise"
         " scaling.horizontal.minReplicas",
     ),
 )
@@ -95,14 +109,14 @@ SCHEDULE = named_list(
     record(
         "One rule.",
         {
-            "name": text("Name of the rule.", minLength=1, maxLength=40),
+            "name": text("Name of the rule.", minLength=1, maxLength=MAX_RULE_NAME_LENGTH),
             "at": text("Start time, as HH:MM.", pattern=CLOCK),
             "until": text(
                 "End time, as HH:MM; on the next day if it is not after `at`. Without an end"
                 " time, the new size is kept for at least 3 hours.",
                 pattern=CLOCK,
             ),
-            "timeZone": text("IANA time zone.", maxLength=64, default="UTC"),
+            "timeZone": text("IANA time zone.", maxLength=64, default=ScheduleRule.zone),
             "days": {
                 "type": "array",
                 "description": "Days of the week; defaults to every day.",
@@ -110,7 +124,7 @@ SCHEDULE = named_list(
                 "maxItems": 7,
                 "x-kubernetes-list-type": "set",
             },
-            "replicas": whole("Target number of replicas.", minimum=1, maximum=MOST_REPLICAS),
+            "replicas": whole("Target number of replicas.", minimum=1, maximum=MAX_REPLICAS),
             "memoryGib": replica_memory("Target memory of one replica."),
         },
         required=["name", "at"],
@@ -159,7 +173,7 @@ RECOMMENDATION = record(
         "replicas": whole("Recommended number of replicas, with horizontal scaling."),
         "reason": text("Reason for the recommendation.", maxLength=64),
         "message": text("Human-readable details.", maxLength=512),
-        "mode": choice("Whether the recommendation is applied.", ["off", "recommend", "apply"]),
+        "mode": choice("Whether the recommendation is applied.", values_of(Mode)),
         "advisoryUnits": whole("Size that the long window alone suggests."),
         "at": moment("Time of this update. The figures are updated every 15 minutes."),
         "figures": FIGURES,
@@ -175,7 +189,7 @@ SCALING_STATUS = record(
         "seenReplicas": whole("Target replicas at the last check."),
         "checkedAt": moment("Time up to which the schedule has been processed."),
         "schedule": text("Identifies the schedule that was processed.", maxLength=64),
-        "rule": text("Schedule rule that started last.", maxLength=40),
+        "rule": text("Schedule rule that started last.", maxLength=MAX_RULE_NAME_LENGTH),
         "ruleBegan": moment("Start time of that rule."),
         "ruleEnds": moment("End time of that rule, if it has one."),
         "replicasBefore": whole("Number of replicas to restore when the rule ends."),

@@ -1,6 +1,7 @@
 """Building blocks for the schemas of Warehouse, Service and Backup."""
 
 from collections.abc import Sequence
+from enum import StrEnum
 from typing import Any
 
 from clickhouse_byoc.contract.names import GROUP, VERSION
@@ -18,6 +19,10 @@ def whole(description: str, **more: Any) -> Schema:
 
 def switch(description: str, **more: Any) -> Schema:
     return {"type": "boolean", "description": description, **more}
+
+
+def values_of(words: type[StrEnum]) -> list[str]:
+    return [word.value for word in words]
 
 
 def choice(description: str, values: Sequence[str], **more: Any) -> Schema:

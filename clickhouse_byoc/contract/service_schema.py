@@ -2,12 +2,23 @@
 
 from typing import Any
 
+from clickhouse_byoc.contract.limits import (
+    DEFAULT_IDLE_MINUTES,
+    DEFAULT_IDLING,
+    MAX_DESCRIPTION_LENGTH,
+    MAX_DISPLAY_NAME_LENGTH,
+    MAX_ENDPOINT_ID_LENGTH,
+    MAX_IDLE_MINUTES,
+    MAX_REPLICAS,
+    MIN_IDLE_MINUTES,
+    MIN_PRIMARY_REPLICAS,
+)
+from clickhouse_byoc.contract.model import Access, Desired, Role, Service
 from clickhouse_byoc.contract.names import SERVICE_NAME_MAX
 from clickhouse_byoc.contract.query_settings import SETTINGS
 from clickhouse_byoc.contract.scaling_schema import (
     HORIZONTAL_RULES,
     MEMORY,
-    MOST_REPLICAS,
     RECOMMENDATION,
     SCALING,
     SCALING_STATUS,
@@ -25,6 +36,7 @@ from clickhouse_byoc.contract.schema_parts import (
     short_name_rule,
     switch,
     text,
+    values_of,
     whole,
 )
 from clickhouse_byoc.contract.warehouse_schema import IMAGE_PATTERN
@@ -37,12 +49,12 @@ def fixed_choice(name: str, description: str, values: list[str], **more: Any) ->
 IDLE = record(
     "Stop the replicas while there are no queries.",
     {
-        "enabled": switch("Enables idling.", default=False),
+        "enabled": switch("Enables idling.", default=DEFAULT_IDLING),
         "timeoutMinutes": whole(
             "Minutes without queries before the service goes to sleep.",
-            minimum=5,
-            maximum=10080,
-            default=15,
+            minimum=MIN_IDLE_MINUTES,
+            maximum=MAX_IDLE_MINUTES,
+            default=DEFAULT_IDLE_MINUTES,
         ),
     },
     default={},
@@ -62,7 +74,7 @@ ALLOWLIST = named_list(
                     ]
                 },
             ),
-            "description": text("What the network is.", maxLength=200),
+            "description": text("What the network is.", maxLength=MAX_DESCRIPTION_LENGTH),
             "address": text("The single address that the network stands for.", maxLength=39),
         },
         required=["cidr"],
@@ -94,8 +106,10 @@ PRIVATE_ENDPOINTS = named_list(
     record(
         "One endpoint.",
         {
-            "id": text("ID of the endpoint in its cloud.", minLength=1, maxLength=256),
-            "description": text("What uses it.", maxLength=200),
+            "id": text(
+                "ID of the endpoint in its cloud.", minLength=1, maxLength=MAX_ENDPOINT_ID_LENGTH
+            ),
+            "description": text("What uses it.", maxLength=MAX_DESCRIPTION_LENGTH),
         },
         required=["id"],
     ),
@@ -146,24 +160,24 @@ SPEC = record(
             "Display name. It can be changed at any time; objects and host names keep the"
             " original name.",
             minLength=1,
-            maxLength=50,
+            maxLength=MAX_DISPLAY_NAME_LENGTH,
         ),
         "role": fixed_choice(
             "role",
             "Role in the warehouse. The first service is the primary.",
-            ["primary", "secondary"],
+            values_of(Role),
         ),
         "access": fixed_choice(
             "access",
             "Whether the service can write.",
-            ["readWrite", "readOnly"],
-            default="readWrite",
+            values_of(Access),
+            default=Service.access.value,
         ),
         "desired": choice(
-            "Whether the replicas should run.", ["Running", "Stopped"], default="Running"
+            "Whether the replicas should run.", values_of(Desired), default=Service.desired.value
         ),
         "replicas": whole(
-            "Number of replicas; a primary needs at least two.", minimum=1, maximum=MOST_REPLICAS
+            "Number of replicas; a primary needs at least two.", minimum=1, maximum=MAX_REPLICAS
         ),
         "memory": MEMORY,
         "scaling": SCALING,
@@ -191,8 +205,8 @@ SPEC = record(
             "the primary of a warehouse must have access readWrite",
         ),
         rule(
-            "self.role != 'primary' || self.replicas >= 2",
-            "the primary of a warehouse needs at least 2 replicas",
+            f"self.role != 'primary' || self.replicas >= {MIN_PRIMARY_REPLICAS}",
+            f"the primary of a warehouse needs at least {MIN_PRIMARY_REPLICAS} replicas",
         ),
         rule(
             "oldSelf.replicas < 2 || self.replicas >= 2",

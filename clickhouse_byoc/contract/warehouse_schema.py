@@ -9,8 +9,17 @@ from clickhouse_byoc.contract.backup_schema import (
 )
 from clickhouse_byoc.contract.keeper_ensemble import Standing
 from clickhouse_byoc.contract.keeper_recovery import RecoveryPhase
+from clickhouse_byoc.contract.limits import (
+    DEFAULT_KEEPER_MEMBERS,
+    DEFAULT_KEEPER_MEMORY_GIB,
+    DEFAULT_KEEPER_VOLUME_GIB,
+    DEFAULT_SYSTEM_TABLES,
+    DEFAULT_VOLUME_GIB,
+    KEEPER_MEMBERS,
+)
+from clickhouse_byoc.contract.model import Disk, Encryption, Retention, Warehouse
 from clickhouse_byoc.contract.names import WAREHOUSE_NAME_MAX
-from clickhouse_byoc.contract.releases import WINDOW_HOURS
+from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel
 from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.contract.schema_parts import (
     CONDITIONS,
@@ -24,6 +33,7 @@ from clickhouse_byoc.contract.schema_parts import (
     short_name_rule,
     switch,
     text,
+    values_of,
     whole,
 )
 
@@ -31,8 +41,7 @@ VERSION_PATTERN = r"^[0-9]+\.[0-9]+(\.[0-9]+){0,2}(-[a-z0-9.]+)?$"
 MOST_DATA_KEYS = 50
 IMAGE_PATTERN = r"^[a-z0-9][a-zA-Z0-9._:@/-]*$"
 
-MEMBERS = [1, 3, 5]
-MOST_MEMBERS = max(MEMBERS)
+MOST_MEMBERS = max(KEEPER_MEMBERS)
 
 KEEPER = record(
     "Keeper ensemble, shared by all services of the warehouse.",
@@ -40,15 +49,17 @@ KEEPER = record(
         "replicas": whole(
             "Number of members; odd, so that there is always a majority. Members are added and"
             " removed one at a time.",
-            enum=MEMBERS,
-            default=3,
+            enum=list(KEEPER_MEMBERS),
+            default=DEFAULT_KEEPER_MEMBERS,
         ),
-        "memoryGib": whole("Memory of one member in GiB.", minimum=1, maximum=64, default=2),
+        "memoryGib": whole(
+            "Memory of one member in GiB.", minimum=1, maximum=64, default=DEFAULT_KEEPER_MEMORY_GIB
+        ),
         "volumeGib": whole(
             "Volume size of one member in GiB. A Hyperdisk needs at least 4.",
             minimum=1,
             maximum=1000,
-            default=10,
+            default=DEFAULT_KEEPER_VOLUME_GIB,
             **{"x-kubernetes-validations": [fixed("keeper.volumeGib")]},
         ),
         "image": text("Repository of the Keeper image.", pattern=IMAGE_PATTERN, maxLength=255),
@@ -60,7 +71,10 @@ REPLICA_VOLUME = record(
     "Volume of one replica. It holds metadata and the cache, and also the data if disk is volume.",
     {
         "sizeGib": whole(
-            "Size in GiB. A Hyperdisk needs at least 4.", minimum=1, maximum=65536, default=100
+            "Size in GiB. A Hyperdisk needs at least 4.",
+            minimum=1,
+            maximum=65536,
+            default=DEFAULT_VOLUME_GIB,
         ),
         "storageClass": text(
             "Storage class; defaults to the cluster's default.", maxLength=253, default=""
@@ -87,7 +101,7 @@ ENCRYPTION = record(
             "Number of data keys. Add one to rotate: the newest key encrypts new files.",
             minimum=1,
             maximum=MOST_DATA_KEYS,
-            default=1,
+            default=Encryption.wanted,
             **{
                 "x-kubernetes-validations": [
                     rule(
@@ -117,8 +131,8 @@ SPEC = record(
         "channel": choice(
             "How soon new versions arrive if no version is set: on release, two weeks later, or"
             " four weeks later.",
-            ["fast", "default", "slow"],
-            default="default",
+            values_of(Channel),
+            default=Warehouse.channel.value,
         ),
         "maintenanceWindow": MAINTENANCE_WINDOW,
         "urgentVersion": text(
@@ -131,19 +145,19 @@ SPEC = record(
             "How replicas store data: one copy each, shared objects (experimental upstream), or"
             " the vendor's shared engine.",
             ["replicated", "zero_copy", "smt"],
-            default="replicated",
+            default=Warehouse.profile,
             **{"x-kubernetes-validations": [fixed("storageProfile")]},
         ),
         "acceptExperimental": switch(
             "Required for storageProfile zero_copy, which upstream does not consider ready for"
             " production.",
-            default=False,
+            default=Warehouse.accept_experimental,
         ),
         "disk": choice(
             "Where data parts are stored: in the deployment's data bucket, or on the replica's"
             " volume.",
-            ["objectStorage", "volume"],
-            default="objectStorage",
+            values_of(Disk),
+            default=Warehouse.disk.value,
             **{"x-kubernetes-validations": [fixed("disk")]},
         ),
         "dataBucket": text(
@@ -168,19 +182,19 @@ SPEC = record(
         "carrySystemLogs": switch(
             "Before a replica is removed, copy its system logs of the last 30 days (query_log"
             " and others, but not metric logs) to a remaining replica.",
-            default=True,
+            default=Warehouse.carry_logs,
         ),
         "systemTables": choice(
             "Who can read the system tables, whose logs contain the texts of all queries: every"
             " user, or only users with a grant for them. Time-limited access to system tables"
             " requires granted. After a change, new replicas replace the existing ones.",
             ["everyone", "granted"],
-            default="everyone",
+            default=DEFAULT_SYSTEM_TABLES,
         ),
         "dataRetention": choice(
             "What happens to the data when the primary is deleted.",
-            ["retain", "delete"],
-            default="retain",
+            values_of(Retention),
+            default=Warehouse.retention.value,
         ),
         "encryption": ENCRYPTION,
         "backup": PLAN,

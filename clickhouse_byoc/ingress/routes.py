@@ -6,8 +6,8 @@ import ipaddress
 import zlib
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.ingress import Table, host_name
 from clickhouse_byoc.contract.model import Access
 from clickhouse_byoc.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOUSE_LABEL
@@ -15,7 +15,6 @@ from clickhouse_byoc.ingress.directory import Replica
 from clickhouse_byoc.ingress.host_names import HostNames
 
 BITS_OF_A_DIGIT = 4
-Document = Mapping[str, Any]
 Tables = dict[Table, dict[str, str]]
 
 
@@ -29,7 +28,7 @@ class RoutedService:
     read_only: bool = False
 
 
-def routed_service(document: Document) -> RoutedService | None:
+def routed_service(document: ReadOnlyDocument) -> RoutedService | None:
     """From a Service object of ours. A service that is being deleted gets no new clients."""
     meta, spec = document["metadata"], document["spec"]
     if "deletionTimestamp" in meta:
@@ -45,7 +44,7 @@ def routed_service(document: Document) -> RoutedService | None:
     )
 
 
-def running_replica(pod: Document) -> Replica | None:
+def running_replica(pod: ReadOnlyDocument) -> Replica | None:
     """From a server pod. None while it has no address, and after its server has ended for good."""
     meta, status = pod["metadata"], pod.get("status") or {}
     if not status.get("podIP") or status.get("phase") in ("Failed", "Succeeded"):

@@ -9,10 +9,11 @@ from collections.abc import Generator
 from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import TypeVar
 
 import httpx
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import APP_LABEL, GROUP, SERVICE_LABEL, VERSION
 from clickhouse_byoc.ingress.directory import Replica
 from clickhouse_byoc.ingress.routes import RoutedService, routed_service, running_replica
@@ -24,7 +25,6 @@ from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_SELECTOR
 ACCOUNT = Path("/var/run/secrets/kubernetes.io/serviceaccount")
 OURS, KUBERNETES = "our Service", "Service"
 HEADLESS = "None"
-Document = dict[str, Any]
 T = TypeVar("T")
 
 

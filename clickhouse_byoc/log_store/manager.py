@@ -12,6 +12,7 @@ from datetime import UTC, datetime, timedelta
 import structlog
 from prometheus_client import CollectorRegistry, Counter
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.log_store import (
     ADDRESS,
     AGENT,
@@ -29,7 +30,7 @@ from clickhouse_byoc.controller.cluster import ClusterError, Login
 from clickhouse_byoc.controller.kubernetes.client import ACCESS_REQUEST, KubeClient
 from clickhouse_byoc.controller.kubernetes.operator_login import operator_login
 from clickhouse_byoc.log_store import records, table
-from clickhouse_byoc.telemetry.program import Cluster, Document, Loop, run_program
+from clickhouse_byoc.telemetry.program import Cluster, Loop, run_program
 from clickhouse_byoc.warehouses.server.credentials import random_password, sha256
 
 INTERVAL = timedelta(seconds=15)

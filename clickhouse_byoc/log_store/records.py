@@ -4,12 +4,12 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Any
 
 from clickhouse_byoc.common.redaction import redacted
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.log_store import AUDIT, EVENT, TABLE
 from clickhouse_byoc.contract.moments import moment_from
 
@@ -28,8 +28,6 @@ STORED_AUDIT = (
 )
 INSERT = f"INSERT INTO {TABLE} (time, source, namespace, pod, level, text) FORMAT JSONEachRow"
 INSERT_SETTINGS = {"date_time_input_format": "best_effort"}
-
-Document = Mapping[str, Any]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -52,7 +50,7 @@ class Record:
         }
 
 
-def event_record(event: Document) -> Record | None:
+def event_record(event: ReadOnlyDocument) -> Record | None:
     """None for an event without a time."""
     series = event.get("series") or {}
     at = (
@@ -78,7 +76,7 @@ def event_record(event: Document) -> Record | None:
     )
 
 
-def access_records(request: Document) -> Iterator[Record]:
+def access_records(request: ReadOnlyDocument) -> Iterator[Record]:
     meta = request["metadata"]
     for entry in (request.get("status") or {}).get("log") or ():
         yield Record(

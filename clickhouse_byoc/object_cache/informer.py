@@ -13,7 +13,8 @@ from typing import Any
 import httpx
 import structlog
 
-from clickhouse_byoc.object_cache.object_store import Change, Document, ObjectStore
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 
 Tell = Callable[[Change], None]
 Url = str

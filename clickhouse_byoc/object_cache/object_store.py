@@ -3,11 +3,10 @@
 import threading
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
 
-Document = dict[str, Any]
 Label = tuple[str, str]
 REMEMBERED_DEAD = 10_000
 INDEXED = (WAREHOUSE_LABEL, SERVICE_LABEL)

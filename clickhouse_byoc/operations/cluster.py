@@ -25,6 +25,7 @@ from lightkube.generic_resource import (
 )
 from lightkube.types import CascadeType, PatchType
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import GROUP, VERSION
 from clickhouse_byoc.errors import (
     AlreadyExistsError,
@@ -37,7 +38,6 @@ from clickhouse_byoc.errors import (
 )
 from clickhouse_byoc.operations.kube_client import accept_older_certificates, create_client
 
-Document = dict[str, Any]
 Resource = type[GenericNamespacedResource] | type[GenericGlobalResource]
 
 MANAGER = "byoc"

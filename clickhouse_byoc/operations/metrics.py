@@ -7,10 +7,11 @@ import ipaddress
 import httpx
 
 from clickhouse_byoc.common.prometheus import TIMEOUT_S, Prometheus
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import APP_LABEL
 from clickhouse_byoc.contract.ports import MONITORING_PORTS
 from clickhouse_byoc.errors import UnreachableError
-from clickhouse_byoc.operations.cluster import POD, Cluster, Document
+from clickhouse_byoc.operations.cluster import POD, Cluster
 from clickhouse_byoc.operations.sql.tunnel import PodPort, client_through
 
 NAMESPACE = "byoc-monitoring"

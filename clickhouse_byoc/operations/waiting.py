@@ -7,8 +7,9 @@ from collections.abc import Callable
 from datetime import timedelta
 from typing import TypeVar
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.errors import InterruptedWaitError, OperationError, UnreachableError
-from clickhouse_byoc.operations.cluster import Cluster, Document, Kind
+from clickhouse_byoc.operations.cluster import Cluster, Kind
 from clickhouse_byoc.operations.durations import duration
 
 LOOK_EVERY_S = 0.5

@@ -8,12 +8,12 @@ from typing import Any
 
 import numpy as np
 
+from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.simulate.load import Load
 from clickhouse_byoc.simulate.replay import Outcome
 from clickhouse_byoc.simulate.setting import Policy
 
 FORMATS = ("png", "svg")
-UNIT_GIB = 4
 # Distinguishable with any colour vision (Okabe and Ito).
 COLOURS = {
     Policy.CLASSIC: "#0072B2",

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
 
+from clickhouse_byoc.contract.limits import MAX_REPLICAS
 from clickhouse_byoc.scaling.schedule import Entry
 
 
@@ -30,7 +31,7 @@ class Setting:
     replica_units: int = 4
     """Size of every replica with horizontal scaling, which does not change it."""
     min_replicas: int = 2
-    max_replicas: int = 20
+    max_replicas: int = MAX_REPLICAS
     schedule: Sequence[Entry] = ()
     decided_every: timedelta = timedelta(minutes=5)
     resized_after: timedelta = timedelta(minutes=5)

@@ -4,14 +4,16 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.objects import moment_text
 
-Document = Mapping[str, Any]
 SCHEMA = 1
 
 
 def deployment_state(
-    facts: Mapping[str, str], warehouses: Sequence[Document], services: Sequence[Document]
+    facts: Mapping[str, str],
+    warehouses: Sequence[ReadOnlyDocument],
+    services: Sequence[ReadOnlyDocument],
 ) -> dict[str, Any]:
     """Only these fields leave the deployment: no addresses, messages, queries or data."""
     return {
@@ -24,7 +26,9 @@ def deployment_state(
     }
 
 
-def warehouse_state(warehouse: Document, services: Sequence[Document]) -> dict[str, Any]:
+def warehouse_state(
+    warehouse: ReadOnlyDocument, services: Sequence[ReadOnlyDocument]
+) -> dict[str, Any]:
     status = warehouse.get("status") or {}
     name = warehouse["metadata"]["name"]
     keeper = status.get("keeper") or {}
@@ -43,7 +47,7 @@ def warehouse_state(warehouse: Document, services: Sequence[Document]) -> dict[s
     }
 
 
-def service_state(service: Document) -> dict[str, Any]:
+def service_state(service: ReadOnlyDocument) -> dict[str, Any]:
     spec, status = service["spec"], service.get("status") or {}
     op = status.get("op") or {}
     return {
@@ -61,7 +65,7 @@ def service_state(service: Document) -> dict[str, Any]:
     }
 
 
-def by_name(documents: Sequence[Document]) -> list[Document]:
+def by_name(documents: Sequence[ReadOnlyDocument]) -> list[ReadOnlyDocument]:
     return sorted(documents, key=lambda document: document["metadata"]["name"])
 
 

@@ -6,10 +6,10 @@ from datetime import datetime, timedelta
 from decimal import Decimal
 from typing import Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
 from clickhouse_byoc.contract.objects import moment_from, moment_text
 
-Document = Mapping[str, Any]
 SCHEMA = 1
 GIB = 1024**3
 SUFFIXES = {
@@ -107,7 +107,7 @@ class HourlyUsage:
         )
 
 
-def allocations(pods: Iterable[Document]) -> dict[ServiceName, Allocation]:
+def allocations(pods: Iterable[ReadOnlyDocument]) -> dict[ServiceName, Allocation]:
     found: dict[ServiceName, Allocation] = {}
     for pod in pods:
         labels = pod["metadata"].get("labels") or {}
@@ -119,7 +119,7 @@ def allocations(pods: Iterable[Document]) -> dict[ServiceName, Allocation]:
     return found
 
 
-def allocation_of(pod: Document) -> Allocation:
+def allocation_of(pod: ReadOnlyDocument) -> Allocation:
     requests = [
         (container.get("resources") or {}).get("requests") or {}
         for container in pod["spec"]["containers"]

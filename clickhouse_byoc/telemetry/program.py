@@ -7,7 +7,6 @@ import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
-from typing import Any
 
 import structlog
 from lightkube import Client, KubeConfig
@@ -15,6 +14,7 @@ from prometheus_client import CollectorRegistry, Counter
 
 from clickhouse_byoc.clouds.cloud import DEFAULT, VARIABLE, Cloud, find_cloud
 from clickhouse_byoc.common.logs import configure_logs
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient
@@ -23,7 +23,6 @@ from clickhouse_byoc.telemetry.health_server import serve
 
 HEALTH_PORT, METRICS_PORT = 8080, 9100
 SYSTEM_NAMESPACE, FACTS = "byoc-system", "deployment"
-Document = dict[str, Any]
 log = structlog.get_logger("telemetry")
 
 

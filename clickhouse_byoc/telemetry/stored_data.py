@@ -5,15 +5,14 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from datetime import datetime
-from typing import Any
 
 import structlog
 
 from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.telemetry.hourly_usage import ServiceName, StoredBytes
 from clickhouse_byoc.telemetry.program import Cluster
 
-Document = Mapping[str, Any]
 SIZE = 'ClickHouseAsyncMetrics_TotalBytesOfMergeTreeTables{app="clickhouse-server"}'
 SIZES = {kind: f"{kind} by (warehouse, service) ({SIZE})" for kind in ("sum", "max")}
 """The largest replica counts if replicas share one copy of the data."""
@@ -58,9 +57,9 @@ class StoredData:
 
 
 def stored_bytes(
-    warehouses: Iterable[Document],
-    services: Iterable[Document],
-    backups: Iterable[Document],
+    warehouses: Iterable[ReadOnlyDocument],
+    services: Iterable[ReadOnlyDocument],
+    backups: Iterable[ReadOnlyDocument],
     sizes: Mapping[str, Mapping[ServiceName, int]],
 ) -> dict[str, StoredBytes]:
     """Also names deleted warehouses that still have backups."""
@@ -84,6 +83,6 @@ def stored_bytes(
     }
 
 
-def shares_data(warehouse: Document) -> bool:
+def shares_data(warehouse: ReadOnlyDocument) -> bool:
     status = warehouse.get("status") or {}
     return bool((status.get("storage") or {}).get("sharedBytes"))

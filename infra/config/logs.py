@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 from pydantic import Field
 
 from clickhouse_byoc.components.kubernetes.names import LogScope
+from clickhouse_byoc.contract.limits import MIN_MEMORY_GIB
 from clickhouse_byoc.contract.names import LOG_STORE
-from clickhouse_byoc.contract.scaling_schema import SMALLEST_GIB
 from clickhouse_byoc.infra.config.section import Finding, Section
 from clickhouse_byoc.infra.config.warehouses import ReplicaMemory
 
@@ -22,7 +22,7 @@ class LogsConfig(Section):
         False, description="Store the logs of all pods in a warehouse of the deployment"
     )
     memory_gib: ReplicaMemory = Field(
-        SMALLEST_GIB,
+        MIN_MEMORY_GIB,
         description="Initial memory of each of the two replicas of the log store in GiB",
     )
     retention_days: int = Field(14, ge=1, le=365, description="Days to keep logs")

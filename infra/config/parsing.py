@@ -8,14 +8,13 @@ from typing import Any
 from pydantic import ValidationError
 from pydantic_core import ErrorDetails
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.infra.config.clouds import AnyConfig, checks_of, model_of
 from clickhouse_byoc.infra.config.messages import Messages, clean
 from clickhouse_byoc.infra.config.model_fields import Path, field_at, value_at
 from clickhouse_byoc.infra.config.problem import MOST_PROBLEMS, ConfigError
 from clickhouse_byoc.infra.config.section import Section
 from clickhouse_byoc.infra.config.spelling import NOTHING_TYPED, Typed, spelled
-
-Document = dict[str, Any]
 
 
 def parse(

@@ -7,17 +7,22 @@ from typing import TYPE_CHECKING, Annotated
 from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.contract.defaults import default_and_limits
+from clickhouse_byoc.contract.limits import (
+    DEFAULT_IDLING,
+    KEEPER_MEMBERS,
+    MAX_MEMORY_GIB,
+    MAX_REPLICAS,
+    MIN_MEMORY_GIB,
+    MIN_PRIMARY_REPLICAS,
+    STACK_FILE_REPLICAS,
+    UNIT_GIB,
+)
 from clickhouse_byoc.contract.model import Access as Access
 from clickhouse_byoc.contract.model import Disk as Disk
 from clickhouse_byoc.contract.model import Role as Role
+from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import SERVICE_NAME_MAX, WAREHOUSE_NAME_MAX
-from clickhouse_byoc.contract.releases import Channel
-from clickhouse_byoc.contract.scaling_schema import (
-    LARGEST_GIB,
-    MOST_REPLICAS,
-    SMALLEST_GIB,
-    STEP_GIB,
-)
+from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel
 from clickhouse_byoc.contract.service_schema import HOST_NAME, MOST_HOSTS, OBJECT_NAME
 from clickhouse_byoc.contract.service_schema import SPEC as SERVICE
 from clickhouse_byoc.contract.warehouse_schema import SPEC as WAREHOUSE
@@ -34,8 +39,6 @@ from clickhouse_byoc.warehouses.admission import MOST_SERVICES
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
-
-FEWEST_PRIMARY_REPLICAS = 2
 
 
 class StorageProfile(StrEnum):
@@ -70,11 +73,14 @@ def _name(longest: int) -> AfterValidator:
 
 
 def _replica_memory(gib: int) -> int:
-    if not SMALLEST_GIB <= gib <= LARGEST_GIB:
-        raise wrong("is out of range", f"Use a multiple of 4 from {SMALLEST_GIB} to {LARGEST_GIB}")
-    if gib % STEP_GIB:
-        down = gib - gib % STEP_GIB
-        raise wrong(f"is not a multiple of {STEP_GIB} GiB", f"Use {down} or {down + STEP_GIB}")
+    if not MIN_MEMORY_GIB <= gib <= MAX_MEMORY_GIB:
+        raise wrong(
+            "is out of range",
+            f"Use a multiple of {UNIT_GIB} from {MIN_MEMORY_GIB} to {MAX_MEMORY_GIB}",
+        )
+    if gib % UNIT_GIB:
+        down = gib - gib % UNIT_GIB
+        raise wrong(f"is not a multiple of {UNIT_GIB} GiB", f"Use {down} or {down + UNIT_GIB}")
     return gib
 
 
@@ -84,7 +90,7 @@ ServiceName = Annotated[str, _name(SERVICE_NAME_MAX)]
 
 
 class IdleConfig(Section):
-    enabled: bool = Field(False, description="Stop the replicas when there are no queries")
+    enabled: bool = Field(DEFAULT_IDLING, description="Stop the replicas when there are no queries")
     timeout_minutes: int = Field(
         **default_and_limits(SERVICE, "idle.timeoutMinutes"),
         description="Minutes without queries before the service goes to sleep",
@@ -128,12 +134,15 @@ class ServiceConfig(Section):
     role: Role = Field(
         description="primary (the first service of a warehouse) or secondary", examples=["primary"]
     )
-    access: Access = Field(Access.READ_WRITE, description="readWrite or readOnly")
+    access: Access = Field(Service.access, description="readWrite or readOnly")
     replicas: int = Field(
-        3, ge=1, le=MOST_REPLICAS, description="Number of replicas; a primary needs two or more"
+        STACK_FILE_REPLICAS,
+        ge=1,
+        le=MAX_REPLICAS,
+        description="Number of replicas; a primary needs two or more",
     )
     memory_gib: ReplicaMemory = Field(
-        SMALLEST_GIB, description="Memory of a replica in GiB, with 1 CPU per 4 GiB"
+        MIN_MEMORY_GIB, description="Memory of a replica in GiB, with 1 CPU per 4 GiB"
     )
     max_memory_gib: ReplicaMemory | None = Field(
         None, description="Upper limit for vertical scaling; memoryGib by default"
@@ -154,8 +163,8 @@ class ServiceConfig(Section):
 class KeeperConfig(Section):
     replicas: int = Field(
         **default_and_limits(WAREHOUSE, "keeper.replicas"),
-        ge=1,
-        le=5,
+        ge=min(KEEPER_MEMBERS),
+        le=max(KEEPER_MEMBERS),
         description="Number of Keeper members: 1, 3 or 5",
     )
     memory_gib: int = Field(
@@ -170,8 +179,8 @@ class KeeperConfig(Section):
 class MaintenanceWindowConfig(Section):
     weekday: Day = Field(description="Day on which the window opens, in UTC", examples=["Sun"])
     start_hour_utc: int = Field(
-        ge=0,
-        le=18,
+        ge=min(WINDOW_HOURS),
+        le=max(WINDOW_HOURS),
         multiple_of=6,
         description="Hour at which the six-hour window opens: 0, 6, 12 or 18",
         examples=[0],
@@ -184,7 +193,7 @@ class WarehouseConfig(Section):
         None, description="ClickHouse version; the default version of the deployment if not set"
     )
     channel: Channel = Field(
-        Channel.DEFAULT,
+        Warehouse.channel,
         description="When a warehouse without a version gets a release of platform.releases: at"
         " once (fast), after two weeks (default) or after four weeks (slow)",
     )
@@ -192,13 +201,13 @@ class WarehouseConfig(Section):
         None, description="When upgrades may start; at any time if not set"
     )
     storage_profile: StorageProfile = Field(
-        StorageProfile.REPLICATED,
+        StorageProfile(Warehouse.profile),
         description="replicated (one copy per replica), zero_copy (experimental in ClickHouse)"
         " or smt",
     )
     accept_experimental: bool = Field(False, description="Required for zero_copy")
     disk: Disk = Field(
-        Disk.OBJECT_STORAGE, description="Where table data is stored: objectStorage or volume"
+        Warehouse.disk, description="Where table data is stored: objectStorage or volume"
     )
     tde: bool = Field(
         False,
@@ -206,7 +215,8 @@ class WarehouseConfig(Section):
         " cannot change after creation",
     )
     data_retention: DataRetention = Field(
-        DataRetention.RETAIN, description="What happens to the data when the primary is deleted"
+        DataRetention(Warehouse.retention),
+        description="What happens to the data when the primary is deleted",
     )
     keeper: KeeperConfig = Field(
         KeeperConfig.model_construct(), description="Keeper cluster of the warehouse"
@@ -306,8 +316,13 @@ def _check_service(service: ServiceConfig, path: tuple[str | int, ...]) -> Itera
     if service.role is Role.PRIMARY:
         if service.access is Access.READ_ONLY:
             yield Finding((*path, "access"), "is not allowed for a primary", "Use readWrite", also)
-        if service.replicas < FEWEST_PRIMARY_REPLICAS:
-            yield Finding((*path, "replicas"), "is too few for a primary", "Use 2 to 20", also)
+        if service.replicas < MIN_PRIMARY_REPLICAS:
+            yield Finding(
+                (*path, "replicas"),
+                "is too few for a primary",
+                f"Use {MIN_PRIMARY_REPLICAS} to {MAX_REPLICAS}",
+                also,
+            )
     if service.max_memory_gib is not None and service.max_memory_gib < service.memory_gib:
         yield Finding(
             (*path, "maxMemoryGib"),

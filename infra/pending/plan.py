@@ -13,12 +13,12 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.infra.state_layers import Resource, resource_of
 
 CREATING = "creating"
 CLOCKS_DIFFER_BY = timedelta(minutes=5)
 PROVIDERS = "pulumi:providers:"
-Document = Mapping[str, Any]
 
 
 class Fate(StrEnum):
@@ -53,8 +53,8 @@ class Pending:
 
     urn: str
     type: str
-    inputs: Document
-    provider: Document = field(default_factory=dict)
+    inputs: ReadOnlyDocument
+    provider: ReadOnlyDocument = field(default_factory=dict)
     """Settings of its provider."""
     recorded: frozenset[str] = frozenset()
     """Ids of the same type that are already in the state."""
@@ -81,8 +81,8 @@ def is_older(made_at: datetime | None, not_before: datetime | None) -> bool:
     return bool(made_at and not_before and made_at < not_before - CLOCKS_DIFFER_BY)
 
 
-def pending_creates(deployment: Document) -> list[Pending]:
-    resources: Sequence[Document] = deployment.get("resources") or ()
+def pending_creates(deployment: ReadOnlyDocument) -> list[Pending]:
+    resources: Sequence[ReadOnlyDocument] = deployment.get("resources") or ()
     providers = {
         f"{each['urn']}::{each.get('id', '')}": each.get("inputs") or {}
         for each in resources
@@ -104,11 +104,11 @@ def pending_creates(deployment: Document) -> list[Pending]:
     ]
 
 
-def creating(deployment: Document) -> Iterator[Document]:
+def creating(deployment: ReadOnlyDocument) -> Iterator[ReadOnlyDocument]:
     """Removes duplicates, which a second killed engine leaves behind."""
     seen: set[str] = set()
     for operation in deployment.get("pending_operations") or ():
-        made: Document = operation["resource"]
+        made: ReadOnlyDocument = operation["resource"]
         if operation["type"] == CREATING and made["urn"] not in seen:
             seen.add(made["urn"])
             yield made
@@ -159,7 +159,7 @@ WORDS: Mapping[Fate, str] = {
 }
 
 
-def settled(deployment: Document, settling: Settling) -> dict[str, Any]:
+def settled(deployment: ReadOnlyDocument, settling: Settling) -> dict[str, Any]:
     """The state with the adopted resources and without pending operations. The engine refreshes the
     adopted ones before their next update."""
     state = copy.deepcopy(dict(deployment))
@@ -179,7 +179,7 @@ def settled(deployment: Document, settling: Settling) -> dict[str, Any]:
     return {**state, "resources": resources, "pending_operations": []}
 
 
-def beside(resources: Iterable[Document], made: set[str]) -> list[dict[str, Any]]:
+def beside(resources: Iterable[ReadOnlyDocument], made: set[str]) -> list[dict[str, Any]]:
     """Marks the resources that the adopted ones replace for deletion, unless already deleted."""
     kept = []
     for each in resources:

@@ -19,6 +19,7 @@ from lightkube import Client, KubeConfig
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.common.logs import configure_logs
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.controller.__main__ import build_world, now
 from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
@@ -26,7 +27,6 @@ from clickhouse_byoc.controller.clickhouse.paced_databases import PacedDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
-from clickhouse_byoc.controller.kubernetes.client import Document
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.operator import Operator
 from clickhouse_byoc.controller.reconcile.journal import Journal

@@ -20,16 +20,16 @@ from clickhouse_byoc.cli.output import (
     print_table,
 )
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.operations.cluster import Document
+    from clickhouse_byoc.contract.documents import Document
 
 TICKS = "▁▂▃▄▅▆▇█"
 NOTHING_KNOWN = "·"
 MIB_IN_GIB = 1024
-UNIT_GIB = 4
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -17,7 +17,8 @@ from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.operations.cluster import Cluster, Document
+    from clickhouse_byoc.contract.documents import Document
+    from clickhouse_byoc.operations.cluster import Cluster
     from clickhouse_byoc.operations.pod_logs import LogQuery
     from clickhouse_byoc.operations.services.logs import ServiceLogs
     from clickhouse_byoc.operations.services.view import ServiceView

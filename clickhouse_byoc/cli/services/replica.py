@@ -13,7 +13,8 @@ from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.operations.cluster import Cluster, Document
+    from clickhouse_byoc.contract.documents import Document
+    from clickhouse_byoc.operations.cluster import Cluster
     from clickhouse_byoc.operations.services.view import ReplicaView, ServiceView
 
 ReplicaArgument = Annotated[

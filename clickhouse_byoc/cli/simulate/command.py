@@ -11,6 +11,7 @@ import typer
 from clickhouse_byoc.cli.errors import CliError, UsageError
 from clickhouse_byoc.cli.output import column, print_json, print_table, say
 from clickhouse_byoc.common.extras import install_command
+from clickhouse_byoc.contract.limits import MAX_MEMORY_GIB, MAX_REPLICAS, MIN_MEMORY_GIB, UNIT_GIB
 
 if TYPE_CHECKING:
     from clickhouse_byoc.cli.simulate.progress import Steps
@@ -19,7 +20,6 @@ if TYPE_CHECKING:
     from clickhouse_byoc.simulate.replay import Outcome
     from clickhouse_byoc.simulate.setting import Setting
 
-UNIT_GIB = 4
 RECORDED = (
     "The file must be a CSV with the columns time, cpu_cores and memory_gib, such as a"
     " Prometheus export."
@@ -71,20 +71,29 @@ def simulate(
         typer.Option(metavar="|".join(ALL_POLICIES), help="Repeatable; defaults to all policies."),
     ] = None,
     replicas: Annotated[
-        int, typer.Option(metavar="COUNT", min=1, max=20, help="Number of replicas at the start.")
+        int,
+        typer.Option(
+            metavar="COUNT", min=1, max=MAX_REPLICAS, help="Number of replicas at the start."
+        ),
     ] = 3,
     min_memory: Annotated[
-        int, typer.Option(metavar="GIB", min=8, max=356, help="Lower bound in GiB.")
-    ] = 8,
+        int,
+        typer.Option(
+            metavar="GIB", min=MIN_MEMORY_GIB, max=MAX_MEMORY_GIB, help="Lower bound in GiB."
+        ),
+    ] = MIN_MEMORY_GIB,
     max_memory: Annotated[
-        int, typer.Option(metavar="GIB", min=8, max=356, help="Upper bound in GiB.")
+        int,
+        typer.Option(
+            metavar="GIB", min=MIN_MEMORY_GIB, max=MAX_MEMORY_GIB, help="Upper bound in GiB."
+        ),
     ] = 120,
     replica_memory: Annotated[
         int,
         typer.Option(
             metavar="GIB",
-            min=8,
-            max=356,
+            min=MIN_MEMORY_GIB,
+            max=MAX_MEMORY_GIB,
             help="Memory of each replica with horizontal scaling, in GiB.",
         ),
     ] = 16,
@@ -93,7 +102,7 @@ def simulate(
         typer.Option(
             metavar="COUNT",
             min=1,
-            max=20,
+            max=MAX_REPLICAS,
             help="Minimum number of replicas with horizontal scaling.",
         ),
     ] = 2,
@@ -102,10 +111,10 @@ def simulate(
         typer.Option(
             metavar="COUNT",
             min=1,
-            max=20,
+            max=MAX_REPLICAS,
             help="Maximum number of replicas with horizontal scaling.",
         ),
-    ] = 20,
+    ] = MAX_REPLICAS,
     schedule: Annotated[
         Path | None,
         typer.Option(

@@ -27,7 +27,7 @@ from clickhouse_byoc.cli.warehouses import upgrading as warehouse_upgrading
 from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.operations.cluster import Document
+    from clickhouse_byoc.contract.documents import Document
     from clickhouse_byoc.operations.services.view import ServiceView
     from clickhouse_byoc.operations.warehouses.view import WarehouseView
 

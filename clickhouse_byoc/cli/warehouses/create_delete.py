@@ -18,6 +18,7 @@ from clickhouse_byoc.cli.options import (
 )
 from clickhouse_byoc.cli.output import print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.limits import DEFAULT_KEEPER_MEMBERS, KEEPER_MEMBERS
 from clickhouse_byoc.contract.names import NAMESPACE
 
 VersionOption = Annotated[
@@ -47,7 +48,10 @@ DiskOption = Annotated[
 ]
 KeeperOption = Annotated[
     int | None,
-    typer.Option(metavar="1|3|5", help="Number of Keeper members. Default: 3."),
+    typer.Option(
+        metavar="|".join(map(str, KEEPER_MEMBERS)),
+        help=f"Number of Keeper members. Default: {DEFAULT_KEEPER_MEMBERS}.",
+    ),
 ]
 TdeOption = Annotated[
     bool,

@@ -17,6 +17,7 @@ from clickhouse_byoc.cli.options import (
 )
 from clickhouse_byoc.cli.output import age, column, print_json, print_line, print_table, say
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.limits import KEEPER_MEMBERS
 from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
@@ -25,7 +26,12 @@ if TYPE_CHECKING:
 
 def scale_keeper(
     name: WarehouseArgument,
-    members: Annotated[int, typer.Option("--members", metavar="1|3|5", help="Number of members.")],
+    members: Annotated[
+        int,
+        typer.Option(
+            "--members", metavar="|".join(map(str, KEEPER_MEMBERS)), help="Number of members."
+        ),
+    ],
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,

@@ -17,7 +17,8 @@ from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE, SERVING_LABEL, WAREHOUSE_LABEL
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.operations.cluster import Cluster, Document
+    from clickhouse_byoc.contract.documents import Document
+    from clickhouse_byoc.operations.cluster import Cluster
 
 LOOK_EVERY_S = 0.5
 ACCEPT_WITHIN_MINUTES = 5

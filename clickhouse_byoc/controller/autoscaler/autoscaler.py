@@ -12,7 +12,7 @@ from typing import Any
 import structlog
 
 from clickhouse_byoc.common.prometheus import MetricsError
-from clickhouse_byoc.contract.model import UNIT_GIB
+from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.autoscaler.crashes import crashes_by_service
 from clickhouse_byoc.controller.autoscaler.decision import (

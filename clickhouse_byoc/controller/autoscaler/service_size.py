@@ -7,7 +7,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from clickhouse_byoc.contract.model import UNIT_GIB, Service
+from clickhouse_byoc.contract.limits import UNIT_GIB
+from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.clickhouse.activity import in_flight

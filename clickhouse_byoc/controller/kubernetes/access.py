@@ -29,6 +29,7 @@ from clickhouse_byoc.access.tailnet_path import (
 )
 from clickhouse_byoc.contract.access_schema import POLICY_NAME
 from clickhouse_byoc.contract.access_scopes import roles
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import (
     ACCESS_NAMESPACE,
     SYSTEM_NAMESPACE,
@@ -40,7 +41,6 @@ from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.kubernetes.client import (
     ACCESS_POLICY,
     ACCESS_REQUEST,
-    Document,
     KubeClient,
     KubeConflictError,
     KubeError,

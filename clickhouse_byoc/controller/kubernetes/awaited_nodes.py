@@ -1,11 +1,11 @@
 """Find the pods for which a node autoscaler is adding a node."""
 
 import threading
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.controller.kubernetes.client import KubeClient, KubeError
 from clickhouse_byoc.controller.kubernetes.replica_documents import waits_for_node
@@ -21,8 +21,6 @@ QUERY_AGAIN_AFTER = timedelta(seconds=15)
 
 USABLE_DURING_QUERY = timedelta(minutes=2)
 """For this long, passes use the last answer instead of waiting for a slow query of another pass."""
-
-Document = Mapping[str, Any]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -46,7 +44,7 @@ class AwaitedNodes:
         self.answers: dict[str, Answer] = {}
         """The last one of each namespace."""
 
-    def of(self, namespace: str, pods: Sequence[Document]) -> frozenset[str]:
+    def of(self, namespace: str, pods: Sequence[ReadOnlyDocument]) -> frozenset[str]:
         """Names of matching pods in `pods`. Queries nothing unless one of them has been pending for
         long."""
         long_ago = self.clock() - ASKED_ABOUT_AFTER

@@ -8,6 +8,7 @@ import httpx
 from lightkube import Client
 from lightkube.config import client_adapter
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import FACTS, SYSTEM_NAMESPACE, WAREHOUSE_LABEL
 from clickhouse_byoc.controller.kubernetes.cached_fields import KEPT, whole
 from clickhouse_byoc.controller.kubernetes.client import (
@@ -17,7 +18,6 @@ from clickhouse_byoc.controller.kubernetes.client import (
     KINDS,
     SERVICE,
     WAREHOUSE,
-    Document,
     KubeClient,
     KubeConflictError,
     KubeError,

@@ -4,9 +4,9 @@ import sys
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import REPLICA_LABEL
 
-Document = dict[str, Any]
 SHARED_TEXT = 64
 """Strings up to this length are stored once, however many objects contain them."""
 

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from typing import Any
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.names import (
     FIXED_PASSWORDS,
@@ -10,7 +11,7 @@ from clickhouse_byoc.contract.names import (
     SPEC_HASH_LABEL,
     WAREHOUSE_LABEL,
 )
-from clickhouse_byoc.controller.kubernetes.client import Document, KubeClient
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.warehouses.manifests.parts import service_selector
 from clickhouse_byoc.warehouses.manifests.request import (
     digest_of,

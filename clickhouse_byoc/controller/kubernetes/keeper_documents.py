@@ -1,18 +1,16 @@
 """Read Keeper members from their StatefulSet, pods and volume claims."""
 
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Iterable
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.controller.kubernetes.replica_documents import is_terminating, pod_phase
 from clickhouse_byoc.scaling.replicas import PodPhase
 from clickhouse_byoc.warehouses.keeper.manifests import EMPTY_VOLUME
 from clickhouse_byoc.warehouses.keeper.members import MemberSeen
 
-Document = Mapping[str, Any]
-
 
 def members_seen(
-    name: str, pods: Iterable[Document], claims: Iterable[Document]
+    name: str, pods: Iterable[ReadOnlyDocument], claims: Iterable[ReadOnlyDocument]
 ) -> dict[int, MemberSeen]:
     """By member number; `name` is the name of the StatefulSet."""
     by_pod = numbered(f"{name}-", pods)
@@ -23,7 +21,7 @@ def members_seen(
     }
 
 
-def member_seen(pod: Document | None, claim: Document | None) -> MemberSeen:
+def member_seen(pod: ReadOnlyDocument | None, claim: ReadOnlyDocument | None) -> MemberSeen:
     ready = pod_phase(pod) is PodPhase.READY
     return MemberSeen(
         runs=pod is not None and is_running(pod),
@@ -36,14 +34,14 @@ def member_seen(pod: Document | None, claim: Document | None) -> MemberSeen:
     )
 
 
-def is_running(pod: Document) -> bool:
+def is_running(pod: ReadOnlyDocument) -> bool:
     """The volume guard has succeeded, and the process has not exited since."""
     status = pod.get("status") or {}
     states = [each.get("state") or {} for each in status.get("containerStatuses") or ()]
     return status.get("phase") == "Running" and all("running" in state for state in states)
 
 
-def guard_ended(pod: Document) -> int | None:
+def guard_ended(pod: ReadOnlyDocument) -> int | None:
     """Last exit code of the volume guard."""
     for status in pod.get("status", {}).get("initContainerStatuses") or ():
         for moment in ("state", "lastState"):
@@ -54,7 +52,7 @@ def guard_ended(pod: Document) -> int | None:
     return None
 
 
-def numbered(prefix: str, documents: Iterable[Document]) -> dict[int, Document]:
+def numbered(prefix: str, documents: Iterable[ReadOnlyDocument]) -> dict[int, ReadOnlyDocument]:
     named = {document["metadata"]["name"]: document for document in documents}
     return {
         int(name.removeprefix(prefix)): document
@@ -63,7 +61,7 @@ def numbered(prefix: str, documents: Iterable[Document]) -> dict[int, Document]:
     }
 
 
-def is_rolling(stateful_set: Document | None) -> bool:
+def is_rolling(stateful_set: ReadOnlyDocument | None) -> bool:
     """Whether some of its pods still have to be replaced."""
     if stateful_set is None:
         return False

@@ -1,10 +1,11 @@
 """Cache of parsed documents, valid while the document is the same object."""
 
 from collections.abc import Callable
-from typing import Any, Generic, TypeVar
+from typing import Generic, TypeVar
+
+from clickhouse_byoc.contract.documents import Document
 
 T = TypeVar("T")
-Document = dict[str, Any]
 
 MOST_REMEMBERED = 20_000
 

@@ -3,8 +3,8 @@
 import json
 from collections.abc import Iterable, Mapping
 from datetime import datetime
-from typing import Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.names import (
     ABANDONED,
     ADMITTED_AT,
@@ -30,8 +30,7 @@ from clickhouse_byoc.controller.kubernetes.progress_note import progress_from
 from clickhouse_byoc.scaling.replicas import NotShared, PodPhase, Recorded, ReplicaSeen, Trouble
 from clickhouse_byoc.warehouses.manifests.replica import SETTINGS_DIGEST, full_request
 
-Document = Mapping[str, Any]
-Found = Mapping[str, Iterable[Document]]
+Found = Mapping[str, Iterable[ReadOnlyDocument]]
 
 CRASHES = 3
 IMAGE_WAITS = ("ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull")
@@ -42,7 +41,7 @@ def replicas_from(
 ) -> list[ReplicaObservation]:
     """`found` contains the documents of a service by kind; partly deleted replicas lack some.
     `awaiting_nodes` contains the names of pods for which a node is being added."""
-    by_rid: dict[str, dict[str, Document]] = {}
+    by_rid: dict[str, dict[str, ReadOnlyDocument]] = {}
     for kind, documents in found.items():
         for document in documents:
             if kind != "Pod" and is_terminating(document):
@@ -54,7 +53,7 @@ def replicas_from(
 
 
 def replica_from(
-    rid: str, parts: Mapping[str, Document], awaiting_nodes: frozenset[str]
+    rid: str, parts: Mapping[str, ReadOnlyDocument], awaiting_nodes: frozenset[str]
 ) -> ReplicaObservation:
     main = parts.get("StatefulSet")
     pod = parts.get("Pod")
@@ -122,17 +121,17 @@ def moment_in(notes: Mapping[str, str], name: str) -> datetime | None:
     return moment_from(notes[name]) if notes.get(name) else None
 
 
-def is_terminating(document: Document) -> bool:
+def is_terminating(document: ReadOnlyDocument) -> bool:
     return "deletionTimestamp" in document["metadata"]
 
 
-def is_serving(pod: Document | None) -> bool:
+def is_serving(pod: ReadOnlyDocument | None) -> bool:
     if pod is None or is_terminating(pod):
         return False
     return (pod["metadata"].get("labels") or {}).get(SERVING_LABEL) == "true"
 
 
-def pod_phase(pod: Document | None) -> PodPhase:
+def pod_phase(pod: ReadOnlyDocument | None) -> PodPhase:
     if pod is None:
         return PodPhase.ABSENT
     if is_terminating(pod) or (pod.get("status") or {}).get("phase") in ("Failed", "Succeeded"):
@@ -144,28 +143,28 @@ def pod_phase(pod: Document | None) -> PodPhase:
     return PodPhase.PENDING
 
 
-def waits_for_node(pod: Document) -> bool:
+def waits_for_node(pod: ReadOnlyDocument) -> bool:
     return condition_status(pod, "PodScheduled") == "False" and not is_terminating(pod)
 
 
-def condition(pod: Document | None, kind: str) -> Document | None:
+def condition(pod: ReadOnlyDocument | None, kind: str) -> ReadOnlyDocument | None:
     conditions = ((pod or {}).get("status") or {}).get("conditions") or ()
     return next((c for c in conditions if c["type"] == kind), None)
 
 
-def condition_status(pod: Document | None, kind: str) -> str:
+def condition_status(pod: ReadOnlyDocument | None, kind: str) -> str:
     found = condition(pod, kind)
     return found["status"] if found else "Unknown"
 
 
-def condition_since(pod: Document | None, kind: str) -> datetime | None:
+def condition_since(pod: ReadOnlyDocument | None, kind: str) -> datetime | None:
     found = condition(pod, kind)
     if not found or found["status"] != "True" or not found.get("lastTransitionTime"):
         return None
     return moment_from(found["lastTransitionTime"])
 
 
-def trouble_of(pod: Document | None) -> tuple[Trouble | None, str]:
+def trouble_of(pod: ReadOnlyDocument | None) -> tuple[Trouble | None, str]:
     """Why a pod is not ready, with the message from the node or kubelet."""
     if pod is None:
         return None, ""
@@ -186,7 +185,7 @@ def trouble_of(pod: Document | None) -> tuple[Trouble | None, str]:
     return None, ""
 
 
-def opener_trouble(status: Document) -> tuple[Trouble | None, str]:
+def opener_trouble(status: ReadOnlyDocument) -> tuple[Trouble | None, str]:
     """This init container runs before the server, and is only a problem if it fails."""
     if ((status.get("state") or {}).get("terminated") or {}).get("exitCode") == 0:
         return None, ""
@@ -195,7 +194,7 @@ def opener_trouble(status: Document) -> tuple[Trouble | None, str]:
     return Trouble.TDE_KEY_UNAVAILABLE if crashing else trouble, detail
 
 
-def container_trouble(status: Document) -> tuple[Trouble | None, str]:
+def container_trouble(status: ReadOnlyDocument) -> tuple[Trouble | None, str]:
     waiting = (status.get("state") or {}).get("waiting") or {}
     ended = (status.get("lastState") or {}).get("terminated") or {}
     ended = (status.get("state") or {}).get("terminated") or ended
@@ -212,7 +211,7 @@ def container_trouble(status: Document) -> tuple[Trouble | None, str]:
     return None, (said_last(ended) if ended.get("exitCode") else "") or detail
 
 
-def said_last(ended: Document) -> str:
+def said_last(ended: ReadOnlyDocument) -> str:
     """Last line of the termination message of a container."""
     lines = str(ended.get("message") or "").strip().splitlines()
     return lines[-1] if lines else ""

@@ -9,9 +9,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.names import REPLICA_LABEL, SPEC_HASH_LABEL
-from clickhouse_byoc.controller.kubernetes.client import Document, KubeClient
+from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.controller.kubernetes.mounted_files import update_mounted_files
 from clickhouse_byoc.warehouses.manifests.parts import service_selector
 from clickhouse_byoc.warehouses.manifests.replica import (

@@ -1,10 +1,9 @@
 """Map changes in the cluster to the objects that need a pass."""
 
-from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.names import (
     ACTIVATE,
     RECOVER_KEEPER,
@@ -24,7 +23,6 @@ from clickhouse_byoc.controller.kubernetes.client import (
 )
 from clickhouse_byoc.object_cache.object_store import Change
 
-Document = Mapping[str, Any]
 PARTS_THAT_MOVE = ("StatefulSet", "Pod")
 """Only we change the other kinds, so they are checked in the next pass."""
 
@@ -66,7 +64,7 @@ class Watching:
             return {ALL_ACCESS}
         return part_changed(change.document) if change.kind in PARTS_THAT_MOVE else set()
 
-    def service_changed(self, event: str | None, document: Document) -> set[Item]:
+    def service_changed(self, event: str | None, document: ReadOnlyDocument) -> set[Item]:
         key, warehouse = key_of(document), document["spec"]["warehouse"]
         before = self.services.get(key)
         if event == "DELETED":
@@ -78,7 +76,7 @@ class Watching:
             return self.everything_of(key.namespace, warehouse)
         return set() if before[1] == own else {Item(WorkKind.SERVICE, key)}
 
-    def warehouse_changed(self, event: str | None, document: Document) -> set[Item]:
+    def warehouse_changed(self, event: str | None, document: ReadOnlyDocument) -> set[Item]:
         key = key_of(document)
         if event == "DELETED":
             self.warehouses.pop(key, None)
@@ -89,7 +87,7 @@ class Watching:
         self.warehouses[key] = now
         return self.everything_of(key.namespace, key.name)
 
-    def backup_changed(self, event: str | None, document: Document) -> set[Item]:
+    def backup_changed(self, event: str | None, document: ReadOnlyDocument) -> set[Item]:
         key = key_of(document)
         now = (essence(document), (document.get("status") or {}).get("phase"))
         if event == "DELETED":
@@ -110,7 +108,7 @@ class Watching:
         return services | {Item(WorkKind.WAREHOUSE, key), Item(WorkKind.BACKUPS, key)}
 
 
-def part_changed(document: Document) -> set[Item]:
+def part_changed(document: ReadOnlyDocument) -> set[Item]:
     """For a StatefulSet or pod of ours: the service of a replica, or the warehouse of a Keeper
     member."""
     meta = document["metadata"]
@@ -123,11 +121,11 @@ def part_changed(document: Document) -> set[Item]:
     return set()
 
 
-def key_of(document: Document) -> Key:
+def key_of(document: ReadOnlyDocument) -> Key:
     return Key(document["metadata"]["namespace"], document["metadata"]["name"])
 
 
-def essence(document: Document) -> object:
+def essence(document: ReadOnlyDocument) -> object:
     """Fields that users and Kubernetes change, but we do not."""
     meta = document["metadata"]
     asked = meta.get("annotations") or {}
@@ -142,12 +140,12 @@ def essence(document: Document) -> object:
     )
 
 
-def images(document: Document) -> object:
+def images(document: ReadOnlyDocument) -> object:
     """Images that the services of a warehouse follow."""
     return (document.get("status") or {}).get("image")
 
 
-def public_face(document: Document) -> object:
+def public_face(document: ReadOnlyDocument) -> object:
     """Fields that matter to the other objects of a warehouse."""
     meta, status = document["metadata"], document.get("status") or {}
     keeper = status.get("keeper") or {}

@@ -14,6 +14,7 @@ from clickhouse_byoc.access.session import HOST, PASSWORD, TAILNET, TOKEN, sql_u
 from clickhouse_byoc.access.tailnet_path import SQL
 from clickhouse_byoc.contract.access_schema import LONGEST_S, POLICY_NAME, SHORTEST_S
 from clickhouse_byoc.contract.access_scopes import Scope
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import ACCESS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.ports import MONITORING_PORTS
@@ -26,13 +27,7 @@ from clickhouse_byoc.operations.access.view import (
     access_policy_view,
     access_request_view,
 )
-from clickhouse_byoc.operations.cluster import (
-    ACCESS_POLICY,
-    ACCESS_REQUEST,
-    SECRET,
-    Cluster,
-    Document,
-)
+from clickhouse_byoc.operations.cluster import ACCESS_POLICY, ACCESS_REQUEST, SECRET, Cluster
 from clickhouse_byoc.operations.plain_text import refuse_control_characters
 from clickhouse_byoc.operations.services.changes import object_document
 from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until

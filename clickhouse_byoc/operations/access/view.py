@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 
 from clickhouse_byoc.access.policy import policy_from
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_moment
-from clickhouse_byoc.operations.services.view import Document
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -72,9 +72,9 @@ class Credentials:
     """URLs in the tailnet, by program."""
 
 
-def access_request_view(document: Document) -> AccessRequestView:
+def access_request_view(document: ReadOnlyDocument) -> AccessRequestView:
     meta, spec = document["metadata"], document["spec"]
-    status: Document = document.get("status") or {}
+    status: ReadOnlyDocument = document.get("status") or {}
     return AccessRequestView(
         name=meta["name"],
         requester=spec["requester"],
@@ -98,7 +98,9 @@ def access_request_view(document: Document) -> AccessRequestView:
     )
 
 
-def access_policy_view(document: Document | None, now: datetime | None = None) -> AccessPolicyView:
+def access_policy_view(
+    document: ReadOnlyDocument | None, now: datetime | None = None
+) -> AccessPolicyView:
     policy = policy_from(document)
     length: timedelta | None = policy.end - policy.start if policy.end and policy.start else None
     return AccessPolicyView(

@@ -7,6 +7,8 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from clickhouse_byoc.contract.backup_record import backup_document
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.limits import MIN_MEMORY_GIB, MIN_PRIMARY_REPLICAS
 from clickhouse_byoc.contract.names import ACTIVATE, KEEP_FILES, NAMESPACE
 from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
 from clickhouse_byoc.operations.backups.restore_source import check_names, check_source
@@ -17,7 +19,7 @@ from clickhouse_byoc.operations.backups.view import (
     restore_view,
     sized,
 )
-from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster, Document
+from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.services.changes import object_document
 from clickhouse_byoc.operations.services.services import Services, existing_object, request
 from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
@@ -29,7 +31,10 @@ SHARED = (
     *("dataBucket", "serviceAccount"),
 )
 KEPT = ("keeper", "dataRetention", "systemTables")
-SMALLEST: Document = {"replicas": 2, "memory": {"minGib": 8, "maxGib": 8}}
+SMALLEST: Document = {
+    "replicas": MIN_PRIMARY_REPLICAS,
+    "memory": {"minGib": MIN_MEMORY_GIB, "maxGib": MIN_MEMORY_GIB},
+}
 FOR_A_DRILL: Document = {
     "keeper": {"replicas": 1},
     "dataRetention": "delete",

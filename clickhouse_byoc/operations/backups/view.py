@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_moment
-from clickhouse_byoc.operations.services.view import Document
 
 UNITS = ("B", "KiB", "MiB", "GiB", "TiB")
 
@@ -74,9 +74,9 @@ class RestoreView:
     activation_error: str
 
 
-def backup_view(document: Document) -> BackupView:
+def backup_view(document: ReadOnlyDocument) -> BackupView:
     meta, spec = document["metadata"], document["spec"]
-    status: Document = document.get("status") or {}
+    status: ReadOnlyDocument = document.get("status") or {}
     phase = status.get("phase", "Pending")
     return BackupView(
         name=meta["name"],
@@ -109,9 +109,9 @@ def backup_view(document: Document) -> BackupView:
     )
 
 
-def restore_view(document: Document) -> RestoreView:
+def restore_view(document: ReadOnlyDocument) -> RestoreView:
     """The progress of a restore, read from its target warehouse."""
-    restore: Document = (document.get("status") or {}).get("restore") or {}
+    restore: ReadOnlyDocument = (document.get("status") or {}).get("restore") or {}
     return RestoreView(
         warehouse=document["metadata"]["name"],
         phase=restore.get("phase", "Pending"),

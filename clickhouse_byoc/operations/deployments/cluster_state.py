@@ -9,6 +9,7 @@ from datetime import datetime
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.names import NAMESPACE, POOL_LABEL, SERVICE_LABEL
 from clickhouse_byoc.errors import OperationError
@@ -21,7 +22,6 @@ if TYPE_CHECKING:
 PART_OF = {"app.kubernetes.io/part-of": "clickhouse-byoc"}
 ZONE_LABEL = "topology.kubernetes.io/zone"
 TYPE_LABEL = "node.kubernetes.io/instance-type"
-Document = Mapping[str, Any]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -107,7 +107,7 @@ def nodes(cluster: Cluster) -> list[NodeView]:
     return sorted(found, key=lambda node: (node.pool, node.zone, node.name))
 
 
-def node_view(document: Document) -> NodeView:
+def node_view(document: ReadOnlyDocument) -> NodeView:
     meta, status = document["metadata"], document.get("status") or {}
     labels: Mapping[str, str] = meta.get("labels") or {}
     conditions = {each["type"]: each["status"] for each in status.get("conditions") or ()}
@@ -146,7 +146,9 @@ def workloads(cluster: Cluster) -> list[WorkloadView]:
     return sorted(found, key=lambda each: (each.namespace, each.name))
 
 
-def workload_view(kind: Kind, document: Document, pods: Sequence[Document]) -> WorkloadView:
+def workload_view(
+    kind: Kind, document: ReadOnlyDocument, pods: Sequence[ReadOnlyDocument]
+) -> WorkloadView:
     meta, spec, status = document["metadata"], document["spec"], document.get("status") or {}
     ready = status.get("readyReplicas", status.get("numberReady", 0))
     wanted = spec.get("replicas", status.get("desiredNumberScheduled", 0))
@@ -169,13 +171,13 @@ def workload_view(kind: Kind, document: Document, pods: Sequence[Document]) -> W
     )
 
 
-def first_reason(pods: Sequence[Document]) -> str:
+def first_reason(pods: Sequence[ReadOnlyDocument]) -> str:
     if not pods:
         return "no pods"
     return next((reason for pod in pods if (reason := pod_reason(pod))), "")
 
 
-def pod_reason(pod: Document) -> str:
+def pod_reason(pod: ReadOnlyDocument) -> str:
     status = pod.get("status") or {}
     containers = [
         *(status.get("initContainerStatuses") or ()),

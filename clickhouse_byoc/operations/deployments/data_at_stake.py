@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.infra.state_layers import OWN_OBJECTS
 from clickhouse_byoc.operations.clouds import CLOUDS
 
 BUCKETS = frozenset(cloud.bucket_type for cloud in CLOUDS)
 PHRASE = "delete data"
-Document = Mapping[str, Any]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -27,7 +26,7 @@ class AtStake:
         return bool(self.warehouses or self.buckets)
 
 
-def at_stake(resources: Iterable[Document], in_cluster: Iterable[str] = ()) -> AtStake:
+def at_stake(resources: Iterable[ReadOnlyDocument], in_cluster: Iterable[str] = ()) -> AtStake:
     """Combines the recorded state with warehouses created directly in the cluster."""
     held = [each for each in resources if not each.get("delete")]
     warehouses = {*in_cluster, *(name for each in held if (name := warehouse(each)))}
@@ -39,7 +38,7 @@ def at_stake(resources: Iterable[Document], in_cluster: Iterable[str] = ()) -> A
     )
 
 
-def warehouse(resource: Document) -> str | None:
+def warehouse(resource: ReadOnlyDocument) -> str | None:
     type_ = str(resource["type"])
     if not (type_.startswith(OWN_OBJECTS) and type_.endswith(":Warehouse")):
         return None
@@ -48,7 +47,7 @@ def warehouse(resource: Document) -> str | None:
     return str(name) if name else None
 
 
-def is_disposable(bucket: Document) -> bool:
+def is_disposable(bucket: ReadOnlyDocument) -> bool:
     return bool((bucket.get("inputs") or {}).get("forceDestroy")) and not bucket.get("protect")
 
 

@@ -9,13 +9,13 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.infra.state_layers import ORDER, STACK_TYPE, resource_of
 
 SECRET_MARK = "4dabf18193072939515e22adb298388d"  # noqa: S105 - the engine's mark of a secret
 HIDDEN = "[secret]"
 KUBERNETES_PROVIDER = "pulumi:providers:kubernetes"
-Document = Mapping[str, Any]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -33,7 +33,7 @@ class DeploymentState:
         return sum(self.layers.values())
 
 
-def state_of(stack: str, deployment: Document) -> DeploymentState:
+def state_of(stack: str, deployment: ReadOnlyDocument) -> DeploymentState:
     resources = deployment.get("resources") or ()
     found = [(resource_of(each["urn"]), each) for each in resources]
     counts = Counter(resource.layer for resource, _ in found if resource.counts)
@@ -50,19 +50,19 @@ def state_of(stack: str, deployment: Document) -> DeploymentState:
     )
 
 
-def outputs_of(deployment: Document) -> Document:
+def outputs_of(deployment: ReadOnlyDocument) -> ReadOnlyDocument:
     resources = deployment.get("resources") or ()
     stacks = (each for each in resources if resource_of(each["urn"]).type == STACK_TYPE)
     return next((each.get("outputs") or {} for each in stacks), {})
 
 
-def output_text(deployment: Document, name: str) -> str | None:
+def output_text(deployment: ReadOnlyDocument, name: str) -> str | None:
     """The plain value of an output, even if it is a secret."""
     held = plain(outputs_of(deployment).get(name))
     return held if held is None or isinstance(held, str) else json.dumps(held)
 
 
-def plain_kubeconfig(deployment: Document) -> str | None:
+def plain_kubeconfig(deployment: ReadOnlyDocument) -> str | None:
     """The copy that the cluster's component records. None unless there is exactly one."""
     found = [
         text
@@ -73,7 +73,7 @@ def plain_kubeconfig(deployment: Document) -> str | None:
     return found[0] if len(found) == 1 else None
 
 
-def provider_kubeconfig(deployment: Document) -> str | None:
+def provider_kubeconfig(deployment: ReadOnlyDocument) -> str | None:
     """With which the program itself reaches the cluster. There before the outputs are."""
     for each in deployment.get("resources") or ():
         if each["type"] == KUBERNETES_PROVIDER:

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.pending.plan import Document
+    from clickhouse_byoc.contract.documents import ReadOnlyDocument
     from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 Ignored = Mapping[str, Sequence[str]]
@@ -23,7 +23,7 @@ def read_ignored(deployment: Deployment) -> Ignored:
     return ignored_of(deployment.state().get("resources") or ())
 
 
-def ignored_of(resources: Iterable[Document]) -> Ignored:
+def ignored_of(resources: Iterable[ReadOnlyDocument]) -> Ignored:
     return {
         str(each["urn"]): tuple(each["ignoreChanges"])
         for each in resources

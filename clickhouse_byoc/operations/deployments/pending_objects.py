@@ -15,7 +15,8 @@ from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight, is_older
 from clickhouse_byoc.operations.deployments.unrecorded_plan import OBJECTS
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.operations.cluster import Cluster, Document
+    from clickhouse_byoc.contract.documents import Document
+    from clickhouse_byoc.operations.cluster import Cluster
     from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 NOT_FOUND = 404

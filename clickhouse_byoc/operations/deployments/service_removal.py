@@ -16,7 +16,8 @@ from clickhouse_byoc.operations import waiting
 from clickhouse_byoc.operations.deployments.listener import Listener
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.operations.cluster import Cluster, Document, Kind
+    from clickhouse_byoc.contract.documents import Document
+    from clickhouse_byoc.operations.cluster import Cluster, Kind
     from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 SYSTEM, CONTROLLER = "byoc-system", "controller"

@@ -11,8 +11,9 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_moment
-from clickhouse_byoc.infra.pending.plan import CREATING, Document, Pending, pending_creates
+from clickhouse_byoc.infra.pending.plan import CREATING, Pending, pending_creates
 from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK
 
 if TYPE_CHECKING:
@@ -29,7 +30,7 @@ SUCCEEDED = "succeeded"
 
 @dataclass(frozen=True, kw_only=True)
 class Create:
-    resource: Document
+    resource: ReadOnlyDocument
     """In the format of the state."""
     replaces: str = ""
     """The id of the resource that it replaces."""
@@ -103,10 +104,10 @@ def is_secret(value: Any) -> bool:
     return isinstance(value, Mapping) and SECRET_MARK in value
 
 
-def as_pending(deployment: Document, failed: Iterable[Create]) -> dict[str, Any]:
+def as_pending(deployment: ReadOnlyDocument, failed: Iterable[Create]) -> dict[str, Any]:
     """The state as if the engine had been killed during these creates. Skips those that the
     provider recorded before it failed."""
-    resources: Sequence[Document] = deployment.get("resources") or ()
+    resources: Sequence[ReadOnlyDocument] = deployment.get("resources") or ()
     before = [each["urn"] for each in resources if each.get("id") and not each.get("delete")]
     return {
         **deployment,
@@ -118,7 +119,7 @@ def as_pending(deployment: Document, failed: Iterable[Create]) -> dict[str, Any]
     }
 
 
-def is_recorded(create: Create, resources: Iterable[Document]) -> bool:
+def is_recorded(create: Create, resources: Iterable[ReadOnlyDocument]) -> bool:
     return any(
         each["urn"] == create.resource["urn"]
         and each.get("id", "") != create.replaces
@@ -128,11 +129,11 @@ def is_recorded(create: Create, resources: Iterable[Document]) -> bool:
     )
 
 
-def looked_for(pending: Document, since: datetime) -> list[Pending]:
+def looked_for(pending: ReadOnlyDocument, since: datetime) -> list[Pending]:
     return [replace(each, not_before=since) for each in pending_creates(pending)]
 
 
-def is_unfinished(history: Iterable[UpdateSummary], deployment: Document) -> bool:
+def is_unfinished(history: Iterable[UpdateSummary], deployment: ReadOnlyDocument) -> bool:
     """True if the last deployment failed or is missing from the history."""
     for update in history:
         if update.kind in (UPDATE, DESTROY):
@@ -141,7 +142,7 @@ def is_unfinished(history: Iterable[UpdateSummary], deployment: Document) -> boo
 
 
 def not_before(
-    history: Iterable[UpdateSummary], deployment: Document, otherwise: datetime
+    history: Iterable[UpdateSummary], deployment: ReadOnlyDocument, otherwise: datetime
 ) -> datetime:
     """The earliest time at which an unrecorded resource may have been created: after the last
     successful deployment, or the stack's first one. `history` is newest first.

@@ -6,15 +6,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.limits import CLI_REPLICAS, MIN_MEMORY_GIB
 from clickhouse_byoc.contract.names import API_VERSION
-from clickhouse_byoc.contract.scaling_schema import SMALLEST_GIB
+from clickhouse_byoc.contract.scaling import Mode, Policy
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.services.allowlist import Network, allowlist
 from clickhouse_byoc.operations.services.scaling import Scaling, scaling_patch
 
-Document = dict[str, Any]
-DEFAULT_REPLICAS = {"primary": 2, "secondary": 1}
-MODES, POLICIES = ("off", "recommend", "apply"), ("classic", "target_tracking")
+MODES, POLICIES = tuple(each.value for each in Mode), tuple(each.value for each in Policy)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,8 +60,8 @@ class NewService:
 
 
 def service_document(new: NewService, role: str, namespace: str) -> Document:
-    known(role, tuple(DEFAULT_REPLICAS), "role")
-    scaling = new.memory.scaling(new.replicas or DEFAULT_REPLICAS[role], new.idle_minutes)
+    known(role, tuple(CLI_REPLICAS), "role")
+    scaling = new.memory.scaling(new.replicas or CLI_REPLICAS[role], new.idle_minutes)
     spec = new_spec(new.warehouse, role, scaling, read_only=new.read_only)
     if new.allow:
         spec["allowlist"] = allowlist(Network(source=each) for each in new.allow)
@@ -76,8 +76,8 @@ def new_spec(warehouse: str, role: str, scaling: Scaling, *, read_only: bool) ->
         "warehouse": warehouse,
         "role": role,
         "access": "readOnly" if read_only else "readWrite",
-        "replicas": DEFAULT_REPLICAS[role],
-        "memory": dict.fromkeys(("minGib", "maxGib", "gib"), SMALLEST_GIB),
+        "replicas": CLI_REPLICAS[role],
+        "memory": dict.fromkeys(("minGib", "maxGib", "gib"), MIN_MEMORY_GIB),
     }
     return apply_patch(spec, scaling_patch({"spec": spec}, scaling)["spec"])
 

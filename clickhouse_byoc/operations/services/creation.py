@@ -18,6 +18,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.limits import API_REPLICAS
 from clickhouse_byoc.contract.names import GROUP, NAMESPACE
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.errors import (
@@ -25,7 +27,7 @@ from clickhouse_byoc.errors import (
     OperationError,
     UnreachableError,
 )
-from clickhouse_byoc.operations.cluster import SECRET, SERVICE, WAREHOUSE, Cluster, Document
+from clickhouse_byoc.operations.cluster import SECRET, SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.services.allowlist import Network, allowlist
 from clickhouse_byoc.operations.services.changes import new_spec, object_document
 from clickhouse_byoc.operations.services.names import object_name
@@ -36,7 +38,6 @@ from clickhouse_byoc.warehouses.server.credentials import credentials_manifest
 
 WITH_WAREHOUSE = f"{GROUP}/created-with-warehouse"
 """Annotation on a service whose warehouse is created right after it."""
-DEFAULT_REPLICAS = 3
 ATTEMPTS = 5
 COLLECTION_TIMEOUT_S, RETRY_S = 10, 0.1
 PASSWORD = "default_password"  # noqa: S105 - a key
@@ -160,8 +161,8 @@ def service_spec(asked: ServiceRequest, warehouse: str) -> Document:
     role = "primary" if asked.warehouse is None else "secondary"
     scaling = asked.scaling
     if scaling.replicas is None:
-        low, high = scaling.range or (DEFAULT_REPLICAS, DEFAULT_REPLICAS)
-        scaling = replace(scaling, present_replicas=clamped(DEFAULT_REPLICAS, low, high))
+        low, high = scaling.range or (API_REPLICAS, API_REPLICAS)
+        scaling = replace(scaling, present_replicas=clamped(API_REPLICAS, low, high))
     spec = new_spec(warehouse, role, scaling, read_only=asked.read_only)
     if asked.tags:
         spec["tags"] = [{"key": key, "value": value} for key, value in asked.tags.items()]

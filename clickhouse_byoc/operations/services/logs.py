@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import LOG_STORE
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.cluster import Cluster, Document
+from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.log_store import find_log_store, stored_lines
 from clickhouse_byoc.operations.pod_logs import LogLine, LogQuery, kept_lines, new_lines, pods_of
 from clickhouse_byoc.operations.services.view import ServiceView

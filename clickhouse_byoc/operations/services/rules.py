@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.objects import service_from, warehouse_from
 from clickhouse_byoc.errors import AlreadyExistsError, InvalidRequestError, OperationError
-from clickhouse_byoc.operations.cluster import Document
 from clickhouse_byoc.warehouses.admission import admit_among, admit_stop, is_older
 
 NOT_CREATED = {"uid": "", "creationTimestamp": "9999-01-01T00:00:00Z"}

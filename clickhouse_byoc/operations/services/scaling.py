@@ -6,17 +6,19 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from clickhouse_byoc.contract.scaling_schema import (
-    LARGEST_GIB,
-    MOST_REPLICAS,
-    SMALLEST_GIB,
-    STEP_GIB,
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.limits import (
+    MAX_MEMORY_GIB,
+    MAX_REPLICAS,
+    MIN_IDLE_MINUTES,
+    MIN_MEMORY_GIB,
+    MIN_PRIMARY_REPLICAS,
+    UNIT_GIB,
 )
+from clickhouse_byoc.contract.scaling import Autoscaling, Mode
 from clickhouse_byoc.errors import InvalidRequestError
 
-Document = dict[str, Any]
 Range = tuple[int, int]
-SHORTEST_IDLE_MINUTES = 5
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -63,25 +65,25 @@ class Scaling:
 
 def problems(asked: Scaling) -> Iterator[str]:
     for gib in dict.fromkeys(filter(None, (asked.min_gib, asked.max_gib, asked.present_gib))):
-        if not SMALLEST_GIB <= gib <= LARGEST_GIB or gib % STEP_GIB:
+        if not MIN_MEMORY_GIB <= gib <= MAX_MEMORY_GIB or gib % UNIT_GIB:
             yield (
-                f"A replica cannot have {gib} GiB: use {SMALLEST_GIB} to {LARGEST_GIB} in steps of"
-                f" {STEP_GIB}."
+                f"A replica cannot have {gib} GiB: use {MIN_MEMORY_GIB} to {MAX_MEMORY_GIB} in"
+                f" steps of {UNIT_GIB}."
             )
     if asked.min_gib and asked.max_gib and asked.min_gib > asked.max_gib:
         yield "The minimum memory exceeds the maximum."
     numbers = (asked.replicas, asked.present_replicas, asked.min_replicas, asked.max_replicas)
     for number in dict.fromkeys(numbers):
-        if number is not None and not 1 <= number <= MOST_REPLICAS:
-            yield f"A service cannot have {number} replicas: use 1 to {MOST_REPLICAS}."
+        if number is not None and not 1 <= number <= MAX_REPLICAS:
+            yield f"A service cannot have {number} replicas: use 1 to {MAX_REPLICAS}."
     if (asked.min_replicas is None) != (asked.max_replicas is None):
         yield "Give the minimum and the maximum number of replicas together."
     if asked.replicas is not None and asked.range:
         yield "Give a fixed number of replicas or a range, not both."
     if asked.range and asked.range[0] > asked.range[1]:
         yield "The minimum number of replicas exceeds the maximum."
-    if asked.idle_minutes is not None and asked.idle_minutes < SHORTEST_IDLE_MINUTES:
-        yield f"A service sleeps after {SHORTEST_IDLE_MINUTES} minutes or more."
+    if asked.idle_minutes is not None and asked.idle_minutes < MIN_IDLE_MINUTES:
+        yield f"A service sleeps after {MIN_IDLE_MINUTES} minutes or more."
 
 
 def scaling_patch(service: Mapping[str, Any], asked: Scaling) -> Document:
@@ -103,7 +105,7 @@ def scaling_patch(service: Mapping[str, Any], asked: Scaling) -> Document:
     asks_range = (memory_varies and (asked.min_gib or asked.max_gib)) or (
         band and (asked.horizontal or asked.range or asked.replicas)
     )
-    is_off = (spec.get("scaling") or {}).get("mode", "off") == "off"
+    is_off = (spec.get("scaling") or {}).get("mode", Autoscaling.mode) == Mode.OFF
     if asks_range and is_off and not (mode or asked.keeps_mode):
         mode = "apply"
     horizontal = {"minReplicas": band[0], "maxReplicas": band[1]} if band else None
@@ -184,7 +186,7 @@ def replicas_after(spec: Mapping[str, Any], asked: Scaling, band: Range | None) 
 
 
 def fewest_replicas(spec: Mapping[str, Any]) -> int:
-    return 2 if spec["role"] == "primary" or spec["replicas"] > 1 else 1
+    return MIN_PRIMARY_REPLICAS if spec["role"] == "primary" or spec["replicas"] > 1 else 1
 
 
 def clamped(value: int, smallest: int, largest: int) -> int:

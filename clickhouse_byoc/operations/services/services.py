@@ -12,13 +12,14 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from functools import cache
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE, SLEEP, WAKE
 from clickhouse_byoc.errors import (
     ChangedMeanwhileError,
     NotFoundError,
     OperationError,
 )
-from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document, Kind
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster, Kind
 from clickhouse_byoc.operations.services import state as service_state
 from clickhouse_byoc.operations.services.changes import (
     Memory,

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_moment
 
-Document = Mapping[str, Any]
 UNKNOWN = "unknown"
 
 
@@ -105,9 +103,9 @@ class ServiceView:
         return next((each for each in self.conditions if each.type == kind), None)
 
 
-def service_view(document: Document) -> ServiceView:
+def service_view(document: ReadOnlyDocument) -> ServiceView:
     meta, spec = document["metadata"], document["spec"]
-    status: Document = document.get("status") or {}
+    status: ReadOnlyDocument = document.get("status") or {}
     memory = spec["memory"]
     gib = memory.get("gib", memory["minGib"])
     operation = status.get("op")
@@ -135,11 +133,11 @@ def service_view(document: Document) -> ServiceView:
     )
 
 
-def endpoint_view(document: Document) -> EndpointView:
+def endpoint_view(document: ReadOnlyDocument) -> EndpointView:
     return EndpointView(name=document["name"], host=document["host"], port=document["port"])
 
 
-def operation_view(document: Document) -> OperationView:
+def operation_view(document: ReadOnlyDocument) -> OperationView:
     return OperationView(
         state=document.get("state", UNKNOWN),
         reason=document.get("reason", ""),
@@ -148,7 +146,7 @@ def operation_view(document: Document) -> OperationView:
     )
 
 
-def replica_view(document: Document) -> ReplicaView:
+def replica_view(document: ReadOnlyDocument) -> ReplicaView:
     return ReplicaView(
         rid=document["rid"],
         phase=document.get("phase", UNKNOWN),
@@ -161,7 +159,7 @@ def replica_view(document: Document) -> ReplicaView:
     )
 
 
-def copy_view(document: Document) -> CopyView:
+def copy_view(document: ReadOnlyDocument) -> CopyView:
     return CopyView(
         bytes=document.get("bytes", 0),
         total_bytes=document.get("totalBytes", 0),
@@ -173,7 +171,7 @@ def copy_view(document: Document) -> CopyView:
     )
 
 
-def conditions_of(status: Document) -> tuple[ConditionView, ...]:
+def conditions_of(status: ReadOnlyDocument) -> tuple[ConditionView, ...]:
     return tuple(
         ConditionView(
             type=each["type"],

@@ -11,12 +11,12 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.scaling.schedule import problems
 from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
 
-Document = dict[str, Any]
 SUNDAY_FIRST = (DAYS[-1], *DAYS[:-1])
 MIDNIGHT = 24
 ALL_DAY = "23:59"

@@ -13,9 +13,10 @@ from importlib.metadata import version
 from typing import Any
 
 from clickhouse_byoc.common import redaction
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import APP_LABEL, NAMESPACE, WAREHOUSE_LABEL
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.cluster import EVENT, EVERYWHERE, NODE, POD, SECRET, Document
+from clickhouse_byoc.operations.cluster import EVENT, EVERYWHERE, NODE, POD, SECRET
 from clickhouse_byoc.operations.deployments.cluster_state import PART_OF, node_view
 from clickhouse_byoc.operations.redaction import MASK, redacted
 from clickhouse_byoc.operations.verification.checks.start import containers_of

@@ -9,6 +9,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.contract.verification import (
     MARK,
@@ -18,15 +19,7 @@ from clickhouse_byoc.contract.verification import (
     run_of,
 )
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.cluster import (
-    BACKUP,
-    CONFIG_MAP,
-    SERVICE,
-    WAREHOUSE,
-    Cluster,
-    Document,
-    Kind,
-)
+from clickhouse_byoc.operations.cluster import BACKUP, CONFIG_MAP, SERVICE, WAREHOUSE, Cluster, Kind
 
 NETWORK_POLICY = Kind(
     group="networking.k8s.io", version="v1", name="NetworkPolicy", plural="networkpolicies"

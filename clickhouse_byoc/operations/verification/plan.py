@@ -6,6 +6,7 @@ import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from clickhouse_byoc.contract.limits import MIN_MEMORY_GIB, UNIT_GIB
 from clickhouse_byoc.contract.names import (
     GROUP,
     INGRESS_NAMESPACE,
@@ -13,7 +14,6 @@ from clickhouse_byoc.contract.names import (
     NAMESPACE,
     SYSTEM_NAMESPACE,
 )
-from clickhouse_byoc.contract.scaling_schema import SMALLEST_GIB, STEP_GIB
 from clickhouse_byoc.costs.prices import Prices
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, Cluster, translated
@@ -59,7 +59,7 @@ class Size:
         return self.replicas * self.memory_gib
 
 
-FIRST_SIZE = Size(replicas=REPLICAS, memory_gib=SMALLEST_GIB)
+FIRST_SIZE = Size(replicas=REPLICAS, memory_gib=MIN_MEMORY_GIB)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -76,9 +76,9 @@ class Plan:
     @property
     def resized(self) -> Size:
         """More replicas if no node can hold larger ones."""
-        larger = SMALLEST_GIB + STEP_GIB
+        larger = MIN_MEMORY_GIB + UNIT_GIB
         if int(self.site.facts.get("largest_replica_gib", larger)) < larger:
-            return Size(replicas=REPLICAS + 1, memory_gib=SMALLEST_GIB)
+            return Size(replicas=REPLICAS + 1, memory_gib=MIN_MEMORY_GIB)
         return Size(replicas=REPLICAS, memory_gib=larger)
 
     @property

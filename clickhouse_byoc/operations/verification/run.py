@@ -9,7 +9,8 @@ from datetime import timedelta
 from pathlib import Path
 from typing import Any, Protocol
 
-from clickhouse_byoc.operations.cluster import Cluster, Document
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.verification.checks.backup import RESTORE
 from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.checks.sequence import CHECKS, why_not

@@ -9,11 +9,12 @@ from pathlib import Path
 
 import httpx
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE, WAREHOUSE_LABEL
 from clickhouse_byoc.contract.verification import copy_of
 from clickhouse_byoc.errors import OperationError, UnreachableError
 from clickhouse_byoc.operations.backups.backups import Backups
-from clickhouse_byoc.operations.cluster import POD, Cluster, Document
+from clickhouse_byoc.operations.cluster import POD, Cluster
 from clickhouse_byoc.operations.services import state as service_state
 from clickhouse_byoc.operations.services.services import Services
 from clickhouse_byoc.operations.services.view import ReplicaView, ServiceView

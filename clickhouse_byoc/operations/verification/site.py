@@ -6,10 +6,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import APP_LABEL, FACTS, MONITORING_NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.operations.cloud_traits import CloudTraits
 from clickhouse_byoc.operations.clouds import CLOUDS, DEFAULT
-from clickhouse_byoc.operations.cluster import CONFIG_MAP, NODE, STATEFUL_SET, Cluster, Document
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, NODE, STATEFUL_SET, Cluster
 from clickhouse_byoc.operations.metrics import PROMETHEUS
 
 PROCESS_NODE = "local cloud"

@@ -7,10 +7,11 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.releases import WINDOW_HOURS
 from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
-from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.services.copy_progress import describe_slowest, moving
 from clickhouse_byoc.operations.services.state import failure, running
 from clickhouse_byoc.operations.services.view import UNKNOWN, CopyView, conditions_of, service_view

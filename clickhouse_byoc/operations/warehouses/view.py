@@ -5,9 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_recovery import Recovery, recovery_from
 from clickhouse_byoc.contract.moments import optional_moment
-from clickhouse_byoc.operations.services.view import UNKNOWN, ConditionView, Document, conditions_of
+from clickhouse_byoc.operations.services.view import UNKNOWN, ConditionView, conditions_of
 
 NOT_HEARD = "the controller has not seen the change yet"
 
@@ -62,13 +63,13 @@ class WarehouseView:
         return f"{known}/{self.keeper_members}"
 
 
-def warehouse_view(document: Document) -> WarehouseView:
+def warehouse_view(document: ReadOnlyDocument) -> WarehouseView:
     meta = document["metadata"]
-    spec: Document = document.get("spec") or {}
-    status: Document = document.get("status") or {}
-    keeper: Document = status.get("keeper") or {}
-    storage: Document = status.get("storage") or {}
-    encryption: Document = status.get("encryption") or {}
+    spec: ReadOnlyDocument = document.get("spec") or {}
+    status: ReadOnlyDocument = document.get("status") or {}
+    keeper: ReadOnlyDocument = status.get("keeper") or {}
+    storage: ReadOnlyDocument = status.get("storage") or {}
+    encryption: ReadOnlyDocument = status.get("encryption") or {}
     conditions = conditions_of(status)
     members = (spec.get("keeper") or {}).get("replicas", 3)
     return WarehouseView(
@@ -107,7 +108,7 @@ def warehouse_view(document: Document) -> WarehouseView:
     )
 
 
-def is_heard(document: Document) -> bool:
+def is_heard(document: ReadOnlyDocument) -> bool:
     """True if the controller has seen the latest spec."""
     seen: int = (document.get("status") or {}).get("observedGeneration", 0)
     return seen >= int(document["metadata"].get("generation", 1))

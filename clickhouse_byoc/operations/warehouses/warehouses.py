@@ -9,17 +9,12 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
 from clickhouse_byoc.contract.defaults import field_of
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.limits import KEEPER_MEMBERS, NEW_SYSTEM_TABLES
 from clickhouse_byoc.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.warehouse_schema import MOST_DATA_KEYS, SPEC
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
-from clickhouse_byoc.operations.cluster import (
-    CONFIG_MAP,
-    SECRET,
-    SERVICE,
-    WAREHOUSE,
-    Cluster,
-    Document,
-)
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, SECRET, SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.services.changes import object_document
 from clickhouse_byoc.operations.services.services import existing_object
 from clickhouse_byoc.operations.services.view import service_view
@@ -28,8 +23,7 @@ from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, WarehouseView,
 from clickhouse_byoc.warehouses.server.passwords import OVERLAP_MINUTES
 
 NOT_ACCEPTED = ("Accepted", "False")
-MEMBERS = (1, 3, 5)
-AS_NEW: Document = {"systemTables": "granted"}
+AS_NEW: Document = {"systemTables": NEW_SYSTEM_TABLES}
 """Differs from the defaults of the schema, which also apply to warehouses of earlier releases."""
 SYSTEM_TABLE_READERS: tuple[str, ...] = tuple(field_of(SPEC, "systemTables")["enum"])
 SHORTEST_PASSWORD = 12
@@ -179,7 +173,7 @@ class Warehouses:
 
 
 def check_members(members: int) -> None:
-    if members not in MEMBERS:
+    if members not in KEEPER_MEMBERS:
         raise InvalidRequestError(
             f"Keeper cannot have {members} members.",
             "Use 1, 3 or 5, so that there is always a majority.",

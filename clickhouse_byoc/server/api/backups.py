@@ -10,16 +10,13 @@ from uuid import UUID
 from fastapi import APIRouter, Response
 from pydantic import field_validator
 
-from clickhouse_byoc.contract.backup import (
-    PERIOD_HOURS,
-    PERIOD_HOURS_WITH_START,
-    RETENTION_HOURS,
-    BackupPhase,
-)
+from clickhouse_byoc.contract.backup import BackupPhase
 from clickhouse_byoc.contract.backup_record import plan_from
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.limits import PERIOD_HOURS, PERIOD_HOURS_WITH_START, RETENTION_HOURS
 from clickhouse_byoc.operations.backups.backups import Backups
 from clickhouse_byoc.operations.backups.view import BackupView, backup_view
-from clickhouse_byoc.operations.cluster import BACKUP, Document
+from clickhouse_byoc.operations.cluster import BACKUP
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.bodies import Body
@@ -58,7 +55,9 @@ class Configuration(Body):
     @classmethod
     def whole_days(cls, hours: int | None) -> int | None:
         if hours is not None and hours not in RETENTION_HOURS:
-            raise ValueError("must be a multiple of 24 from 24 to 1080")
+            raise ValueError(
+                f"must be a multiple of 24 from {RETENTION_HOURS[0]} to {RETENTION_HOURS[-1]}"
+            )
         return hours
 
     @field_validator("backup_start_time")

@@ -7,8 +7,8 @@ from uuid import UUID
 
 from fastapi import APIRouter, Response
 
+from clickhouse_byoc.contract.limits import MAX_MEMORY_GIB
 from clickhouse_byoc.contract.names import FACTS, POOL_LABEL, SYSTEM_NAMESPACE
-from clickhouse_byoc.contract.scaling_schema import LARGEST_GIB
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, NODE, Cluster
 from clickhouse_byoc.scaling.profiles import largest_on, profiles
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
@@ -53,11 +53,11 @@ def largest_replica_gib(cluster: Cluster) -> int:
     """From the configured node groups, which may have no nodes yet; otherwise from the nodes."""
     facts = cluster.find(CONFIG_MAP, FACTS, SYSTEM_NAMESPACE) or {}
     if configured := (facts.get("data") or {}).get("largest_replica_gib"):
-        return min(int(configured), LARGEST_GIB)
+        return min(int(configured), MAX_MEMORY_GIB)
     nodes = cluster.list(NODE, labels={POOL_LABEL: "workload"})
     sizes = [each["status"]["allocatable"] for each in nodes]
     fitting = (
         largest_on(int(quantity(each["cpu"]) * 1000), int(quantity(each["memory"])))
         for each in sizes
     )
-    return min(max(fitting, default=LARGEST_GIB), LARGEST_GIB)
+    return min(max(fitting, default=MAX_MEMORY_GIB), MAX_MEMORY_GIB)

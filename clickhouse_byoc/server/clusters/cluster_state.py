@@ -9,7 +9,8 @@ from functools import cached_property
 from typing import Any
 from uuid import UUID
 
-from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Document, Kind
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Kind
 
 WATCHED = (WAREHOUSE, SERVICE, BACKUP)
 

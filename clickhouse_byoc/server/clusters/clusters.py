@@ -14,8 +14,9 @@ import structlog
 from sqlalchemy import Select, select
 from sqlalchemy.exc import SQLAlchemyError
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.errors import UnreachableError
-from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState, Documents
 from clickhouse_byoc.server.clusters.watched_cluster import WatchedCluster

@@ -10,11 +10,12 @@ from uuid import UUID
 
 import structlog
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.errors import OperationError, UnreachableError
 from clickhouse_byoc.object_cache.informer import Informer, Scope
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
-from clickhouse_byoc.operations.cluster import Cluster, Document, Kind
+from clickhouse_byoc.operations.cluster import Cluster, Kind
 from clickhouse_byoc.server.clusters.cluster_state import WATCHED, ClusterState, Documents
 
 SILENT = timedelta(seconds=15)

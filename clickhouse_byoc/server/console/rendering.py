@@ -13,6 +13,7 @@ from typing import Any
 from jinja2 import ChainableUndefined, Environment, FileSystemLoader, Undefined
 from markupsafe import Markup, escape
 
+from clickhouse_byoc.contract import limits
 from clickhouse_byoc.operations.backups.view import sized
 from clickhouse_byoc.operations.units import amount
 
@@ -107,6 +108,7 @@ def environment() -> Environment:
     }  # fmt: skip
     made.tests["past"] = is_past
     made.globals["new_form_id"] = token_urlsafe
+    made.globals["limits"] = limits
     return made
 
 

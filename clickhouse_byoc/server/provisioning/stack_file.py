@@ -9,9 +9,9 @@ from typing import Any
 
 import yaml
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.infra.stack_form import StackForm
 
-Document = dict[str, Any]
 NAMESPACE = "byoc:"
 HEADER = "# Written by the control plane. Change the infrastructure there, not here.\n"
 ENGINE_KEYS = ("secretsprovider", "encryptedkey", "encryptionsalt")

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-from clickhouse_byoc.contract.model import UNIT_GIB
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.operations.backups.view import restore_view
 from clickhouse_byoc.operations.services.copy_progress import describe_slowest
 from clickhouse_byoc.operations.services.view import ServiceView, service_view
 from clickhouse_byoc.server.services.service_state import ServiceState
 
-Document = dict[str, Any]
 AT_REST = (ServiceState.IDLE, ServiceState.STOPPING, ServiceState.STOPPED)
 
 

@@ -10,7 +10,8 @@ from functools import cached_property
 from typing import Any
 from uuid import UUID
 
-from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Document
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.services.service_document import service_document

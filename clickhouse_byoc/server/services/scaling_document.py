@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from typing import Any
 from uuid import UUID, uuid5
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry, weekly_entries
 
-Document = dict[str, Any]
 VERTICAL, HORIZONTAL = "vertical", "horizontal"
 
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.operations.services.allowlist import networks
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.services.progress_document import progress_document, restore_document
 from clickhouse_byoc.server.services.scaling_document import scaling_fields
 from clickhouse_byoc.server.services.service_state import signs_in, state_of
 
-Document = dict[str, Any]
 PROTOCOLS = {
     "ingress-https": "https",
     "ingress-native-tls": "nativesecure",

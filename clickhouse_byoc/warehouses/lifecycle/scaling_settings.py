@@ -8,18 +8,12 @@ from datetime import date, time
 from functools import lru_cache
 from typing import Any
 
-from clickhouse_byoc.contract.model import UNIT_GIB
+from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.objects import schedule_text
-from clickhouse_byoc.contract.scaling import DAYS, WEEKDAYS, Mode, Policy
+from clickhouse_byoc.contract.scaling import DAYS, WEEKDAYS, Horizontal, Mode, Policy
 from clickhouse_byoc.scaling.schedule import Entry, Target, entry_problems, problems
 
 STRENGTH = (Mode.OFF, Mode.RECOMMEND, Mode.APPLY)
-
-
-@dataclass(frozen=True, kw_only=True)
-class Horizontal:
-    min_replicas: int
-    max_replicas: int
 
 
 @dataclass(frozen=True, kw_only=True)

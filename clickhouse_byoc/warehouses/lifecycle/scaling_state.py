@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from clickhouse_byoc.contract.model import UNIT_GIB
+from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.moments import moment_text, optional_moment, optional_text
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.scaling.precedence import By, Held, Memory, TargetChange

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import groupby
 from string import ascii_uppercase
-from typing import Any
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.panels.panel import SCRAPE, Board, Limit, Line, Panel, filled
 
 DATASOURCE = {"type": "prometheus", "uid": "prometheus"}
@@ -14,8 +14,6 @@ GRID_WIDTH = 24
 PANEL_WIDTH, PANEL_HEIGHT = 12, 8
 UNITS = {"bytes": "bytes", "bytes/s": "binBps", "s": "s", "ms": "ms", "ratio": "percentunit"}
 """Grafana's names of units. It shows any other text behind the number."""
-
-Document = dict[str, Any]
 
 
 @dataclass(frozen=True, kw_only=True)

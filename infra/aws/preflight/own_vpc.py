@@ -1,10 +1,11 @@
 """Checks whether a deployment can run in the customer's VPC. Changes nothing."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from ipaddress import ip_network
 from typing import Any
 
 from clickhouse_byoc.components.aws.zone import is_zone_id
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.infra.aws.clients import ClientOf
 from clickhouse_byoc.infra.config.aws.interface_endpoints import (
     InterfaceEndpoint,
@@ -28,8 +29,6 @@ OURS = {"Key": PROVENANCE_TAG, "Value": "true"}
 DNS_FLAGS = ("enableDnsSupport", "enableDnsHostnames")
 ANYWHERE = "0.0.0.0/0"
 LIVE = frozenset({"available", "pending"})
-
-Document = Mapping[str, Any]
 
 
 def check_own_vpc(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
@@ -57,7 +56,7 @@ def check_own_vpc(config: StackConfig, client: ClientOf) -> Iterator[CheckResult
     yield s3_endpoint(config, own, routes, endpoints["VpcEndpoints"])
 
 
-def addresses(config: StackConfig, own: OwnVpcConfig, vpc: Document) -> CheckResult:
+def addresses(config: StackConfig, own: OwnVpcConfig, vpc: ReadOnlyDocument) -> CheckResult:
     blocks = [block["CidrBlock"] for block in vpc.get("CidrBlockAssociationSet", ())]
     if str(config.network.cidr) in {*blocks, vpc["CidrBlock"]}:
         return ok(AREA, own.id, f"has {config.network.cidr}")
@@ -70,7 +69,7 @@ def addresses(config: StackConfig, own: OwnVpcConfig, vpc: Document) -> CheckRes
     )
 
 
-def tag_of_vpc(own: OwnVpcConfig, vpc: Document) -> CheckResult:
+def tag_of_vpc(own: OwnVpcConfig, vpc: ReadOnlyDocument) -> CheckResult:
     if OURS in vpc.get("Tags", []):
         return ok(AREA, f"tag of {own.id}", "there")
     return problem(
@@ -86,7 +85,7 @@ def tag_it(resource: str, key: str, value: str) -> str:
     return f"aws ec2 create-tags --resources {resource} --tags Key={key},Value={value}"
 
 
-def name_servers(ec2: Any, vpc: Document) -> CheckResult:
+def name_servers(ec2: Any, vpc: ReadOnlyDocument) -> CheckResult:
     """This check cannot see what custom name servers answer."""
     id_ = vpc.get("DhcpOptionsId", "default")
     filters = [{"Name": "dhcp-options-id", "Values": [id_]}]
@@ -109,7 +108,7 @@ def name_servers(ec2: Any, vpc: Document) -> CheckResult:
     )
 
 
-def served_inside(endpoints: list[Document]) -> frozenset[str]:
+def served_inside(endpoints: list[ReadOnlyDocument]) -> frozenset[str]:
     """AWS services with a private address under their usual DNS names."""
     return frozenset(
         ".".join(endpoint["ServiceName"].split(".")[3:])
@@ -120,7 +119,7 @@ def served_inside(endpoints: list[Document]) -> frozenset[str]:
     )
 
 
-def dns_flag(vpc_id: str, flag: str, answer: Document) -> CheckResult:
+def dns_flag(vpc_id: str, flag: str, answer: ReadOnlyDocument) -> CheckResult:
     if answer[flag[0].upper() + flag[1:]]["Value"]:
         return ok(AREA, flag, "on")
     return problem(
@@ -138,9 +137,9 @@ def dashed(flag: str) -> str:
 class RouteTables:
     """The route table of a subnet: its own, or the VPC's main one."""
 
-    def __init__(self, tables: list[Document]) -> None:
-        self.by_subnet: dict[str, Document] = {}
-        self.main: Document = {"RouteTableId": "", "Routes": []}
+    def __init__(self, tables: list[ReadOnlyDocument]) -> None:
+        self.by_subnet: dict[str, ReadOnlyDocument] = {}
+        self.main: ReadOnlyDocument = {"RouteTableId": "", "Routes": []}
         for table in tables:
             for association in table["Associations"]:
                 if association.get("Main"):
@@ -148,10 +147,10 @@ class RouteTables:
                 elif subnet := association.get("SubnetId"):
                     self.by_subnet[subnet] = table
 
-    def of(self, subnet: str) -> Document:
+    def of(self, subnet: str) -> ReadOnlyDocument:
         return self.by_subnet.get(subnet, self.main)
 
-    def way_out(self, subnet: str) -> Document | None:
+    def way_out(self, subnet: str) -> ReadOnlyDocument | None:
         routes = self.of(subnet)["Routes"]
         return next((r for r in routes if r.get("DestinationCidrBlock") == ANYWHERE), None)
 
@@ -180,7 +179,7 @@ def subnet_problems(
     own: OwnVpcConfig,
     kind: str,
     zone: str,
-    subnet: Document | None,
+    subnet: ReadOnlyDocument | None,
     routes: RouteTables,
     missing: list[InterfaceEndpoint],
 ) -> Iterator[tuple[str, str]]:
@@ -201,7 +200,7 @@ def subnet_problems(
         yield from size_problems(subnet)
 
 
-def tag_problems(kind: str, subnet: Document) -> Iterator[tuple[str, str]]:
+def tag_problems(kind: str, subnet: ReadOnlyDocument) -> Iterator[tuple[str, str]]:
     name, tags, role = subnet["SubnetId"], subnet.get("Tags", []), LOAD_BALANCER_TAGS[kind]
     if {"Key": role, "Value": "1"} not in tags:
         yield (
@@ -215,7 +214,7 @@ def tag_problems(kind: str, subnet: Document) -> Iterator[tuple[str, str]]:
         )
 
 
-def size_problems(subnet: Document) -> Iterator[tuple[str, str]]:
+def size_problems(subnet: ReadOnlyDocument) -> Iterator[tuple[str, str]]:
     size, free = ip_network(subnet["CidrBlock"]).prefixlen, subnet["AvailableIpAddressCount"]
     larger = f"use a larger subnet, /{SMALLEST_PREFIX} or more"
     if size > SMALLEST_PREFIX:
@@ -258,7 +257,7 @@ def route_problems(
 
 
 def s3_endpoint(
-    config: StackConfig, own: OwnVpcConfig, routes: RouteTables, endpoints: list[Document]
+    config: StackConfig, own: OwnVpcConfig, routes: RouteTables, endpoints: list[ReadOnlyDocument]
 ) -> CheckResult:
     service = f"com.amazonaws.{config.region}.s3"
     served = {

@@ -1,9 +1,9 @@
 """The configuration of a new deployment: plain values, and the zones and subnets of its account."""
 
 from collections.abc import Mapping, Sequence
-from typing import Any
 
 from clickhouse_byoc.components.aws.eks_releases import CLOSED_ZONE_IDS
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.aws.clients import ClientOf, clients
 from clickhouse_byoc.infra.aws.preflight.identity import enter
@@ -16,8 +16,6 @@ from clickhouse_byoc.infra.site import NewVpc, OwnVpc, Site
 from clickhouse_byoc.permissions.aws.names import Scope, partition_of
 from clickhouse_byoc.permissions.aws.operator.access_roles import phase_roles
 from clickhouse_byoc.permissions.phases import Phase
-
-Document = dict[str, Any]
 
 
 def configuration(site: Site, environment: Environment) -> Document:

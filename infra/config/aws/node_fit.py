@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, NamedTuple
 
-from clickhouse_byoc.contract.scaling_schema import STEP_GIB
+from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.infra.config.aws.node_pools import INSTANCE_TYPE, PoolPurpose
 from clickhouse_byoc.infra.config.logs import check_log_store_fits
 from clickhouse_byoc.infra.config.section import Finding
@@ -23,8 +23,8 @@ class Shape(NamedTuple):
     @property
     def largest_replica_gib(self) -> int:
         """A replica has 1 CPU per 4 GiB, and the node reserves some of each for itself."""
-        units = min(self.cpus - 1, (self.gib - 1) // STEP_GIB)
-        return units * STEP_GIB
+        units = min(self.cpus - 1, (self.gib - 1) // UNIT_GIB)
+        return units * UNIT_GIB
 
 
 def shape(instance_type: str) -> Shape | None:

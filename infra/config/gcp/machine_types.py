@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple
 
-from clickhouse_byoc.contract.scaling_schema import STEP_GIB
+from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.infra.config.node_pools import Architecture
 
 
@@ -86,7 +86,7 @@ class Shape(NamedTuple):
     @property
     def largest_replica_gib(self) -> int:
         """A replica has 1 CPU per 4 GiB, and the node keeps some of each for itself."""
-        return max(0, min(self.cpus - 1, int(self.free_gib // STEP_GIB))) * STEP_GIB
+        return max(0, min(self.cpus - 1, int(self.free_gib // UNIT_GIB))) * UNIT_GIB
 
 
 def shape(machine_type: str) -> Shape | None:

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from clickhouse_byoc.contract.scaling_schema import SMALLEST_GIB
+from clickhouse_byoc.contract.limits import MIN_MEMORY_GIB
 from clickhouse_byoc.infra.config.gcp.machine_types import (
     FAMILIES,
     MIN_HYPERDISK_GIB,
@@ -179,7 +179,7 @@ def _check_pool(
 
 def check_replicas_fit(config: "GcpStackConfig") -> Iterator[Finding]:
     largest = largest_replica_gib(config.cluster.node_pools)
-    if largest < SMALLEST_GIB:
+    if largest < MIN_MEMORY_GIB:
         return
     yield from check_log_store_fits(config, largest)
     for index, warehouse in enumerate(config.warehouses):

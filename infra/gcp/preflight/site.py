@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from ipaddress import IPv4Network
 from secrets import token_hex
-from typing import Any
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.config.gcp.addresses import prefix_for
 from clickhouse_byoc.infra.config.gcp.node_pools import DEFAULT_POOLS
@@ -15,7 +15,6 @@ from clickhouse_byoc.infra.site import NewVpc, OwnVpc, Site
 from clickhouse_byoc.permissions.gcp.names import Scope
 from clickhouse_byoc.permissions.phases import Phase
 
-Document = dict[str, Any]
 USUAL_PODS_PER_NODE = 32
 GUESSED_PODS, GUESSED_SERVICES = "pods", "services"
 

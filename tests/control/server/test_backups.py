@@ -3,7 +3,8 @@ from typing import Any
 import pytest
 from lightkube.types import PatchType
 
-from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Document
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE
 from clickhouse_byoc.operations.services.changes import NewService
 from clickhouse_byoc.operations.services.services import Services
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses

@@ -8,9 +8,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import INGRESS_NAMESPACE
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.cluster import CLIENT_SERVICE, Document
+from clickhouse_byoc.operations.cluster import CLIENT_SERVICE
 from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.endpoint import Endpoint, trust_in
 from clickhouse_byoc.operations.verification.results import Verdict, failed, not_checked, ok

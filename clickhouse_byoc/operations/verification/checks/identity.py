@@ -8,10 +8,11 @@ import re
 from dataclasses import dataclass
 from xml.etree import ElementTree
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cloud_traits import CloudTraits
-from clickhouse_byoc.operations.cluster import CONFIG_MAP, POD, Document
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, POD
 from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.checks.start import BUCKET
 from clickhouse_byoc.operations.verification.results import Verdict, failed, ok

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import APP_LABEL, WAREHOUSE_LABEL
-from clickhouse_byoc.operations.cluster import EVERYWHERE, POD, Document
+from clickhouse_byoc.operations.cluster import EVERYWHERE, POD
 from clickhouse_byoc.operations.deployments.cluster_state import PART_OF
 from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.checks.start import (

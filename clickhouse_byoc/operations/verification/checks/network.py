@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE, SERVICE_LABEL, WAREHOUSE_LABEL
-from clickhouse_byoc.operations.cluster import Document
 from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.checks.start import DNS
 from clickhouse_byoc.operations.verification.ownership import NETWORK_POLICY

@@ -8,10 +8,10 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.cluster import Document
 from clickhouse_byoc.operations.deployments.cluster_state import first_reason
 from clickhouse_byoc.operations.services import state as service_state
 from clickhouse_byoc.operations.services.changes import Memory, NewService

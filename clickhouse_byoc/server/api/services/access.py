@@ -12,8 +12,8 @@ from fastapi import APIRouter, Response
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.cluster import Document
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success

@@ -8,6 +8,13 @@ from uuid import UUID
 
 from pydantic import AfterValidator, Field, model_validator
 
+from clickhouse_byoc.contract.limits import (
+    API_IDLING,
+    MAX_DESCRIPTION_LENGTH,
+    MAX_DISPLAY_NAME_LENGTH,
+    MAX_ENDPOINT_ID_LENGTH,
+    MAX_RULE_NAME_LENGTH,
+)
 from clickhouse_byoc.contract.service_schema import MOST_TAGS, TAG_KEY, TAG_VALUE
 from clickhouse_byoc.operations.services.allowlist import Network, cidr_of
 from clickhouse_byoc.operations.services.scaling import Scaling
@@ -25,7 +32,9 @@ def checked_name(name: str) -> str:
     return name
 
 
-Name = Annotated[str, Field(min_length=1, max_length=50), AfterValidator(checked_name)]
+Name = Annotated[
+    str, Field(min_length=1, max_length=MAX_DISPLAY_NAME_LENGTH), AfterValidator(checked_name)
+]
 
 
 class AddressBody(Body):
@@ -91,7 +100,7 @@ class NewServiceBody(ScalingBody):
     ip_access_list: tuple[AddressBody, ...]
     byoc_id: UUID | None = None
     data_warehouse_id: UUID | None = None
-    idle_scaling: bool | None = True
+    idle_scaling: bool | None = API_IDLING
     is_readonly: bool | None = None
     backup_id: UUID | None = None
     release_channel: Literal["slow", "default", "fast"] | None = None
@@ -154,7 +163,7 @@ class PasswordBody(Body):
 
 
 class EntryBody(ScalingBody):
-    name: str = Field(min_length=1, max_length=40)
+    name: str = Field(min_length=1, max_length=MAX_RULE_NAME_LENGTH)
     weekdays: tuple[Annotated[int, Field(ge=0, le=6)], ...] = Field(min_length=1)
     start_hour_utc: int = Field(ge=0, le=23)
     end_hour_utc: int = Field(ge=1, le=24)
@@ -195,8 +204,8 @@ class SettingsBody(Body):
 
 
 class PrivateEndpointBody(Body):
-    id: str = Field(min_length=1, max_length=256)
-    description: str | None = Field(default=None, max_length=200)
+    id: str = Field(min_length=1, max_length=MAX_ENDPOINT_ID_LENGTH)
+    description: str | None = Field(default=None, max_length=MAX_DESCRIPTION_LENGTH)
 
 
 class QueryEndpointBody(Body):

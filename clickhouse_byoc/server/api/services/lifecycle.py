@@ -9,9 +9,10 @@ from uuid import UUID
 from fastapi import APIRouter, Query, Response
 from sqlalchemy import delete
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.backups.backups import Backups, Source
-from clickhouse_byoc.operations.cluster import BACKUP, WAREHOUSE, Document
+from clickhouse_byoc.operations.cluster import BACKUP, WAREHOUSE
 from clickhouse_byoc.operations.services.allowlist import changed_allowlist
 from clickhouse_byoc.operations.services.creation import (
     CreatedService,

@@ -7,8 +7,8 @@ from typing import Annotated, Any
 
 from fastapi import APIRouter, Response
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.releases import WINDOW_HOURS
-from clickhouse_byoc.operations.cluster import Document
 from clickhouse_byoc.operations.services.scaling import Scaling
 from clickhouse_byoc.operations.services.weekly_schedule import SUNDAY_FIRST, WeeklyEntry, rules
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service

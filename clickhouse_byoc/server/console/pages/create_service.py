@@ -8,13 +8,19 @@ from uuid import UUID
 from fastapi import APIRouter, Query
 from starlette.responses import Response
 
+from clickhouse_byoc.contract.limits import API_IDLING, CONSOLE_REPLICAS, DEFAULT_IDLE_MINUTES
 from clickhouse_byoc.server.console.allowlist import allowlist_fields, chosen_allowlist
 from clickhouse_byoc.server.console.forms import Form, Sent, number
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix="/organizations/{organization_id}/services")
-DEFAULTS = {"replicas": "2", "idle": "15", "sleeps": "yes", "access": "readWrite"}
+DEFAULTS = {
+    "replicas": str(CONSOLE_REPLICAS),
+    "idle": str(DEFAULT_IDLE_MINUTES),
+    "sleeps": "yes" if API_IDLING else "",
+    "access": "readWrite",
+}
 
 
 @router.get("/new")

@@ -9,6 +9,7 @@ from uuid import UUID
 from fastapi import APIRouter, Depends
 from starlette.responses import HTMLResponse, Response
 
+from clickhouse_byoc.contract.limits import PERIOD_HOURS
 from clickhouse_byoc.server.console.allowlist import allowlist_change, allowlist_fields
 from clickhouse_byoc.server.console.charts import RANGES, by_topic, charts
 from clickhouse_byoc.server.console.connecting import examples
@@ -21,7 +22,7 @@ from clickhouse_byoc.server.console.terraform import service_resource
 router = APIRouter(prefix="/organizations/{organization_id}/services/{service_id}")
 PERIODS = [
     ("", "default"),
-    *((hours, f"{hours} hours") for hours in (6, 8, 12, 16, 20, 24, 36, 48)),
+    *((hours, f"{hours} hours") for hours in PERIOD_HOURS),
 ]
 STARTS = [("", "any time"), *((f"{hour:02}:00", f"{hour:02}:00") for hour in range(24))]
 RETENTIONS = [

@@ -6,7 +6,8 @@ from typing import Any
 import pytest
 from lightkube import Client
 
-from clickhouse_byoc.operations.cluster import Cluster, Document, Kind
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.operations.cluster import Cluster, Kind
 from clickhouse_byoc.operations.services.changes import apply_patch
 from clickhouse_byoc.server.database.tables.organization import Activity, Assignment, Role
 from tests.control.cli.conftest import Byoc, byoc, folder  # noqa: F401 - fixtures

@@ -7,8 +7,9 @@ from uuid import UUID
 
 from lightkube import Client
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster, Document
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play
 from tests.control.server.console.fake_browser import FakeBrowser

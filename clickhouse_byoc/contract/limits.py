@@ -1,0 +1,44 @@
+"""Defaults and limits of services, warehouses and backups.
+
+The schemas, the stack file, the CLI, the API and the console all take them from here. Defaults that
+are one of a set of words stand with their field in `model.py`.
+"""
+
+UNIT_GIB = 4
+"""Memory for each CPU of a replica, and the step between two sizes."""
+MIN_MEMORY_GIB, MAX_MEMORY_GIB = 8, 356
+MIN_PRIMARY_REPLICAS, MAX_REPLICAS = 2, 20
+
+# The released defaults differ by the way in which a service is created.
+STACK_FILE_REPLICAS = 3
+API_REPLICAS = 3
+CONSOLE_REPLICAS = 2
+CLI_REPLICAS = {"primary": MIN_PRIMARY_REPLICAS, "secondary": 1}
+DEFAULT_IDLING = False
+"""For the schema, the stack file and the CLI."""
+API_IDLING = True
+"""For the API and the console, as in ClickHouse Cloud."""
+
+MIN_IDLE_MINUTES, DEFAULT_IDLE_MINUTES, MAX_IDLE_MINUTES = 5, 15, 10080
+MAX_DISPLAY_NAME_LENGTH = 50
+MAX_RULE_NAME_LENGTH = 40
+MAX_ENDPOINT_ID_LENGTH = 256
+MAX_DESCRIPTION_LENGTH = 200
+
+KEEPER_MEMBERS = (1, 3, 5)
+DEFAULT_KEEPER_MEMBERS = 3
+DEFAULT_KEEPER_MEMORY_GIB = 2
+DEFAULT_KEEPER_VOLUME_GIB = 10
+DEFAULT_VOLUME_GIB = 100
+
+DEFAULT_SYSTEM_TABLES = "everyone"
+"""For an object without the field, as earlier releases stored it. A change replaces replicas."""
+NEW_SYSTEM_TABLES = "granted"
+"""What the stack file, the CLI and the API write into a new warehouse."""
+
+PERIOD_HOURS = (6, 8, 12, 16, 20, 24, 36, 48)
+PERIOD_HOURS_WITH_START = (24, 48)
+"""A start time means every day, or every other day."""
+RETENTION_HOURS = tuple(range(24, 1080 + 1, 24))
+DEFAULT_PERIOD_HOURS = 24
+DEFAULT_RETENTION_HOURS = 24
