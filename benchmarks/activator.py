@@ -17,16 +17,16 @@ from clickhouse_byoc.controller.activator.__main__ import raise_file_limit
 
 ADDRESS, SLEEPY, REPLICA = "127.250.0.1", "127.250.0.2", "127.250.0.3"
 BYTES, RUNS = 1 << 28, 5
-HELD = 1000
+HELD_CONNECTIONS = 1000
 GOAL = 2.0
-READY_WITHIN_S = 60.0
+READY_TIMEOUT_S = 60.0
 
 
 def main() -> None:
     raise_file_limit()
     with (
-        running("replica", REPLICA, port=REPLICA_PORT, at=REPLICA),
-        running("activator", ADDRESS, REPLICA, port=PORT, at=ADDRESS) as between,
+        run_process("replica", REPLICA, port=REPLICA_PORT, at=REPLICA),
+        run_process("activator", ADDRESS, REPLICA, port=PORT, at=ADDRESS) as between,
     ):
         print(f"{BYTES >> 20} MiB from a replica to one client:")
         subject, baseline = in_turn(
@@ -40,7 +40,7 @@ def main() -> None:
         for timing in (subject, baseline):
             print(f"{timing.name:<34} {BYTES / timing.median_s / 1e6:8.0f} MB/s")
         report_cpu(between)
-    with running("activator", SLEEPY, "-", port=PORT, at=SLEEPY) as activator:
+    with run_process("activator", SLEEPY, "-", port=PORT, at=SLEEPY) as activator:
         report_held(activator)
 
 
@@ -78,27 +78,27 @@ def cpu_s(process: psutil.Process) -> float:
 def report_held(activator: psutil.Process) -> None:
     before = activator.memory_info().rss
     with contextlib.ExitStack() as stack:
-        for _ in range(HELD):
+        for _ in range(HELD_CONNECTIONS):
             client = stack.enter_context(socket.create_connection((SLEEPY, PORT)))
             client.sendall(request())
-        settled(activator)
+        wait_until_connected(activator)
         used = activator.memory_info().rss
-    print(f"{HELD} clients held: {used / 1e6:.0f} MB, {before / 1e6:.0f} MB with none,")
-    print(f"{(used - before) / HELD / 1e3:.1f} KB for each")
+    print(f"{HELD_CONNECTIONS} clients held: {used / 1e6:.0f} MB, {before / 1e6:.0f} MB with none,")
+    print(f"{(used - before) / HELD_CONNECTIONS / 1e3:.1f} KB for each")
 
 
-def settled(activator: psutil.Process) -> None:
+def wait_until_connected(activator: psutil.Process) -> None:
     """Every client has a socket in the activator."""
-    deadline_s = time.monotonic() + READY_WITHIN_S
-    while activator.num_fds() < HELD and time.monotonic() < deadline_s:
+    deadline_s = time.monotonic() + READY_TIMEOUT_S
+    while activator.num_fds() < HELD_CONNECTIONS and time.monotonic() < deadline_s:
         time.sleep(0.05)
 
 
 @contextlib.contextmanager
-def running(*words: str, port: int, at: str) -> Iterator[psutil.Process]:
+def run_process(*words: str, port: int, at: str) -> Iterator[psutil.Process]:
     process = subprocess.Popen([sys.executable, "-m", "benchmarks.activator_process", *words])
     try:
-        deadline_s = time.monotonic() + READY_WITHIN_S
+        deadline_s = time.monotonic() + READY_TIMEOUT_S
         while True:
             try:
                 socket.create_connection((at, port)).close()

@@ -32,7 +32,7 @@ def main() -> None:
 
 def measure(services: int, runs: int) -> None:
     """The baseline is the same pass with nothing remembered of the hours before."""
-    store, keys = prepared(services)
+    store, keys = prepare_store(services)
     decision_pass(store, keys)
     passes, cpu, cold, minutes = [], [], [], []
     for number in range(runs):
@@ -53,7 +53,7 @@ def measure(services: int, runs: int) -> None:
     )
 
 
-def prepared(services: int) -> tuple[WindowStore, list[Key]]:
+def prepare_store(services: int) -> tuple[WindowStore, list[Key]]:
     store, keys = WindowStore(columns=services), [Key("", f"{n:06}") for n in range(services)]
     store.keep(keys)
     store.advance(NOW_MINUTE)

@@ -32,7 +32,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder, started_local_aws(Path(folder)) as aws:
         account = Account.of(aws, Path(folder), cli)
         for number, course in enumerate(courses(given.courses, given.seed)):
-            failed += not told(account, number, course)
+            failed += not run_and_report(account, number, course)
     sys.exit(1 if failed else 0)
 
 
@@ -51,7 +51,7 @@ def courses(count: int, seed: int) -> Iterator[Course]:
             yield Course(rates=rates, seed=number)
 
 
-def told(account: Account, number: int, course: Course) -> bool:
+def run_and_report(account: Account, number: int, course: Course) -> bool:
     what = f"killed at write {course.kill_at_write}" if course.kill_at_write else str(course.rates)
     try:
         seen = convergence(account, f"c{number}", course)

@@ -25,7 +25,7 @@ from tests.local.clickhouse.processes import QueryError, Server, ended_afterward
 
 LINES, PODS, BATCH = 400_000, 4, 10_000
 NETWORK = "127.203.1"
-LONGEST_S = 1800
+TIMEOUT_S = 1800
 QUERIES = 100
 
 MESSAGES = (
@@ -103,7 +103,7 @@ def measure(folder: Path) -> None:
         agent.start()
         assert agent.running
         while int(server.query("SELECT count() FROM logs")) < LINES:
-            assert time.monotonic() - started < LONGEST_S, agent.log()[-2000:]
+            assert time.monotonic() - started < TIMEOUT_S, agent.log()[-2000:]
             time.sleep(1)
         elapsed_s = time.monotonic() - started
         agent_s, server_s = cpu_s(agent.running.pid), cpu_s(server.running.pid) - server_before

@@ -25,7 +25,7 @@ from benchmarks.simulated_cluster import (
     warehouse_document,
 )
 from benchmarks.simulated_controller import WRITES
-from benchmarks.watched import Watched
+from benchmarks.watched import WatchCache
 from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient
 from tests.kube_api import KubeApi
 from tests.waiting import wait_for
@@ -33,11 +33,11 @@ from tests.waiting import wait_for
 SERVICES_OF_ONE = 5
 GOAL_RATIO, GOAL_MIB, GOAL_REACTION_S, GOAL_WRITES = 0.7, 300, 1.0, 0
 QUIET_S = 60.0
-PATIENCE_S_EACH = 6.0
+TIMEOUT_PER_SERVICE_S = 6.0
 
 
 @dataclass(frozen=True, kw_only=True)
-class Bare:
+class BaselineResult:
     """The same objects, made by a client that decides nothing."""
 
     objects: int
@@ -45,7 +45,7 @@ class Bare:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Controlled:
+class ControllerResult:
     took_s: float
     writes: int
     quiet_writes: int
@@ -60,11 +60,11 @@ def main() -> None:
     parser.add_argument("--quiet-seconds", type=float, default=QUIET_S)
     asked = parser.parse_args()
     with simulated_cluster() as (client, _):
-        bare = made_bare(client, asked.services, asked.replicas)
+        bare = measure_baseline(client, asked.services, asked.replicas)
     print(f"bare client: {bare.objects} objects and their pods after {bare.took_s:.1f} s")
     with simulated_cluster() as (client, api):
         make(client, asked.services, asked.replicas)
-        controlled = by_controller(client, api, asked.services, asked.quiet_seconds)
+        controlled = measure_controller(client, api, asked.services, asked.quiet_seconds)
     report(bare, controlled, asked.services)
 
 
@@ -77,7 +77,7 @@ def make(client: Client, services: int, replicas: int) -> None:
         kube.create(service_document(f"s{number}", warehouse, replicas, primary=primary))
 
 
-def made_bare(client: Client, services: int, replicas: int) -> Bare:
+def measure_baseline(client: Client, services: int, replicas: int) -> BaselineResult:
     make(client, services, replicas)
     groups = [
         group
@@ -88,46 +88,48 @@ def made_bare(client: Client, services: int, replicas: int) -> Bare:
     ]
     warehouses = -(-services // SERVICES_OF_ONE)
     pods = services * replicas + warehouses
-    seen = Watched(client, "Pod")
+    seen = WatchCache(client, "Pod")
     begun_s = time.monotonic()
     apply_all(client, groups)
     wait_for(
         lambda: ready_pods(seen, {}) == pods,
-        within_s=60 + services * PATIENCE_S_EACH,
+        within_s=60 + services * TIMEOUT_PER_SERVICE_S,
         what="all pods are ready",
     )
     took_s = time.monotonic() - begun_s
-    return Bare(objects=sum(len(group) for group in groups), took_s=took_s)
+    return BaselineResult(objects=sum(len(group) for group in groups), took_s=took_s)
 
 
-def by_controller(client: Client, api: KubeApi, services: int, quiet_s: float) -> Controlled:
-    kube = Watched(client, SERVICE)
+def measure_controller(
+    client: Client, api: KubeApi, services: int, quiet_s: float
+) -> ControllerResult:
+    kube = WatchCache(client, SERVICE)
     begun_s = time.monotonic()
     with process("benchmarks.simulated_controller", api) as controller:
         wait_for(
             lambda: all_run(kube, services),
-            within_s=60 + services * PATIENCE_S_EACH,
+            within_s=60 + services * TIMEOUT_PER_SERVICE_S,
             what="all run",
         )
-        took_s, writes = time.monotonic() - begun_s, written(controller)
+        took_s, writes = time.monotonic() - begun_s, write_count(controller)
         settle(controller)
-        before = written(controller)
+        before = write_count(controller)
         time.sleep(quiet_s)
-        quiet = written(controller) - before
+        quiet = write_count(controller) - before
         reaction_s = reaction(client, kube)
         memory = psutil.Process(controller.pid).memory_info().rss / 2**20
-    return Controlled(
+    return ControllerResult(
         took_s=took_s, writes=writes, quiet_writes=quiet, reaction_s=reaction_s, memory_mib=memory
     )
 
 
-def all_run(kube: Watched, services: int) -> bool:
+def all_run(kube: WatchCache, services: int) -> bool:
     found = kube.select({})
     running = sum((one.get("status") or {}).get("phase") == "Running" for one in found)
     return bool(running == services)
 
 
-def written(controller: subprocess.Popen[str]) -> int:
+def write_count(controller: subprocess.Popen[str]) -> int:
     """The controller's own count of its writes, asked for by a line."""
     assert controller.stdin is not None
     assert controller.stdout is not None
@@ -139,12 +141,12 @@ def written(controller: subprocess.Popen[str]) -> int:
 def settle(controller: subprocess.Popen[str]) -> None:
     """Until a whole look at everything has found nothing to write."""
     last, pause = -1, threading.Event()
-    while (count := written(controller)) != last:
+    while (count := write_count(controller)) != last:
         last = count
         pause.wait(15)
 
 
-def reaction(client: Client, kube: Watched) -> float:
+def reaction(client: Client, kube: WatchCache) -> float:
     """From an edit of one service until the controller reports that it works on it."""
     name, tick = "s0", threading.Event()
     generation = edit(client, name, {"restartToken": "new"})
@@ -156,7 +158,7 @@ def reaction(client: Client, kube: Watched) -> float:
     return time.monotonic() - begun_s
 
 
-def report(bare: Bare, controlled: Controlled, services: int) -> None:
+def report(bare: BaselineResult, controlled: ControllerResult, services: int) -> None:
     took_s = controlled.took_s
     objects, bare_objects = bare.objects / took_s, bare.objects / bare.took_s
     ratio = bare.took_s / took_s

@@ -26,8 +26,8 @@ from tests.waiting import wait_for
 DATA = "main"
 MEMORY_GIB = 8
 GOAL = 1.1
-PATIENCE_S = 300.0
-LOOK_EVERY_S = 0.05
+TIMEOUT_S = 300.0
+POLL_INTERVAL_S = 0.05
 
 
 def main() -> None:
@@ -64,13 +64,13 @@ def waits(kube: Client, subjects: Mapping[str, Callable[[str], None]], runs: int
 def delete(kube: Client, name: str) -> None:
     kube.delete(RESOURCES[SERVICE], name, namespace=NAMESPACE)
     wait_for(
-        lambda: name not in {each["metadata"]["name"] for each in existing(kube)},
-        within_s=PATIENCE_S,
+        lambda: name not in {each["metadata"]["name"] for each in list_services(kube)},
+        within_s=TIMEOUT_S,
         what=f"the end of {name}",
     )
 
 
-def existing(kube: Client) -> list[Any]:
+def list_services(kube: Client) -> list[Any]:
     return list(kube.list(RESOURCES[SERVICE], namespace=NAMESPACE))
 
 
@@ -108,7 +108,7 @@ def first_answer(kube: Client, name: str) -> None:
     secret = kube.get(Secret, f"{DATA}-credentials", namespace=NAMESPACE)
     assert secret.data
     password = base64.b64decode(secret.data["default_password"]).decode()
-    until_s = time.monotonic() + PATIENCE_S
+    until_s = time.monotonic() + TIMEOUT_S
     while time.monotonic() < until_s:
         try:
             service = kube.get(Service, f"{DATA}-{name}", namespace=NAMESPACE)
@@ -118,7 +118,7 @@ def first_answer(kube: Client, name: str) -> None:
                 return
         except (ApiError, OSError, asyncio.IncompleteReadError):
             pass
-        time.sleep(LOOK_EVERY_S)
+        time.sleep(POLL_INTERVAL_S)
     sys.exit(f"{name} does not answer")
 
 

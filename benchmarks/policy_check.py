@@ -58,22 +58,22 @@ def write_state(folder: Path, size: int) -> Path:
         }
         for resource, id_ in planned("aws-example")
     ]
-    rows = [row for number in range(size // len(example) + 1) for row in copied(example, number)]
+    rows = [row for number in range(size // len(example) + 1) for row in copy_rows(example, number)]
     file = folder / f"{size}.json"
     file.write_text(json.dumps({"version": 3, "deployment": {"resources": rows[:size]}}))
     return file
 
 
-def copied(rows: Sequence[Row], number: int) -> list[Row]:
+def copy_rows(rows: Sequence[Row], number: int) -> list[Row]:
     ids = {row["id"]: f"{row['id']}-{number}" for row in rows}
-    return [{**renamed(row, ids), "urn": f"{row['urn']}-{number}"} for row in rows]
+    return [{**replace_ids(row, ids), "urn": f"{row['urn']}-{number}"} for row in rows]
 
 
-def renamed(value: Any, ids: Mapping[str, str]) -> Any:
+def replace_ids(value: Any, ids: Mapping[str, str]) -> Any:
     if isinstance(value, dict):
-        return {key: renamed(item, ids) for key, item in value.items()}
+        return {key: replace_ids(item, ids) for key, item in value.items()}
     if isinstance(value, list):
-        return [renamed(item, ids) for item in value]
+        return [replace_ids(item, ids) for item in value]
     return ids.get(value, value) if isinstance(value, str) else value
 
 

@@ -42,7 +42,7 @@ def main() -> None:
         checked = [*preview, "--policy-pack", str(ROOT / "policies")]
         spent_s: dict[str, list[float]] = {WITH: [], WITHOUT: []}
         runs = {
-            name: counted(command(argv, folder=project.folder, env=env), spent_s[name])
+            name: with_cpu_time(command(argv, folder=project.folder, env=env), spent_s[name])
             for name, argv in ((WITH, checked), (WITHOUT, preview))
         }
         subject, baseline = in_turn(runs, runs=given.runs, warm_ups=given.warm_ups)
@@ -51,15 +51,15 @@ def main() -> None:
         print(f"CPU of all processes {on:.2f} and {off:.2f} s, ratio {on / off:.2f}")
 
 
-def counted(run: Run, spent_s: list[float]) -> Run:
+def with_cpu_time(run: Run, spent_s: list[float]) -> Run:
     """Also the CPU that its processes used: that is not so much the machine's other work."""
 
-    def counting() -> None:
+    def run_and_count() -> None:
         before_s = used_s()
         run()
         spent_s.append(used_s() - before_s)
 
-    return counting
+    return run_and_count
 
 
 def used_s() -> float:
@@ -77,7 +77,7 @@ def example(folder: Path, aws: LocalAws) -> Project:
     return project
 
 
-def tell(message: str) -> None:
+def report(message: str) -> None:
     print(message, file=sys.stderr)
 
 

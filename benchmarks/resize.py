@@ -24,7 +24,7 @@ from benchmarks.simulated_cluster import (
     warehouse_document,
 )
 from benchmarks.simulated_controller import QUICK
-from benchmarks.watched import Watched
+from benchmarks.watched import WatchCache
 from clickhouse_byoc.contract.names import NAMESPACE, REPLICA_LABEL, SERVICE_LABEL
 from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient
 
@@ -36,7 +36,7 @@ SMALL, LARGE = 8, 16
 
 
 @dataclass(frozen=True, kw_only=True)
-class Resized:
+class ResizeResult:
     replicas: int
     served_s: float
     """Until every wanted replica of the new size serves."""
@@ -55,7 +55,7 @@ def main() -> None:
     print(f"a pod is ready {asked.start_seconds:g} s after it has a node;", end=" ")
     print(f"soak {soak:g} s and settling of a draining replica {settle:g} s are in `whole`")
     with simulated_cluster(start_s=asked.start_seconds) as (client, api):
-        services, pods = Watched(client, SERVICE), Watched(client, "Pod")
+        services, pods = WatchCache(client, SERVICE), WatchCache(client, "Pod")
         make(client, asked.replicas)
         with process("benchmarks.simulated_controller", api):
             for replicas in asked.replicas:
@@ -65,27 +65,27 @@ def main() -> None:
 def make(client: Client, sizes: list[int]) -> None:
     kube = KubeClient(client)
     kube.create(warehouse_document(WAREHOUSE))
-    kube.create(sized("main", 2, primary=True))
+    kube.create(sized_service("main", 2, primary=True))
     for replicas in sizes:
-        kube.create(sized(f"of-{replicas}", replicas, primary=False))
+        kube.create(sized_service(f"of-{replicas}", replicas, primary=False))
 
 
-def sized(name: str, replicas: int, *, primary: bool) -> dict[str, Any]:
+def sized_service(name: str, replicas: int, *, primary: bool) -> dict[str, Any]:
     document = service_document(name, WAREHOUSE, replicas, primary=primary)
     document["spec"]["memory"] = {"minGib": SMALL, "maxGib": LARGE, "gib": SMALL}
     return document
 
 
-def measure(client: Client, services: Watched, pods: Watched, replicas: int) -> Resized:
+def measure(client: Client, services: WatchCache, pods: WatchCache, replicas: int) -> ResizeResult:
     name = f"of-{replicas}"
-    until(lambda: runs(services, name, 1) and serving(services, name) == replicas)
+    until(lambda: is_running(services, name, 1) and count_serving(services, name) == replicas)
     old = rids(services, name)
     begun_s = time.monotonic()
     generation = edit(client, name, {"memory": {"gib": LARGE}})
-    served_s = until(lambda: serving(services, name, besides=old) == replicas) - begun_s
-    gone = until(lambda: runs(services, name, generation) and not old & rids(services, name))
+    served_s = until(lambda: count_serving(services, name, besides=old) == replicas) - begun_s
+    gone = until(lambda: is_running(services, name, generation) and not old & rids(services, name))
     bare_s, one_by_one_s = without_controller(client, pods, name, replicas)
-    return Resized(
+    return ResizeResult(
         replicas=replicas,
         served_s=served_s,
         whole_s=gone - begun_s,
@@ -94,31 +94,32 @@ def measure(client: Client, services: Watched, pods: Watched, replicas: int) -> 
     )
 
 
-def runs(services: Watched, name: str, generation: int) -> bool:
+def is_running(services: WatchCache, name: str, generation: int) -> bool:
     status = services.get(name).get("status") or {}
     return status.get("phase") == "Running" and status.get("observedGeneration", 0) >= generation
 
 
-def replicas_of(services: Watched, name: str) -> list[dict[str, Any]]:
+def replicas_of(services: WatchCache, name: str) -> list[dict[str, Any]]:
     status = services.get(name).get("status") or {}
     return list(status.get("replicas") or ())
 
 
-def rids(services: Watched, name: str) -> set[str]:
+def rids(services: WatchCache, name: str) -> set[str]:
     return {one["rid"] for one in replicas_of(services, name)}
 
 
-def serving(services: Watched, name: str, besides: set[str] | None = None) -> int:
+def count_serving(services: WatchCache, name: str, besides: set[str] | None = None) -> int:
     others = besides or set()
     return sum(bool(r["serving"]) and r["rid"] not in others for r in replicas_of(services, name))
 
 
 def without_controller(
-    client: Client, pods: Watched, name: str, replicas: int
+    client: Client, pods: WatchCache, name: str, replicas: int
 ) -> tuple[float, float]:
     """The same documents under a name that the controller does not look after."""
     groups = [
-        renamed(group, "bare") for group in bare_documents(client, name, replicas=replicas * 2)[1:]
+        copy_for_service(group, "bare")
+        for group in bare_documents(client, name, replicas=replicas * 2)[1:]
     ]
     labels = {SERVICE_LABEL: "bare"}
     first, second = groups[:replicas], groups[replicas:]
@@ -138,12 +139,12 @@ def without_controller(
     return bare_s, one_by_one_s
 
 
-def renamed(group: Documents, service: str) -> Documents:
+def copy_for_service(group: Documents, service: str) -> Documents:
     """Of another service by its labels, and owned by nobody."""
     made = []
     for document in group:
         meta = {n: v for n, v in document["metadata"].items() if n != "ownerReferences"}
-        changed = {**document, "metadata": relabelled(meta, service)}
+        changed = {**document, "metadata": relabel(meta, service)}
         if document["kind"] == "StatefulSet":
             changed["spec"] = stateful_spec(document["spec"], service)
         made.append(changed)
@@ -155,11 +156,11 @@ def stateful_spec(spec: dict[str, Any], service: str) -> dict[str, Any]:
     matched = dict(selector["matchLabels"])
     if SERVICE_LABEL in matched:
         matched[SERVICE_LABEL] = service
-    template["metadata"] = relabelled(template["metadata"], service)
+    template["metadata"] = relabel(template["metadata"], service)
     return {**spec, "selector": {"matchLabels": matched}, "template": template}
 
 
-def relabelled(meta: dict[str, Any], service: str) -> dict[str, Any]:
+def relabel(meta: dict[str, Any], service: str) -> dict[str, Any]:
     labels = dict(meta["labels"])
     return {**meta, "labels": labels | {SERVICE_LABEL: service}}
 
@@ -184,7 +185,7 @@ def until(true: Callable[[], object], within_s: float = 300) -> float:
     return time.monotonic()
 
 
-def report(found: Resized) -> None:
+def report(found: ResizeResult) -> None:
     ratio = found.served_s / found.bare_s
     print(
         f"{found.replicas:>2} replicas: all new serve after {found.served_s:5.1f} s, bare pods"

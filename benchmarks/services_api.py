@@ -32,7 +32,7 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
     InfrastructureState,
 )
 from clickhouse_byoc.server.database.upgrade import upgrade
-from clickhouse_byoc.server.identity.founding import found_organization
+from clickhouse_byoc.server.identity.founding import bootstrap_organization
 from clickhouse_byoc.server.provisioning.workers import Workers
 from clickhouse_byoc.server.settings import RateLimit, Settings
 
@@ -62,7 +62,7 @@ def documents() -> Documents:
     return Documents(
         Service=[service(number) for number in range(SERVICES)],
         Warehouse=[
-            {"metadata": named(f"w{number}"), "spec": {}, "status": {}}
+            {"metadata": metadata(f"w{number}"), "spec": {}, "status": {}}
             for number in range(SERVICES)
         ],
     )
@@ -71,7 +71,7 @@ def documents() -> Documents:
 def service(number: int) -> Document:
     host = f"w{number}-s{number}.clickhouse.svc.cluster.local"
     return {
-        "metadata": named(f"s{number}"),
+        "metadata": metadata(f"s{number}"),
         "spec": {
             "warehouse": f"w{number}",
             "displayName": f"Service {number}",
@@ -89,7 +89,7 @@ def service(number: int) -> Document:
     }
 
 
-def named(name: str) -> Document:
+def metadata(name: str) -> Document:
     return {"name": name, "uid": str(uuid4()), "creationTimestamp": CREATED}
 
 
@@ -103,7 +103,7 @@ def control_plane(folder: Path) -> tuple[ASGIApp, str, str, UUID]:
     database = Database(settings.database)
     upgrade(database)
     with database.write() as session:
-        founded = found_organization(
+        founded = bootstrap_organization(
             session, name="Acme", email="ada@acme.example", person="Ada", password="x" * 20
         )
         session.add(
@@ -168,7 +168,7 @@ async def call(app: ASGIApp, path: str, key: str = "") -> bytes:
     return b"".join(found)
 
 
-def repeated(loop: asyncio.AbstractEventLoop, calls: int, app: ASGIApp, *request: str) -> Run:
+def repeat_calls(loop: asyncio.AbstractEventLoop, calls: int, app: ASGIApp, *request: str) -> Run:
     async def all_calls() -> None:
         for _ in range(calls):
             await call(app, *request)
@@ -184,7 +184,7 @@ def main() -> None:
     loop = asyncio.new_event_loop()
     with tempfile.TemporaryDirectory() as folder:
         app, services, key, service_id = control_plane(Path(folder))
-        times = partial(repeated, loop, 200)
+        times = partial(repeat_calls, loop, 200)
         for name, path in (
             (f"list {SERVICES}", services),
             ("read one", f"{services}/{service_id}"),

@@ -33,7 +33,7 @@ def main() -> None:
         account = Account.of(aws, Path(folder), cli)
         with ThreadPoolExecutor(given.at_once) as pool:
             for shape, lived in zip(chosen, pool.map(attempt(account), chosen), strict=True):
-                failed |= told(shape, lived)
+                failed |= report_result(shape, lived)
     sys.exit(1 if failed else 0)
 
 
@@ -47,7 +47,7 @@ def attempt(account: Account):  # type: ignore[no-untyped-def]
     return run
 
 
-def told(shape: Shape, lived: Life | str) -> bool:
+def report_result(shape: Shape, lived: Life | str) -> bool:
     """Print a line, and whether it is a failure."""
     if isinstance(lived, str):
         print(f"{shape.name:<22} failed: {lived[-1500:]}", flush=True)

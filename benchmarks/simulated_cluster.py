@@ -22,7 +22,7 @@ from lightkube.types import PatchType
 
 from benchmarks.simulated_node import BLOCK, START_S
 from benchmarks.stack_env import ROOT
-from benchmarks.watched import Watched
+from benchmarks.watched import WatchCache
 from clickhouse_byoc.clouds.cloud import DEFAULT, find_cloud
 from clickhouse_byoc.contract.crds import crd_documents
 from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
@@ -63,10 +63,10 @@ def prepare(client: Client) -> None:
     meta = ObjectMeta(name="deployment", namespace="byoc-system")
     facts = ConfigMap(metadata=meta, data={"deployment": "bench", "region": "eu-central-1"})
     client.apply(facts, field_manager="bench", force=True)
-    wait_for(lambda: served(KubeClient(client)), within_s=60, what="kinds are served")
+    wait_for(lambda: are_kinds_served(KubeClient(client)), within_s=60, what="kinds are served")
 
 
-def served(kube: KubeClient) -> bool:
+def are_kinds_served(kube: KubeClient) -> bool:
     try:
         return kube.list(SERVICE, NAMESPACE, {}) == [] == kube.list(WAREHOUSE, NAMESPACE, {})
     except Exception:
@@ -127,7 +127,7 @@ def apply_all(client: Client, groups: Sequence[Documents]) -> None:
         list(threads.map(apply, groups))
 
 
-def ready_pods(pods: Watched, labels: Mapping[str, str]) -> int:
+def ready_pods(pods: WatchCache, labels: Mapping[str, str]) -> int:
     return sum(is_ready(pod) for pod in pods.select(labels))
 
 

@@ -19,7 +19,7 @@ from lightkube.core.exceptions import ApiError
 from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Node, Pod
 
-from benchmarks.watched import Document, Watched
+from benchmarks.watched import Document, WatchCache
 from clickhouse_byoc.contract.names import NAMESPACE
 from tests.control.controller.pod_faker import HEARTBEAT_S, NODE, PodFaker, ready_status
 
@@ -40,7 +40,7 @@ class FakeNode:
 
     def run(self) -> None:
         self.client.apply(Node(metadata=ObjectMeta(name=NODE)), field_manager=NODE)
-        Watched(self.client, "Pod", self.waiting.put)
+        WatchCache(self.client, "Pod", self.waiting.put)
         with ThreadPoolExecutor(THREADS) as threads:
             beat_at_s = 0.0
             while True:

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import boto3
 
-from clickhouse_byoc.local.environment import applied
+from clickhouse_byoc.local.environment import with_variables
 from clickhouse_byoc.local.instance import Cloud, Instance, find_instance
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -26,7 +26,7 @@ def local_instance() -> Instance:
 
 
 def local_env() -> dict[str, str]:
-    return applied(json.loads(local_instance().env_file.read_text()), os.environ)
+    return with_variables(json.loads(local_instance().env_file.read_text()), os.environ)
 
 
 def env_with_own_state(folder: Path) -> dict[str, str]:

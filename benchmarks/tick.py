@@ -44,7 +44,7 @@ Load = Callable[[int], float]
 
 
 @dataclass
-class Own:
+class OwnTime:
     """Time that a part in memory takes where the genuine one would work elsewhere."""
 
     spent_s: float = 0.0
@@ -55,7 +55,7 @@ class MemoryMetrics:
     """Answers range queries in Prometheus' own words."""
 
     load: Load
-    own: Own
+    own: OwnTime
     now_s: Callable[[], float]
     bytes_sent: int = 0
 
@@ -106,7 +106,7 @@ class MemoryCluster:
     """Services as the controller finds them once all is calm."""
 
     services: dict[str, dict[str, Any]]
-    own: Own = field(default_factory=Own)
+    own: OwnTime = field(default_factory=OwnTime)
     writes: int = 0
 
     def list(self, kind: str, namespace: str, labels: Any) -> list[dict[str, Any]]:
@@ -160,7 +160,7 @@ class Stage:
     now: datetime = NOW
 
     def __post_init__(self) -> None:
-        self.own = Own()
+        self.own = OwnTime()
         names = [f"s{number:06}" for number in range(self.count)]
         self.cluster = MemoryCluster({name: service(name) for name in names}, self.own)
         self.metrics = MemoryMetrics(self.load, self.own, lambda: self.now.timestamp())

@@ -31,10 +31,10 @@ from tests.stack.clients import HTTP_PORT, NATIVE_PORT, Caller
 NAME, WAREHOUSE, ROUNDS, CROWDS, CLIENTS = "reports", "main", 10, 3, 200
 GOAL, CROWD_GOAL_S = 1.5, 2.0
 """Of the ratio for one client; and how much longer than one pod start 99 of 100 clients wait."""
-PATIENCE_S = 300.0
+TIMEOUT_S = 300.0
 LISTED, STRANGER = "127.99.0.5", "127.98.0.5"
 PROBES = ("/ping", "/replicas_status", "/")
-STRANGERS_OF_EACH = 20
+STRANGERS_PER_KIND = 20
 
 Ask = Callable[[], Coroutine[Any, Any, str]]
 
@@ -93,8 +93,8 @@ def report_crowd(wakes: list[Wake]) -> None:
 
 def report_strangers(kube: Client) -> None:
     """Nobody of these is a client: the service must sleep on."""
-    caller = reached(kube)
-    sleeping(kube, caller)
+    caller = connect(kube)
+    put_to_sleep(kube, caller)
     patch(kube, {"spec": {"allowlist": [{"cidr": f"{LISTED}/32"}]}})
     listed = Caller(address=caller.address, password="", source=LISTED)
     stranger = Caller(address=caller.address, password=caller.password, source=STRANGER)
@@ -103,11 +103,11 @@ def report_strangers(kube: Client) -> None:
         "health checks": [lambda path=path: listed.http("", path=path) for path in PROBES],  # type: ignore[misc]
         "clients outside the allow-list": [lambda: stranger.http("SELECT 1"), stranger.native],
     }
-    asked = asked_to_wake(kube)
+    asked = wake_annotation(kube)
     for kind, asks in kinds.items():
-        answers = asyncio.run(all_of([one for one in asks for _ in range(STRANGERS_OF_EACH)]))
+        answers = asyncio.run(all_of([one for one in asks for _ in range(STRANGERS_PER_KIND)]))
         served = sum(isinstance(answer, str) and answer != "closed" for answer, _ in answers)
-        slept = asked_to_wake(kube) == asked and phase(kube) == "Idle"
+        slept = wake_annotation(kube) == asked and phase(kube) == "Idle"
         print(f"{len(answers)} {kind}: {served} served, the service {SLEPT[slept]}")
 
 
@@ -121,8 +121,8 @@ async def scan(caller: Caller, port: int) -> str:
 
 
 def one_wake(kube: Client, clients: int) -> Wake:
-    caller = reached(kube)
-    sleeping(kube, caller)
+    caller = connect(kube)
+    put_to_sleep(kube, caller)
     before = times_woken(kube)
     pod_s: list[float] = []
     watcher = threading.Thread(target=lambda: pod_s.append(pod_start_s(kube)))
@@ -139,36 +139,36 @@ def one_wake(kube: Client, clients: int) -> Wake:
 
 
 async def all_of(asks: list[Ask]) -> list[tuple[str | OSError, float]]:
-    async def timed(ask: Ask) -> tuple[str | OSError, float]:
+    async def time_call(ask: Ask) -> tuple[str | OSError, float]:
         began_s = time.perf_counter()
         try:
-            answer: str | OSError = await asyncio.wait_for(ask(), PATIENCE_S)
+            answer: str | OSError = await asyncio.wait_for(ask(), TIMEOUT_S)
         except (OSError, asyncio.IncompleteReadError) as error:
             answer = error if isinstance(error, OSError) else ConnectionError(str(error))
         return answer, time.perf_counter() - began_s
 
-    return list(await asyncio.gather(*(timed(ask) for ask in asks)))
+    return list(await asyncio.gather(*(time_call(ask) for ask in asks)))
 
 
-def sleeping(kube: Client, caller: Caller) -> None:
+def put_to_sleep(kube: Client, caller: Caller) -> None:
     """From wherever it is, by way of running: a fresh sleep."""
     asyncio.run(caller.http("SELECT 1"))
-    when(lambda: phase(kube) == "Running")
+    wait_until(lambda: phase(kube) == "Running")
     patch(kube, {"metadata": {"annotations": {SLEEP: uuid.uuid4().hex}}})
-    when(lambda: phase(kube) == "Idle")
+    wait_until(lambda: phase(kube) == "Idle")
 
 
 def pod_start_s(kube: Client) -> float:
     """From the StatefulSet's scaling until its pod is ready."""
     labels = {SERVICE_LABEL: NAME}
-    scaled_s = when(
-        lambda: any(s.spec and s.spec.replicas for s in kube.list(StatefulSet, **of(labels)))
+    scaled_s = wait_until(
+        lambda: any(s.spec and s.spec.replicas for s in kube.list(StatefulSet, **selector(labels)))
     )
-    ready_s = when(lambda: any(is_ready(pod) for pod in kube.list(Pod, **of(labels))))
+    ready_s = wait_until(lambda: any(is_ready(pod) for pod in kube.list(Pod, **selector(labels))))
     return ready_s - scaled_s
 
 
-def of(labels: dict[str, str]) -> dict[str, Any]:
+def selector(labels: dict[str, str]) -> dict[str, Any]:
     return {"namespace": NAMESPACE, "labels": labels}
 
 
@@ -177,8 +177,8 @@ def is_ready(pod: Pod) -> bool:
     return any(one.type == "Ready" and one.status == "True" for one in conditions)
 
 
-def when(holds: Callable[[], bool]) -> float:
-    deadline_s = time.perf_counter() + PATIENCE_S
+def wait_until(holds: Callable[[], bool]) -> float:
+    deadline_s = time.perf_counter() + TIMEOUT_S
     while not holds():
         if time.perf_counter() > deadline_s:
             sys.exit(f"{NAME} does not come to where it should be")
@@ -191,7 +191,7 @@ def phase(kube: Client) -> str:
     return str((found.get("status") or {}).get("phase"))
 
 
-def asked_to_wake(kube: Client) -> str:
+def wake_annotation(kube: Client) -> str:
     found = kube.get(RESOURCES[SERVICE], NAME, namespace=NAMESPACE)
     return str((found["metadata"].get("annotations") or {}).get(WAKE))
 
@@ -206,7 +206,7 @@ def patch(kube: Client, change: dict[str, Any]) -> None:
     kube.patch(RESOURCES[SERVICE], NAME, change, namespace=NAMESPACE, patch_type=PatchType.MERGE)
 
 
-def reached(kube: Client) -> Caller:
+def connect(kube: Client) -> Caller:
     service = kube.get(Service, f"{WAREHOUSE}-{NAME}", namespace=NAMESPACE)
     secret = kube.get(Secret, f"{WAREHOUSE}-credentials", namespace=NAMESPACE)
     assert service.spec and service.spec.clusterIP and secret.data

@@ -18,7 +18,7 @@ Document = dict[str, Any]
 Hear = Callable[[Document], None]
 
 
-class Watched:
+class WatchCache:
     """Begins with all that is there, and goes on where a watch broke off."""
 
     def __init__(self, client: Client, kind: str, hear: Hear = lambda document: None) -> None:

@@ -24,7 +24,7 @@ from clickhouse_byoc.local.instance import Instance, Nodes, find_instance, write
 from clickhouse_byoc.local.internet.acme import CERT_MANAGER_IMAGE, cert_manager_image
 from clickhouse_byoc.local.internet.servers import start_internet
 from clickhouse_byoc.local.internet.tailnet import router_image
-from clickhouse_byoc.local.obtain import Found, Say, Tool, find, find_on_path, link, obtain
+from clickhouse_byoc.local.obtain import FoundProgram, Say, Tool, find, find_on_path, link, obtain
 
 LOG = "add-ons"
 
@@ -75,7 +75,7 @@ def add_on_images(instance: Instance, env: Mapping[str, str]) -> dict[str, dict[
 
 def add_on_image(add_on: AddOn, instance: Instance, env: Mapping[str, str]) -> dict[str, Any]:
     tool = add_on.tool
-    program = str(installed(tool, instance))
+    program = str(installed_path(tool, instance))
     folders = [instance.programs_dir, cache_dir(env)]
     if on_path := find_on_path(tool, env, lambda _: None):
         folders.append(on_path.path.resolve().parent)
@@ -98,7 +98,7 @@ def add_on_image(add_on: AddOn, instance: Instance, env: Mapping[str, str]) -> d
     return image | add_on.on_internet(instance, Path(program).parent)
 
 
-def installed(tool: Tool, instance: Instance) -> Path:
+def installed_path(tool: Tool, instance: Instance) -> Path:
     return instance.programs_dir / tool.name / tool.command
 
 
@@ -108,43 +108,43 @@ def failure_file(tool: Tool, instance: Instance) -> Path:
 
 def install(tool: Tool, instance: Instance, env: Mapping[str, str], say: Say) -> Path:
     """Returns the folder of its programs. Raises LocalError, which its pods show too."""
-    with installing(tool, instance, fcntl.LOCK_EX):
+    with install_lock(tool, instance, fcntl.LOCK_EX):
         try:
             activate(tool, obtain(tool, env, say), instance)
         except LocalError as problem:
             text = f"{problem} Then run `byoc local up` again."
             write_atomically(failure_file(tool, instance), text)
             raise
-    return installed(tool, instance).parent
+    return installed_path(tool, instance).parent
 
 
 def resume(instance: Instance, env: Mapping[str, str], say: Say) -> None:
     """Restarts the servers of the add-ons in use, and lets pods ask again for the others."""
     for tool in (add_on.tool for add_on in ADD_ONS):
         failure_file(tool, instance).unlink(missing_ok=True)
-        if not installed(tool, instance).is_symlink():
+        if not installed_path(tool, instance).is_symlink():
             continue
         if found := find(tool, env, say):
             activate(tool, found, instance)
         else:  # this checkout has another version now
-            installed(tool, instance).unlink()
+            installed_path(tool, instance).unlink()
 
 
-def activate(tool: Tool, found: Found, instance: Instance) -> None:
+def activate(tool: Tool, found: FoundProgram, instance: Instance) -> None:
     start_internet(instance, tool, found.path.parent)
-    link(tool, found, installed(tool, instance).parent)
+    link(tool, found, installed_path(tool, instance).parent)
 
 
 def is_being_installed(tool: Tool, instance: Instance) -> bool:
     try:
-        with installing(tool, instance, fcntl.LOCK_SH | fcntl.LOCK_NB):
+        with install_lock(tool, instance, fcntl.LOCK_SH | fcntl.LOCK_NB):
             return False
     except BlockingIOError:
         return True
 
 
 @contextlib.contextmanager
-def installing(tool: Tool, instance: Instance, mode: int) -> Iterator[None]:
+def install_lock(tool: Tool, instance: Instance, mode: int) -> Iterator[None]:
     instance.programs_dir.mkdir(parents=True, exist_ok=True)
     with (instance.programs_dir / f"{tool.name}.lock").open("w") as lock:
         fcntl.flock(lock, mode)

@@ -31,7 +31,7 @@ from clickhouse_byoc.local.genuine_node import servers as genuine
 from clickhouse_byoc.local.genuine_node.programs import NodePrograms
 from clickhouse_byoc.local.genuine_node.programs import provision as provision_genuine
 from clickhouse_byoc.local.genuine_node.requirements import require_genuine_nodes
-from clickhouse_byoc.local.google_cloud import TRUSTED, google_access, require_google_cloud
+from clickhouse_byoc.local.google_cloud import CA_FILE_VARIABLE, google_access, require_google_cloud
 from clickhouse_byoc.local.images import write_image_map
 from clickhouse_byoc.local.instance import (
     ClickHouse,
@@ -109,7 +109,7 @@ def up(
         variables = stack_environment(instance, programs.required["pulumi"].path, access)
         write_atomically(instance.env_file, json.dumps(variables, indent=1), mode=0o600)
         ensure_stack(instance, variables, env)
-        trusted = {name: variables[name] for name in [TRUSTED] if name in variables}
+        trusted = {name: variables[name] for name in [CA_FILE_VARIABLE] if name in variables}
         start_control_plane(instance, {**env, **trusted}, say)
         return instance
 
@@ -204,7 +204,7 @@ def prepare_files(instance: Instance, programs: Programs, env: Mapping[str, str]
     write_atomically(instance.bin_dir / "kubectl", f'#!/bin/sh\nexec {kubectl} "$@"\n', mode=0o755)
     write_scripts(instance.bin_dir, instance.pulumi_home, env)
     turn_off_debug_log(instance.pulumi_home)
-    records = [program.to_record() for program in programs.listed()]
+    records = [program.to_record() for program in programs.as_list()]
     write_atomically(instance.state_dir / "programs.json", json.dumps(records, indent=1))
 
 
@@ -292,7 +292,7 @@ def end_leftovers(folder: Path) -> None:
                 left[member.pid] = member
     for leftover in left.values():
         process.end(leftover, force=True)
-    process.wait_until_ended(left.values(), process.KILLED_WITHIN_S)
+    process.wait_until_ended(left.values(), process.KILL_TIMEOUT_S)
 
 
 def ensure_secret(file: Path, prefix: str = "") -> None:

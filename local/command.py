@@ -39,7 +39,7 @@ def main_checkout() -> Path:
 P = ParamSpec("P")
 
 
-def answering(command: Callable[P, None]) -> Callable[P, None]:
+def report_errors(command: Callable[P, None]) -> Callable[P, None]:
     """Prints a LocalError and exits with code 1."""
 
     @wraps(command)
@@ -93,7 +93,7 @@ ClickHouseOption = Annotated[
 
 
 @app.command()
-@answering
+@report_errors
 def up(
     nodes: NodesOption = None, cloud: CloudOption = None, clickhouse: ClickHouseOption = None
 ) -> None:
@@ -107,7 +107,7 @@ def up(
 
 
 @app.command()
-@answering
+@report_errors
 def down() -> None:
     """Stop the local cloud and delete its files. Programs stay cached."""
     from clickhouse_byoc.local import cloud
@@ -116,7 +116,7 @@ def down() -> None:
 
 
 @app.command()
-@answering
+@report_errors
 def reset(
     nodes: NodesOption = None, cloud: CloudOption = None, clickhouse: ClickHouseOption = None
 ) -> None:
@@ -128,7 +128,7 @@ def reset(
 
 
 @app.command()
-@answering
+@report_errors
 def env() -> None:
     """Print variables for `eval` that point pulumi, kubectl and clients to the local cloud."""
     from clickhouse_byoc.local.environment import export_lines
@@ -146,7 +146,7 @@ def recorded_environment() -> dict[str, str]:
 
 
 @app.command()
-@answering
+@report_errors
 def status(
     as_json: Annotated[bool, typer.Option("--json", help="Print JSON.")] = False,
 ) -> None:
@@ -194,7 +194,7 @@ def print_status(rows: list[Any]) -> None:
 
 
 @app.command()
-@answering
+@report_errors
 def logs(
     part: Annotated[
         str, typer.Argument(help="Part such as aws, kubernetes or system-0-kubelet. Default: all.")
@@ -218,35 +218,35 @@ def logs(
 
 
 @app.command()
-@answering
+@report_errors
 def tailnet(
     command: Annotated[list[str], typer.Argument(help="Command and arguments, after `--`.")],
 ) -> None:
     """Run a command as an engineer in the local tailnet. It must honor the proxy variables."""
     from clickhouse_byoc.local.add_ons import install
     from clickhouse_byoc.local.catalog import TAILSCALE
-    from clickhouse_byoc.local.internet.workstation import joined
+    from clickhouse_byoc.local.internet.workstation import join_tailnet
 
     instance = this_instance()
     if shutil.which(command[0]) is None:
         raise LocalError(f"There is no program {command[0]}.", "Use one on PATH, such as curl.")
     programs = install(TAILSCALE, instance, os.environ, progress())
-    with joined(instance, programs) as proxy:
+    with join_tailnet(instance, programs) as proxy:
         direct = {k: v for k, v in os.environ.items() if not k.lower().endswith("_proxy")}
         proxies = dict.fromkeys(("http_proxy", "https_proxy"), f"http://{proxy}")
         raise typer.Exit(subprocess.run(command, env=direct | proxies, check=False).returncode)
 
 
 @app.command()
-@answering
+@report_errors
 def enable_all() -> None:
     """Turn on all add-ons in the local stack file: logs, more metrics, DNS, ACME and Tailscale."""
     from clickhouse_byoc.local import optional_parts
-    from clickhouse_byoc.local.environment import applied
+    from clickhouse_byoc.local.environment import with_variables
     from clickhouse_byoc.local.process import without_cloud_settings
 
     instance = this_instance()
-    variables = applied(recorded_environment(), without_cloud_settings(os.environ))
+    variables = with_variables(recorded_environment(), without_cloud_settings(os.environ))
     optional_parts.enable_all(instance, variables)
     stack = instance.stack
     typer.echo(f"Changed Pulumi.{stack}.yaml. Apply it with `byoc up --stack {stack}`.", err=True)

@@ -20,7 +20,7 @@ ORGANIZATION = "local"
 EMAIL = "admin@local.example"
 OPERATOR_ACCOUNT = "222222222222"
 OPERATOR_PRINCIPAL = "serviceAccount:deployer@operator-project.iam.gserviceaccount.com"
-LOOK_EVERY_S = 1.0
+POLL_INTERVAL_S = 1.0
 
 
 def main() -> None:
@@ -41,7 +41,7 @@ def main() -> None:
     asked = parser.parse_args()
     url = f"http://{asked.address}:{asked.port}"
     settings = local_settings(asked.folder, url, asked.environment_file)
-    found(settings, asked.password_file, asked.key_file)
+    ensure_organization(settings, asked.password_file, asked.key_file)
     threading.Thread(target=follow_stack, args=(settings, asked), daemon=True).start()
     serve(settings, address=asked.address, port=asked.port)
 
@@ -62,7 +62,7 @@ def local_settings(folder: Path, url: str, environment_file: Path) -> Settings:
     )
 
 
-def found(settings: Settings, password_file: Path, key_file: Path) -> None:
+def ensure_organization(settings: Settings, password_file: Path, key_file: Path) -> None:
     """Creates the organization at the first start."""
     from clickhouse_byoc.errors import AlreadyExistsError
     from clickhouse_byoc.server.administration import create_organization, opened_database
@@ -97,7 +97,7 @@ def follow_stack(settings: Settings, asked: argparse.Namespace) -> None:
     stack = {"organization": ORGANIZATION, "project": asked.project, "stack": asked.stack}
     changed_at_s, handled_s, is_known = 0.0, 0.0, False
     while True:
-        time.sleep(LOOK_EVERY_S)
+        time.sleep(POLL_INTERVAL_S)
         last_s, changed_at_s = changed_at_s, modified_at_s(asked.state_file)
         if changed_at_s != last_s or changed_at_s == handled_s:
             continue  # the engine is still writing, or nothing is new

@@ -40,7 +40,7 @@ def turn_off_debug_log(pulumi_home: Path) -> None:
         write_atomically(logs, "Replace this file with a folder to get Pulumi's debug logs.\n")
 
 
-def applied(variables: Mapping[str, str], env: Mapping[str, str]) -> dict[str, str]:
+def with_variables(variables: Mapping[str, str], env: Mapping[str, str]) -> dict[str, str]:
     """The caller's environment with the variables set."""
     rest = {name: value for name, value in variables.items() if name != "PATH_PREFIX"}
     path = ":".join(filter(None, [variables.get("PATH_PREFIX"), env.get("PATH")]))

@@ -19,7 +19,7 @@ from clickhouse_byoc.local.instance import Instance, Nodes, candidate_blocks, wr
 from clickhouse_byoc.permissions.gcp.onboarding.plan import APIS
 
 REGION = "us-central1"
-TRUSTED = "SSL_CERT_FILE"
+CA_FILE_VARIABLE = "SSL_CERT_FILE"
 METADATA_PORT = 80
 OWNER_TOKEN = new_token(OWNER, float("inf"))
 
@@ -59,7 +59,7 @@ def google_access(instance: Instance, env: Mapping[str, str]) -> dict[str, str]:
             storage_url=instance.gcp_storage_url,
         ),
         "NO_GCE_CHECK": "true",  # else Google's libraries look for a metadata server
-        TRUSTED: str(trust_control_plane(instance, env)),
+        CA_FILE_VARIABLE: str(trust_control_plane(instance, env)),
     }
 
 
@@ -84,7 +84,7 @@ def trust_control_plane(instance: Instance, env: Mapping[str, str]) -> Path:
     """Every machine trusts the certificate of GKE's endpoints by name. Here they have one of the
     local authority, so it is added to those that the machine trusts."""
     file = instance.pki_dir / "trusted.pem"
-    known = Path(env.get(TRUSTED) or ssl.get_default_verify_paths().cafile or os.devnull)
+    known = Path(env.get(CA_FILE_VARIABLE) or ssl.get_default_verify_paths().cafile or os.devnull)
     if known != file:
         own = (instance.pki_dir / "ca.crt").read_text()
         others = known.read_text() if known.is_file() else ""

@@ -54,13 +54,13 @@ class Tool:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Found:
+class FoundProgram:
     path: Path
     version: str
     origin: str
 
 
-def obtain(tool: Tool, env: Mapping[str, str], say: Say) -> Found:
+def obtain(tool: Tool, env: Mapping[str, str], say: Say) -> FoundProgram:
     """Raises LocalError with the reason of each source."""
     if found := find(tool, env, say):
         return found
@@ -82,7 +82,7 @@ def obtain(tool: Tool, env: Mapping[str, str], say: Say) -> Found:
     raise LocalError(f"Cannot get {tool.name}:{reasons}", " ".join(remedies))
 
 
-def find(tool: Tool, env: Mapping[str, str], say: Say) -> Found | None:
+def find(tool: Tool, env: Mapping[str, str], say: Say) -> FoundProgram | None:
     """Downloads and builds nothing."""
     if found := find_on_path(tool, env, say):
         return found
@@ -91,7 +91,7 @@ def find(tool: Tool, env: Mapping[str, str], say: Say) -> Found | None:
     return next((in_cache(tool, source, cache) for source in fetched), None)
 
 
-def find_on_path(tool: Tool, env: Mapping[str, str], say: Say) -> Found | None:
+def find_on_path(tool: Tool, env: Mapping[str, str], say: Say) -> FoundProgram | None:
     path = f"{env.get('PATH', '')}:/usr/sbin"
     for name in filter(None, (shutil.which(name, path=path) for name in tool.on_path)):
         program = Path(name).absolute()
@@ -101,14 +101,14 @@ def find_on_path(tool: Tool, env: Mapping[str, str], say: Say) -> Found | None:
         elif not version or as_numbers(version) < as_numbers(tool.oldest):
             say(f"{program} is not used: its version is {version or 'unknown'}, not {tool.oldest}+")
         else:
-            return Found(path=program, version=version, origin="on PATH")
+            return FoundProgram(path=program, version=version, origin="on PATH")
     return None
 
 
-def in_cache(tool: Tool, source: Source, cache: Path) -> Found:
+def in_cache(tool: Tool, source: Source, cache: Path) -> FoundProgram:
     program = source.program(cache)
     version = source.version or printed_version(tool, program)
-    return Found(path=program, version=version, origin=source.origin)
+    return FoundProgram(path=program, version=version, origin=source.origin)
 
 
 def printed_version(tool: Tool, program: Path) -> str:
@@ -131,7 +131,7 @@ def as_numbers(version: str) -> tuple[int, ...]:
     return tuple(int(part) for part in version.split("."))
 
 
-def link(tool: Tool, found: Found, folder: Path) -> None:
+def link(tool: Tool, found: FoundProgram, folder: Path) -> None:
     """Gives the program a path that does not depend on its source: `folder/COMMAND`. That link is
     made last."""
     folder.mkdir(parents=True, exist_ok=True)

@@ -104,7 +104,7 @@ class Authority:
     def create(cls) -> Authority:
         key = ec.generate_private_key(ec.SECP256R1())
         name = distinguished_name("byoc-local-ca", None)
-        builder = unsigned(name, name, key.public_key()).add_extension(
+        builder = certificate_builder(name, name, key.public_key()).add_extension(
             x509.BasicConstraints(ca=True, path_length=0), critical=True
         )
         return cls(key=key, certificate=builder.sign(key, hashes.SHA256()))
@@ -130,7 +130,7 @@ class Authority:
     ) -> tuple[str, str]:
         key = ec.generate_private_key(ec.SECP256R1())
         subject = distinguished_name(identity.user, identity.group)
-        builder = unsigned(subject, self.certificate.subject, key.public_key())
+        builder = certificate_builder(subject, self.certificate.subject, key.public_key())
         builder = builder.add_extension(x509.ExtendedKeyUsage([usage]), critical=False)
         if alternatives:
             builder = builder.add_extension(alternatives, critical=False)
@@ -138,7 +138,7 @@ class Authority:
         return certificate.public_bytes(serialization.Encoding.PEM).decode(), private_pem(key)
 
 
-def unsigned(
+def certificate_builder(
     subject: x509.Name, issuer: x509.Name, public_key: ec.EllipticCurvePublicKey
 ) -> x509.CertificateBuilder:
     now = datetime.datetime.now(datetime.UTC)
@@ -190,7 +190,7 @@ def write_service_account_keys(folder: Path) -> None:
 
 
 def client_kubeconfig(server: str, authority_pem: str, certificate: str, key: str) -> str:
-    def encoded(text: str) -> str:
+    def encode(text: str) -> str:
         return base64.b64encode(text.encode()).decode()
 
     return yaml.safe_dump(
@@ -202,7 +202,7 @@ def client_kubeconfig(server: str, authority_pem: str, certificate: str, key: st
                     "name": "local",
                     "cluster": {
                         "server": server,
-                        "certificate-authority-data": encoded(authority_pem),
+                        "certificate-authority-data": encode(authority_pem),
                     },
                 }
             ],
@@ -210,8 +210,8 @@ def client_kubeconfig(server: str, authority_pem: str, certificate: str, key: st
                 {
                     "name": "user",
                     "user": {
-                        "client-certificate-data": encoded(certificate),
-                        "client-key-data": encoded(key),
+                        "client-certificate-data": encode(certificate),
+                        "client-key-data": encode(key),
                     },
                 }
             ],

@@ -16,11 +16,11 @@ import psutil
 from clickhouse_byoc.local.instance import write_atomically
 
 POLL_S = 0.05
-KILLED_WITHIN_S = 10
+KILL_TIMEOUT_S = 10
 
 
 @dataclass(frozen=True, kw_only=True)
-class Running:
+class RunningProcess:
     """A process that this instance started and that is still the same one."""
 
     name: str
@@ -56,7 +56,7 @@ class Launch:
     folder: Path
 
 
-def start(launch: Launch, run_dir: Path, logs_dir: Path) -> Running:
+def start(launch: Launch, run_dir: Path, logs_dir: Path) -> RunningProcess:
     """Start in a session of its own, so that it outlives the terminal; output goes to
     `<logs>/<name>.log`."""
     run_dir.mkdir(parents=True, exist_ok=True)
@@ -77,10 +77,10 @@ def start(launch: Launch, run_dir: Path, logs_dir: Path) -> Running:
     started_at_s = psutil.Process(process.pid).create_time()
     record = {"pid": process.pid, "started_at_s": started_at_s, "argv": list(launch.argv)}
     write_atomically(run_dir / f"{launch.name}.json", json.dumps(record))
-    return Running(name=launch.name, pid=process.pid, started_at_s=started_at_s)
+    return RunningProcess(name=launch.name, pid=process.pid, started_at_s=started_at_s)
 
 
-def find(name: str, run_dir: Path) -> Running | None:
+def find(name: str, run_dir: Path) -> RunningProcess | None:
     """The recorded process, if it lives and is not another one that got its number."""
     try:
         record = json.loads((run_dir / f"{name}.json").read_text())
@@ -88,7 +88,7 @@ def find(name: str, run_dir: Path) -> Running | None:
         same = abs(process.create_time() - record["started_at_s"]) < 1
         if not same or process.status() == psutil.STATUS_ZOMBIE:
             return None
-        return Running(name=name, pid=process.pid, started_at_s=record["started_at_s"])
+        return RunningProcess(name=name, pid=process.pid, started_at_s=record["started_at_s"])
     except (FileNotFoundError, ValueError, KeyError, psutil.NoSuchProcess):
         return None
 
@@ -97,7 +97,7 @@ def was_started(name: str, run_dir: Path) -> bool:
     return (run_dir / f"{name}.json").exists()
 
 
-def stop(running: Running, run_dir: Path, *, grace_s: float) -> None:
+def stop(running: RunningProcess, run_dir: Path, *, grace_s: float) -> None:
     """Ask the process to end, wait, then end it and whatever it left behind."""
     tree = running.tree()
     for process in tree[:1]:
@@ -106,7 +106,7 @@ def stop(running: Running, run_dir: Path, *, grace_s: float) -> None:
     children = [process for process in tree[1:] if process.is_running()]
     for process in [*alive, *children]:
         end(process, force=True)
-    wait_until_ended([*alive, *children], KILLED_WITHIN_S)
+    wait_until_ended([*alive, *children], KILL_TIMEOUT_S)
     (run_dir / f"{running.name}.json").unlink(missing_ok=True)
 
 

@@ -12,7 +12,7 @@ from clickhouse_byoc.local.cache import cache_dir
 from clickhouse_byoc.local.clickhouse import engine
 from clickhouse_byoc.local.errors import LocalError
 from clickhouse_byoc.local.instance import ClickHouse, Cloud
-from clickhouse_byoc.local.obtain import Found, Say, Tool, obtain
+from clickhouse_byoc.local.obtain import FoundProgram, Say, Tool, obtain
 
 REQUIRED = (catalog.PULUMI, catalog.KUBERNETES, catalog.ETCD, catalog.BUBBLEWRAP)
 FOR_PODS = (catalog.PROMETHEUS, catalog.ALERTMANAGER, catalog.HAPROXY)
@@ -44,7 +44,7 @@ class Program:
 class Programs:
     """Everything that `up` needs before it starts a process."""
 
-    required: Mapping[str, Found]
+    required: Mapping[str, FoundProgram]
     """By the name of the tool."""
     prometheus: Program
     alertmanager: Program
@@ -53,7 +53,7 @@ class Programs:
     """`path` is the root file system of the image of the programs in the cluster."""
     engine: engine.Engine
 
-    def listed(self) -> list[Program]:
+    def as_list(self) -> list[Program]:
         return [
             *(genuine_program(name, found) for name, found in self.required.items()),
             self.prometheus,
@@ -116,7 +116,7 @@ def obtain_for_pods(tool: Tool, env: Mapping[str, str], say: Say) -> Program:
         return Program(name=tool.name, kind=Kind.MISSING, version="", origin=origin, path=None)
 
 
-def genuine_program(name: str, found: Found) -> Program:
+def genuine_program(name: str, found: FoundProgram) -> Program:
     path = str(found.path)
     return Program(
         name=name, kind=Kind.GENUINE, version=found.version, origin=found.origin, path=path

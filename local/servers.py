@@ -25,7 +25,7 @@ from clickhouse_byoc.local.instance import (
     port_is_free,
     write_atomically,
 )
-from clickhouse_byoc.local.process import Launch, Running
+from clickhouse_byoc.local.process import Launch, RunningProcess
 
 POLL_S = 0.1
 
@@ -190,7 +190,7 @@ CONTROL_PLANE = Server(
 SERVERS = (AWS, GCP, KUBERNETES, KUBELET, CONTROL_PLANE)
 
 
-def ensure_started(server: Server, instance: Instance, env: Mapping[str, str]) -> Running:
+def ensure_started(server: Server, instance: Instance, env: Mapping[str, str]) -> RunningProcess:
     """Start the server unless it runs; its address must be free. Its health is not waited for."""
     run_dir = instance.state_dir / "run"
     if running := process.find(server.name, run_dir):
@@ -211,7 +211,7 @@ def ensure_started(server: Server, instance: Instance, env: Mapping[str, str]) -
     return process.start(launch, run_dir, instance.logs_dir)
 
 
-def wait_until_healthy(server: Server, instance: Instance, running: Running) -> None:
+def wait_until_healthy(server: Server, instance: Instance, running: RunningProcess) -> None:
     deadline_s = time.monotonic() + server.ready_within_s
     while not is_healthy(server, instance):
         if process.find(server.name, instance.state_dir / "run") is None:

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from clickhouse_byoc.local import process
-from clickhouse_byoc.local.environment import applied
+from clickhouse_byoc.local.environment import with_variables
 from clickhouse_byoc.local.errors import LocalError
 from clickhouse_byoc.local.instance import Instance, write_atomically
 
@@ -28,7 +28,7 @@ def ensure_stack(instance: Instance, variables: Mapping[str, str], env: Mapping[
     made = subprocess.run(
         ["pulumi", "stack", "init", instance.stack, "--non-interactive"],
         cwd=instance.checkout,
-        env=applied(variables, process.without_cloud_settings(env)),
+        env=with_variables(variables, process.without_cloud_settings(env)),
         capture_output=True,
         text=True,
         check=False,

@@ -84,7 +84,7 @@ def server_status(server: Server, instance: Instance) -> PartStatus:
     )
 
 
-def memory_bytes(server: Server, running: process.Running) -> int:
+def memory_bytes(server: Server, running: process.RunningProcess) -> int:
     """Pods have rows of their own."""
     if server.name == KUBERNETES.name:
         return running.memory_bytes
@@ -162,7 +162,7 @@ def add_on_row(tool: Tool, instance: Instance, env: Mapping[str, str]) -> PartSt
     failure = add_ons.failure_file(tool, instance)
     found = find(tool, env, lambda _: None)
     if found:
-        health = "found" if add_ons.installed(tool, instance).exists() else "unused"
+        health = "found" if add_ons.installed_path(tool, instance).exists() else "unused"
         origin = found.origin
     elif add_ons.is_being_installed(tool, instance):
         health, origin = "building", f"`byoc local logs {add_ons.LOG}`"

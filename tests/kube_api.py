@@ -17,7 +17,7 @@ import psutil
 
 from clickhouse_byoc.local.instance import port_is_free
 from clickhouse_byoc.local.pki import ensure_pki
-from clickhouse_byoc.local.process import KILLED_WITHIN_S, wait_until_ended
+from clickhouse_byoc.local.process import KILL_TIMEOUT_S, wait_until_ended
 from clickhouse_byoc.local.servers import kubernetes_launcher
 from tests.programs import program
 
@@ -46,7 +46,7 @@ class ApiProcess:
         programs = psutil.Process(self.process.pid).children()
         self.process.kill()
         self.process.wait()
-        wait_until_ended(programs, KILLED_WITHIN_S)
+        wait_until_ended(programs, KILL_TIMEOUT_S)
 
 
 @dataclass(frozen=True, kw_only=True)

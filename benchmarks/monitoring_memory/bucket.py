@@ -11,8 +11,8 @@ from pathlib import Path
 import httpx
 
 from benchmarks.monitoring_memory.measuring import (
-    built,
-    measured,
+    program_path,
+    run_container,
     wait_until_ready,
 )
 from benchmarks.monitoring_memory.series import (
@@ -42,7 +42,7 @@ def measure_bucket(plan: Run, services: int, folder: Path) -> None:
     address = free_address()
     argv = arguments(plan, "thanos-compactor", folder, address, address)
     once = [*(each for each in argv if each != "--wait"), "--consistency-delay=0s"]
-    with measured(plan, "thanos-compactor", [built(THANOS), *once]) as compactor:
+    with run_container(plan, "thanos-compactor", [program_path(THANOS), *once]) as compactor:
         if compactor.wait() or not any(folder.glob("bucket/*/deletion-mark.json")):
             raise SystemExit("the compactor did not merge the blocks")
     with querier(plan, folder) as thanos:
@@ -113,6 +113,6 @@ def querier(plan: Run, folder: Path, *sidecars: str) -> Iterator[Prometheus]:
                 endpoints if each.startswith("--endpoint.") else each
                 for each in arguments(plan, name, folder, address, store)
             ]
-            running.enter_context(measured(plan, name, [built(THANOS), *argv]))
+            running.enter_context(run_container(plan, name, [program_path(THANOS), *argv]))
             wait_until_ready(f"http://{address}:10902")
         yield Prometheus(f"http://{query}:10902", client=httpx.Client(timeout=120))

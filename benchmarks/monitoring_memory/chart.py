@@ -14,9 +14,9 @@ from benchmarks.monitoring_memory.bucket import (
     write_blocks,
 )
 from benchmarks.monitoring_memory.measuring import (
-    built,
     container_of,
-    measured,
+    program_path,
+    run_container,
     wait_until_ready,
 )
 from benchmarks.monitoring_memory.scraping import prometheus
@@ -44,9 +44,9 @@ def measure_chart(plan: Run, services: int, folder: Path, days: int) -> None:
     address = f"{free_address().rpartition('.')[0]}.3"
     values = {"LISTEN_ADDRESS": address, "POD_IP": address}
     flags = in_folder(container_of(plan, "prometheus/thanos")["args"], folder, values)
-    with measured(plan, "prometheus", prometheus(plan, folder, address, ())):
+    with run_container(plan, "prometheus", prometheus(plan, folder, address, ())):
         wait_until_ready(f"http://{address}:9090")
-        with measured(plan, "prometheus/thanos", [built(THANOS), *flags]):
+        with run_container(plan, "prometheus/thanos", [program_path(THANOS), *flags]):
             wait_until_ready(f"http://{address}:10902")
             with querier(plan, folder, address) as thanos:
                 draw_chart(thanos, services, days)

@@ -9,7 +9,7 @@ from pathlib import Path
 import httpx
 
 from benchmarks.monitoring_memory.measuring import (
-    measured,
+    run_container,
     wait_for_series,
 )
 from benchmarks.monitoring_memory.series import (
@@ -44,7 +44,7 @@ def measure_endpoint(services: int, folder: Path) -> None:
     argv = [sys.executable, "-m", "control.telemetry.metrics_endpoint", f"--address={address}"]
     with metrics_server(address, page.encode()) as source:
         env = {"PROMETHEUS_URL": f"http://{source}", "TOKENS_FILE": str(folder / "tokens")}
-        with measured(everything(), "metrics-endpoint", argv, **env):
+        with run_container(everything(), "metrics-endpoint", argv, **env):
             wait_for_series(f"http://{address}:8080/metrics", "byoc_metrics_endpoint")
             url = f"http://{address}:{METRICS_ENDPOINT_PORT}/metrics"
             for _ in range(3):

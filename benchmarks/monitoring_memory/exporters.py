@@ -7,10 +7,10 @@ import time
 from contextlib import ExitStack
 from pathlib import Path
 
-from benchmarks.many_services import made_bare
+from benchmarks.many_services import measure_baseline
 from benchmarks.monitoring_memory.measuring import (
-    built,
-    measured,
+    program_path,
+    run_container,
     wait_for_series,
 )
 from benchmarks.monitoring_memory.series import (
@@ -32,13 +32,13 @@ def measure_exporters(plan: Run, services: int, folder: Path) -> None:
     """On a genuine API server with simulated pods."""
     network = free_address().rpartition(".")[0]
     with simulated_cluster() as (client, api), ExitStack() as running:
-        made_bare(client, services, REPLICAS)
+        measure_baseline(client, services, REPLICAS)
         argv = [*kube_state_metrics(plan, folder, f"{network}.1"), f"--kubeconfig={api.kubeconfig}"]
-        running.enter_context(measured(plan, KUBE_STATE_METRICS.name, argv))
+        running.enter_context(run_container(plan, KUBE_STATE_METRICS.name, argv))
         for number, each in enumerate(EXPORTERS, start=2):
             argv = [sys.executable, "-m", each.module, f"--address={network}.{number}"]
             running.enter_context(
-                measured(plan, each.account, argv, KUBECONFIG=str(api.kubeconfig))
+                run_container(plan, each.account, argv, KUBECONFIG=str(api.kubeconfig))
             )
         for _ in range(15):
             for number in range(1, len(EXPORTERS) + 2):
@@ -53,6 +53,6 @@ def kube_state_metrics(plan: Run, folder: Path, address: str) -> list[str]:
         (folder / "etc" / name / file).write_text(text)
     (container,) = containers(found(plan, "Deployment", name))
     return [
-        built(KUBE_STATE_METRICS),
+        program_path(KUBE_STATE_METRICS),
         *in_folder(container["args"], folder, {"LISTEN_ADDRESS": address}),
     ]

@@ -26,12 +26,12 @@ from tests.waiting import wait_for
 KINDS = PARTS | {"prometheus": "StatefulSet"}
 
 
-def built(tool: GoTool) -> str:
+def program_path(tool: GoTool) -> str:
     return program(tool.name)
 
 
 @contextmanager
-def measured(plan: Run, name: str, argv: list[str], **env: str) -> Iterator[psutil.Popen]:
+def run_container(plan: Run, name: str, argv: list[str], **env: str) -> Iterator[psutil.Popen]:
     container = container_of(plan, name)
     env |= {
         each["name"]: each["value"] for each in container["env"] if each["name"] == "GOMEMLIMIT"

@@ -10,7 +10,7 @@ import yaml
 
 from benchmarks.monitoring_memory.measuring import (
     container_of,
-    measured,
+    run_container,
 )
 from benchmarks.monitoring_memory.series import (
     REPLICA_LABEL,
@@ -53,7 +53,7 @@ def measure_prometheus(plan: Run, services: int, folder: Path) -> None:
             for labels in replica_labels(range(services))
         ]
         argv = prometheus(plan, folder, address, [{"job_name": "pods", "static_configs": groups}])
-        with measured(plan, "prometheus", argv) as process:
+        with run_container(plan, "prometheus", argv) as process:
             time.sleep(4 * interval_s)
             before_s = sum(process.cpu_times()[:2])
             time.sleep(SCRAPES * interval_s)

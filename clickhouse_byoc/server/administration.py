@@ -25,7 +25,12 @@ from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.database.tables.organization import Organization, Person
 from clickhouse_byoc.server.database.upgrade import upgrade
-from clickhouse_byoc.server.identity.founding import Founded, NewKey, add_key, found_organization
+from clickhouse_byoc.server.identity.founding import (
+    NewKey,
+    NewOrganization,
+    add_key,
+    bootstrap_organization,
+)
 from clickhouse_byoc.server.identity.passwords import check_password, new_password_hash
 from clickhouse_byoc.server.identity.sessions import end_sessions
 from clickhouse_byoc.server.provisioning.infrastructures import register, unregister
@@ -61,7 +66,7 @@ def has_person(database: Database, email: str) -> bool:
 
 def create_organization(
     database: Database, *, name: str, email: str, person: str, password: str
-) -> Founded:
+) -> NewOrganization:
     """An existing user keeps their password."""
     refuse_control_characters(name=name, email=email, person=person)
     if "@" not in email:
@@ -75,7 +80,9 @@ def create_organization(
             )
         if find_person(session, email) is None:
             check_password(password)
-        return found_organization(session, name=name, email=email, person=person, password=password)
+        return bootstrap_organization(
+            session, name=name, email=email, person=person, password=password
+        )
 
 
 def create_key(database: Database, *, organization: str, name: str) -> NewKey:

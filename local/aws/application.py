@@ -31,7 +31,7 @@ DENIAL = {"ec2": "UnauthorizedOperation"} | dict.fromkeys(
 )
 """The code of a refusal, where it is not AccessDenied."""
 
-SIGNED_FOR = re.compile(r"Credential=[^/]+/\d+/[^/]+/([^/]+)/aws4_request")
+CREDENTIAL_SCOPE = re.compile(r"Credential=[^/]+/\d+/[^/]+/([^/]+)/aws4_request")
 
 
 def make_application(eks: EksSettings) -> LocalApplication:
@@ -64,7 +64,7 @@ class LocalApplication:
     def __call__(self, environ: Environ, start_response: Any) -> Iterable[bytes]:
         path = environ.get("PATH_INFO", "")
         if path.startswith("/local/"):
-            return self.own(path)(environ, start_response)
+            return self.local_page(path)(environ, start_response)
         read_presigned(environ)
         service = signed_service(environ)
         if service in ("", "s3"):
@@ -77,7 +77,7 @@ class LocalApplication:
     def may_refuse(self, service: str) -> bool:
         return service in self.outages.services or bool(self.iam.principals)
 
-    def own(self, path: str) -> Callable[[Environ, Any], Iterable[bytes]]:
+    def local_page(self, path: str) -> Callable[[Environ, Any], Iterable[bytes]]:
         route = self.routes.get(path)
 
         def respond(environ: Environ, start_response: Any) -> Iterable[bytes]:
@@ -93,11 +93,11 @@ class LocalApplication:
         """moto's answer; what moto cannot do becomes an error that the AWS SDKs can read."""
         away = self.outages.refusal(environ, service)
         if away is None and service in ("eks", "iam"):
-            away = self.propagation.refusal(environ, held_body(environ), service)
+            away = self.propagation.refusal(environ, buffer_body(environ), service)
         if away is not None:
             return away
         if self.iam.principals:
-            refused = self.iam.refusal(environ, held_body(environ), service)
+            refused = self.iam.refusal(environ, buffer_body(environ), service)
             if refused is not None:
                 return failure(environ, service, 403, DENIAL.get(service, "AccessDenied"), refused)
         try:
@@ -119,17 +119,17 @@ class LocalApplication:
         return response
 
 
-TELLING = frozenset({"delete", "replication"})
+QUERIES_WITH_RELEVANT_BODY = frozenset({"delete", "replication"})
 
 
-def held_body(environ: Environ) -> bytes:
+def buffer_body(environ: Environ) -> bytes:
     """The body that says what is asked. An object's content is left in its stream, and of S3's
     documents only those matter that name objects to delete, a role to pass, or a new bucket's
     tags."""
     asked = parse_qs(environ.get("QUERY_STRING", ""), keep_blank_values=True)
     of_bucket = "/" not in environ.get("PATH_INFO", "").strip("/")
     creates_bucket = environ["REQUEST_METHOD"] == "PUT" and of_bucket and not asked
-    if creates_bucket or TELLING & asked.keys():
+    if creates_bucket or QUERIES_WITH_RELEVANT_BODY & asked.keys():
         environ["wsgi.input"] = io.BytesIO(read_body(environ))
     stream = environ["wsgi.input"]
     return stream.getvalue() if isinstance(stream, io.BytesIO) else b""
@@ -152,7 +152,7 @@ def read_presigned(environ: Environ) -> None:
 
 
 def signed_service(environ: Environ) -> str:
-    found = SIGNED_FOR.search(environ.get("HTTP_AUTHORIZATION", ""))
+    found = CREDENTIAL_SCOPE.search(environ.get("HTTP_AUTHORIZATION", ""))
     return found[1].lower() if found else ""
 
 

@@ -28,10 +28,10 @@ def permission(bucket: FakeBucket, action: str, resource: str) -> Any:
 
 @lru_cache
 def parse_policy(document: bytes) -> IAMPolicy:
-    return IAMPolicy(json.dumps(applying(json.loads(document))))
+    return IAMPolicy(json.dumps(applicable_statements(json.loads(document))))
 
 
-def applying(document: dict[str, Any]) -> dict[str, Any]:
+def applicable_statements(document: dict[str, Any]) -> dict[str, Any]:
     """The statements whose conditions hold for a request here."""
     statements = document["Statement"]
     if not isinstance(statements, list):

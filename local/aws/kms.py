@@ -32,18 +32,18 @@ class LocalKmsResponse(KmsResponse):
         return self.kms_backend.describe_key(self._get_param("KeyId"))
 
     def decrypt(self) -> Any:
-        return self.used("decrypt", "KeyId")
+        return self.use_key("decrypt", "KeyId")
 
     def encrypt(self) -> Any:
-        return self.used("encrypt", "KeyId")
+        return self.use_key("encrypt", "KeyId")
 
     def generate_data_key(self) -> Any:
-        return self.used("generate_data_key", "KeyId")
+        return self.use_key("generate_data_key", "KeyId")
 
     def re_encrypt(self) -> Any:
-        return self.used("re_encrypt", "SourceKeyId", "DestinationKeyId")
+        return self.use_key("re_encrypt", "SourceKeyId", "DestinationKeyId")
 
-    def used(self, operation: str, *named: str) -> Any:
+    def use_key(self, operation: str, *named: str) -> Any:
         """A call without a key is decided by moto, from what the ciphertext says."""
         for name in named:
             if key := self._get_param(name):

@@ -9,7 +9,7 @@ from moto.logs.responses import LogsResponse
 
 from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 
-PROTECTED = "deletion_protection_enabled"
+PROTECTION_ATTRIBUTE = "deletion_protection_enabled"
 
 
 class LocalLogsResponse(LogsResponse):
@@ -35,11 +35,11 @@ class LocalLogsResponse(LogsResponse):
 
     def put_log_group_deletion_protection(self) -> ActionResult:
         group = self.group(self._get_param("logGroupIdentifier"))
-        setattr(group, PROTECTED, bool(self._get_param("deletionProtectionEnabled")))
+        setattr(group, PROTECTION_ATTRIBUTE, bool(self._get_param("deletionProtectionEnabled")))
         return EmptyResult()
 
     def delete_log_group(self) -> Any:
-        if getattr(self.group(self._get_param("logGroupName")), PROTECTED, False):
+        if getattr(self.group(self._get_param("logGroupName")), PROTECTION_ATTRIBUTE, False):
             raise AwsRefusalError(
                 "ValidationException", "The log group is protected from deletion."
             )

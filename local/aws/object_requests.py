@@ -19,7 +19,7 @@ from moto.moto_server.werkzeug_app import MotoRequestHandler
 from moto.s3.models import FakeBucket, S3Backend, s3_backends
 from moto.s3.utils import metadata_from_headers
 
-from clickhouse_byoc.local.aws.application import SIGNED_FOR
+from clickhouse_byoc.local.aws.application import CREDENTIAL_SCOPE
 
 PATH = re.compile(r"/([a-z0-9-]+)/((?:[\w-][\w.-]*/)*[\w-][\w.-]*)", re.ASCII)
 RANGE = re.compile(r"bytes=(\d+)-(\d*)")
@@ -90,7 +90,7 @@ class ObjectRequestHandler(MotoRequestHandler):
 
 def find_target(method: str, path: str, headers: Mapping[str, str]) -> Target | None:
     """The object of a signed request without options, in a bucket that neither locks nor logs."""
-    named, signed = PATH.fullmatch(path), SIGNED_FOR.search(headers.get("authorization", ""))
+    named, signed = PATH.fullmatch(path), CREDENTIAL_SCOPE.search(headers.get("authorization", ""))
     if not (
         method in ("GET", "PUT")
         and named

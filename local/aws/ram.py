@@ -24,11 +24,11 @@ OTHERS = "OTHER-ACCOUNTS"
 
 class LocalRamResponse(ResourceAccessManagerResponse):
     @property
-    def accepted(self) -> set[str]:
+    def accepted_shares(self) -> set[str]:
         found: set[str] = self.ram_backend.__dict__.setdefault("accepted", set())
         return found
 
-    def offered(self) -> Iterator[ResourceShare]:
+    def offered_shares(self) -> Iterator[ResourceShare]:
         """Shares of other accounts that name this one."""
         for account, regions in ram_backends.items():
             if account != self.current_account and self.region in regions:
@@ -38,7 +38,7 @@ class LocalRamResponse(ResourceAccessManagerResponse):
 
     def get_resource_share_invitations(self) -> str:
         wanted = self._get_param("resourceShareArns")
-        shares = [s for s in self.offered() if not wanted or s.arn in wanted]
+        shares = [s for s in self.offered_shares() if not wanted or s.arn in wanted]
         return json.dumps({"resourceShareInvitations": [self.invitation(s) for s in shares]})
 
     def invitation(self, share: ResourceShare) -> dict[str, Any]:
@@ -48,17 +48,17 @@ class LocalRamResponse(ResourceAccessManagerResponse):
             "resourceShareName": share.name,
             "senderAccountId": share.owning_account_id,
             "receiverAccountId": self.current_account,
-            "status": "ACCEPTED" if share.arn in self.accepted else "PENDING",
+            "status": "ACCEPTED" if share.arn in self.accepted_shares else "PENDING",
         }
 
     def accept_resource_share_invitation(self) -> str:
         wanted = self._get_param("resourceShareInvitationArn")
-        share = next((s for s in self.offered() if invitation_arn(s) == wanted), None)
+        share = next((s for s in self.offered_shares() if invitation_arn(s) == wanted), None)
         if share is None:
             raise AwsRefusalError(
                 "ResourceShareInvitationArnNotFoundException", f"{wanted} was not found."
             )
-        self.accepted.add(share.arn)
+        self.accepted_shares.add(share.arn)
         mine = ec2_backends[self.current_account][self.region]
         for id_ in transit_gateways(share):
             theirs = ec2_backends[share.owning_account_id][self.region]
@@ -69,17 +69,17 @@ class LocalRamResponse(ResourceAccessManagerResponse):
         if self._get_param("resourceOwner") != OTHERS:
             return super().get_resource_shares()
         wanted = self._get_param("resourceShareArns")
-        shares = [s for s in self.offered() if s.arn in self.accepted]
+        shares = [s for s in self.offered_shares() if s.arn in self.accepted_shares]
         told = [s.describe() for s in shares if not wanted or s.arn in wanted]
         return json.dumps({"resourceShares": told})
 
     def list_resources(self) -> str:
         wanted = self._get_param("resourceShareArns")
-        shares = [s for s in self.offered() if not wanted or s.arn in wanted]
+        shares = [s for s in self.offered_shares() if not wanted or s.arn in wanted]
         told = [
             {"arn": arn, "resourceShareArn": share.arn, "status": "AVAILABLE"}
             for share in shares
-            if share.arn in self.accepted
+            if share.arn in self.accepted_shares
             for arn in share.resource_arns
         ]
         return json.dumps({"resources": told})
@@ -87,11 +87,11 @@ class LocalRamResponse(ResourceAccessManagerResponse):
     def disassociate_resource_share(self) -> str:
         """Its receiver leaves the share."""
         wanted = self._get_param("resourceShareArn")
-        share = next((s for s in self.offered() if s.arn == wanted), None)
+        share = next((s for s in self.offered_shares() if s.arn == wanted), None)
         if share is None:
             raise AwsRefusalError("UnknownResourceException", f"{wanted} could not be found.")
         share.principals.remove(self.current_account)
-        self.accepted.discard(share.arn)
+        self.accepted_shares.discard(share.arn)
         for id_ in transit_gateways(share):
             ec2_backends[self.current_account][self.region].transit_gateways.pop(id_, None)
         return json.dumps({"resourceShareAssociations": []})

@@ -9,14 +9,14 @@ from moto.core.responses import ActionResult
 from moto.s3.exceptions import ReplicationConfigurationNotFoundError
 from moto.s3.responses import S3Response
 
-TOLD = (
+RULE_FIELDS = (
     *("ID", "Status", "Destination", "SourceSelectionCriteria", "DeleteMarkerReplication"),
     "ExistingObjectReplication",
 )
 
 
-def told(rule: Mapping[str, Any]) -> dict[str, Any]:
-    kept = {name: rule[name] for name in TOLD if rule.get(name)}
+def rule_document(rule: Mapping[str, Any]) -> dict[str, Any]:
+    kept = {name: rule[name] for name in RULE_FIELDS if rule.get(name)}
     return {
         "Filter": rule.get("Filter") or {"Prefix": ""},
         "Priority": int(rule["Priority"]),
@@ -29,7 +29,7 @@ def get_bucket_replication(response: S3Response) -> Any:
     found: Any = response.backend.get_bucket_replication(response.bucket_name)
     if not found:
         raise ReplicationConfigurationNotFoundError(bucket_name=response.bucket_name)
-    rules = [told(rule) for rule in found["Rule"]]
+    rules = [rule_document(rule) for rule in found["Rule"]]
     return response.serialized(
         ActionResult({"ReplicationConfiguration": {"Role": found["Role"], "Rules": rules}})
     )

@@ -55,25 +55,25 @@ class AccessEntities:
         content = ctypes.string_at(start, end - start) if start else b""
         if start:
             self.library.call(FREE, start)
-        return [unpacked(content[at : at + ID_BYTES]) for at in range(0, len(content), ID_BYTES)]
+        return [unpack_uuid(content[at : at + ID_BYTES]) for at in range(0, len(content), ID_BYTES)]
 
     def text(self, identity: uuid.UUID) -> str | None:
         """The statements that make the entity; None when there is none."""
-        key = packed(identity)
+        key = pack_uuid(identity)
         entity = self.pointer(FUNCTIONS[READ], self.control, ctypes.addressof(key), 0)
         if not entity.target:
             return None
         out = ctypes.create_string_buffer(24)
         self.library.call(SERIALIZE, ctypes.addressof(out), entity.target)
         self.release(entity)
-        return self.taken(out.raw)
+        return self.take_string(out.raw)
 
     def put(self, identity: uuid.UUID, text: str) -> None:
         """Make it, or make it anew under the same identity."""
         definition = StringArgument(text)
         source = StringArgument(str(identity))
         entity = self.pointer(DESERIALIZE, definition.address, source.address)
-        key = packed(identity)
+        key = pack_uuid(identity)
         self.library.call(
             FUNCTIONS[INSERT],
             self.control,
@@ -86,7 +86,7 @@ class AccessEntities:
         self.release(entity)
 
     def remove(self, identity: uuid.UUID) -> None:
-        key = packed(identity)
+        key = pack_uuid(identity)
         self.library.call(FUNCTIONS[REMOVE], self.control, ctypes.addressof(key), 0)
 
     def pointer(self, function: int, *arguments: int) -> SharedPointer:
@@ -103,7 +103,7 @@ class AccessEntities:
             ctypes.CFUNCTYPE(None, ctypes.c_uint64)(destroy)(owner)
             self.library.call(RELEASE_WEAK, owner)
 
-    def taken(self, raw: bytes) -> str:
+    def take_string(self, raw: bytes) -> str:
         """The text of a string that the engine gave away."""
         if raw[23] < 0x80:
             return raw[: raw[23]].decode()
@@ -125,11 +125,11 @@ class StringArgument:
         self.address = ctypes.addressof(self.header)
 
 
-def packed(identity: uuid.UUID) -> ctypes.Array[ctypes.c_char]:
+def pack_uuid(identity: uuid.UUID) -> ctypes.Array[ctypes.c_char]:
     halves = struct.pack("<QQ", identity.int >> 64, identity.int & (1 << 64) - 1)
     return ctypes.create_string_buffer(halves, ID_BYTES)
 
 
-def unpacked(content: bytes) -> uuid.UUID:
+def unpack_uuid(content: bytes) -> uuid.UUID:
     high, low = struct.unpack("<QQ", content)
     return uuid.UUID(int=high << 64 | low)

@@ -12,8 +12,8 @@ from typing import Any, Protocol
 
 from clickhouse_byoc.local.clickhouse.server_config import ServerConfig
 
-CONNECT_WITHIN_S = 3.0
-ANSWER_WITHIN_S = 10.0
+CONNECT_TIMEOUT_S = 3.0
+REQUEST_TIMEOUT_S = 10.0
 
 
 class StoreKind(StrEnum):
@@ -71,7 +71,7 @@ class KeeperStore:
         self.on_change = on_change
         self.client: Any = KazooClient(hosts=hosts, timeout=30.0)
         self.client.add_listener(lambda state: on_change())
-        self.client.start_async().wait(CONNECT_WITHIN_S)
+        self.client.start_async().wait(CONNECT_TIMEOUT_S)
 
     def load(self) -> dict[uuid.UUID, str]:
         """Also asks to be told of the next change."""
@@ -79,18 +79,20 @@ class KeeperStore:
 
         self.answer(self.client.ensure_path_async(self.path))
         entities = {}
-        for name in self.answer(self.client.get_children_async(self.path, watch=self.changed)):
+        for name in self.answer(
+            self.client.get_children_async(self.path, watch=self.on_watch_event)
+        ):
             with contextlib.suppress(NoNodeError):
-                asked = self.client.get_async(f"{self.path}/{name}", watch=self.changed)
+                asked = self.client.get_async(f"{self.path}/{name}", watch=self.on_watch_event)
                 entities[uuid.UUID(name)] = self.answer(asked)[0].decode()
         return entities
 
     def answer(self, request: Any) -> Any:
         if not self.client.connected:
             raise ConnectionError("Keeper does not answer")
-        return request.get(timeout=ANSWER_WITHIN_S)
+        return request.get(timeout=REQUEST_TIMEOUT_S)
 
-    def changed(self, event: object) -> None:
+    def on_watch_event(self, event: object) -> None:
         self.on_change()
 
     def put(self, identity: uuid.UUID, text: str) -> None:
@@ -113,7 +115,7 @@ class KeeperStore:
         self.client.close()
 
 
-def kept_in(config: ServerConfig) -> StoreKind | None:
+def configured_store_kind(config: ServerConfig) -> StoreKind | None:
     """What the configuration's user_directories ask for, besides users.xml."""
     return next((kind for kind in StoreKind if config.text(kind.value)), None)
 

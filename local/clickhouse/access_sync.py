@@ -19,7 +19,7 @@ from clickhouse_byoc.local.clickhouse.password_files import PasswordFiles, with_
 from clickhouse_byoc.local.clickhouse.profile_settings import with_settings
 
 SETTLE_S = 0.05
-LOOK_AGAIN_S = 2.0
+POLL_INTERVAL_S = 2.0
 Say = Callable[[str], None]
 OpenStore = Callable[[Callable[[], None]], AccessStore]
 
@@ -65,7 +65,7 @@ class AccessSync:
 
     def run(self) -> None:
         while not self.ended.is_set():
-            self.changed.wait(LOOK_AGAIN_S)
+            self.changed.wait(POLL_INTERVAL_S)
             self.changed.clear()
             self.ended.wait(SETTLE_S)
             self.attempt()

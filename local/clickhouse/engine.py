@@ -26,7 +26,7 @@ from clickhouse_byoc.local.clickhouse.library import (
 from clickhouse_byoc.local.errors import LocalError
 from clickhouse_byoc.local.instance import ClickHouse
 from clickhouse_byoc.local.machine import Machine, this_machine
-from clickhouse_byoc.local.obtain import Found, find_on_path, obtain
+from clickhouse_byoc.local.obtain import FoundProgram, find_on_path, obtain
 
 SERVER_IMAGE = "clickhouse/clickhouse-server"
 KEEPER_IMAGE = "clickhouse/clickhouse-keeper"
@@ -92,7 +92,7 @@ def provision(
         return genuine_engine(obtain(CLICKHOUSE, env, say))
 
 
-def genuine_engine(found: Found) -> Engine:
+def genuine_engine(found: FoundProgram) -> Engine:
     program = found.path.resolve()
     folders = [str(program.parent)]
     return Engine(

@@ -13,7 +13,7 @@ CREDENTIALS = "AWS_CONTAINER_CREDENTIALS_FULL_URI"
 ACCEPTED_BY_SDK = ipaddress.ip_network("127.0.0.0/24")
 CHUNK_BYTES = 1 << 16
 BACKLOG = 64
-CONNECT_WITHIN_S = 10
+CONNECT_TIMEOUT_S = 10
 
 
 def forward(listen: tuple[str, int], target: tuple[str, int]) -> tuple[str, int]:
@@ -33,7 +33,7 @@ def forward(listen: tuple[str, int], target: tuple[str, int]) -> tuple[str, int]
 
 def join(client: socket.socket, target: tuple[str, int]) -> None:
     with contextlib.suppress(OSError):
-        server = socket.create_connection(target, timeout=CONNECT_WITHIN_S)
+        server = socket.create_connection(target, timeout=CONNECT_TIMEOUT_S)
         server.settimeout(None)
         back = threading.Thread(target=copy, args=[server, client], daemon=True)
         back.start()

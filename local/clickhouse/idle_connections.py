@@ -15,7 +15,7 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
-LOOK_EVERY_S = 0.5
+POLL_INTERVAL_S = 0.5
 IDLE_MS = 1000
 LAST_SENT, LAST_RECEIVED = 44, 52
 """Offsets in Linux' struct tcp_info: milliseconds since data went over the connection."""
@@ -24,12 +24,14 @@ TCP_INFO_BYTES = 56
 
 def end_idle(port: int) -> None:
     """Until the process ends."""
-    threading.Thread(target=keep_ending, args=[port], name="idle connections", daemon=True).start()
+    threading.Thread(
+        target=end_idle_forever, args=[port], name="idle connections", daemon=True
+    ).start()
 
 
-def keep_ending(port: int) -> None:
+def end_idle_forever(port: int) -> None:
     pause = threading.Event()
-    while not pause.wait(LOOK_EVERY_S):
+    while not pause.wait(POLL_INTERVAL_S):
         for connection in connections_to(port):
             with connection, contextlib.suppress(OSError):
                 if idle_ms(connection) >= IDLE_MS:

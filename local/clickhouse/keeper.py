@@ -15,7 +15,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clickhouse_byoc.local.clickhouse import keeper_metrics, zookeeper
-from clickhouse_byoc.local.clickhouse.keeper_membership import Membership, Superuser, members_there
+from clickhouse_byoc.local.clickhouse.keeper_membership import (
+    Membership,
+    Superuser,
+    current_members,
+)
 from clickhouse_byoc.local.clickhouse.server_config import ConfigError, ServerConfig, load
 from clickhouse_byoc.local.clickhouse.zookeeper import Member
 
@@ -25,8 +29,8 @@ DEFAULT_COMMANDS = "conf,cons,envi,ruok,srvr,stat,wchs,dirs,mntr,isro"
 STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
 STOPPED_BY_SIGNAL = {128 + number for number in STOP_SIGNALS}
 BAD_ARGUMENTS = 36
-LOOK_EVERY_S = 0.1
-WAITING_PORTS = 10_000
+POLL_INTERVAL_S = 0.1
+WAITING_PORT_OFFSET = 10_000
 """Added to the port for clients of a member that waits to be taken in."""
 PR_SET_PDEATHSIG = 1
 LOG_LEVELS = {"trace": "trace", "debug": "debug", "information": "error", "warning": "error"}
@@ -148,7 +152,7 @@ def write_files(settings: Settings) -> Path:
             client_port=settings.client_port,
             own_client_port=settings.client_port
             if is_known(settings)
-            else settings.client_port + WAITING_PORTS,
+            else settings.client_port + WAITING_PORT_OFFSET,
             snapshots=settings.snapshots.absolute(),
             logs=settings.logs.absolute(),
             session_timeouts_ms=settings.session_timeouts_ms,
@@ -161,7 +165,7 @@ def write_files(settings: Settings) -> Path:
 def is_known(settings: Settings) -> bool:
     """To the other members, as far as any of them answers; the first ones begin together."""
     others = (member for member in settings.members if member != settings.own)
-    answers = (members_there(member.host, settings.client_port) for member in others)
+    answers = (current_members(member.host, settings.client_port) for member in others)
     there = next(filter(None, answers), None)
     return there is None or settings.own.number in there
 
@@ -208,7 +212,7 @@ def open_ports(settings: Settings) -> None:
     while time.monotonic() < until and not keeper_metrics.role_of(
         settings.address, settings.client_port
     ):
-        waiting.wait(LOOK_EVERY_S)
+        waiting.wait(POLL_INTERVAL_S)
     for port in filter(None, (settings.metrics_port, settings.control_port)):
         keeper_metrics.serve(settings.address, port, settings.client_port, settings.own.number)
 

@@ -17,7 +17,7 @@ from clickhouse_byoc.local.clickhouse.server_config import ConfigError
 from clickhouse_byoc.local.clickhouse.zookeeper import Member
 from clickhouse_byoc.local.clickhouse.zookeeper_client import RefusedError, session
 
-LOOK_EVERY_S = 0.5
+POLL_INTERVAL_S = 0.5
 USER = "super"
 
 
@@ -47,7 +47,7 @@ class Membership:
 
     def run(self) -> None:
         waiting = threading.Event()
-        while not waiting.wait(LOOK_EVERY_S):
+        while not waiting.wait(POLL_INTERVAL_S):
             try:
                 self.take_one_step()
             except (RefusedError, ConfigError) as problem:
@@ -56,9 +56,9 @@ class Membership:
     def take_one_step(self) -> None:
         if keeper_metrics.role_of(self.address, self.client_port) != "leader":
             return
-        there = members_there(self.address, self.client_port)
+        there = current_members(self.address, self.client_port)
         known = {member.number: member for member in self.listed()}
-        wanted = one_step(there, known)
+        wanted = next_members(there, known)
         if wanted == set(there):
             return
         lines = [
@@ -73,7 +73,7 @@ class Membership:
         sys.stderr.write(f"launcher: the members are now {sorted(wanted)}\n")
 
 
-def one_step(there: Mapping[int, str], listed: Mapping[int, Member]) -> set[int]:
+def next_members(there: Mapping[int, str], listed: Mapping[int, Member]) -> set[int]:
     """One comes, or else one goes."""
     coming = sorted(listed.keys() - there.keys())
     going = sorted(there.keys() - listed.keys())
@@ -82,7 +82,7 @@ def one_step(there: Mapping[int, str], listed: Mapping[int, Member]) -> set[int]
     return {*there} - set(going[:1])
 
 
-def members_there(address: str, port: int) -> dict[int, str]:
+def current_members(address: str, port: int) -> dict[int, str]:
     """What ZooKeeper says of each server that counts, by number."""
-    text = keeper_metrics.say(address, port, "conf")
+    text = keeper_metrics.send_command(address, port, "conf")
     return {int(n): said for n, said in re.findall(r"^server\.(\d+)=(\S+)$", text, re.MULTILINE)}

@@ -39,13 +39,13 @@ def serve(address: str, port: int, client_port: int, own: int) -> ThreadingHTTPS
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
-            counted = {int(n) for n in SERVERS.findall(say(address, client_port, "conf"))}
+            counted = {int(n) for n in SERVERS.findall(send_command(address, client_port, "conf"))}
             if self.path == "/ready":
                 ready = role_of(address, client_port) and own in counted
                 code = HTTPStatus.OK if ready else HTTPStatus.SERVICE_UNAVAILABLE
                 self.answer(code, '{"status":"' + ("ok" if ready else "fail") + '"}\n')
             elif self.path == "/metrics":
-                report = ask(address, client_port, "mntr")
+                report = query_pairs(address, client_port, "mntr")
                 self.answer(HTTPStatus.OK, metrics_text(report, own, counted))
             else:
                 self.answer(HTTPStatus.NOT_FOUND, "There are /metrics and /ready.\n")
@@ -70,17 +70,17 @@ def serve(address: str, port: int, client_port: int, own: int) -> ThreadingHTTPS
 def role_of(address: str, port: int) -> str:
     """Empty while the member does not serve. `mntr` has it too, but sorts samples for each of its
     percentiles."""
-    found = ROLE.search(say(address, port, "srvr"))
+    found = ROLE.search(send_command(address, port, "srvr"))
     return found[1] if found else ""
 
 
-def ask(address: str, port: int, command: str) -> dict[str, str]:
+def query_pairs(address: str, port: int, command: str) -> dict[str, str]:
     """The answer to a four-letter word as pairs; empty when there is none."""
-    rows = (line.split("\t", 1) for line in say(address, port, command).splitlines())
+    rows = (line.split("\t", 1) for line in send_command(address, port, command).splitlines())
     return {row[0]: row[1] for row in rows if len(row) == 2}
 
 
-def say(address: str, port: int, command: str) -> str:
+def send_command(address: str, port: int, command: str) -> str:
     content = b""
     with (
         contextlib.suppress(OSError),

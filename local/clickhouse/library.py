@@ -149,7 +149,7 @@ class Library:
         """The address of a Python function for the engine; its failure ends the process, for the
         engine would go on half set up."""
 
-        def guarded(*arguments: int) -> Any:
+        def call_or_exit(*arguments: int) -> Any:
             try:
                 return function(*arguments)
             except Exception:
@@ -157,7 +157,7 @@ class Library:
                 sys.stderr.flush()
                 os._exit(1)
 
-        pointer = self.keep(prototype(guarded))
+        pointer = self.keep(prototype(call_or_exit))
         return ctypes.cast(pointer, ctypes.c_void_p).value or 0
 
     def add_code(self, code: bytes) -> int:

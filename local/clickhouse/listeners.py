@@ -21,7 +21,7 @@ HANDLER_FACTORY = 0x19097340
 CONFIG_ARGUMENT, METRICS_ARGUMENT = 1, 2
 HANDLER_FACTORY_START = "554157415641554154534881ec68010000"
 BIND_IMPORTS = (0x211479B8, 0x211563C8)
-MADE_UP = "192.0.2."  # never routed: set aside for documentation
+PLACEHOLDER_PREFIX = "192.0.2."  # never routed: set aside for documentation
 
 
 class Role(StrEnum):
@@ -41,16 +41,16 @@ class Listeners:
 
     def listen_hosts(self) -> list[str]:
         """The genuine host last: what the engine registers last is what it tells of itself."""
-        return [*(self.made_up_host(role) for role in self.role_ports), self.host]
+        return [*(self.placeholder_host(role) for role in self.role_ports), self.host]
 
-    def made_up_host(self, role: Role) -> str:
-        return MADE_UP + str(1 + list(Role).index(role))
+    def placeholder_host(self, role: Role) -> str:
+        return PLACEHOLDER_PREFIX + str(1 + list(Role).index(role))
 
-    def placed(self, host: str, port: int) -> tuple[str, int]:
+    def real_address(self, host: str, port: int) -> tuple[str, int]:
         """Where a socket that the engine binds to this address belongs; TCP has no further
         roles and gets any free port."""
         for role, role_port in self.role_ports.items():
-            if host == self.made_up_host(role):
+            if host == self.placeholder_host(role):
                 return self.host, role_port if port == self.http_port else 0
         return host, port
 
@@ -78,7 +78,7 @@ def place_sockets(library: Library, listeners: Listeners) -> None:
         raw = ctypes.string_at(address, length)
         if struct.unpack_from("=H", raw)[0] == socket.AF_INET:
             port = struct.unpack_from("!H", raw, 2)[0]
-            host, port = listeners.placed(socket.inet_ntoa(raw[4:8]), port)
+            host, port = listeners.real_address(socket.inet_ntoa(raw[4:8]), port)
             raw = raw[:2] + struct.pack("!H", port) + socket.inet_aton(host) + raw[8:]
         result: int = bind(descriptor, raw, length)
         return result

@@ -35,11 +35,11 @@ class PasswordFiles:
     def of(cls, config: ServerConfig) -> PasswordFiles:
         named = config.text("users_config") or "users.xml"
         found = cls(file=config.main_file.parent / named, env=config.env)
-        found.seen = found.look()
+        found.seen = found.file_versions()
         found.settings = settings_in(load(found.file, {}, found.env))
         return found
 
-    def look(self) -> tuple[tuple[str, int], ...]:
+    def file_versions(self) -> tuple[tuple[str, int], ...]:
         """Where the files are, for a Secret's are replaced by others, and when they changed."""
         files = [self.file, *merged_files(self.file)]
         return tuple((str(file.resolve()), file.stat().st_mtime_ns) for file in files)
@@ -47,7 +47,7 @@ class PasswordFiles:
     def changes(self) -> Mapping[str, list[str]]:
         """The hashes of each user, where the files have changed since the last look."""
         try:
-            now = self.look()
+            now = self.file_versions()
             if now == self.seen:
                 return {}
             users = load(self.file, {}, self.env)

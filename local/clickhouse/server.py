@@ -11,7 +11,11 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from clickhouse_byoc.local.clickhouse import engine_files, identity, server_setup, tls_front
-from clickhouse_byoc.local.clickhouse.access_store import StoreKind, kept_in, open_store
+from clickhouse_byoc.local.clickhouse.access_store import (
+    StoreKind,
+    configured_store_kind,
+    open_store,
+)
 from clickhouse_byoc.local.clickhouse.access_sync import AccessSync
 from clickhouse_byoc.local.clickhouse.forwarding import accept_credentials_address
 from clickhouse_byoc.local.clickhouse.library import (
@@ -125,7 +129,7 @@ def prepare(config: ServerConfig) -> Server:
 
 def keep_users(library: Library, config: ServerConfig) -> AccessSync | None:
     """What the server does for `user_directories` besides users.xml."""
-    kind = kept_in(config)
+    kind = configured_store_kind(config)
     if kind is None:
         return None
     if kind is StoreKind.KEEPER:

@@ -127,14 +127,14 @@ def write_copy(
     for index, file in enumerate(files):
         target = folder / name if index == 0 else merged / f"{index:03}-{file.name}"
         if file.suffix == ".xml":
-            write_private(target, stripped(file, without))
+            write_private(target, xml_without(file, without))
         else:
             write_private(target, file.read_text())
     write_private(merged / "zz-launcher.xml", overlay(values))
     return folder / name
 
 
-def stripped(file: Path, without: Sequence[str]) -> str:
+def xml_without(file: Path, without: Sequence[str]) -> str:
     root = parse(file)
     for tag in without:
         for element in root.findall(tag):

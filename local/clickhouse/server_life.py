@@ -30,13 +30,13 @@ from clickhouse_byoc.local.clickhouse.server_setup import INTERNAL_USER
 from clickhouse_byoc.local.clickhouse.workloads import FIND_STORAGE, Workloads
 
 STOP_SIGNALS = {signal.SIGTERM, signal.SIGINT, signal.SIGQUIT}
-ENDED = signal.SIGUSR1
+ENGINE_ENDED_SIGNAL = signal.SIGUSR1
 THREAD_STACK_BYTES = 64 << 20
 
 
 def block_signals() -> None:
     """Before the first thread: they are waited for, not handled."""
-    signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS | {ENDED})
+    signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS | {ENGINE_ENDED_SIGNAL})
 
 
 @dataclass(frozen=True)
@@ -123,15 +123,15 @@ class Server:
         server_setup.on_each_statement(self.library, callback)
         threading.stack_size(THREAD_STACK_BYTES)
         threading.Thread(target=self.run_engine, name="engine", daemon=True).start()
-        received = signal.sigwait(STOP_SIGNALS | {ENDED})
-        if received != ENDED:
+        received = signal.sigwait(STOP_SIGNALS | {ENGINE_ENDED_SIGNAL})
+        if received != ENGINE_ENDED_SIGNAL:
             say(f"Received {signal.Signals(received).name}, stopping.")
             self.stop.set()
             if self.config.number("http_connections_store_limit", 1000) == 0:
                 idle_connections.end_idle(self.listeners.role_ports[Role.INTERSERVER])
             if port := self.listeners.role_ports.get(Role.PROMETHEUS):
                 idle_connections.end_idle(port)  # the server would wait for the next scrape
-            signal.sigwait({ENDED})
+            signal.sigwait({ENGINE_ENDED_SIGNAL})
         return exit_code(self.problem)
 
     def run_engine(self) -> None:
@@ -140,14 +140,14 @@ class Server:
         try:
             self.problem = self.library.query("; ".join(step.statement for step in steps))
             if not self.problem and not self.stop.is_set():
-                self.problem = ended_by_itself(self.begun)
+                self.problem = early_exit_message(self.begun)
         except RuntimeError as problem:
             self.problem = str(problem)
         finally:
-            os.kill(os.getpid(), ENDED)
+            os.kill(os.getpid(), ENGINE_ENDED_SIGNAL)
 
 
-def ended_by_itself(begun: Step | None) -> str:
+def early_exit_message(begun: Step | None) -> str:
     if begun and begun.code:
         return f"The server refuses its configuration, for the reason above. Code: {begun.code}."
     return "The engine ended by itself."

@@ -16,7 +16,7 @@ CERTIFICATE = "openSSL.server.certificateFile"
 KEY = "openSSL.server.privateKeyFile"
 PORTS = ("https_port", "tcp_port_secure")
 CHUNK_BYTES = 1 << 16
-OPENS_WITHIN_S = 10.0
+OPEN_TIMEOUT_S = 10.0
 
 
 def context_of(config: ServerConfig) -> ssl.SSLContext | None:
@@ -43,7 +43,7 @@ def serve(host: str, ports: Mapping[int, int], context: ssl.SSLContext) -> None:
     loop = asyncio.new_event_loop()
     threading.Thread(target=loop.run_forever, name="tls", daemon=True).start()
     opening = asyncio.run_coroutine_threadsafe(open_ports(host, ports, context), loop)
-    opening.result(OPENS_WITHIN_S)
+    opening.result(OPEN_TIMEOUT_S)
 
 
 async def open_ports(host: str, ports: Mapping[int, int], context: ssl.SSLContext) -> None:

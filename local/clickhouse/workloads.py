@@ -19,10 +19,10 @@ class Workloads:
         self.storage = 0
         library.expect(LOAD, LOAD_CODE)
         prototype = ctypes.CFUNCTYPE(None, ctypes.c_uint64, ctypes.c_uint64)
-        callback = library.callback(prototype, self.listed)
+        callback = library.callback(prototype, self.capture_storage)
         library.precede_slot(KEEPER_STORAGE_TABLE + 8 * LIST_SLOT, LIST, callback)
 
-    def listed(self, result: int, storage: int) -> None:
+    def capture_storage(self, result: int, storage: int) -> None:
         self.storage = storage
 
     def load(self, engine_config: int) -> None:

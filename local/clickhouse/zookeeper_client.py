@@ -73,11 +73,11 @@ def send(connection: socket.socket, packet: bytes) -> None:
 
 
 def receive(connection: socket.socket) -> bytes:
-    (size,) = struct.unpack(">i", exactly(connection, 4))
-    return exactly(connection, size)
+    (size,) = struct.unpack(">i", read_exactly(connection, 4))
+    return read_exactly(connection, size)
 
 
-def exactly(connection: socket.socket, size: int) -> bytes:
+def read_exactly(connection: socket.socket, size: int) -> bytes:
     content = b""
     while len(content) < size:
         chunk = connection.recv(size - len(content))

@@ -16,12 +16,12 @@ from clickhouse_byoc.local.gcp.container.token_review import token_review
 
 log = logging.getLogger(__name__)
 
-LARGEST_BODY = 1 << 30
+MAX_BODY_BYTES = 1 << 30
 HOSTS = ".googleapis.com"
 
 
 def make_application(cloud: Cloud) -> web.Application:
-    application = web.Application(client_max_size=LARGEST_BODY)
+    application = web.Application(client_max_size=MAX_BODY_BYTES)
     pages = Pages(cloud)
     application.router.add_get("/local/healthz", pages.healthz)
     application.router.add_get("/local/trace", pages.trace)

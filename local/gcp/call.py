@@ -69,7 +69,7 @@ class Call:
     def entry(self, path: str = "") -> Entry | None:
         return self.store.find(f"{self.service}/{path or self.resource}")
 
-    def existing(self, message: str = "") -> Entry:
+    def require_entry(self, message: str = "") -> Entry:
         """What the URL names; an error of 404 where it does not exist."""
         found = self.entry()
         if found is None:

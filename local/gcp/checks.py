@@ -29,7 +29,7 @@ NOT_REQUIRED = frozenset(
 )
 """The document says so, and Google accepts requests without them."""
 
-IGNORED = frozenset(
+IGNORED_FIELDS = frozenset(
     {
         *("NetworkRoutingConfig.deleteBgpAlwaysCompareMed", "RouterNat.initialNatIps"),
         "WorkloadIdentityPool.enableMeshCaCompatibility",
@@ -41,7 +41,7 @@ IN_PATH = frozenset({"clusterId", "name", "nodePoolId", "projectId", "zone"})
 """Fields of GKE's requests that today's paths say."""
 
 
-def checked(service: Service, method: Method, body: Document) -> Document:
+def check_body(service: Service, method: Method, body: Document) -> Document:
     """The body without what only Google sets. Fields that are null count as absent, except in a
     patch, where they clear a value."""
     if method.request is None:
@@ -70,7 +70,7 @@ class Check:
             raise self.wrong(where, value, "an object")
         found: Document = {}
         for name, item in value.items():
-            if f"{schema}.{name}" in IGNORED:
+            if f"{schema}.{name}" in IGNORED_FIELDS:
                 continue
             field = known.get(name)
             if field is None:
@@ -82,8 +82,8 @@ class Check:
                 found[name] = self.value(field, item, (*where, name))
         if not self.patch:
             for name, field in known.items():
-                if name not in found and self.required(schema, name, field):
-                    raise missing(self.service.name, (*where, name))
+                if name not in found and self.is_required(schema, name, field):
+                    raise missing_field(self.service.name, (*where, name))
         return found
 
     def read_only(self, schema: str, name: str, field: Document) -> bool:
@@ -94,7 +94,7 @@ class Check:
         text = field.get("description", "")
         return self.service.name == "compute" and text.startswith(("[Output Only]", "Output only"))
 
-    def required(self, schema: str, name: str, field: Document) -> bool:
+    def is_required(self, schema: str, name: str, field: Document) -> bool:
         if f"{schema}.{name}" in NOT_REQUIRED or field.get("readOnly"):
             return False
         if self.service.name == "container" and name in IN_PATH:
@@ -185,7 +185,7 @@ def unknown_field(name: str, where: tuple[str, ...]) -> ApiError:
     return ApiError(400, text, reason="badRequest", details=[detail])
 
 
-def missing(service: str, where: tuple[str, ...]) -> ApiError:
+def missing_field(service: str, where: tuple[str, ...]) -> ApiError:
     place = ".".join(where)
     if service == "compute":
         return invalid(f"Required field 'resource.{place}' not specified", "required")

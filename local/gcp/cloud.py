@@ -11,7 +11,7 @@ from urllib.parse import unquote
 from clickhouse_byoc.local.gcp.access.gate import Gate
 from clickhouse_byoc.local.gcp.access.identity import caller_of
 from clickhouse_byoc.local.gcp.call import Answer, Call, Request
-from clickhouse_byoc.local.gcp.checks import checked
+from clickhouse_byoc.local.gcp.checks import check_body
 from clickhouse_byoc.local.gcp.discovery import DOCUMENTS, Document, Match, service
 from clickhouse_byoc.local.gcp.errors import ApiError
 from clickhouse_byoc.local.gcp.iam.service_accounts import is_disabled
@@ -43,7 +43,7 @@ class Cloud:
         if name not in DOCUMENTS:
             return refusal(name, ApiError(404, f"the local Google Cloud has no service {name!r}"))
         try:
-            call = self.understood(name, rest.partition("/")[2], request)
+            call = self.parse_call(name, rest.partition("/")[2], request)
             self.gate.check(call)
             handler = HANDLERS.get(call.method.id)
             if handler is None:
@@ -55,12 +55,12 @@ class Cloud:
             return refusal(name, error)
         return found if isinstance(found, Answer) else Answer(body=found)
 
-    def understood(self, name: str, path: str, request: Request) -> Call:
-        found = self.matched(name, path, request.http)
+    def parse_call(self, name: str, path: str, request: Request) -> Call:
+        found = self.match_method(name, path, request.http)
         caller = caller_of(request.headers, self.store.clock())
         if is_disabled(self.store, caller):
             raise ApiError(401, "Request had invalid authentication credentials.")
-        project = self.projects.of(name, found, request.query)
+        project = self.projects.project_of(name, found, request.query)
         self.projects.require_enabled(project, name)
         unknown = request.query.keys() - found.method.parameters.keys() - COMMON_PARAMETERS
         if unknown:
@@ -73,14 +73,14 @@ class Cloud:
             service=name,
             match=found,
             query=request.query,
-            body=checked(service(name), found.method, body) if is_json else {},
+            body=check_body(service(name), found.method, body) if is_json else {},
             caller=caller,
             project=project,
             raw=request.body,
             content_type=request.headers.get("Content-Type", ""),
         )
 
-    def matched(self, name: str, path: str, http: str) -> Match:
+    def match_method(self, name: str, path: str, http: str) -> Match:
         segments = [unquote(segment) for segment in path.split("/")]
         if len(segments) > 2 and segments[2] == FORMER_PATHS.get(name):
             segments[2] = "locations"

@@ -65,5 +65,5 @@ def failed_precondition(message: str) -> ApiError:
     return ApiError(400, message, reason="failedPrecondition", status="FAILED_PRECONDITION")
 
 
-def aborted(message: str) -> ApiError:
+def aborted_error(message: str) -> ApiError:
     return ApiError(409, message, reason="aborted", status="ABORTED")

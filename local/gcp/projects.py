@@ -68,7 +68,7 @@ class Projects:
         name = f"serviceusage/projects/{project}/services/{service}"
         self.cloud.store.add(name, "serviceusage.services", {"state": "ENABLED"})
 
-    def enabled(self, project: str, service: str) -> bool:
+    def is_enabled(self, project: str, service: str) -> bool:
         return f"serviceusage/projects/{project}/services/{service}" in self.cloud.store.entries
 
     def id_of(self, project: str) -> str:
@@ -79,7 +79,7 @@ class Projects:
         found = self.cloud.store.entries[f"cloudresourcemanager/projects/{project}"]
         return str(found.document["projectNumber"])
 
-    def of(self, service: str, found: Match, query: Mapping[str, str]) -> str:
+    def project_of(self, service: str, found: Match, query: Mapping[str, str]) -> str:
         """The project that a call is about."""
         if service == "storage":
             bucket = self.cloud.store.find(f"storage/b/{found.names.get('bucket')}")
@@ -96,7 +96,7 @@ class Projects:
             if service == "compute":
                 raise ApiError(404, f"The resource 'projects/{project}' was not found")
             raise ApiError(403, f"Permission denied on resource project {project}.")
-        if self.enabled(project, f"{service}.googleapis.com"):
+        if self.is_enabled(project, f"{service}.googleapis.com"):
             return
         title = TITLES.get(service, service)
         address = f"https://console.developers.google.com/apis/api/{service}.googleapis.com"

@@ -55,7 +55,7 @@ def publish(call: Call) -> Document:
         raise invalid(f"The value for request_size is too large: the maximum is {MOST_BYTES}.")
     store = call.store
     messages = [each | {"messageId": store.new_id(), "publishTime": store.now()} for each in given]
-    for subscription in list(store.of(SUBSCRIPTIONS)):
+    for subscription in list(store.entries_of(SUBSCRIPTIONS)):
         if subscription.document["topic"] == call.resource:
             for message in messages:
                 store.add(f"{subscription.name}/{message['messageId']}", MESSAGES, message)
@@ -67,7 +67,9 @@ def pull(call: Call) -> Document:
     most = int(call.body.get("maxMessages", 0))
     if most < 1:
         raise invalid("A required argument is missing in the request (argument=max_messages).")
-    waiting = [each.document for each in call.store.of(MESSAGES, f"pubsub/{call.resource}/")]
+    waiting = [
+        each.document for each in call.store.entries_of(MESSAGES, f"pubsub/{call.resource}/")
+    ]
     received = [{"ackId": each["messageId"], "message": each} for each in waiting[:most]]
     return {"receivedMessages": received} if received else {}
 

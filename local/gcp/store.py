@@ -55,7 +55,7 @@ class Store:
             if entry := self.find(name):
                 yield entry
 
-    def of(self, collection: str, below: str = "") -> Iterator[Entry]:
+    def entries_of(self, collection: str, below: str = "") -> Iterator[Entry]:
         """Entries of a collection whose names begin with `below`."""
         for entry in self.all():
             if entry.collection == collection and entry.name.startswith(below):
@@ -81,7 +81,7 @@ def fingerprint(document: Document) -> str:
     return base64.b64encode(digest[:8]).decode()
 
 
-def merged(old: Document, patch: Document) -> Document:
+def merge_patch(old: Document, patch: Document) -> Document:
     """A patch's meaning: objects field by field, null clears, all else replaces."""
     new = dict(old)
     for name, value in patch.items():
@@ -89,7 +89,7 @@ def merged(old: Document, patch: Document) -> Document:
         if value is None:
             new.pop(name, None)
         elif isinstance(value, dict) and isinstance(before, dict):
-            new[name] = merged(before, value)
+            new[name] = merge_patch(before, value)
         else:
             new[name] = value
     return new

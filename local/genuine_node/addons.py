@@ -39,7 +39,9 @@ Document = dict[str, Any]
 
 def documents() -> list[Document]:
     return [
-        bound("byoc-local-kubelet-clients", "system:kubelet-api-admin", user(KUBELET_CLIENT.user)),
+        cluster_role_binding(
+            "byoc-local-kubelet-clients", "system:kubelet-api-admin", user(KUBELET_CLIENT.user)
+        ),
         {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": own(NAME)},
         {
             "apiVersion": "rbac.authorization.k8s.io/v1",
@@ -47,7 +49,9 @@ def documents() -> list[Document]:
             "metadata": {"name": NAME},
             "rules": list(RULES),
         },
-        bound(NAME, NAME, {"kind": "ServiceAccount", "name": NAME, "namespace": NAMESPACE}),
+        cluster_role_binding(
+            NAME, NAME, {"kind": "ServiceAccount", "name": NAME, "namespace": NAMESPACE}
+        ),
         {
             "apiVersion": "v1",
             "kind": "ConfigMap",
@@ -104,7 +108,7 @@ def service() -> Document:
     }
 
 
-def bound(name: str, role: str, subject: Document) -> Document:
+def cluster_role_binding(name: str, role: str, subject: Document) -> Document:
     return {
         "apiVersion": "rbac.authorization.k8s.io/v1",
         "kind": "ClusterRoleBinding",

@@ -26,7 +26,7 @@ from clickhouse_byoc.local.genuine_node.plan import (
 )
 
 QUEUE = "100"
-STARTS_WITHIN_S = 60
+START_TIMEOUT_S = 60
 POLL_S = 0.05
 RESTART_AFTER_S = 1
 
@@ -164,10 +164,10 @@ def supervise(node: Node) -> None:
 
 
 def wait_until(what: str, holds: Callable[[], bool]) -> None:
-    deadline_s = time.monotonic() + STARTS_WITHIN_S
+    deadline_s = time.monotonic() + START_TIMEOUT_S
     while not holds():
         if time.monotonic() > deadline_s:
-            sys.exit(f"{what} is not ready after {STARTS_WITHIN_S} s")
+            sys.exit(f"{what} is not ready after {START_TIMEOUT_S} s")
         time.sleep(POLL_S)
 
 

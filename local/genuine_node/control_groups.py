@@ -10,10 +10,20 @@ from pathlib import Path
 
 ROOT = Path("/sys/fs/cgroup")
 OWN = Path("/proc/self/cgroup")
-NEEDED = ("blkio", "cpu", "cpuacct", "cpuset", "devices", "freezer", "memory", "pids", "systemd")
+REQUIRED_CONTROLLERS = (
+    "blkio",
+    "cpu",
+    "cpuacct",
+    "cpuset",
+    "devices",
+    "freezer",
+    "memory",
+    "pids",
+    "systemd",
+)
 """The kubelet does not start without `systemd`, a hierarchy that limits nothing."""
 
-EMPTY_WITHIN_S = 10
+EMPTY_TIMEOUT_S = 10
 POLL_S = 0.05
 
 
@@ -23,9 +33,9 @@ def hierarchies(text: str) -> dict[str, str]:
     return {names.removeprefix("name="): group for _, names, group in rows if names}
 
 
-def missing(text: str) -> list[str]:
+def missing_controllers(text: str) -> list[str]:
     known = {name for names in hierarchies(text) for name in names.split(",")}
-    return [name for name in NEEDED if name not in known]
+    return [name for name in REQUIRED_CONTROLLERS if name not in known]
 
 
 def node_groups(name: str, text: str, root: Path = ROOT) -> list[Path]:
@@ -51,7 +61,7 @@ def remove(groups: Iterable[Path]) -> None:
 
 def remove_when_empty(group: Path) -> None:
     """The kernel takes a moment to forget the last process."""
-    deadline_s = time.monotonic() + EMPTY_WITHIN_S
+    deadline_s = time.monotonic() + EMPTY_TIMEOUT_S
     while group.exists():
         try:
             group.rmdir()

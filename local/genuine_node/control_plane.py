@@ -15,7 +15,7 @@ from pathlib import Path
 from clickhouse_byoc.local.genuine_node.namespaces import Network
 from clickhouse_byoc.local.genuine_node.plan import API_SERVER, AWS, NODE_PREFIX
 from clickhouse_byoc.local.genuine_node.relay import End, Relay
-from clickhouse_byoc.local.genuine_node.upkeep import keep_up
+from clickhouse_byoc.local.genuine_node.upkeep import maintain_cluster
 from clickhouse_byoc.local.kubelet.runtime.images import ImageMap
 
 BRIDGE = "nodes"
@@ -39,16 +39,16 @@ def main(words: Sequence[str]) -> int:
 async def run(arguments: argparse.Namespace, program: Sequence[str]) -> int:
     machine = Network.current()
     cluster = Network.enter_new()
-    lay_network()
+    create_network()
     relays = [relay(words, machine, cluster) for words in arguments.inwards]
     relays += [relay(words, cluster, machine) for words in arguments.outwards]
     relays += [relay(words, cluster, cluster) for words in arguments.within]
     servers = [await each.listen() for each in relays]
-    process = await asyncio.create_subprocess_exec(*ended_with_parent(program))
+    process = await asyncio.create_subprocess_exec(*with_parent_death_signal(program))
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, process.terminate)
     images = ImageMap(arguments.images, machine.start)  # only the machine reaches the internet
-    upkeep = asyncio.create_task(keep_up(arguments.kubeconfig, arguments.volumes, images))
+    upkeep = asyncio.create_task(maintain_cluster(arguments.kubeconfig, arguments.volumes, images))
     status = await process.wait()
     upkeep.cancel()
     for server in servers:
@@ -64,7 +64,7 @@ def relay(words: str, listens: Network, answers: Network) -> Relay:
     )
 
 
-def lay_network() -> None:
+def create_network() -> None:
     ip("link", "set", "lo", "up")
     ip("link", "add", BRIDGE, "type", "bridge")
     for address in (API_SERVER, AWS):
@@ -79,7 +79,7 @@ def lay_network() -> None:
         Path("/proc/sys/net/ipv4", setting).write_text(value)
 
 
-def ended_with_parent(argv: Sequence[str]) -> list[str]:
+def with_parent_death_signal(argv: Sequence[str]) -> list[str]:
     return ["setpriv", "--pdeathsig", "KILL", "--", *argv]
 
 

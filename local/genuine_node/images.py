@@ -16,14 +16,14 @@ from typing import Any
 
 from clickhouse_byoc.infra.images.image import Base, Settings, made_image
 from clickhouse_byoc.infra.images.layout import Layout
-from clickhouse_byoc.local.genuine_node.settings import PAUSE_IMAGE, shown_at
+from clickhouse_byoc.local.genuine_node.settings import PAUSE_IMAGE, mount_point
 
 NAME_SERVICE_IMAGE = "byoc.local/coredns:1"
 SYSTEM_LINKS = ("bin", "sbin", "lib", "lib32", "lib64", "libx32")
 SYSTEM_FILES = ("alternatives", "ld.so.cache", "localtime", "mime.types", "protocols", "ssl")
 COMMANDS = "/commands"
 """Stands first on PATH: programs of the machine under the names that the image gives them."""
-SEARCHED = f"{COMMANDS}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+SEARCH_PATH = f"{COMMANDS}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 PEOPLE = "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n"
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 
@@ -42,19 +42,19 @@ def node_archives(pause: Path, coredns: Path, folder: Path) -> list[Path]:
     ]
 
 
-def played_archive(
+def emulated_image_archive(
     entry: Mapping[str, Any], name: str, env: Mapping[str, str], folder: Path
 ) -> Path:
     """An image of links into the machine's folders, which every container sees; `entry` is one of
     the image map."""
     with tempfile.TemporaryDirectory(dir=folder) as root:
-        lay_root(Path(root), entry.get("commands") or {}, entry.get("folders") or {})
+        create_root(Path(root), entry.get("commands") or {}, entry.get("folders") or {})
         return write_archive(
             Path(root),
             name,
             folder,
             entrypoint=entry.get("entrypoint") or [],
-            env={"PATH": SEARCHED, **env, **(entry.get("env") or {})},
+            env={"PATH": SEARCH_PATH, **env, **(entry.get("env") or {})},
             stop_signal=entry.get("stop_signal") or "SIGTERM",
         )
 
@@ -71,32 +71,34 @@ def shared_folders(entries: Iterable[Mapping[str, Any]]) -> list[Path]:
     return sorted(path for path in existing if not existing.intersection(path.parents))
 
 
-def lay_root(root: Path, commands: Mapping[str, Iterable[str]], folders: Mapping[str, str]) -> None:
+def create_root(
+    root: Path, commands: Mapping[str, Iterable[str]], folders: Mapping[str, str]
+) -> None:
     for name in ("tmp", "var/tmp", "etc", "root", "proc", "sys", "dev", "run", COMMANDS[1:]):
         (root / name).mkdir(parents=True, exist_ok=True)
     for name in ("tmp", "var/tmp"):
         (root / name).chmod(0o1777)
     (root / "usr").mkdir()
     for path in Path("/usr").iterdir():
-        (root / "usr" / path.name).symlink_to(shown_at(path))
+        (root / "usr" / path.name).symlink_to(mount_point(path))
     for place, folder in folders.items():
         link = root / place.lstrip("/")
         link.unlink(missing_ok=True)
-        link.symlink_to(shown_at(Path(folder)))
+        link.symlink_to(mount_point(Path(folder)))
     for name in SYSTEM_LINKS:
         if Path("/", name).is_symlink():
             (root / name).symlink_to(Path("/", name).readlink())
     for name in (*SYSTEM_FILES, *java_settings()):
-        (root / "etc" / name).symlink_to(shown_at(Path("/etc", name)))
+        (root / "etc" / name).symlink_to(mount_point(Path("/etc", name)))
     (root / "etc" / "passwd").write_text(PEOPLE)
     (root / "etc" / "nsswitch.conf").write_text("hosts: files dns\n")
     for name, argv in commands.items():
-        script = root / COMMANDS[1:] / name if "/" not in name else own_place(root, name)
+        script = root / COMMANDS[1:] / name if "/" not in name else program_path(root, name)
         script.write_text(f'#!/usr/bin/sh\nexec {shlex.join(argv)} "$@"\n')
         script.chmod(0o755)
 
 
-def own_place(root: Path, name: str) -> Path:
+def program_path(root: Path, name: str) -> Path:
     """The image names its program by a path, which must not lead to the machine's program."""
     file = root / name.lstrip("/")
     if file.parent.is_symlink():

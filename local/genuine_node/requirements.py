@@ -46,7 +46,7 @@ def missing_parts(env: Mapping[str, str]) -> Iterator[str]:
         for bit, name in CAPABILITIES.items():
             if not held >> bit & 1:
                 yield f"root lacks the capability {name}"
-    if groups := control_groups.missing(control_groups.OWN.read_text()):
+    if groups := control_groups.missing_controllers(control_groups.OWN.read_text()):
         yield f"the kernel offers no control groups of version 1 for {', '.join(groups)}"
     if "overlay" not in FILESYSTEMS.read_text().split():
         yield "the kernel has no overlay file system"

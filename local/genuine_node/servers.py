@@ -113,7 +113,7 @@ def write_plans(instance: Instance, programs: NodePrograms, key: Mapping[str, st
     if running is None:
         raise LocalError("The control plane has ended.", "See `byoc local logs kubernetes`.")
     entries = json.loads(instance.images_file.read_text())
-    archives = (*programs.archives, *played_images(instance, entries, key))
+    archives = (*programs.archives, *emulated_images(instance, entries, key))
     for node in NODES:
         NodePlan(
             name=node.name,
@@ -134,7 +134,7 @@ def write_plans(instance: Instance, programs: NodePrograms, key: Mapping[str, st
         ).write()
 
 
-def played_images(
+def emulated_images(
     instance: Instance, entries: Mapping[str, Mapping[str, object]], key: Mapping[str, str]
 ) -> list[Path]:
     """Pods reach the emulated AWS with the engineer's key, for want of an agent that gives them
@@ -149,7 +149,7 @@ def played_images(
     }
     pinned = {image.repository: image.reference for image in IMAGES.values()}
     return [
-        images.played_archive(entry, pinned[name], env, folder)
+        images.emulated_image_archive(entry, pinned[name], env, folder)
         for name, entry in entries.items()
         if name in pinned and not entry.get("why_not")
     ]

@@ -57,7 +57,7 @@ def container_spec(default: str, folders: Sequence[Path]) -> str:
     for folder in folders:
         spec["mounts"].append(
             {
-                "destination": str(shown_at(folder)),
+                "destination": str(mount_point(folder)),
                 "type": "bind",
                 "source": str(folder),
                 "options": ["rbind", "ro"],
@@ -66,7 +66,7 @@ def container_spec(default: str, folders: Sequence[Path]) -> str:
     return json.dumps(spec)
 
 
-def shown_at(folder: Path) -> Path:
+def mount_point(folder: Path) -> Path:
     """The machine's system folders are not those of the image, and get a place beside them."""
     system = folder.parts[1] in ("usr", "etc", "lib", "lib64", "bin", "sbin")
     return Path("/machine", *folder.parts[1:]) if system else folder

@@ -25,7 +25,7 @@ RETRY_S = 0.2
 EVERY_NODE = {"key": "kubernetes.io/os", "operator": "In", "values": ["linux"]}
 
 
-async def keep_up(kubeconfig: Path, folder: Path, images: ImageMap) -> None:
+async def maintain_cluster(kubeconfig: Path, folder: Path, images: ImageMap) -> None:
     """Volumes are folders below `folder`, which every node sees at VOLUMES."""
     async with LocalVolumes(read_kubeconfig(kubeconfig)) as client:
         for document in documents():

@@ -22,7 +22,7 @@ from clickhouse_byoc.local.pki import Authority, write_pair
 from clickhouse_byoc.local.process import Launch
 from clickhouse_byoc.local.programs import Kind
 
-STOPS_WITHIN_S = 2
+STOP_TIMEOUT_S = 2
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -124,4 +124,4 @@ def stop_internet(instance: Instance) -> None:
     run_dir = instance.state_dir / "run"
     for server in INTERNET_SERVERS:
         if running := process.find(server.name, run_dir):
-            process.stop(running, run_dir, grace_s=STOPS_WITHIN_S)
+            process.stop(running, run_dir, grace_s=STOP_TIMEOUT_S)

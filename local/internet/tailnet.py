@@ -46,7 +46,7 @@ def router_image(instance: Instance, programs: Path) -> dict[str, Any]:
     routes.append(f"{api}/32:{KUBERNETES_PORT}={api}:{KUBERNETES_PORT}")
     return {
         "entrypoint": [
-            *isolated(instance, programs, "$TS_LOCAL_ADDR_PORT", *routes),
+            *isolation_prefix(instance, programs, "$TS_LOCAL_ADDR_PORT", *routes),
             "containerboot",
         ],
         "env": node_environment(instance, programs)
@@ -54,7 +54,7 @@ def router_image(instance: Instance, programs: Path) -> dict[str, Any]:
     }
 
 
-def isolated(instance: Instance, programs: Path, listener: str, *routes: str) -> list[str]:
+def isolation_prefix(instance: Instance, programs: Path, listener: str, *routes: str) -> list[str]:
     """The start of a node's command line. See tools/tailscale/isolate."""
     coordination = f"{PUBLIC_ADDRESS}/32:443={instance.internet_address}:{PORT}"
     outbound = [f"--out={route}" for route in (coordination, *routes)]

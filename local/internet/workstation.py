@@ -16,7 +16,7 @@ from clickhouse_byoc.local.internet.tailnet import (
     ENGINEER,
     KEY_FILES,
     PUBLIC_ADDRESS,
-    isolated,
+    isolation_prefix,
     node_environment,
 )
 from clickhouse_byoc.local.process import Launch
@@ -27,7 +27,7 @@ POLL_S = 0.1
 
 
 @contextmanager
-def joined(instance: Instance, programs: Path, key_file: Path | None = None) -> Iterator[str]:
+def join_tailnet(instance: Instance, programs: Path, key_file: Path | None = None) -> Iterator[str]:
     """Yields the address of a SOCKS5 and HTTP proxy that leads only into the tailnet."""
     proxy, run_dir = f"{instance.internet_address}:{PROXY_PORT}", instance.state_dir / "run"
     if not port_is_free(instance.internet_address, PROXY_PORT):
@@ -36,7 +36,7 @@ def joined(instance: Instance, programs: Path, key_file: Path | None = None) -> 
         env = node_environment(instance, programs) | {"TS_LOGS_DIR": folder}
         socket = f"--socket={folder}/socket"
         argv = [
-            *isolated(instance, programs, proxy),
+            *isolation_prefix(instance, programs, proxy),
             *("tailscaled", socket, "--tun=userspace-networking", "--state=mem:"),
             f"--statedir={instance.internet_dir / NAME}",
             *(f"--socks5-server={proxy}", f"--outbound-http-proxy-listen={proxy}"),

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from clickhouse_byoc.local.kubelet.cluster.client import Client
-from clickhouse_byoc.local.kubelet.nodes.keeper import NodeKeeper
+from clickhouse_byoc.local.kubelet.nodes.keeper import NodeController
 from clickhouse_byoc.local.kubelet.pods.addresses import Addresses
 from clickhouse_byoc.local.kubelet.pods.cloud_identity import CloudIdentity, NoCloud
 from clickhouse_byoc.local.kubelet.settings import AwsSettings, GoogleSettings, Settings
@@ -20,7 +20,7 @@ class CloudParts:
 
     settings: Settings
     client: Client
-    nodes: NodeKeeper
+    nodes: NodeController
     addresses: Addresses
     spawn: Callable[[Coroutine[Any, Any, None]], None]
 
@@ -44,7 +44,7 @@ async def connect_to_aws(
     view = AwsView(aws, settings.credentials)
     view.region_of_node = lambda node: parts.nodes.regions.get(node, "")
     if not settings.nodes:
-        parts.spawn(view.follow_groups(parts.nodes.want))
+        parts.spawn(view.follow_groups(parts.nodes.set_desired))
     if settings.credentials:
         server = CredentialServer(parts.client, view, settings.credentials)
         await server.start()
@@ -59,7 +59,7 @@ def connect_to_google(
     from clickhouse_byoc.local.kubelet.nodes.gke_view import follow_pools
 
     if not parts.settings.nodes:
-        parts.spawn(follow_pools(google, parts.nodes.want))
-    pods = google_pods(google, parts.client, parts.addresses.of)
+        parts.spawn(follow_pools(google, parts.nodes.set_desired))
+    pods = google_pods(google, parts.client, parts.addresses.allocate)
     stack.push_async_callback(pods.server.stop)
     return pods

@@ -32,7 +32,7 @@ class Caller:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Issued:
+class IssuedCredentials:
     document: Json = field(repr=False)
     renew_at_s: float
 
@@ -48,7 +48,7 @@ class CredentialServer:
         self._client = client
         self._aws = aws
         self._listen = listen
-        self._issued: dict[Caller, Issued] = {}
+        self._issued: dict[Caller, IssuedCredentials] = {}
         app = web.Application()
         app.router.add_get(CREDENTIALS_PATH, self.serve)
         self._runner = web.AppRunner(app, access_log=None, handle_signals=False)
@@ -65,10 +65,12 @@ class CredentialServer:
         try:
             caller = await self._caller(token)
         except (ApiError, ApiUnreachableError) as error:
-            return refused(500, "InternalServerException", f"The token was not checked: {error}")
+            return error_response(
+                500, "InternalServerException", f"The token was not checked: {error}"
+            )
         if caller is None:
             text = f"The token is not a valid one for the audience {TOKEN_AUDIENCE}."
-            return refused(401, "InvalidTokenException", text)
+            return error_response(401, "InvalidTokenException", text)
         issued = self._issued.get(caller)
         if issued and time.time() < issued.renew_at_s:
             return web.json_response(issued.document)
@@ -78,14 +80,14 @@ class CredentialServer:
                 f"Service account {caller.namespace}/{caller.service_account} has no pod identity "
                 f"association."
             )
-            return refused(404, "ResourceNotFoundException", text)
+            return error_response(404, "ResourceNotFoundException", text)
         try:
             return web.json_response(await self._credentials(caller, association, token))
         except (BotoCoreError, ClientError) as error:
             text = (
                 f"The role of {caller.namespace}/{caller.service_account} was not assumed: {error}"
             )
-            return refused(403, "AccessDeniedException", text)
+            return error_response(403, "AccessDeniedException", text)
 
     async def _caller(self, token: str) -> Caller | None:
         review = await self._client.create(
@@ -108,7 +110,7 @@ class CredentialServer:
         self._issued[caller] = issued
         return issued.document
 
-    def _assume(self, association: Association, token: str) -> Issued:
+    def _assume(self, association: Association, token: str) -> IssuedCredentials:
         answer = self._aws.client("eks-auth", association.region).assume_role_for_pod_identity(
             clusterName=association.cluster, token=token
         )
@@ -116,7 +118,7 @@ class CredentialServer:
             clusterName=association.cluster, associationId=association.id
         )
         credentials = answer["credentials"]
-        return Issued(
+        return IssuedCredentials(
             document=document(credentials, whole["association"]["roleArn"]),
             renew_at_s=credentials["expiration"].timestamp() - RENEW_BEFORE_S,
         )
@@ -151,5 +153,5 @@ def document(credentials: Json, role_arn: str) -> Json:
     }
 
 
-def refused(status: int, code: str, message: str) -> web.Response:
+def error_response(status: int, code: str, message: str) -> web.Response:
     return web.json_response({"code": code, "message": message}, status=status)

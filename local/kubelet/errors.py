@@ -48,5 +48,5 @@ class ImageError(KubeletError):
     """The image map has no program for an image."""
 
 
-class ImageOnItsWayError(ImageError):
+class ImagePendingError(ImageError):
     """The program of an image is still being built."""

@@ -23,14 +23,14 @@ from clickhouse_byoc.local.kubelet.network.dns import DNS_PORT, DnsServer
 from clickhouse_byoc.local.kubelet.network.names_service import Names
 from clickhouse_byoc.local.kubelet.network.service_proxy import ServiceProxy
 from clickhouse_byoc.local.kubelet.network.service_table import Place
-from clickhouse_byoc.local.kubelet.nodes.keeper import NodeKeeper, follow_file
+from clickhouse_byoc.local.kubelet.nodes.keeper import NodeController, follow_file
 from clickhouse_byoc.local.kubelet.nodes.node_spec import NodeFacts, read_nodes
 from clickhouse_byoc.local.kubelet.pods.addresses import Addresses
 from clickhouse_byoc.local.kubelet.pods.cloud_identity import CloudIdentity
 from clickhouse_byoc.local.kubelet.pods.configs import ConfigKind, ConfigStore
 from clickhouse_byoc.local.kubelet.pods.manager import PodManager
 from clickhouse_byoc.local.kubelet.pods.memory_limits import enforce_memory_limits
-from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.shared import WorkerContext
 from clickhouse_byoc.local.kubelet.probes.checks import Checker
 from clickhouse_byoc.local.kubelet.runtime.bubblewrap import find_bubblewrap
 from clickhouse_byoc.local.kubelet.runtime.images import ImageMap
@@ -86,7 +86,7 @@ class Kubelet:
             settings.cluster_domain, settings.root / "hosts", api_variables(client.connection)
         )
         self._dns = DnsServer(self._names.find, settings.cluster_domain)
-        self._nodes = NodeKeeper(client, self._recorder, settings, facts)
+        self._nodes = NodeController(client, self._recorder, settings, facts)
         self._pods = Reflector(client, "/api/v1/pods", self._pod_changed)
         self._manager = PodManager(self._pods, self._nodes.owns)
         self._nodes.pods = self._pods
@@ -154,7 +154,7 @@ class Kubelet:
     async def _follow_nodes(self, stack: AsyncExitStack) -> CloudIdentity:
         settings = self._settings
         if settings.nodes:
-            self._nodes.want(read_nodes(settings.nodes))
+            self._nodes.set_desired(read_nodes(settings.nodes))
             self._spawn(follow_file(settings.nodes, self._nodes, read_nodes))
         parts = CloudParts(
             settings=settings,
@@ -199,12 +199,12 @@ class Kubelet:
         ):
             await reflector.synced.wait()
         await self._directory.refresh()
-        self._manager.begin(self._shared(identity))
+        self._manager.begin(self._worker_context(identity))
         await self._manager.watch_images()
 
-    def _shared(self, identity: CloudIdentity) -> Shared:
+    def _worker_context(self, identity: CloudIdentity) -> WorkerContext:
         settings = self._settings
-        return Shared(
+        return WorkerContext(
             settings=settings,
             client=self._client,
             recorder=self._recorder,

@@ -13,12 +13,12 @@ from typing import Any, Final
 import grpc  # type: ignore[import-untyped]
 from pulumi.runtime.proto import engine_pb2, engine_pb2_grpc
 
-MESSAGE_SIZE_BYTES: Final = 400 * 1024 * 1024
+MAX_MESSAGE_BYTES: Final = 400 * 1024 * 1024
 MESSAGE_OPTIONS: Final = [
-    ("grpc.max_receive_message_length", MESSAGE_SIZE_BYTES),
-    ("grpc.max_send_message_length", MESSAGE_SIZE_BYTES),
+    ("grpc.max_receive_message_length", MAX_MESSAGE_BYTES),
+    ("grpc.max_send_message_length", MAX_MESSAGE_BYTES),
 ]
-MOST_THREADS: Final = 512
+MAX_THREADS: Final = 512
 """Wider than any `--parallel` in use; threads are only started when a request finds none idle."""
 
 PARENT_CHECK_S: Final = 1.0
@@ -67,7 +67,7 @@ class EngineLog:
 
 def listening_server() -> tuple[grpc.Server, int]:
     """A server on a free loopback port; add servicers and start it."""
-    pool = ThreadPoolExecutor(max_workers=MOST_THREADS)
+    pool = ThreadPoolExecutor(max_workers=MAX_THREADS)
     server = grpc.server(pool, options=MESSAGE_OPTIONS)
     return server, server.add_insecure_port("127.0.0.1:0")
 

@@ -20,7 +20,7 @@ print(json.dumps([
     for d in importlib.metadata.distributions()
 ]))
 """
-INSTALL_WITHIN_S = 1800
+INSTALL_TIMEOUT_S = 1800
 
 
 class NoInterpreterError(Exception):
@@ -38,7 +38,7 @@ class Interpreter:
     def python(self) -> Path:
         return self.environment / "bin" / "python" if self.environment else Path(sys.executable)
 
-    def checked(self) -> Path:
+    def require_python(self) -> Path:
         if not self.python.exists():
             raise NoInterpreterError(
                 f"{self.environment} has no Python, but is the virtual environment that "
@@ -79,11 +79,11 @@ class Interpreter:
         yield self._run(str(self.python), "-m", "pip", "install", "-r", str(requirements))
 
     def _output(self, *args: str) -> str:
-        return self._run(str(self.checked()), "-I", *args)
+        return self._run(str(self.require_python()), "-I", *args)
 
     def _run(self, *argv: str) -> str:
         done = subprocess.run(
-            argv, check=False, capture_output=True, text=True, timeout=INSTALL_WITHIN_S
+            argv, check=False, capture_output=True, text=True, timeout=INSTALL_TIMEOUT_S
         )
         if done.returncode:
             raise RuntimeError(f"{' '.join(argv)} failed: {done.stderr or done.stdout}")

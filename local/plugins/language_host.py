@@ -21,7 +21,7 @@ from pulumi.runtime.proto import language_pb2, language_pb2_grpc, plugin_pb2
 
 from clickhouse_byoc.local.plugins.engine import listening_server, serve_until_orphaned
 from clickhouse_byoc.local.plugins.interpreter import NoInterpreterError, interpreter_of
-from clickhouse_byoc.local.plugins.run_program import ALREADY_SHOWN
+from clickhouse_byoc.local.plugins.run_program import EXIT_ALREADY_REPORTED
 
 HERE = Path(__file__).parent
 PYTHON_FLAGS = ("-u", "-P")
@@ -53,23 +53,23 @@ class LanguageHost(language_pb2_grpc.LanguageRuntimeServicer):
 
     def Run(self, request: Any, context: Any) -> Any:
         if request.attach_debugger:
-            return _failed("the local Python language host cannot attach a debugger")
+            return _error_response("the local Python language host cannot attach a debugger")
         interpreter = interpreter_of(request.info)
         variables = interpreter.variables() | {
             "PULUMI_CONFIG": json.dumps(dict(request.config)),
             "PULUMI_CONFIG_SECRET_KEYS": json.dumps(list(request.configSecretKeys)),
         }
         try:
-            argv = [str(interpreter.checked()), *PYTHON_FLAGS, str(HERE / "run_program.py")]
+            argv = [str(interpreter.require_python()), *PYTHON_FLAGS, str(HERE / "run_program.py")]
         except NoInterpreterError as error:
-            return _failed(str(error))
+            return _error_response(str(error))
         argv.append(json.dumps(self._run_document(request)))
         child = subprocess.Popen(argv, env=variables, stdin=subprocess.DEVNULL)
         with self._child(child):
             code = child.wait()
-        if code == ALREADY_SHOWN:
+        if code == EXIT_ALREADY_REPORTED:
             return language_pb2.RunResponse(bail=True)
-        return _failed(_exit_text(code)) if code else language_pb2.RunResponse()
+        return _error_response(_exit_text(code)) if code else language_pb2.RunResponse()
 
     def _run_document(self, request: Any) -> dict[str, Any]:
         return {
@@ -90,7 +90,7 @@ class LanguageHost(language_pb2_grpc.LanguageRuntimeServicer):
         """Run a policy pack, or a resource plugin that is a Python program."""
         try:
             interpreter = interpreter_of(request.info)
-            python = str(interpreter.checked())
+            python = str(interpreter.require_python())
         except NoInterpreterError as error:
             context.abort(grpc.StatusCode.FAILED_PRECONDITION, str(error))
         directory = request.info.program_directory
@@ -101,7 +101,7 @@ class LanguageHost(language_pb2_grpc.LanguageRuntimeServicer):
         given = dict(entry.split("=", 1) for entry in request.env if "=" in entry)
         child = subprocess.Popen(
             argv,
-            env=given | {n: v for n, v in interpreter.variables().items() if n in ACTIVATED},
+            env=given | {n: v for n, v in interpreter.variables().items() if n in VENV_VARIABLES},
             cwd=request.pwd or None,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
@@ -163,10 +163,10 @@ class LanguageHost(language_pb2_grpc.LanguageRuntimeServicer):
             _end(child)
 
 
-ACTIVATED = ("PATH", "VIRTUAL_ENV")
+VENV_VARIABLES = ("PATH", "VIRTUAL_ENV")
 
 
-def _failed(reason: str) -> Any:
+def _error_response(reason: str) -> Any:
     return language_pb2.RunResponse(error=reason)
 
 

@@ -26,16 +26,16 @@ def with_unknown_fields(schema: Schema, value: Any, old: Any) -> Any:
     return planned
 
 
-def settable(fields: Schema | None, value: Any) -> Any:
+def without_computed(fields: Schema | None, value: Any) -> Any:
     """Without the fields that only the cloud sets."""
     if fields is None:
         return value
     if isinstance(value, list):
-        return [settable(fields, item) for item in value]
+        return [without_computed(fields, item) for item in value]
     if not isinstance(value, dict):
         return value
     return {
-        name: settable(fields[name].fields, item)
+        name: without_computed(fields[name].fields, item)
         for name, item in value.items()
         if name in fields and not fields[name].read_only and item not in (None, "", [])
     }

@@ -29,7 +29,7 @@ import grpc  # type: ignore[import-untyped]
 from google.protobuf import empty_pb2  # type: ignore[import-untyped]
 from pulumi.runtime.proto import analyzer_pb2, analyzer_pb2_grpc, plugin_pb2
 
-MESSAGE_SIZE_BYTES = 400 * 1024 * 1024
+MAX_MESSAGE_BYTES = 400 * 1024 * 1024
 THREADS = 16
 PARENT_CHECK_S = 1.0
 
@@ -74,14 +74,14 @@ class PackServer(analyzer_pb2_grpc.AnalyzerServicer):
 
     def _forward(self, call: str, request: Any, context: Any) -> Any:
         try:
-            return getattr(self._loaded(), call)(request, context)
+            return getattr(self._ensure_pack(), call)(request, context)
         except Exception as error:
             trace = "".join(traceback.format_exception(error))
             context.abort(
                 grpc.StatusCode.UNKNOWN, f"the policy pack {self.folder} failed in {call}:\n{trace}"
             )
 
-    def _loaded(self) -> Any:
+    def _ensure_pack(self) -> Any:
         with self.lock:
             if self.pack is None:
                 self.pack = load_pack(self.folder)
@@ -153,8 +153,8 @@ def main(argv: Sequence[str]) -> None:
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, signal.default_int_handler)
     options = [
-        ("grpc.max_receive_message_length", MESSAGE_SIZE_BYTES),
-        ("grpc.max_send_message_length", MESSAGE_SIZE_BYTES),
+        ("grpc.max_receive_message_length", MAX_MESSAGE_BYTES),
+        ("grpc.max_send_message_length", MAX_MESSAGE_BYTES),
     ]
     server = grpc.server(ThreadPoolExecutor(max_workers=THREADS), options=options)
     analyzer_pb2_grpc.add_AnalyzerServicer_to_server(PackServer(folder), server)

@@ -168,9 +168,9 @@ class Provider:
                 yield Change(path=(name,), kind=_kind(name, old, new), replaces=key.replaces)
 
     def decoded_config(self, config: Props) -> Props:
-        return {name: self._decoded(name, value) for name, value in config.items()}
+        return {name: self._decode(name, value) for name, value in config.items()}
 
-    def _decoded(self, name: str, value: Any) -> Any:
+    def _decode(self, name: str, value: Any) -> Any:
         key = self.config.get(name)
         if key is None or not key.json or not isinstance(value, str):
             return value
@@ -183,14 +183,16 @@ class Provider:
         """What serves a resource type; UnsupportedTypeError where there is nothing."""
         found = self.resources.get(type_)
         if found is None:
-            raise UnsupportedTypeError(self._unsupported("resource type", type_, self.resources))
+            raise UnsupportedTypeError(
+                self._unsupported_message("resource type", type_, self.resources)
+            )
         return found
 
     def invoke(self, token: str, args: Props) -> Props:
         """Answer a function call, such as a data source's."""
-        raise UnsupportedTypeError(self._unsupported("function", token, ()))
+        raise UnsupportedTypeError(self._unsupported_message("function", token, ()))
 
-    def _unsupported(self, what: str, token: str, known: Iterable[str]) -> str:
+    def _unsupported_message(self, what: str, token: str, known: Iterable[str]) -> str:
         close = difflib.get_close_matches(token, list(known), n=1)
         hint = f"; did you mean {close[0]}?" if close else ""
         return f"the local {self.name} plugin does not support the {what} {token}{hint}"

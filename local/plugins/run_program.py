@@ -17,8 +17,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-ALREADY_SHOWN = 32
-INTERRUPTED = 130
+EXIT_ALREADY_REPORTED = 32
+EXIT_INTERRUPTED = 130
 THREADS_PER_PARALLEL = 4
 NO_SDK = "The Pulumi SDK is not installed in {}: install the project's dependencies there."
 
@@ -72,13 +72,13 @@ def run_to_end(program: Path, parallel: int) -> int:
         loop.run_until_complete(pulumi.runtime.run_in_stack(lambda: execute(program)))
     except KeyboardInterrupt:
         sys.stdout.flush()
-        os._exit(INTERRUPTED)  # threads may wait for an engine that answers no more
+        os._exit(EXIT_INTERRUPTED)  # threads may wait for an engine that answers no more
     except pulumi.RunError as error:
         pulumi.log.error(str(error))
-        return ALREADY_SHOWN
+        return EXIT_ALREADY_REPORTED
     except Exception as error:
         pulumi.log.error(f"Program failed with an unhandled exception:\n{user_trace(error)}")
-        return ALREADY_SHOWN
+        return EXIT_ALREADY_REPORTED
     finally:
         threads.shutdown(wait=True)
         loop.close()

@@ -37,7 +37,7 @@ class AutoName:
         random = hashlib.sha256(seed + logical_name.encode()).hexdigest()[:RANDOM_SUFFIX_LENGTH]
         return f"{self._stem(logical_name)}{random}{self.suffix}"
 
-    def made(self, name: object, logical_name: str) -> bool:
+    def is_generated(self, name: object, logical_name: str) -> bool:
         """Whether `name` is one that this rule chose for the resource."""
         stem, suffix = re.escape(self._stem(logical_name)), re.escape(self.suffix)
         pattern = rf"{stem}[0-9a-f]{{{RANDOM_SUFFIX_LENGTH}}}{suffix}"
@@ -178,7 +178,7 @@ def with_names(
         if known.auto_name is None or key in inputs:
             continue
         old_name = (old or {}).get(key)
-        kept = known.auto_name.made(old_name, logical_name)
+        kept = known.auto_name.is_generated(old_name, logical_name)
         names[key] = old_name if kept else known.auto_name.name(logical_name, seed)
     return inputs | names
 

@@ -55,7 +55,7 @@ def run_provider(provider: Provider) -> None:
     serve_until_orphaned(server, port)
 
 
-def answering(method: Method) -> Method:
+def report_errors(method: Method) -> Method:
     """Turn what a request raises into an answer that the engine shows as it is written."""
 
     @functools.wraps(method)
@@ -88,19 +88,19 @@ class ProviderServer(provider_pb2_grpc.ResourceProviderServicer):
         self.cancelled.set()
         return empty_pb2.Empty()
 
-    @answering
+    @report_errors
     def CheckConfig(self, request: Any, context: Any) -> Any:
         config, _ = decode(request.news)
         failures = self.provider.check_config(self._config(config))
         return provider_pb2.CheckResponse(inputs=request.news, failures=_failures(failures))
 
-    @answering
+    @report_errors
     def DiffConfig(self, request: Any, context: Any) -> Any:
         old, _ = decode(request.old_inputs)
         new, _ = decode(request.news)
         return _diff_response(self.provider.diff_config(self._config(old), self._config(new)))
 
-    @answering
+    @report_errors
     def Configure(self, request: Any, context: Any) -> Any:
         config, _ = decode(request.args)
         self.provider.configure(self._config(config))
@@ -110,7 +110,7 @@ class ProviderServer(provider_pb2_grpc.ResourceProviderServicer):
         given = {name: value for name, value in config.items() if name not in ENGINE_KEYS}
         return self.provider.decoded_config(given)
 
-    @answering
+    @report_errors
     def Invoke(self, request: Any, context: Any) -> Any:
         args, secret_paths = decode(request.args)
         try:
@@ -120,12 +120,12 @@ class ProviderServer(provider_pb2_grpc.ResourceProviderServicer):
         secret = paths_of_texts(result, secret_texts(args, secret_paths))
         return provider_pb2.InvokeResponse(**{"return": encode(result, frozenset(secret))})
 
-    @answering
+    @report_errors
     def Construct(self, request: Any, context: Any) -> Any:
         name = self.provider.name
         raise PluginError(f"the local {name} plugin does not support the component {request.type}")
 
-    @answering
+    @report_errors
     def Check(self, request: Any, context: Any) -> Any:
         resource = self.provider.resource(request.type)
         old, _ = decode(request.olds)
@@ -140,7 +140,7 @@ class ProviderServer(provider_pb2_grpc.ResourceProviderServicer):
         secret |= set(paths_of_texts(inputs, secret_texts(news, secret_paths)))
         return provider_pb2.CheckResponse(inputs=encode(inputs, secret))
 
-    @answering
+    @report_errors
     def Diff(self, request: Any, context: Any) -> Any:
         resource = self.provider.resource(request.type)
         outputs, _ = decode(request.olds)
@@ -152,7 +152,7 @@ class ProviderServer(provider_pb2_grpc.ResourceProviderServicer):
         changed += _secrecy_changes(old, new, old_secret ^ new_secret, changed)
         return _diff_response(changed, delete_before_replace=diff.delete_before_replace)
 
-    @answering
+    @report_errors
     def Create(self, request: Any, context: Any) -> Any:
         resource = self.provider.resource(request.type)
         inputs, secret_paths = decode(request.properties)
@@ -160,11 +160,11 @@ class ProviderServer(provider_pb2_grpc.ResourceProviderServicer):
         if request.preview:
             state = State(id="", outputs=resource.plan(call, inputs, None))
         else:
-            state = _settled(resource, call, resource.create(call, inputs))
-        marked = _marked(resource, call.type, state.outputs, (inputs, secret_paths))
+            state = _settle(resource, call, resource.create(call, inputs))
+        marked = _mark_secrets(resource, call.type, state.outputs, (inputs, secret_paths))
         return provider_pb2.CreateResponse(id=state.id, properties=marked)
 
-    @answering
+    @report_errors
     def Read(self, request: Any, context: Any) -> Any:
         resource = self.provider.resource(request.type)
         outputs, secret_outputs = decode(request.properties)
@@ -175,7 +175,7 @@ class ProviderServer(provider_pb2_grpc.ResourceProviderServicer):
         found = resource.read(call, request.id, before)
         if found is None:
             return provider_pb2.ReadResponse()
-        marked = _marked(
+        marked = _mark_secrets(
             resource, call.type, found.outputs, (inputs, secret_inputs), (outputs, secret_outputs)
         )
         live = resource.inputs_of(call, found, before)
@@ -184,7 +184,7 @@ class ProviderServer(provider_pb2_grpc.ResourceProviderServicer):
             id=found.id, properties=marked, inputs=encode(live, secret)
         )
 
-    @answering
+    @report_errors
     def Update(self, request: Any, context: Any) -> Any:
         resource = self.provider.resource(request.type)
         outputs, secret_outputs = decode(request.olds)
@@ -196,13 +196,13 @@ class ProviderServer(provider_pb2_grpc.ResourceProviderServicer):
             changed = resource.plan(call, inputs, before)
         else:
             updated = State(id=before.id, outputs=resource.update(call, before, inputs))
-            changed = _settled(resource, call, updated).outputs
-        marked = _marked(
+            changed = _settle(resource, call, updated).outputs
+        marked = _mark_secrets(
             resource, call.type, changed, (inputs, secret_inputs), (outputs, secret_outputs)
         )
         return provider_pb2.UpdateResponse(properties=marked)
 
-    @answering
+    @report_errors
     def Delete(self, request: Any, context: Any) -> Any:
         resource = self.provider.resource(request.type)
         outputs, _ = decode(request.properties)
@@ -236,7 +236,7 @@ class ProviderServer(provider_pb2_grpc.ResourceProviderServicer):
         state = failure.state
         detail = provider_pb2.ErrorResourceInitFailed(
             id=state.id,
-            properties=_marked(resource, request.type, state.outputs, (inputs, secret_paths)),
+            properties=_mark_secrets(resource, request.type, state.outputs, (inputs, secret_paths)),
             reasons=[str(failure)],
             inputs=sent,
         )
@@ -265,7 +265,7 @@ class InitFailed(grpc.Status):  # type: ignore[misc]
         self.trailing_metadata = (("grpc-status-details-bin", status.SerializeToString()),)
 
 
-def _settled(resource: Resource, call: Call, state: State) -> State:
+def _settle(resource: Resource, call: Call, state: State) -> State:
     try:
         return State(id=state.id, outputs=resource.settle(call, state))
     except NotReadyError:
@@ -313,7 +313,7 @@ def _secret_properties(resource: Resource, type_: str, props: Props) -> frozense
     return frozenset((name,) for name in resource.secret_properties(type_) if name in props)
 
 
-def _marked(
+def _mark_secrets(
     resource: Resource,
     type_: str,
     outputs: Props,

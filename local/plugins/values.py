@@ -19,8 +19,8 @@ SECRET_SIGNATURE: Final = rpc._special_secret_sig
 ASSET_SIGNATURE: Final = rpc._special_asset_sig
 ARCHIVE_SIGNATURE: Final = rpc._special_archive_sig
 
-SHORTEST_SECRET = 4
-SHORTEST_SECRET_INSIDE_TEXT = 8
+MIN_SECRET_LENGTH = 4
+MIN_EMBEDDED_SECRET_LENGTH = 8
 
 
 @final
@@ -221,13 +221,13 @@ def secret_texts(props: Props, secret_paths: Iterable[PropertyPath]) -> frozense
     """Every text under a secret path: where it turns up again, it is still a secret."""
     found = (leaf for path in secret_paths for _, leaf in leaves(value_at(props, path)))
     return frozenset(
-        leaf for leaf in found if isinstance(leaf, str) and len(leaf) >= SHORTEST_SECRET
+        leaf for leaf in found if isinstance(leaf, str) and len(leaf) >= MIN_SECRET_LENGTH
     )
 
 
 def paths_of_texts(props: Props, texts: frozenset[str]) -> Iterator[PropertyPath]:
     """The paths of texts that are one of `texts` or have a longer one of them inside."""
-    inside = [text for text in texts if len(text) >= SHORTEST_SECRET_INSIDE_TEXT]
+    inside = [text for text in texts if len(text) >= MIN_EMBEDDED_SECRET_LENGTH]
     if not texts:
         return
     for path, leaf in leaves(props):

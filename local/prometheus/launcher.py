@@ -27,7 +27,12 @@ from clickhouse_byoc.local.prometheus.discovery import (
     found_targets,
     write_if_changed,
 )
-from clickhouse_byoc.local.prometheus.translation import Search, older_flags, searches, translated
+from clickhouse_byoc.local.prometheus.translation import (
+    Search,
+    older_flags,
+    searches,
+    translate_config,
+)
 
 CONFIG_FLAG = "--config.file="
 PAUSE_S = 5.0
@@ -45,16 +50,18 @@ def run(program: str, arguments: Sequence[str], env: Mapping[str, str]) -> int:
     folder = Path(tempfile.mkdtemp(prefix="targets-"))
     own_config = folder / "prometheus.yaml"
     own_config.write_text(
-        yaml.safe_dump(translated(document, folder, config.parent), sort_keys=False)
+        yaml.safe_dump(translate_config(document, folder, config.parent), sort_keys=False)
     )
     others = [argument for argument in arguments if not is_config(argument)]
     child = subprocess.Popen(
         [program, f"{CONFIG_FLAG}{own_config}", *others, *older_flags(document)]
     )
-    hand_on_signals(child)
+    forward_signals(child)
     ended = threading.Event()
     looker = threading.Thread(
-        target=keep_looking, args=(searches(document), api_of_pod(env), folder, ended), daemon=True
+        target=discover_forever,
+        args=(searches(document), api_of_pod(env), folder, ended),
+        daemon=True,
     )
     looker.start()
     code = child.wait()
@@ -66,7 +73,7 @@ def is_config(argument: str) -> bool:
     return argument.startswith(CONFIG_FLAG)
 
 
-def hand_on_signals(child: subprocess.Popen[bytes]) -> None:
+def forward_signals(child: subprocess.Popen[bytes]) -> None:
     def hand_on(number: int, _frame: FrameType | None) -> None:
         child.send_signal(number)
 
@@ -74,14 +81,14 @@ def hand_on_signals(child: subprocess.Popen[bytes]) -> None:
         signal.signal(number, hand_on)
 
 
-def keep_looking(wanted: set[Search], api: Api, folder: Path, ended: threading.Event) -> None:
+def discover_forever(wanted: set[Search], api: Api, folder: Path, ended: threading.Event) -> None:
     while not ended.is_set():
         for search in wanted:
-            look(search, api, folder)
+            discover_once(search, api, folder)
         ended.wait(PAUSE_S)
 
 
-def look(search: Search, api: Api, folder: Path) -> None:
+def discover_once(search: Search, api: Api, folder: Path) -> None:
     """Write the targets of one search; without an answer the last ones stay."""
     try:
         write_if_changed(search.file(folder), found_targets(search, api))

@@ -55,7 +55,7 @@ def pod_labels(pod: Object) -> dict[str, str]:
         f"{PREFIX}_pod_ready": ready[0].lower() if ready else "unknown",
         f"{PREFIX}_pod_controller_kind": owner.get("kind", ""),
         f"{PREFIX}_pod_controller_name": owner.get("name", ""),
-        **described(f"{PREFIX}_pod", metadata),
+        **metadata_labels(f"{PREFIX}_pod", metadata),
     }
 
 
@@ -71,12 +71,12 @@ def node_targets(node: Object) -> Iterator[Target]:
         "instance": metadata["name"],
         f"{PREFIX}_node_name": metadata["name"],
         **{f"{PREFIX}_node_address_{kind}": value for kind, value in addresses.items()},
-        **described(f"{PREFIX}_node", metadata),
+        **metadata_labels(f"{PREFIX}_node", metadata),
     }
     yield target(f"{address}:{endpoint.get('Port', KUBELET_PORT)}", labels)
 
 
-def described(prefix: str, metadata: Object) -> dict[str, str]:
+def metadata_labels(prefix: str, metadata: Object) -> dict[str, str]:
     """Labels and annotations of an object, in names that Prometheus takes."""
     found = {}
     for field, word in (("labels", "label"), ("annotations", "annotation")):

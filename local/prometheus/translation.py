@@ -28,7 +28,7 @@ class Search:
         return folder / f"{'-'.join((self.role, *self.namespaces))}.json"
 
 
-def translated(document: Document, folder: Path, config_folder: Path) -> Document:
+def translate_config(document: Document, folder: Path, config_folder: Path) -> Document:
     """The same jobs, with files in `folder` that name the targets."""
     alerting = document.get("alerting") or {}
     changed = {

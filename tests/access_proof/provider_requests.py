@@ -12,7 +12,7 @@ from typing import Any
 
 from clickhouse_byoc.local.aws.iam.authorization import Action, action
 from clickhouse_byoc.local.aws.iam.calls.s3 import BUCKET_ACTIONS
-from clickhouse_byoc.local.aws.iam.calls.table import as_aws_asks
+from clickhouse_byoc.local.aws.iam.calls.table import without_unsupported_keys
 from clickhouse_byoc.local.aws.iam.evaluation import Ask
 from clickhouse_byoc.permissions.aws.deployment.managed_policies import CNI
 from clickhouse_byoc.permissions.aws.operator.cluster import ADMIN_POLICY
@@ -182,7 +182,9 @@ def requests(type_: str, change: Change) -> Iterator[Ask]:
             continue
         for resource in resources(found, type_):
             context = about_tags(change, call) | GENERAL
-            yield as_aws_asks(Ask(action=found.name, resource=resource, context=context))
+            yield without_unsupported_keys(
+                Ask(action=found.name, resource=resource, context=context)
+            )
 
 
 def right_of(call: str) -> str:

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from clickhouse_byoc.local.genuine_node import capacity, control_groups, requirements, settings
-from clickhouse_byoc.local.genuine_node.images import full_name, lay_root, shared_folders
+from clickhouse_byoc.local.genuine_node.images import create_root, full_name, shared_folders
 from clickhouse_byoc.local.genuine_node.plan import POD_CIDR, NodePlan, Size, read_plan
 
 VERSION_1 = """9:name=systemd:/
@@ -61,8 +61,10 @@ def test_a_nodes_groups_are_below_those_of_the_caller(tmp_path: Path) -> None:
 
 
 def test_version_1_of_control_groups_is_complete_and_version_2_has_none_of_them() -> None:
-    assert control_groups.missing(VERSION_1) == []
-    assert control_groups.missing(VERSION_2) == list(control_groups.NEEDED)
+    assert control_groups.missing_controllers(VERSION_1) == []
+    assert control_groups.missing_controllers(VERSION_2) == list(
+        control_groups.REQUIRED_CONTROLLERS
+    )
 
 
 def test_groups_go_with_those_below_them(tmp_path: Path) -> None:
@@ -127,7 +129,7 @@ def test_an_image_is_loaded_under_the_name_that_the_runtime_looks_for(name: str,
 
 def test_an_images_program_stands_where_its_pods_look_for_it(tmp_path: Path) -> None:
     commands = {"python": ["/venv/bin/python"], "/bin/prometheus": ["/cache/prom", "-x"]}
-    lay_root(tmp_path, commands, {"/usr/share": "/cache/share"})
+    create_root(tmp_path, commands, {"/usr/share": "/cache/share"})
     assert 'exec /venv/bin/python "$@"' in (tmp_path / "commands" / "python").read_text()
     assert 'exec /cache/prom -x "$@"' in (tmp_path / "bin" / "prometheus").read_text()
     assert (tmp_path / "bin" / "sh").is_symlink()

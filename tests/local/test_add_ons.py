@@ -11,7 +11,7 @@ import pytest
 from clickhouse_byoc.local import add_ons
 from clickhouse_byoc.local.catalog import EXTERNAL_DNS
 from clickhouse_byoc.local.instance import Instance, instance_file, write_atomically
-from clickhouse_byoc.local.kubelet.errors import ImageError, ImageOnItsWayError
+from clickhouse_byoc.local.kubelet.errors import ImageError, ImagePendingError
 from clickhouse_byoc.local.kubelet.runtime.images import ImageMap, read_image
 from clickhouse_byoc.local.status import add_on_row
 from tests.waiting import wait_for
@@ -48,7 +48,7 @@ def test_a_failed_build_is_shown_and_tried_again_after_the_next_up(instance: Ins
 
     ImageMap(instance.images_file).pull(f"{IMAGE}:1")
     wait_for_health(instance, "building")
-    with pytest.raises(ImageOnItsWayError, match="byoc local logs add-ons"):
+    with pytest.raises(ImagePendingError, match="byoc local logs add-ons"):
         delivery.require()
     write_atomically(result, "echo nonsense; exit 1")
     wait_for_health(instance, "missing")

@@ -3,7 +3,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-from clickhouse_byoc.local.environment import applied, export_lines, stack_environment
+from clickhouse_byoc.local.environment import export_lines, stack_environment, with_variables
 from clickhouse_byoc.local.instance import Instance
 
 INSTANCE = Instance(checkout=Path("/srv/it's here"), block=20)
@@ -36,7 +36,7 @@ def test_our_folders_come_first_and_only_once() -> None:
 
 
 def test_applying_keeps_the_caller_s_variables() -> None:
-    env = applied(VARIABLES, {"PATH": "/bin", "LANG": "C"})
+    env = with_variables(VARIABLES, {"PATH": "/bin", "LANG": "C"})
     assert env["LANG"] == "C"
     assert env["PATH"].endswith(":/bin")
     assert "PATH_PREFIX" not in env

@@ -27,7 +27,7 @@ def launch(code: str, folder: Path) -> Launch:
     )
 
 
-def start(code: str, folder: Path) -> process.Running:
+def start(code: str, folder: Path) -> process.RunningProcess:
     return process.start(launch(code, folder), folder / "run", folder / "logs")
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from clickhouse_byoc.local.aws.iam.authorization import Action, matching
+from clickhouse_byoc.local.aws.iam.authorization import Action, matching_actions
 from clickhouse_byoc.local.aws.iam.conditions import as_list
 
 
@@ -13,7 +13,7 @@ def idle_parts(statement: Mapping[str, Any]) -> Iterator[str]:
     """Actions and resources of a statement that change nothing by standing there."""
     resources = as_list(statement["Resource"])
     keys = [key for block in statement.get("Condition", {}).values() for key in block]
-    named = {pattern: matching(pattern) for pattern in as_list(statement["Action"])}
+    named = {pattern: matching_actions(pattern) for pattern in as_list(statement["Action"])}
     for pattern, actions in named.items():
         if not any(applies(action, r, keys) for action in actions for r in resources):
             yield f"{pattern} on {', '.join(resources)} under {', '.join(keys) or 'no condition'}"

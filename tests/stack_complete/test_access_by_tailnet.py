@@ -17,7 +17,7 @@ from lightkube.resources.networking_v1 import NetworkPolicy
 from clickhouse_byoc.controller.kubernetes.client import ACCESS_REQUEST, KubeClient
 from clickhouse_byoc.local.errors import LocalError
 from clickhouse_byoc.local.internet.tailnet import in_tailnet
-from clickhouse_byoc.local.internet.workstation import joined
+from clickhouse_byoc.local.internet.workstation import join_tailnet
 from clickhouse_byoc.operations.access.requests import AccessRequests
 from clickhouse_byoc.operations.cluster import Cluster
 from tests.programs import program
@@ -36,7 +36,7 @@ def programs() -> Path:
 @pytest.fixture
 def engineer(stack: Checkout, programs: Path) -> Iterator[httpx.Client]:
     with (
-        joined(stack.instance, programs) as proxy,
+        join_tailnet(stack.instance, programs) as proxy,
         httpx.Client(proxy=f"http://{proxy}", timeout=60) as client,
     ):
         wait_for(lambda: answers(client, prometheus(stack)), within_s=60, what="a route")
@@ -129,7 +129,10 @@ def test_a_new_pod_is_the_same_node(stack: Checkout, engineer: httpx.Client) -> 
 def test_a_wrong_key_is_refused(stack: Checkout, programs: Path, tmp_path: Path) -> None:
     key = tmp_path / "key"
     key.write_text("tskey-auth-wrong")
-    with pytest.raises(LocalError, match="invalid key"), joined(stack.instance, programs, key):
+    with (
+        pytest.raises(LocalError, match="invalid key"),
+        join_tailnet(stack.instance, programs, key),
+    ):
         pass
 
 

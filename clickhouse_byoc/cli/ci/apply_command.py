@@ -90,7 +90,7 @@ def apply(
     from clickhouse_byoc.cli.ci.plans.actor import actor
     from clickhouse_byoc.cli.ci.plans.planning import facts_of, packs
     from clickhouse_byoc.cli.ci.plans.record import append, headline, message
-    from clickhouse_byoc.cli.ci.plans.source import read_source, resolved
+    from clickhouse_byoc.cli.ci.plans.source import read_source, resolve_revision
     from clickhouse_byoc.cli.ci.reports.result_files import results_folder
     from clickhouse_byoc.cli.deployments.terminal import Terminal
     from clickhouse_byoc.cli.stack import open_checked_stack
@@ -105,10 +105,10 @@ def apply(
     folder = results_folder(out or plan)
     deployment = open_checked_stack(stack or approved.facts.stack)
     source = read_source(deployment.project, plan)
-    start = resolved(deployment.project, base) if base else approved.facts.base
+    start = resolve_revision(deployment.project, base) if base else approved.facts.base
     here = facts_of(deployment, source, start)
     saved_plan.check_fresh(approved.facts, here)
-    take_in_pending(deployment)
+    import_pending(deployment)
     who = actor(os.environ, by)
     options = Options(
         plan=plan / saved_plan.PLAN,
@@ -131,7 +131,7 @@ def apply(
     say(f"Record written to {folder / 'record.json'}")
 
 
-def take_in_pending(deployment: Deployment) -> None:
+def import_pending(deployment: Deployment) -> None:
     """Raises StaleError if resources of a killed engine were adopted, since the plan lacks them."""
     from clickhouse_byoc.cli.ci.plans.saved_plan import StaleError
     from clickhouse_byoc.cli.deployments.terminal import Terminal

@@ -10,6 +10,6 @@ CLOUDS = (aws.TABLES, gcp.TABLES)
 Row = TypeVar("Row")
 
 
-def merged(tables: Iterable[Mapping[str, Row]]) -> dict[str, Row]:
+def merge_tables(tables: Iterable[Mapping[str, Row]]) -> dict[str, Row]:
     """One table for all clouds. Their keys never overlap."""
     return {key: row for table in tables for key, row in table.items()}

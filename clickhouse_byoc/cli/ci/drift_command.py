@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 import typer
 
 from clickhouse_byoc.cli.ci.clouds import CLOUDS
-from clickhouse_byoc.cli.ci.options import DRIFTED, OUT, OutOption
-from clickhouse_byoc.cli.ci.reports.markdown import code, some
+from clickhouse_byoc.cli.ci.options import EXIT_DRIFTED, OUT, OutOption
+from clickhouse_byoc.cli.ci.reports.markdown import code, first_lines
 from clickhouse_byoc.cli.deployments.drift import headline
 from clickhouse_byoc.cli.output import print_line, say
 from clickhouse_byoc.cli.stack import StackOption
@@ -18,7 +18,7 @@ from clickhouse_byoc.operations.deployments.wording import WORDS, Tense
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.progress import Changed
 
-MOST_NAMED = 100
+MAX_NAMED_RESOURCES = 100
 UNREADABLE = ["kubernetes:core/v1:Secret", *(each for cloud in CLOUDS for each in cloud.unreadable)]
 UNSEEN = [f"**{type_}::**" for type_ in UNREADABLE]
 """Skipped with the read-only role, which cannot read secrets or list objects."""
@@ -54,7 +54,7 @@ def drift(stack: StackOption = None, out: OutOption = OUT) -> None:
     if found:
         name = deployment.name
         say(f"`byoc up --stack {name} --refresh` reverts it. `byoc refresh` accepts it.")
-        raise typer.Exit(DRIFTED)
+        raise typer.Exit(EXIT_DRIFTED)
 
 
 def change_text(each: Changed) -> str:
@@ -68,7 +68,7 @@ def markdown(stack: str, found: Sequence[Changed]) -> str:
         for each in found
     ]
     advice = f"`byoc up --stack {stack} --refresh` reverts it. `byoc refresh` accepts it."
-    more = some(lines, MOST_NAMED, "see `drift.json`")
+    more = first_lines(lines, MAX_NAMED_RESOURCES, "see `drift.json`")
     body = [*more, "", advice] if found else []
     head = f"<!-- byoc-ci-drift {stack} -->\n## {headline(stack, len(found))}\n"
     return "\n".join([head, *body]) + "\n"

@@ -7,8 +7,8 @@ from typing import Annotated
 
 import typer
 
-FAILED = 1
-DRIFTED = 3
+EXIT_FAILED = 1
+EXIT_DRIFTED = 3
 OUT = Path(".byoc", "ci")
 OutOption = Annotated[
     Path, typer.Option("--out", metavar="FOLDER", help="Folder for the result files.")

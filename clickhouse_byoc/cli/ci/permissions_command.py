@@ -36,11 +36,11 @@ def permissions(
     OLD and NEW are exports from `pulumi stack export`, IAM policy documents, or any JSON that
     contains such documents, for example templates.
     """
-    from clickhouse_byoc.cli.ci.permissions.files import compared, read_holders
+    from clickhouse_byoc.cli.ci.permissions.files import compare_holders, read_holders
     from clickhouse_byoc.cli.ci.plans.review import permission
     from clickhouse_byoc.cli.ci.reports.result_files import results_folder, write
 
-    changes = compared(read_holders(old), read_holders(new))
+    changes = compare_holders(read_holders(old), read_holders(new))
     text = markdown(changes)
     if out:
         write(results_folder(out.parent) / out.name, text)

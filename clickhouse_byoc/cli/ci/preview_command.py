@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from clickhouse_byoc.cli.ci.options import FAILED, OUT, OutOption
+from clickhouse_byoc.cli.ci.options import EXIT_FAILED, OUT, OutOption
 from clickhouse_byoc.cli.deployments.options import PolicyOption
 from clickhouse_byoc.cli.output import print_line, say
 from clickhouse_byoc.cli.stack import StackOption
@@ -38,7 +38,7 @@ def preview(
     the plan fails or violates a mandatory policy, 2 for an invalid command or configuration.
     """
     from clickhouse_byoc.cli.ci.plans import planning
-    from clickhouse_byoc.cli.ci.plans.source import read_source, resolved
+    from clickhouse_byoc.cli.ci.plans.source import read_source, resolve_revision
     from clickhouse_byoc.cli.ci.reports.result_files import results_folder
     from clickhouse_byoc.cli.stack import open_checked_stack
     from clickhouse_byoc.operations.deployments.acting import Acting
@@ -46,7 +46,7 @@ def preview(
     folder = results_folder(out)
     deployment = open_checked_stack(stack, Acting.READ)
     source = read_source(deployment.project, folder)
-    start = resolved(deployment.project, base) if base else source.commit
+    start = resolve_revision(deployment.project, base) if base else source.commit
     packs = planning.packs(deployment.project, policy_pack)
     review, _ = planning.preview(deployment, source, start, folder, packs)
     write_review(review, folder)
@@ -85,4 +85,4 @@ def conclude_preview(review: Review, folder: Path) -> None:
         say(f"error: {text}")
     say(f"Summary for the reviewer: {folder / 'summary.md'}")
     if not review.ok:
-        raise typer.Exit(FAILED)
+        raise typer.Exit(EXIT_FAILED)

@@ -45,7 +45,7 @@ def plan_lines(plan: Plan, skipped: Collection[str]) -> list[str]:
     return [
         f"This creates in the deployment {plan.site.name}, and removes again:",
         f"  warehouse {plan.run}: one Keeper member and {FIRST_SIZE},",
-        f"    later {plan.resized}, with a few MiB of generated rows in the data bucket",
+        f"    later {plan.resize_target}, with a few MiB of generated rows in the data bucket",
         f"  a backup of it, restored as {copy_of(plan.run)} with {FIRST_SIZE}",
         f"  a volume of {VOLUME_GIB} GiB for each pod, a network policy and a ConfigMap",
         *([f"  the alert {TEST_ALERT}, which your receivers will get"] if alerts else []),

@@ -26,7 +26,13 @@ from clickhouse_byoc.operations.verification.scratch import Scratch
 MAX_LOG_LINES, SEARCHED_LOG_LINES, MAX_LINE_CHARACTERS = 300, 5_000, 2_000
 SHARED_LOGS = ("controller", "activator")
 """They also log about other warehouses, so only lines that name the run are kept."""
-IDENTIFYING = ("data_bucket", "backup_bucket", "monitoring_bucket", "tde_key_arn", "account")
+IDENTIFYING_OUTPUTS = (
+    "data_bucket",
+    "backup_bucket",
+    "monitoring_bucket",
+    "tde_key_arn",
+    "account",
+)
 MIN_MASKED_CHARACTERS = 6
 
 
@@ -157,19 +163,19 @@ def report_text(
     """JSON. Each text is cleaned before it is quoted, because quoting would hide secrets from the
     patterns."""
     domain = facts.get("host_pattern", "").partition(".")[2]
-    masks = {facts.get(key, ""): f"[{key}]" for key in IDENTIFYING} | {domain: "[domain]"}
+    masks = {facts.get(key, ""): f"[{key}]" for key in IDENTIFYING_OUTPUTS} | {domain: "[domain]"}
     masks |= evidence.masks
     hidden = sorted((v for v in masks if len(v) >= MIN_MASKED_CHARACTERS), key=len, reverse=True)
     pattern = re.compile("|".join(map(re.escape, hidden)) or "(?!)")
 
-    def cleaned(value: Any) -> Any:
+    def redact_value(value: Any) -> Any:
         if isinstance(value, Mapping):
-            return {key: cleaned(each) for key, each in value.items()}
+            return {key: redact_value(each) for key, each in value.items()}
         if isinstance(value, list | tuple):
-            return [cleaned(each) for each in value]
+            return [redact_value(each) for each in value]
         if not isinstance(value, str):
             return value
         text = pattern.sub(lambda found: masks[found[0]], value)
         return redaction.redacted(redacted(text, environment))[:MAX_LINE_CHARACTERS]
 
-    return json.dumps(cleaned({**summary, **evidence.sections}), indent=1, default=str) + "\n"
+    return json.dumps(redact_value({**summary, **evidence.sections}), indent=1, default=str) + "\n"

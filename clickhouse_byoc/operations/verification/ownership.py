@@ -30,7 +30,7 @@ HEARTBEAT_S = 5.0
 
 
 @dataclass(frozen=True, kw_only=True)
-class Owned:
+class OwnedObject:
     kind: Kind
     name: str
     run: str
@@ -45,11 +45,11 @@ def new_run() -> str:
     return f"verify-{secrets.token_hex(3)}"
 
 
-def find_owned(cluster: Cluster, run: str | None = None) -> list[Owned]:
+def find_owned(cluster: Cluster, run: str | None = None) -> list[OwnedObject]:
     """Of one run, or of all."""
     labels = labels_of(run) if run else {MARK_LABEL: MARK}
     return [
-        Owned(kind=kind, name=document["metadata"]["name"], run=owner, document=document)
+        OwnedObject(kind=kind, name=document["metadata"]["name"], run=owner, document=document)
         for kind in KINDS
         for document in cluster.list(kind, NAMESPACE, labels=labels)
         if (owner := run_of(document["metadata"]))

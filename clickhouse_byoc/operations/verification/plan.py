@@ -18,17 +18,17 @@ from clickhouse_byoc.costs.prices import Prices
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, Cluster, translated
 from clickhouse_byoc.operations.verification import ownership
-from clickhouse_byoc.operations.verification.ownership import Owned, find_owned, new_run
+from clickhouse_byoc.operations.verification.ownership import OwnedObject, find_owned, new_run
 from clickhouse_byoc.operations.verification.site import Site, read_site
 
 REPLICAS, KEEPER_GIB, VOLUME_GIB = 2, 1, 10
 SILENT_BEATS = 3
-WRITING = ("create", "get", "list", "patch", "delete")
+WRITE_VERBS = ("create", "get", "list", "patch", "delete")
 RIGHTS = (
-    (NAMESPACE, GROUP, "warehouses", WRITING),
-    (NAMESPACE, GROUP, "services", WRITING),
+    (NAMESPACE, GROUP, "warehouses", WRITE_VERBS),
+    (NAMESPACE, GROUP, "services", WRITE_VERBS),
     (NAMESPACE, GROUP, "backups", ("create", "get", "list", "delete")),
-    (NAMESPACE, "", "configmaps", WRITING),
+    (NAMESPACE, "", "configmaps", WRITE_VERBS),
     (NAMESPACE, "networking.k8s.io", "networkpolicies", ("create", "get", "list", "delete")),
     (NAMESPACE, "", "secrets", ("get",)),
     (NAMESPACE, "", "services", ("get",)),
@@ -66,7 +66,7 @@ FIRST_SIZE = Size(replicas=REPLICAS, memory_gib=MIN_MEMORY_GIB)
 class Plan:
     run: str
     site: Site
-    leftovers: tuple[Owned, ...] = ()
+    leftovers: tuple[OwnedObject, ...] = ()
     """Of killed runs. They are removed first."""
 
     @property
@@ -74,7 +74,7 @@ class Plan:
         return sorted({each.run for each in self.leftovers})
 
     @property
-    def resized(self) -> Size:
+    def resize_target(self) -> Size:
         """More replicas if no node can hold larger ones."""
         larger = MIN_MEMORY_GIB + UNIT_GIB
         if int(self.site.facts.get("largest_replica_gib", larger)) < larger:
@@ -84,7 +84,7 @@ class Plan:
     @property
     def peak_gib(self) -> int:
         """The resized service beside its old replicas, or beside the restored warehouse."""
-        return self.resized.total_gib + FIRST_SIZE.total_gib + 2 * KEEPER_GIB
+        return self.resize_target.total_gib + FIRST_SIZE.total_gib + 2 * KEEPER_GIB
 
     def hourly_cost(self, prices: Prices) -> float | None:
         """At the peak, in USD. None if the cloud has no prices."""
@@ -131,7 +131,7 @@ def missing_rights(cluster: Cluster) -> list[str]:
     return missing
 
 
-def active_runs(cluster: Cluster, found: Sequence[Owned]) -> list[str]:
+def active_runs(cluster: Cluster, found: Sequence[OwnedObject]) -> list[str]:
     """Watches the heartbeats, because the clocks of two machines can differ."""
     before = heartbeats(found)
     if not before:
@@ -141,7 +141,7 @@ def active_runs(cluster: Cluster, found: Sequence[Owned]) -> list[str]:
     return sorted(run for run, seen in after.items() if seen != before.get(run))
 
 
-def heartbeats(found: Sequence[Owned]) -> dict[str, str]:
+def heartbeats(found: Sequence[OwnedObject]) -> dict[str, str]:
     return {
         each.run: each.document["metadata"]["resourceVersion"]
         for each in found

@@ -51,11 +51,11 @@ class Poller:
     ) -> Seen:
         """Raises TimedOutError with the last state."""
 
-        def shown(seen: Seen) -> object:
+        def show_and_check(seen: Seen) -> object:
             self.show(describe(seen))
             return done(seen)
 
-        seen = self.settle(look, shown, self.timeout)
+        seen = self.settle(look, show_and_check, self.timeout)
         if not done(seen):
             waited = duration(self.timeout.total_seconds())
             raise TimedOutError(f"Not done after {waited}: {describe(seen)}.")

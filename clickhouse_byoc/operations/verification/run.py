@@ -13,7 +13,7 @@ from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.verification.checks.backup import RESTORE
 from clickhouse_byoc.operations.verification.checks.check import Check
-from clickhouse_byoc.operations.verification.checks.sequence import CHECKS, why_not
+from clickhouse_byoc.operations.verification.checks.sequence import CHECKS, skip_reason
 from clickhouse_byoc.operations.verification.evidence import Evidence, collect_evidence
 from clickhouse_byoc.operations.verification.ownership import RunCluster, heartbeat
 from clickhouse_byoc.operations.verification.plan import Plan
@@ -92,7 +92,7 @@ def verify(
         authority=options.authority,
         restores=RESTORE.name not in options.skipped,
     )
-    outcome.removal = abandoned(plan.earlier_runs)
+    outcome.removal = abandoned_removal(plan.earlier_runs)
     try:
         outcome.removal = remove_runs(cluster, plan.earlier_runs, poller, listener)
         with heartbeat(own, plan.run):
@@ -122,7 +122,9 @@ def clean_up(cluster: Cluster, plan: Plan, options: Options, listener: Listener)
     try:
         removal = remove_runs(cluster, plan.earlier_runs, poller, listener)
     except KeyboardInterrupt:
-        return Outcome(run=plan.run, was_interrupted=True, removal=abandoned(plan.earlier_runs))
+        return Outcome(
+            run=plan.run, was_interrupted=True, removal=abandoned_removal(plan.earlier_runs)
+        )
     return Outcome(run=plan.run, removal=removal)
 
 
@@ -132,7 +134,7 @@ def run_checks(
     earlier: dict[str, Status] = {}
     for check in checks:
         started_s = time.monotonic()
-        if why := why_not(check, scratch.site, skipped, earlier):
+        if why := skip_reason(check, scratch.site, skipped, earlier):
             verdict = not_checked(why)
         else:
             listener.begin(check.name)
@@ -157,10 +159,10 @@ def finish(cluster: Cluster, outcome: Outcome, poller: Poller, listener: Listene
             break
         except KeyboardInterrupt:
             if outcome.was_interrupted:
-                removal = abandoned([outcome.run])
+                removal = abandoned_removal([outcome.run])
                 break
             note_interruption(outcome, listener)
-    outcome.removal = combined([outcome.removal, removal])
+    outcome.removal = combine_removals([outcome.removal, removal])
 
 
 def remove_runs(
@@ -168,14 +170,14 @@ def remove_runs(
 ) -> Removal:
     if runs:
         listener.begin(REMOVAL)
-    return combined([remove_run(cluster, run, poller) for run in runs])
+    return combine_removals([remove_run(cluster, run, poller) for run in runs])
 
 
-def abandoned(runs: Sequence[str]) -> Removal:
+def abandoned_removal(runs: Sequence[str]) -> Removal:
     return Removal(left=tuple(f"objects of {run}" for run in runs))
 
 
-def combined(removals: Sequence[Removal]) -> Removal:
+def combine_removals(removals: Sequence[Removal]) -> Removal:
     return Removal(
         left=tuple(name for each in removals for name in each.left),
         data_left=tuple(text for each in removals for text in each.data_left),

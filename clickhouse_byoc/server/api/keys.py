@@ -21,7 +21,7 @@ from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.database.tables.organization import ActorKind, Key
 from clickhouse_byoc.server.identity import keys
 from clickhouse_byoc.server.identity.assigned_roles import roles_by_actor
-from clickhouse_byoc.server.identity.keys import KeyHashes, NewKey, RoledKey
+from clickhouse_byoc.server.identity.keys import KeyHashes, KeyWithRoles, NewKey
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.server.quotas import count_keys
 
@@ -86,7 +86,7 @@ def list_keys(
         rows, cursor = page.cut(session.scalars(page.oldest(asked, Key)).all())
         roles = roles_by_actor(session, organization_id, ActorKind.KEY)
         total = count_keys(session, organization_id)
-    found = [document(RoledKey(key=each, roles=roles[each.id])) for each in rows]
+    found = [document(KeyWithRoles(key=each, roles=roles[each.id])) for each in rows]
     return success(known.request, found, limit=page.limit, totalCount=total, nextCursor=cursor)
 
 
@@ -96,7 +96,7 @@ def get_key(
 ) -> Response:
     with known.plane.database.read() as session:
         key = keys.find_key(session, known.organization_id, key_id)
-        found = RoledKey(key=key, roles=keys.roles_of_key(session, key))
+        found = KeyWithRoles(key=key, roles=keys.roles_of_key(session, key))
     return success(known.request, document(found))
 
 
@@ -162,7 +162,7 @@ def hashes(data: HashData | None) -> KeyHashes | None:
     )
 
 
-def document(found: RoledKey) -> dict[str, Any]:
+def document(found: KeyWithRoles) -> dict[str, Any]:
     key = found.key
     return {
         "id": key.id,

@@ -15,8 +15,8 @@ from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.identity import invitations, members
-from clickhouse_byoc.server.identity.invitations import RoledInvitation
-from clickhouse_byoc.server.identity.members import RoledMember
+from clickhouse_byoc.server.identity.invitations import InvitationWithRoles
+from clickhouse_byoc.server.identity.members import MemberWithRoles
 from clickhouse_byoc.server.identity.permissions import Permission
 
 router = APIRouter(prefix="/organizations/{organization_id}")
@@ -103,7 +103,7 @@ def delete_invitation(known: Managing, invitation_id: UUID) -> Response:
     return success(known.request)
 
 
-def member_document(found: RoledMember) -> dict[str, Any]:
+def member_document(found: MemberWithRoles) -> dict[str, Any]:
     return {
         "userId": found.person.id,
         "name": found.person.name,
@@ -114,7 +114,7 @@ def member_document(found: RoledMember) -> dict[str, Any]:
     }
 
 
-def invitation_document(found: RoledInvitation) -> dict[str, Any]:
+def invitation_document(found: InvitationWithRoles) -> dict[str, Any]:
     return {
         "id": found.invitation.id,
         "email": found.invitation.email,

@@ -19,7 +19,7 @@ from clickhouse_byoc.server.identity.authentication import client_address
 from clickhouse_byoc.server.identity.passwords import LONGEST_PASSWORD
 from clickhouse_byoc.server.identity.same_origin import refuse_other_origins
 from clickhouse_byoc.server.identity.sessions import form_token, session_cookie
-from clickhouse_byoc.server.identity.sign_in import OPEN_ID_PATIENCE, SignedIn, Visitor
+from clickhouse_byoc.server.identity.sign_in import OPEN_ID_TIMEOUT, SignInResult, Visitor
 
 router = APIRouter(prefix="/auth")
 Password = Annotated[SecretStr, Field(max_length=LONGEST_PASSWORD)]
@@ -119,9 +119,9 @@ def leave_for_provider(
     request: Request, return_to: str = sign_in.HOME, invitation: str | None = None
 ) -> Response:
     plane = plane_of(request)
-    departure = sign_in.leave_for_provider(plane, return_to, invitation)
+    departure = sign_in.redirect_to_provider(plane, return_to, invitation)
     answer = RedirectResponse(departure.address, 303)
-    lifetime_s = int(OPEN_ID_PATIENCE.total_seconds())
+    lifetime_s = int(OPEN_ID_TIMEOUT.total_seconds())
     set_cookie(answer, plane, state_cookie(plane), departure.state, lifetime_s)
     return answer
 
@@ -137,7 +137,7 @@ def return_from_provider(request: Request, source: FromVisitor) -> Response:
     return answer
 
 
-def signed_in(request: Request, found: SignedIn) -> Response:
+def signed_in(request: Request, found: SignInResult) -> Response:
     person = found.person
     answer = success(
         request,
@@ -152,7 +152,7 @@ def signed_in(request: Request, found: SignedIn) -> Response:
     return answer
 
 
-def keep_session(answer: Response, plane: ControlPlane, found: SignedIn) -> None:
+def keep_session(answer: Response, plane: ControlPlane, found: SignInResult) -> None:
     settings = plane.settings
     lifetime_s = int(settings.session_lifetime.total_seconds())
     set_cookie(answer, plane, session_cookie(is_https=settings.is_https), found.token, lifetime_s)

@@ -38,13 +38,13 @@ def charts(metrics: Mapping[str, Any]) -> list[dict[str, Any]]:
 
 
 def chart(panel: Mapping[str, Any], times: Sequence[int]) -> dict[str, Any]:
-    unit, size = readable(panel["unit"], panel["series"])
+    unit, size = readable_unit(panel["unit"], panel["series"])
     alone = len({each["name"] for each in panel["series"]}) == 1
     series = [
         {
             "label": label(each, alone=alone),
             "dashed": each["name"] in LIMITS,
-            "values": aligned(each["points"], times, size),
+            "values": align_points(each["points"], times, size),
         }
         for each in one_per_limit(panel["series"])
     ]
@@ -59,7 +59,7 @@ def chart(panel: Mapping[str, Any], times: Sequence[int]) -> dict[str, Any]:
     }
 
 
-def readable(unit: str, series: Sequence[Series]) -> tuple[str, float]:
+def readable_unit(unit: str, series: Sequence[Series]) -> tuple[str, float]:
     """The largest unit in which the largest value is at least 2."""
     steps = UNITS.get(unit, (("", 1.0),))
     largest = max((value for each in series for _, value in each["points"]), default=0)
@@ -91,7 +91,7 @@ def label(series: Series, *, alone: bool) -> str:
     return of if alone else f"{series['name']}, {of}"
 
 
-def aligned(
+def align_points(
     points: Sequence[tuple[int, float]], times: Sequence[int], divisor: float
 ) -> list[float | None]:
     """One value for each time. Missing ones are gaps in the line."""

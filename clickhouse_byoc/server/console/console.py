@@ -15,7 +15,7 @@ from starlette.types import ASGIApp
 from clickhouse_byoc.server.api.bodies import described
 from clickhouse_byoc.server.console.pages import ROUTERS
 from clickhouse_byoc.server.console.public_api import RefusedError
-from clickhouse_byoc.server.console.rendering import rendered
+from clickhouse_byoc.server.console.rendering import render_template
 
 STATIC = Path(__file__).with_name("static")
 
@@ -37,7 +37,7 @@ async def show_failure(request: Request, error: Exception) -> Response:
     status, text = explain(error, request.state.request_id)
     if status == 401:
         return RedirectResponse(f"/sign-in?next={quote(request.url.path)}", 303)
-    return HTMLResponse(rendered("failure.html", status=status, text=text), status)
+    return HTMLResponse(render_template("failure.html", status=status, text=text), status)
 
 
 def explain(error: Exception, request_id: str) -> tuple[int, str]:

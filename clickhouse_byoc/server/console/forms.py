@@ -14,7 +14,7 @@ Form = dict[str, str]
 MAX_DIGITS = 6
 
 
-async def sent(request: Request) -> Form:
+async def sent_form(request: Request) -> Form:
     """The last value of each field, without surrounding spaces."""
     form = await request.form()
     return {name: value.strip() for name, value in form.items() if isinstance(value, str)}
@@ -26,7 +26,7 @@ async def sent_lists(request: Request) -> dict[str, list[str]]:
     return {name: [str(each).strip() for each in form.getlist(name)] for name in form}
 
 
-Sent = Annotated[Form, Depends(sent)]
+Sent = Annotated[Form, Depends(sent_form)]
 SentLists = Annotated[dict[str, list[str]], Depends(sent_lists)]
 
 

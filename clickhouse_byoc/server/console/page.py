@@ -13,7 +13,7 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 
 from clickhouse_byoc.server.console.navigation import MAIN, SERVICE_TABS
 from clickhouse_byoc.server.console.public_api import PublicApi, RefusedError
-from clickhouse_byoc.server.console.rendering import rendered
+from clickhouse_byoc.server.console.rendering import render_template
 from clickhouse_byoc.server.console.resending import (
     form_fingerprint,
     remember_form,
@@ -81,18 +81,18 @@ class Page:
             "tabs": SERVICE_TABS,
             "notice": NOTICES.get(self.request.query_params.get("notice", "")),
         }
-        response = HTMLResponse(rendered(template, **shared | values), status)
+        response = HTMLResponse(render_template(template, **shared | values), status)
         if self.fingerprint and status == 200:
             remember_form(self.request, response, self.fingerprint)
         return response
 
-    def go(self, path: str, notice: str = "") -> Response:
+    def redirect(self, path: str, notice: str = "") -> Response:
         """After a form was sent, so that reloading the page does not send it again."""
         query = f"?{urlencode({'notice': notice})}" if notice else ""
         return RedirectResponse(f"{self.home}{path}{query}", 303)
 
 
-async def opened(request: Request, organization_id: UUID) -> Page:
+async def open_page(request: Request, organization_id: UUID) -> Page:
     api = api_of(request)
     me = await api.get("/whoami")
     if all(each["organizationId"] != str(organization_id) for each in me["organizations"]):
@@ -110,4 +110,4 @@ def api_of(request: Request) -> PublicApi:
     return PublicApi(request, request.app.state.api)
 
 
-Opened = Annotated[Page, Depends(opened)]
+Opened = Annotated[Page, Depends(open_page)]

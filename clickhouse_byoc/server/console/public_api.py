@@ -8,12 +8,12 @@ from typing import Any
 from httpx import ASGITransport, AsyncClient, Response
 from starlette.requests import Request
 
-FORWARDED = ("cookie", "user-agent", "sec-fetch-site", "x-forwarded-for")
+FORWARDED_HEADERS = ("cookie", "user-agent", "sec-fetch-site", "x-forwarded-for")
 INSIDE = "http://console"
-PATIENCE_S = 60
+TIMEOUT_S = 60
 FORM_HEADER = "X-Form-Token"
 WAKE = "wake-service"
-ASLEEP = 206
+ASLEEP_STATUS = 206
 
 
 class RefusedError(Exception):
@@ -28,7 +28,9 @@ class RefusedError(Exception):
 class PublicApi:
     def __init__(self, request: Request, app: Any) -> None:
         host = request.client.host if request.client else "unknown"
-        headers = {name: request.headers[name] for name in FORWARDED if name in request.headers}
+        headers = {
+            name: request.headers[name] for name in FORWARDED_HEADERS if name in request.headers
+        }
         if request.method == "GET":
             # Links on other sites may lead here. Such a page only reads, if need be with a query.
             headers["sec-fetch-site"] = "same-origin"
@@ -38,14 +40,14 @@ class PublicApi:
             transport=ASGITransport(app, client=(host, 0), raise_app_exceptions=False),
             base_url=INSIDE,
             headers=headers,
-            timeout=PATIENCE_S,
+            timeout=TIMEOUT_S,
         )
 
     async def get(self, path: str, **query: Any) -> Any:
         asked = {name: value for name, value in query.items() if value is not None}
         return await self._send("GET", path, params=asked)
 
-    async def whole(self, path: str, **query: Any) -> dict[str, Any]:
+    async def get_envelope(self, path: str, **query: Any) -> dict[str, Any]:
         """The answer with the fields beside its result."""
         asked = {name: value for name, value in query.items() if value is not None}
         answer: dict[str, Any] = (await self._request("GET", f"/v1{path}", params=asked)).json()
@@ -81,8 +83,8 @@ class PublicApi:
             json={"sql": sql},
             headers={WAKE: "true", FORM_HEADER: await self._form_token()},
         )
-        if response.status_code == ASLEEP:
-            raise RefusedError(ASLEEP, "The service is stopped. Start it to run queries.")
+        if response.status_code == ASLEEP_STATUS:
+            raise RefusedError(ASLEEP_STATUS, "The service is stopped. Start it to run queries.")
         return response.headers.get("x-clickhouse-format", ""), response.content
 
     async def sign_in(self, email: str, password: str) -> list[str]:

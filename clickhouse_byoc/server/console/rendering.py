@@ -22,7 +22,7 @@ GOOD = ("running", "infra-ready", "done", "ready", "active", "enabled", "approve
 BAD = (
     "failed", "degraded", "error", "infra-degraded", "denied", "expired", "partially_running",
 )  # fmt: skip
-RESTING = (
+RESTING_STATES = (
     "idle", "stopped", "terminated", "softdeleted", "disabled", "ended", "infra-terminated",
     "not_started",
 )  # fmt: skip
@@ -31,14 +31,14 @@ DASH = "\N{EN DASH}"
 """For values that are not known."""
 
 
-def rendered(template: str, **values: Any) -> str:
+def render_template(template: str, **values: Any) -> str:
     return ENVIRONMENT.get_template(template).render(values)
 
 
 def state(value: str) -> Markup:
     """A word with a color. Whatever is not known to be settled counts as in progress."""
     kind = "good" if value in GOOD else "bad" if value in BAD else ""
-    kind = kind or ("" if value in RESTING else "busy")
+    kind = kind or ("" if value in RESTING_STATES else "busy")
     word = WORDS.get(value, value.removeprefix("infra-").replace("_", " "))
     return Markup('<span class="state {}">{}</span>').format(kind, word)
 

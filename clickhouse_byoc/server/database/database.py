@@ -11,7 +11,7 @@ from sqlalchemy import Connection, Engine, create_engine, event, make_url
 from sqlalchemy.orm import Session
 
 BEGIN = "sqlite_begin"
-LOCK_WAIT_S = 30
+LOCK_TIMEOUT_S = 30
 RECENT_S, MOST_RECENT = 1.0, 10_000
 Result = TypeVar("Result")
 
@@ -64,14 +64,14 @@ def prepare_sqlite(engine: Engine) -> None:
     """Readers never wait for a writer, and a writer waits for another one instead of failing."""
 
     @event.listens_for(engine, "connect")
-    def connected(connection: Any, _: object) -> None:
+    def on_connect(connection: Any, _: object) -> None:
         connection.isolation_level = None  # the driver would begin transactions too late
         for pragma in (
             "journal_mode=WAL", "synchronous=NORMAL", "foreign_keys=ON",
-            f"busy_timeout={LOCK_WAIT_S * 1000}",
+            f"busy_timeout={LOCK_TIMEOUT_S * 1000}",
         ):  # fmt: skip
             connection.execute(f"PRAGMA {pragma}")
 
     @event.listens_for(engine, "begin")
-    def begun(connection: Connection) -> None:
+    def on_begin(connection: Connection) -> None:
         connection.exec_driver_sql(connection.get_execution_options().get(BEGIN, "BEGIN"))

@@ -26,7 +26,7 @@ def upgrade(database: Database) -> None:
         command.upgrade(configuration(connection), "head")
 
 
-def newest() -> str | None:
+def head_revision() -> str | None:
     """The revision that this release needs."""
     return ScriptDirectory(str(FOLDER)).get_current_head()
 
@@ -38,7 +38,7 @@ def configuration(connection: Connection) -> Config:
     return config
 
 
-def rendered(kind: str, item: Any, _: object) -> str | Literal[False]:
+def render_column_type(kind: str, item: Any, _: object) -> str | Literal[False]:
     """How a new migration spells our column types."""
     if kind == "type" and isinstance(item, Moment | DateTime):
         return "sa.DateTime(timezone=True)"

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from uuid import UUID
 
 from clickhouse_byoc.server.database.tables.organization import ActorKind
-from clickhouse_byoc.server.identity.permissions import Permission, Policy, granted
+from clickhouse_byoc.server.identity.permissions import Permission, Policy, is_granted
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -25,4 +25,4 @@ class Caller:
         self, permission: Permission, organization_id: UUID, service_id: UUID | None = None
     ) -> bool:
         policies = self.policies.get(organization_id, ())
-        return granted(policies, permission, organization_id, service_id)
+        return is_granted(policies, permission, organization_id, service_id)

@@ -36,14 +36,14 @@ class NewKey:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Founded(NewKey):
+class NewOrganization(NewKey):
     organization_id: UUID
     person_id: UUID
 
 
-def found_organization(
+def bootstrap_organization(
     session: Session, *, name: str, email: str, person: str, password: str
-) -> Founded:
+) -> NewOrganization:
     """A person with this email address keeps their password."""
     organization = Organization(name=name)
     address = email.lower()
@@ -55,7 +55,7 @@ def found_organization(
     session.add(Member(organization_id=organization.id, person_id=administrator.id))
     make_administrator(session, organization.id, ActorKind.USER, administrator.id)
     key = add_key(session, organization.id, FIRST_KEY)
-    return Founded(
+    return NewOrganization(
         organization_id=organization.id,
         person_id=administrator.id,
         key_id=key.key_id,

@@ -52,21 +52,21 @@ If you did not expect this invitation, ignore this message.
 
 
 @dataclass(frozen=True, kw_only=True)
-class RoledInvitation:
+class InvitationWithRoles:
     invitation: Invitation
     roles: Sequence[AssignedRole]
     link: str | None = None
     """Only for a new invitation that nobody delivers."""
 
 
-def invite(known: OrganizationAccess, email: str, role_ids: Sequence[UUID]) -> RoledInvitation:
+def invite(known: OrganizationAccess, email: str, role_ids: Sequence[UUID]) -> InvitationWithRoles:
     settings, organization_id = known.plane.settings, known.organization_id
     token = new_token()
     with access_change(known, Permission.MANAGE) as change:
         session = change.session
         roles = roles_by_id(session, organization_id, role_ids)
         change.refuse_beyond(policies_of_roles(session, organization_id, role_ids))
-        refuse_known(session, organization_id, email)
+        refuse_duplicate(session, organization_id, email)
         invitation = Invitation(
             organization_id=organization_id,
             email=email,
@@ -76,14 +76,14 @@ def invite(known: OrganizationAccess, email: str, role_ids: Sequence[UUID]) -> R
         )
         session.add(invitation)
         session.flush()
-        change.record("organization_invite_create", after=recorded(email, roles))
+        change.record("organization_invite_create", after=activity_values(email, roles))
         organization = session.get_one(Organization, organization_id)
     link = f"{settings.public_url.rstrip('/')}{JOIN_PAGE}?token={token}"
     if settings.mail is None:
-        return RoledInvitation(invitation=invitation, roles=roles, link=link)
+        return InvitationWithRoles(invitation=invitation, roles=roles, link=link)
     inviter = known.caller.email or known.caller.name
     deliver(known, settings.mail, invitation, text(settings, inviter, organization.name, link))
-    return RoledInvitation(invitation=invitation, roles=roles)
+    return InvitationWithRoles(invitation=invitation, roles=roles)
 
 
 def deliver(known: OrganizationAccess, mail: Mail, invitation: Invitation, text: str) -> None:
@@ -104,7 +104,7 @@ def text(settings: Settings, inviter: str, organization: str, link: str) -> str:
     )
 
 
-def refuse_known(session: Session, organization_id: UUID, email: str) -> None:
+def refuse_duplicate(session: Session, organization_id: UUID, email: str) -> None:
     """A new invitation replaces an expired one."""
     is_member = session.scalar(
         select(Member.person_id)
@@ -129,7 +129,7 @@ def refuse_known(session: Session, organization_id: UUID, email: str) -> None:
     session.flush()
 
 
-def list_invitations(session: Session, organization_id: UUID) -> list[RoledInvitation]:
+def list_invitations(session: Session, organization_id: UUID) -> list[InvitationWithRoles]:
     asked = (
         select(Invitation)
         .where(Invitation.organization_id == organization_id)
@@ -140,7 +140,7 @@ def list_invitations(session: Session, organization_id: UUID) -> list[RoledInvit
 
 def find_invitation(
     session: Session, organization_id: UUID, invitation_id: UUID
-) -> RoledInvitation:
+) -> InvitationWithRoles:
     found = session.get(Invitation, invitation_id)
     if found is None or found.organization_id != organization_id:
         raise ApiError(Problem.NOT_FOUND, f"There is no invitation {invitation_id}.")
@@ -151,7 +151,8 @@ def withdraw(known: OrganizationAccess, invitation_id: UUID) -> None:
     with access_change(known, Permission.MANAGE) as change:
         found = find_invitation(change.session, known.organization_id, invitation_id)
         change.record(
-            "organization_invite_delete", before=recorded(found.invitation.email, found.roles)
+            "organization_invite_delete",
+            before=activity_values(found.invitation.email, found.roles),
         )
         change.session.delete(found.invitation)
 
@@ -190,17 +191,17 @@ def accept(session: Session, invitation: Invitation, person: Caller) -> None:
             person,
             organization_id,
             "organization_member_join",
-            after=recorded(invitation.email, roles),
+            after=activity_values(invitation.email, roles),
         )
     )
 
 
-def with_roles(session: Session, invitation: Invitation) -> RoledInvitation:
+def with_roles(session: Session, invitation: Invitation) -> InvitationWithRoles:
     """Without roles that were deleted since."""
     known = known_roles(session, invitation.organization_id)
     found = (known.get(UUID(each)) for each in invitation.role_ids)
-    return RoledInvitation(invitation=invitation, roles=[each for each in found if each])
+    return InvitationWithRoles(invitation=invitation, roles=[each for each in found if each])
 
 
-def recorded(email: str, roles: Sequence[AssignedRole]) -> dict[str, Any]:
+def activity_values(email: str, roles: Sequence[AssignedRole]) -> dict[str, Any]:
     return {"email": email, "roles": [each.name for each in roles]}

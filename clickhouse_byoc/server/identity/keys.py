@@ -52,13 +52,13 @@ class NewKey:
 
 
 @dataclass(frozen=True, kw_only=True)
-class RoledKey:
+class KeyWithRoles:
     key: Key
     roles: Sequence[AssignedRole]
 
 
 @dataclass(frozen=True, kw_only=True)
-class CreatedKey(RoledKey):
+class CreatedKey(KeyWithRoles):
     key_id: str | None = None
     secret: str | None = None
     """Known only here, and only if the key was made by the server."""
@@ -104,7 +104,7 @@ def create_key(known: OrganizationAccess, wanted: NewKey) -> CreatedKey:
         session.add(key)
         session.flush()
         assign(session, organization_id, actor_of(key), wanted.role_ids)
-        change.record("key_create", after=shown(key, roles), targetKeyId=key.id)
+        change.record("key_create", after=activity_values(key, roles), targetKeyId=key.id)
     if wanted.hashes:
         return CreatedKey(key=key, roles=roles)
     return CreatedKey(key=key, roles=roles, key_id=key_id, secret=secret)
@@ -115,7 +115,7 @@ def update_key(
     key_id: UUID,
     fields: Mapping[str, Any],
     role_ids: Sequence[UUID] | None,
-) -> RoledKey:
+) -> KeyWithRoles:
     """`fields` are columns of Key. Without role ids, the roles stay."""
     with access_change(known, Permission.CREATE_KEYS) as change:
         session, organization_id = change.session, known.organization_id
@@ -133,7 +133,7 @@ def update_key(
             )
         if role_ids is not None:
             change_roles(change, key, role_ids)
-        return RoledKey(key=key, roles=roles_of_key(session, key))
+        return KeyWithRoles(key=key, roles=roles_of_key(session, key))
 
 
 def refuse_past_expiry(expire_at: datetime | None) -> None:
@@ -172,7 +172,9 @@ def delete_key(known: OrganizationAccess, key_id: UUID) -> None:
         key = find_key(session, organization_id, key_id)
         change.refuse_actor_beyond(actor_of(key))
         change.record(
-            "key_delete", before=shown(key, roles_of_key(session, key)), targetKeyId=key.id
+            "key_delete",
+            before=activity_values(key, roles_of_key(session, key)),
+            targetKeyId=key.id,
         )
         assign(session, organization_id, actor_of(key), ())
         session.delete(key)
@@ -193,7 +195,7 @@ def actor_of(key: Key) -> Actor:
     return Actor(kind=ActorKind.KEY, id=key.id)
 
 
-def shown(key: Key, roles: Sequence[AssignedRole]) -> dict[str, Any]:
+def activity_values(key: Key, roles: Sequence[AssignedRole]) -> dict[str, Any]:
     """What activities keep of a key."""
     return {
         "name": key.name,

@@ -25,13 +25,13 @@ from clickhouse_byoc.server.identity.permissions import Permission
 
 
 @dataclass(frozen=True, kw_only=True)
-class RoledMember:
+class MemberWithRoles:
     member: Member
     person: Person
     roles: Sequence[AssignedRole]
 
 
-def list_members(session: Session, organization_id: UUID) -> list[RoledMember]:
+def list_members(session: Session, organization_id: UUID) -> list[MemberWithRoles]:
     """Those who joined first come first."""
     roles = roles_by_actor(session, organization_id, ActorKind.USER)
     asked = (
@@ -41,16 +41,16 @@ def list_members(session: Session, organization_id: UUID) -> list[RoledMember]:
         .order_by(Member.joined_at, Person.email)
     )
     return [
-        RoledMember(member=member, person=person, roles=roles[person.id])
+        MemberWithRoles(member=member, person=person, roles=roles[person.id])
         for member, person in session.execute(asked)
     ]
 
 
-def find_member(session: Session, organization_id: UUID, person_id: UUID) -> RoledMember:
+def find_member(session: Session, organization_id: UUID, person_id: UUID) -> MemberWithRoles:
     member = session.get(Member, (organization_id, person_id))
     if member is None:
         raise ApiError(Problem.NOT_FOUND, f"There is no member {person_id}.")
-    return RoledMember(
+    return MemberWithRoles(
         member=member,
         person=session.get_one(Person, person_id),
         roles=roles_by_actor(session, organization_id, ActorKind.USER, person_id)[person_id],
@@ -59,7 +59,7 @@ def find_member(session: Session, organization_id: UUID, person_id: UUID) -> Rol
 
 def change_member_roles(
     known: OrganizationAccess, person_id: UUID, role_ids: Sequence[UUID]
-) -> RoledMember:
+) -> MemberWithRoles:
     with access_change(known, Permission.MANAGE) as change:
         session, organization_id = change.session, known.organization_id
         before = find_member(session, organization_id, person_id)

@@ -19,7 +19,7 @@ from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.settings import OpenIdProvider
 
 TIMEOUT_S = 10
-CLOCK_DIFFERENCE_S = 60
+MAX_CLOCK_SKEW_S = 60
 SIGNATURES = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "EdDSA"]
 """Asymmetric algorithms only. With HS256, anyone who knows the client secret could sign."""
 
@@ -77,11 +77,13 @@ class OpenIdClient:
             if "email" not in claims and (endpoint := metadata.get("userinfo_endpoint")):
                 claims |= self.user_info(endpoint, claims["sub"])
         except (AuthlibBaseError, JoseError, KeyError, ValueError) as error:
-            raise refused(f"{self.provider.name} returned an invalid response: {error}") from error
+            raise forbidden_error(
+                f"{self.provider.name} returned an invalid response: {error}"
+            ) from error
         except httpx2.HTTPError as error:
-            raise self.unreachable(error) from error
+            raise self.unreachable_error(error) from error
         if claims.get("email_verified") not in (True, "true") or not claims.get("email"):
-            raise refused(f"{self.provider.name} has not verified your email address.")
+            raise forbidden_error(f"{self.provider.name} has not verified your email address.")
         email = str(claims["email"]).lower()
         return Identity(
             subject=f"{self.provider.issuer} {claims['sub']}",
@@ -93,7 +95,9 @@ class OpenIdClient:
         issuer = self.provider.issuer
         found = self.get(f"{issuer.rstrip('/')}/.well-known/openid-configuration")
         if found.get("issuer") != issuer:
-            raise refused(f"{self.provider.name} names another issuer: {found.get('issuer')}.")
+            raise forbidden_error(
+                f"{self.provider.name} names another issuer: {found.get('issuer')}."
+            )
         return found
 
     def claims(self, token: dict[str, Any], metadata: dict[str, Any], nonce: str) -> dict[str, Any]:
@@ -111,7 +115,7 @@ class OpenIdClient:
             },
             {"nonce": nonce, "client_id": client_id, "access_token": token.get("access_token")},
         )
-        claims.validate(leeway=CLOCK_DIFFERENCE_S)
+        claims.validate(leeway=MAX_CLOCK_SKEW_S)
         return dict(claims)
 
     def user_info(self, endpoint: str, subject: str) -> dict[str, Any]:
@@ -129,12 +133,12 @@ class OpenIdClient:
             answer.raise_for_status()
             found: dict[str, Any] = answer.json()
         except (httpx2.HTTPError, ValueError) as error:
-            raise self.unreachable(error) from error
+            raise self.unreachable_error(error) from error
         return found
 
-    def unreachable(self, error: Exception) -> UnreachableError:
+    def unreachable_error(self, error: Exception) -> UnreachableError:
         return UnreachableError(f"{self.provider.name} does not respond.", f"{error}")
 
 
-def refused(text: str) -> ApiError:
+def forbidden_error(text: str) -> ApiError:
     return ApiError(Problem.FORBIDDEN, text)

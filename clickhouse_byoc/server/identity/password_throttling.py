@@ -17,7 +17,7 @@ from clickhouse_byoc.server.database.tables.sign_in import FailedSignIns
 from clickhouse_byoc.server.identity.secrets import digest
 
 FIRST_WAIT = timedelta(seconds=1)
-FORGOTTEN_AFTER = timedelta(days=1)
+FAILURE_RETENTION = timedelta(days=1)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -69,8 +69,8 @@ def count_attempt(session: Session, tried: tuple[Subject, ...]) -> None:
     """Every attempt counts as wrong until it proves right, so that parallel ones count too.
     Raises ApiError with the seconds to wait."""
     moment = now()
-    session.execute(delete(FailedSignIns).where(FailedSignIns.last_at < moment - FORGOTTEN_AFTER))
-    rows = [(each, counted(session, each, moment)) for each in tried]
+    session.execute(delete(FailedSignIns).where(FailedSignIns.last_at < moment - FAILURE_RETENTION))
+    rows = [(each, lock_counter(session, each, moment)) for each in tried]
     until = max(row.last_at + wait_after(row.failures, each) for each, row in rows)
     if until > moment:
         seconds = int((until - moment).total_seconds()) + 1
@@ -90,7 +90,7 @@ def count_success(session: Session, tried: tuple[Subject, ...]) -> None:
             row.failures -= 1
 
 
-def counted(session: Session, subject: Subject, moment: datetime) -> FailedSignIns:
+def lock_counter(session: Session, subject: Subject, moment: datetime) -> FailedSignIns:
     key = digest(subject.name)
     if row := session.get(FailedSignIns, key, with_for_update=True):
         return row

@@ -18,7 +18,7 @@ from clickhouse_byoc.server.identity.password_throttling import (
 from clickhouse_byoc.server.identity.secrets import hash_password, new_token, password_matches
 
 SHORTEST_PASSWORD, LONGEST_PASSWORD = 12, 1000
-HASHING = threading.BoundedSemaphore(4)
+HASHING_SLOTS = threading.BoundedSemaphore(4)
 """Each check takes 64 MiB."""
 
 
@@ -31,10 +31,10 @@ def person_with_password(
         count_attempt(session, tried)
     with database.read() as session:
         person = session.scalar(select(Person).where(Person.email == email))
-    hash_of_somebody = hash_of_nobody()
+    hash_of_somebody = dummy_hash()
     if person is not None and person.password_hash is not None:
         hash_of_somebody = person.password_hash
-    with HASHING:
+    with HASHING_SLOTS:
         matches = password_matches(password, hash_of_somebody)
     if person is None or not matches:
         return None
@@ -44,13 +44,13 @@ def person_with_password(
 
 
 @cache
-def hash_of_nobody() -> str:
+def dummy_hash() -> str:
     return hash_password(new_token())
 
 
 def new_password_hash(password: str) -> str:
     check_password(password)
-    with HASHING:
+    with HASHING_SLOTS:
         return hash_password(password)
 
 

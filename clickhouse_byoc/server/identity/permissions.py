@@ -45,7 +45,7 @@ class Permission(StrEnum):
         return self in (Permission.SQL_READ, Permission.SQL_ADMIN)
 
 
-INCLUDED: dict[str, tuple[Permission, ...]] = {
+IMPLIED_PERMISSIONS: dict[str, tuple[Permission, ...]] = {
     Permission.MANAGE: (
         Permission.VIEW,
         Permission.VIEW_ACTIVITIES,
@@ -89,7 +89,9 @@ class Policy:
     def names(self, permission: Permission) -> bool:
         if permission in self.permissions:
             return True
-        return self.allow and any(permission in INCLUDED.get(each, ()) for each in self.permissions)
+        return self.allow and any(
+            permission in IMPLIED_PERMISSIONS.get(each, ()) for each in self.permissions
+        )
 
 
 def organization_resource(organization_id: UUID) -> str:
@@ -100,7 +102,7 @@ def service_resource(service_id: UUID) -> str:
     return f"{SERVICE}{service_id}"
 
 
-def granted(
+def is_granted(
     policies: Iterable[Policy],
     permission: Permission,
     organization_id: UUID,
@@ -127,7 +129,7 @@ def first_beyond(
     for permission in Permission:
         services = (None, UNNAMED_SERVICE, *named) if permission.is_of_services else (None,)
         for service_id in services:
-            if granted(others, permission, organization_id, service_id) and not granted(
+            if is_granted(others, permission, organization_id, service_id) and not is_granted(
                 own, permission, organization_id, service_id
             ):
                 return permission

@@ -37,13 +37,13 @@ def activity(
         user_agent=caller.user_agent,
         service_id=service_id,
         infrastructure_id=infrastructure_id,
-        before=recordable(before),
-        after=recordable(after),
+        before=json_values(before),
+        after=json_values(after),
         details=plain(details),
     )
 
 
-def recordable(values: dict[str, Any] | None) -> dict[str, Any] | None:
+def json_values(values: dict[str, Any] | None) -> dict[str, Any] | None:
     """Values that JSON can hold. Those of secrets are masked, in case one gets here."""
     if values is None:
         return None

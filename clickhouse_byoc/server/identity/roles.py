@@ -71,9 +71,9 @@ def create_role(
 ) -> RoleDescription:
     organization_id = known.organization_id
     with access_change(known, Permission.MANAGE) as change:
-        refuse_taken(change.session, organization_id, name)
+        refuse_duplicate_name(change.session, organization_id, name)
         change.refuse_beyond([stored_policy(each) for each in policies])
-        role = Role(organization_id=organization_id, name=name, policies=numbered(policies))
+        role = Role(organization_id=organization_id, name=name, policies=with_ids(policies))
         change.session.add(role)
         change.session.flush()
         change_actors(change, role.id, actors)
@@ -132,7 +132,7 @@ def delete_role(known: OrganizationAccess, role_id: UUID) -> None:
         session.delete(role)
         change.record(
             "role_delete",
-            before=recorded(before),
+            before=activity_values(before),
             targetRoleIds=[role_id],
             targetRoleNames=[role.name],
         )
@@ -147,12 +147,12 @@ def change_definition(
     session, organization_id = change.session, change.known.organization_id
     role = find_custom_role(session, organization_id, role_id)
     if name is not None and name != role.name:
-        refuse_taken(session, organization_id, name)
+        refuse_duplicate_name(session, organization_id, name)
         role.name = name
     if policies is not None:
         for each in (role.policies, policies):
             change.refuse_beyond([stored_policy(policy) for policy in each])
-        role.policies = numbered(policies)
+        role.policies = with_ids(policies)
         session.flush()
         refuse_actors_beyond(change, actors_of(session, organization_id, role_id))
     role.updated_at = now()
@@ -162,7 +162,7 @@ def change_actors(change: AccessChange, role_id: UUID, actors: Sequence[Actor]) 
     session, organization_id = change.session, change.known.organization_id
     before, after = set(actors_of(session, organization_id, role_id)), set(actors)
     for each in after - before:
-        refuse_strangers(session, organization_id, each)
+        refuse_foreign_actor(session, organization_id, each)
     if after - before:
         change.refuse_beyond(policies_of_roles(session, organization_id, [role_id]))
     refuse_actors_beyond(change, before ^ after)
@@ -186,7 +186,7 @@ def refuse_actors_beyond(change: AccessChange, actors: Sequence[Actor] | set[Act
         change.refuse_actor_beyond(each)
 
 
-def refuse_strangers(session: Session, organization_id: UUID, actor: Actor) -> None:
+def refuse_foreign_actor(session: Session, organization_id: UUID, actor: Actor) -> None:
     if actor.kind is ActorKind.USER:
         is_known = session.get(Member, (organization_id, actor.id)) is not None
     else:
@@ -196,7 +196,7 @@ def refuse_strangers(session: Session, organization_id: UUID, actor: Actor) -> N
         raise ApiError(Problem.BAD_REQUEST, f"actors: The organization does not have {actor}.")
 
 
-def refuse_taken(session: Session, organization_id: UUID, name: str) -> None:
+def refuse_duplicate_name(session: Session, organization_id: UUID, name: str) -> None:
     if name.lower() in {
         each.name.lower() for each in known_roles(session, organization_id).values()
     }:
@@ -212,7 +212,7 @@ def find_custom_role(session: Session, organization_id: UUID, role_id: UUID) -> 
     return role
 
 
-def numbered(policies: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
+def with_ids(policies: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
     return [{"id": str(uuid4()), **each} for each in policies]
 
 
@@ -238,7 +238,8 @@ def describe_system(session: Session, organization_id: UUID, role: SystemRole) -
         name=role.name,
         is_system=True,
         policies=[
-            written(each, uuid5(role_id, "policy")) for each in role.policies(organization_id)
+            policy_document(each, uuid5(role_id, "policy"))
+            for each in role.policies(organization_id)
         ],
         actors=actors_of(session, organization_id, role_id),
         created_at=created_at,
@@ -246,7 +247,7 @@ def describe_system(session: Session, organization_id: UUID, role: SystemRole) -
     )
 
 
-def written(policy: Policy, policy_id: UUID) -> dict[str, Any]:
+def policy_document(policy: Policy, policy_id: UUID) -> dict[str, Any]:
     """As the API shows it. Of the permissions that are tags, the stronger one counts."""
     tags = [
         each for each in (Permission.SQL_ADMIN, Permission.SQL_READ) if each in policy.permissions
@@ -260,7 +261,7 @@ def written(policy: Policy, policy_id: UUID) -> dict[str, Any]:
     }
 
 
-def recorded(role: RoleDescription) -> dict[str, Any]:
+def activity_values(role: RoleDescription) -> dict[str, Any]:
     return {
         "name": role.name,
         "policies": [{**each, "id": None} for each in role.policies],
@@ -271,6 +272,6 @@ def recorded(role: RoleDescription) -> dict[str, Any]:
 def differences(
     before: RoleDescription, after: RoleDescription
 ) -> tuple[dict[str, Any], dict[str, Any]]:
-    old, new = recorded(before), recorded(after)
+    old, new = activity_values(before), activity_values(after)
     names = [name for name in old if old[name] != new[name]]
     return {name: old[name] for name in names}, {name: new[name] for name in names}

@@ -31,7 +31,7 @@ from clickhouse_byoc.server.identity.sessions import begin_session, end_session,
 
 CALLBACK = "/sign-in/open-id"
 """The page of the console that people return to."""
-OPEN_ID_PATIENCE = timedelta(minutes=10)
+OPEN_ID_TIMEOUT = timedelta(minutes=10)
 HOME = "/"
 
 
@@ -44,7 +44,7 @@ class Visitor:
 
 
 @dataclass(frozen=True, kw_only=True)
-class SignedIn:
+class SignInResult:
     token: str
     """For the session cookie."""
     person: Person
@@ -62,7 +62,7 @@ class OpenInvitation:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Departure:
+class ProviderRedirect:
     """To the OpenID provider."""
 
     address: str
@@ -70,7 +70,7 @@ class Departure:
     """For a cookie: only the browser that left can come back."""
 
 
-def sign_in(plane: ControlPlane, visitor: Visitor, email: str, password: str) -> SignedIn:
+def sign_in(plane: ControlPlane, visitor: Visitor, email: str, password: str) -> SignInResult:
     """Raises ApiError, the same one for an unknown person and for a wrong password."""
     person = person_with_password(plane.database, email.lower(), password, visitor.address)
     if person is None:
@@ -91,7 +91,7 @@ def sign_out(plane: ControlPlane, visitor: Visitor, token: str, person: Person) 
 
 def change_password(
     plane: ControlPlane, visitor: Visitor, person: Person, old: str, new: str
-) -> SignedIn:
+) -> SignInResult:
     """Ends all sessions of the person and begins a new one."""
     if person_with_password(plane.database, person.email, old, visitor.address) is None:
         raise ApiError(Problem.FORBIDDEN, "The old password is wrong.")
@@ -113,7 +113,9 @@ def invitation_for(plane: ControlPlane, token: str) -> OpenInvitation:
         )
 
 
-def join(plane: ControlPlane, visitor: Visitor, token: str, name: str, password: str) -> SignedIn:
+def join(
+    plane: ControlPlane, visitor: Visitor, token: str, name: str, password: str
+) -> SignInResult:
     """Accepts an invitation. A new person chooses their name and password."""
     invited = invitation_for(plane, token)
     person: Person | None = None
@@ -131,12 +133,12 @@ def join(plane: ControlPlane, visitor: Visitor, token: str, name: str, password:
             person = Person(email=invited.email, name=name or invited.email, password_hash=hashed)
             session.add(person)
             session.flush()
-        return accepted(session, plane, visitor, invitation, person)
+        return accept_and_sign_in(session, plane, visitor, invitation, person)
 
 
-def leave_for_provider(
+def redirect_to_provider(
     plane: ControlPlane, return_to: str = HOME, invitation: str | None = None
-) -> Departure:
+) -> ProviderRedirect:
     """`invitation` is the token of one that the person accepts with it."""
     client = open_id_client(plane)
     checks = Checks(state=new_token(), nonce=new_token(), code_verifier=new_token() + new_token())
@@ -151,15 +153,15 @@ def leave_for_provider(
                 code_verifier=checks.code_verifier,
                 return_to=local_path(return_to),
                 invitation_hash=digest(invitation) if invitation else None,
-                expire_at=moment + OPEN_ID_PATIENCE,
+                expire_at=moment + OPEN_ID_TIMEOUT,
             )
         )
-    return Departure(address=address, state=checks.state)
+    return ProviderRedirect(address=address, state=checks.state)
 
 
 def return_from_provider(
     plane: ControlPlane, visitor: Visitor, answer: Mapping[str, str], state: str | None
-) -> SignedIn:
+) -> SignInResult:
     """`answer` is the query of the callback, `state` the cookie's value."""
     if not state or answer.get("state") != state:
         raise ApiError(Problem.FORBIDDEN, "The sign-in was not started in this browser. Try again.")
@@ -186,7 +188,7 @@ def return_from_provider(
         if invitation is None:
             signed_in = begin(session, plane, visitor, person)
         else:
-            signed_in = accepted(session, plane, visitor, invitation, person)
+            signed_in = accept_and_sign_in(session, plane, visitor, invitation, person)
     return replace(signed_in, return_to=attempt.return_to)
 
 
@@ -215,22 +217,22 @@ def open_id_client(plane: ControlPlane) -> OpenIdClient:
     return OpenIdClient(plane.settings.open_id, plane.settings.public_url.rstrip("/") + CALLBACK)
 
 
-def accepted(
+def accept_and_sign_in(
     session: Session,
     plane: ControlPlane,
     visitor: Visitor,
     invitation: Invitation,
     person: Person,
-) -> SignedIn:
+) -> SignInResult:
     accept(session, invitation, caller_for(visitor, person))
     session.flush()
     return begin(session, plane, visitor, person)
 
 
-def begin(session: Session, plane: ControlPlane, visitor: Visitor, person: Person) -> SignedIn:
+def begin(session: Session, plane: ControlPlane, visitor: Visitor, person: Person) -> SignInResult:
     record(session, visitor, person, "user_login")
     token = begin_session(session, person.id, plane.settings.session_lifetime)
-    return SignedIn(token=token, person=person)
+    return SignInResult(token=token, person=person)
 
 
 def record(session: Session, visitor: Visitor, person: Person, type_: str) -> None:

@@ -42,13 +42,13 @@ from clickhouse_byoc.telemetry.hourly_usage import (
     usage_from,
 )
 
-EVERY = timedelta(minutes=10)
-SOON = timedelta(minutes=1)
+COLLECT_INTERVAL = timedelta(minutes=10)
+RETRY_INTERVAL = timedelta(minutes=1)
 """After the start, while connections are opened, and after a failure."""
-LATE = timedelta(days=3)
+MAX_REPORTING_DELAY = timedelta(days=3)
 """After the end of a day, late records are accepted for this long. Then it is locked."""
-LONGEST_CATCH_UP = timedelta(days=45)
-KEPT = timedelta(days=90)
+MAX_CATCH_UP = timedelta(days=45)
+RETENTION = timedelta(days=90)
 """Hours of locked days are only kept to explain costs."""
 
 log = structlog.get_logger("server")
@@ -73,9 +73,9 @@ class UsageCollector:
         self.stopping.set()
 
     def _run(self) -> None:
-        pause = SOON
+        pause = RETRY_INTERVAL
         while not self.stopping.wait(pause.total_seconds()):
-            pause = EVERY if self.collect_all() else SOON
+            pause = COLLECT_INTERVAL if self.collect_all() else RETRY_INTERVAL
 
     def collect_all(self) -> bool:
         """Returns whether all infrastructures could be read."""
@@ -109,16 +109,19 @@ class UsageCollector:
             for day in days(first, moment.date()):
                 hours = saved_hours(session, infrastructure.id, day)
                 costs = costs_of_day(hours, rates or Rates(), self.prices.fee)
-                is_final = start_of(day) + DAY + LATE <= moment
+                is_final = start_of(day) + DAY + MAX_REPORTING_DELAY <= moment
                 save_costs(session, infrastructure, day, costs, names, locked=is_final)
-            old = UsageHour.infrastructure_id == infrastructure.id, UsageHour.hour < moment - KEPT
+            old = (
+                UsageHour.infrastructure_id == infrastructure.id,
+                UsageHour.hour < moment - RETENTION,
+            )
             session.execute(delete(UsageHour).where(*old))
 
     def hours(
         self, infrastructure: Infrastructure, first: datetime, end: datetime
     ) -> list[HourlyUsage]:
         """From the bucket, or from the cluster if the bucket has no records of the deployment."""
-        if found := self.recorded(infrastructure, first, end):
+        if found := self.recorded_usage(infrastructure, first, end):
             return found
         if infrastructure.state not in WITH_CLUSTER:
             return []
@@ -126,7 +129,7 @@ class UsageCollector:
             self.clusters, infrastructure, lambda each: list(measured_hours(each, first, end))
         )
 
-    def recorded(
+    def recorded_usage(
         self, infrastructure: Infrastructure, first: datetime, end: datetime
     ) -> list[HourlyUsage]:
         cloud = infrastructure.cloud_provider
@@ -144,7 +147,7 @@ def may_have_usage() -> ColumnElement[bool]:
     """A terminated infrastructure still has records that come late."""
     return or_(
         Infrastructure.state != InfrastructureState.TERMINATED,
-        Infrastructure.updated_at > now() - LONGEST_CATCH_UP,
+        Infrastructure.updated_at > now() - MAX_CATCH_UP,
     )
 
 
@@ -155,7 +158,7 @@ def first_open_day(session: Session, infrastructure: Infrastructure, moment: dat
             DailyCost.infrastructure_id == infrastructure.id, DailyCost.locked
         )
     )
-    oldest = max((moment - LONGEST_CATCH_UP).date(), infrastructure.created_at.date())
+    oldest = max((moment - MAX_CATCH_UP).date(), infrastructure.created_at.date())
     return max(oldest, locked + DAY) if locked else oldest
 
 

@@ -19,7 +19,7 @@ from clickhouse_byoc.telemetry.hourly_usage import (
 
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
 SCRAPE_S = 15
-COVERED = f'max(sum_over_time(up{{app="usage-scraper"}}[1h])) * {SCRAPE_S}'
+COVERAGE_QUERY = f'max(sum_over_time(up{{app="usage-scraper"}}[1h])) * {SCRAPE_S}'
 
 
 def recorded_hours(
@@ -51,16 +51,16 @@ def measured_hours(prometheus: Prometheus, first: datetime, end: datetime) -> It
             for at_s, value in series.points:
                 yield dict(series.labels), datetime.fromtimestamp(at_s, UTC) - HOUR, float(value)
 
-    covered = {hour: seconds for _, hour, seconds in sums(COVERED)}
+    covered = {hour: seconds for _, hour, seconds in sums(COVERAGE_QUERY)}
     services: dict[datetime, dict[ServiceName, dict[str, float]]] = defaultdict(dict)
     warehouses: dict[datetime, dict[str, dict[str, float]]] = defaultdict(dict)
     for name in ("cpus", "memory_bytes", "replicas"):
-        expression = summed(f"byoc_service_allocated_{name}", "warehouse, service")
+        expression = hourly_sum_query(f"byoc_service_allocated_{name}", "warehouse, service")
         for labels, hour, value in sums(expression):
             names = (labels["warehouse"], labels["service"])
             services[hour].setdefault(names, {})[name] = value
     for name in ("data_bytes", "backup_bytes"):
-        expression = summed(f"byoc_warehouse_{name}", "warehouse")
+        expression = hourly_sum_query(f"byoc_warehouse_{name}", "warehouse")
         for labels, hour, value in sums(expression):
             warehouses[hour].setdefault(labels["warehouse"], {})[name] = value
     for hour, seconds in sorted(covered.items()):
@@ -85,6 +85,6 @@ def measured_hours(prometheus: Prometheus, first: datetime, end: datetime) -> It
         )
 
 
-def summed(metric: str, labels: str) -> str:
+def hourly_sum_query(metric: str, labels: str) -> str:
     """Adds up the samples of an hour, each of which stands for the time between two scrapes."""
     return f"sum by ({labels}) (sum_over_time({metric}[1h])) * {SCRAPE_S}"

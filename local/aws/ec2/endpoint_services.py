@@ -13,20 +13,20 @@ from moto.ec2.responses import EC2Response
 
 from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 
-VERIFIED = "names_are_verified"
+VERIFIED_ATTRIBUTE = "names_are_verified"
 
 
 class EndpointServices(EC2Response):
     def create_vpc_endpoint(self) -> ActionResult:
         answer = super().create_vpc_endpoint()
         name, result = self._get_param("ServiceName"), answer.result
-        offered = next((s for s in self.offered() if s.service_name == name), None)
+        offered = next((s for s in self.regional_services() if s.service_name == name), None)
         if offered is not None and offered.acceptance_required:
             made: Any = result["VpcEndpoint"]  # type: ignore[index]
             made.state = "pendingAcceptance"
         return answer
 
-    def offered(self) -> Iterator[VPCServiceConfiguration]:
+    def regional_services(self) -> Iterator[VPCServiceConfiguration]:
         """Endpoint services of every account, in this region."""
         for regions in ec2_backends.values():
             if self.region in regions:
@@ -79,7 +79,7 @@ class EndpointServices(EC2Response):
 
     def start_vpc_endpoint_service_private_dns_verification(self) -> ActionResult:
         """Whoever asks has put the record into DNS: there is nobody here to look."""
-        setattr(self.service(), VERIFIED, True)
+        setattr(self.service(), VERIFIED_ATTRIBUTE, True)
         return ActionResult({"ReturnValue": True})
 
 
@@ -93,7 +93,7 @@ def private_dns_name_configuration(self: VPCServiceConfiguration) -> dict[str, s
     if not self.private_dns_name:
         return {}
     return {
-        "State": "verified" if getattr(self, VERIFIED, False) else "pendingVerification",
+        "State": "verified" if getattr(self, VERIFIED_ATTRIBUTE, False) else "pendingVerification",
         "Type": "TXT",
         "Name": f"_{self.id.rpartition('-')[2]}",
         "Value": f"vpce:{self.id.rpartition('-')[2]}",

@@ -16,7 +16,7 @@ from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 KIND = "transit-gateway-attachment"
 
 
-class SeenAttachment:
+class AttachmentView:
     """An attachment with the tags that the asking account gave it: each account has its own."""
 
     def __init__(self, attachment: Any, backend: Any) -> None:
@@ -34,7 +34,7 @@ class TransitGateways(EC2Response):
     def create_transit_gateway_vpc_attachment(self) -> ActionResult:
         mine, gateway = self.ec2_backend, self.known_gateway(self._get_param("TransitGatewayId"))
         vpc = self._get_param("VpcId")
-        if any(self.attached(vpc, gateway.id)):
+        if any(self.attachments_between(vpc, gateway.id)):
             raise AwsRefusalError(
                 "DuplicateTransitGatewayAttachment", f"{gateway.id} is attached to {vpc} already"
             )
@@ -54,7 +54,7 @@ class TransitGateways(EC2Response):
         owner.set_route_table_association(made.id, gateway.default_route_table.id)
         if gateway.options["DefaultRouteTablePropagation"] == "enable":
             owner.set_route_table_propagation(made.id, gateway.default_route_table.id)
-        return ActionResult({"TransitGatewayVpcAttachment": SeenAttachment(made, mine)})
+        return ActionResult({"TransitGatewayVpcAttachment": AttachmentView(made, mine)})
 
     def known_gateway(self, id_: str) -> Any:
         gateway = self.ec2_backend.transit_gateways.get(id_)
@@ -64,7 +64,7 @@ class TransitGateways(EC2Response):
             )
         return gateway
 
-    def attached(self, vpc: str, gateway: str) -> list[Any]:
+    def attachments_between(self, vpc: str, gateway: str) -> list[Any]:
         return [
             item
             for item in self.ec2_backend.transit_gateway_attachments.values()
@@ -74,9 +74,12 @@ class TransitGateways(EC2Response):
     def describe_transit_gateway_vpc_attachments(self) -> ActionResult:
         answer = super().describe_transit_gateway_vpc_attachments()
         result: Any = answer.result
-        named, gone = self._get_param("TransitGatewayAttachmentIds", []), deleted(self.ec2_backend)
+        named, gone = (
+            self._get_param("TransitGatewayAttachmentIds", []),
+            deleted_attachments(self.ec2_backend),
+        )
         found = [*result["TransitGatewayVpcAttachments"], *filter(None, map(gone.get, named))]
-        seen = [SeenAttachment(item, self.ec2_backend) for item in found]
+        seen = [AttachmentView(item, self.ec2_backend) for item in found]
         return ActionResult({"TransitGatewayVpcAttachments": seen})
 
     def accept_transit_gateway_vpc_attachment(self) -> ActionResult:
@@ -90,7 +93,7 @@ class TransitGateways(EC2Response):
         if item.state != "pendingAcceptance":
             raise AwsRefusalError("IncorrectState", f"{item.id} is in state {item.state}.")
         item.state = state
-        return ActionResult({"TransitGatewayVpcAttachment": SeenAttachment(item, self.ec2_backend)})
+        return ActionResult({"TransitGatewayVpcAttachment": AttachmentView(item, self.ec2_backend)})
 
     def attachment(self) -> Any:
         id_ = self._get_param("TransitGatewayAttachmentId")
@@ -107,13 +110,13 @@ class TransitGateways(EC2Response):
         answer = super().delete_transit_gateway_vpc_attachment()
         for backend in (item.ec2_backend, gateway.ec2_backend if gateway else self.ec2_backend):
             backend.transit_gateway_attachments.pop(item.id, None)
-            deleted(backend)[item.id] = item
+            deleted_attachments(backend)[item.id] = item
         return answer
 
     def create_route(self) -> ActionResult:
         if gateway := self._get_param("TransitGatewayId"):
             table = self.ec2_backend.get_route_table(self._get_param("RouteTableId"))
-            through = self.attached(table.vpc_id, gateway)
+            through = self.attachments_between(table.vpc_id, gateway)
             if not any(item.state == "available" for item in through):
                 raise AwsRefusalError(
                     "InvalidTransitGatewayID.NotFound",
@@ -122,7 +125,7 @@ class TransitGateways(EC2Response):
         return super().create_route()
 
 
-def deleted(backend: Any) -> dict[str, Any]:
+def deleted_attachments(backend: Any) -> dict[str, Any]:
     """AWS shows deleted attachments for two hours; here, to callers who name them."""
     found: dict[str, Any] = vars(backend).setdefault("deleted_attachments", {})
     return found

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from moto.core.utils import utcnow
 from moto.moto_api._internal import mock_random
 
-from clickhouse_byoc.local.aws.eks.errors import in_use, invalid, not_found, refused
+from clickhouse_byoc.local.aws.eks.errors import in_use, invalid, invalid_request, not_found
 from clickhouse_byoc.local.aws.eks.updates import Document
 
 if TYPE_CHECKING:
@@ -138,7 +138,7 @@ def default_username(principal: str, kind: str) -> str:
 
 def require_api_mode(cluster: LocalCluster) -> None:
     if cluster.access_config["authenticationMode"] == "CONFIG_MAP":
-        raise refused(
+        raise invalid_request(
             "The cluster's authentication mode must be set to one of"
             " [API, API_AND_CONFIG_MAP] to perform this operation."
         )

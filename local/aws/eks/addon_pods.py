@@ -24,7 +24,7 @@ from clickhouse_byoc.local.go_tools import (
 )
 from clickhouse_byoc.local.internet import acme
 
-RUNNING = {CERT_MANAGER.name: acme.CERT_MANAGER_IMAGE, EXTERNAL_DNS.name: "eks/external-dns"}
+ADDON_IMAGES = {CERT_MANAGER.name: acme.CERT_MANAGER_IMAGE, EXTERNAL_DNS.name: "eks/external-dns"}
 """With their images."""
 EXTERNAL_DNS_FLAGS = {
     "domainFilters": "--domain-filter",
@@ -43,7 +43,7 @@ class AddonPods:
 
     def install(self, name: str, values: str | None) -> None:
         """Returns when its custom resources can be created, which may be before its pod runs."""
-        if name not in RUNNING:
+        if name not in ADDON_IMAGES:
             return
         client = self.client()
         documents = self.workload(name, yaml.safe_load(values or "{}"))
@@ -55,7 +55,7 @@ class AddonPods:
 
     def remove(self, name: str) -> None:
         """Custom resource definitions stay."""
-        if name not in RUNNING:
+        if name not in ADDON_IMAGES:
             return
         client = self.client()
         for kind in (ClusterRoleBinding, Namespace):
@@ -73,7 +73,7 @@ class AddonPods:
         named, labels = {"name": name, "namespace": name}, {"app.kubernetes.io/name": name}
         container = {
             "name": name,
-            "image": f"{RUNNING[name]}:local",
+            "image": f"{ADDON_IMAGES[name]}:local",
             "args": self.flags(name, values),
         }
         pod = {

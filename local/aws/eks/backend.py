@@ -16,7 +16,13 @@ from clickhouse_byoc.components.aws.eks_releases import CLOSED_ZONE_IDS
 from clickhouse_byoc.local.aws.eks.access import CLUSTER_ADMIN, associate_policy, create_entry
 from clickhouse_byoc.local.aws.eks.cluster import LocalCluster
 from clickhouse_byoc.local.aws.eks.endpoint import require_public_networks
-from clickhouse_byoc.local.aws.eks.errors import closed_zone, in_use, invalid, not_found, refused
+from clickhouse_byoc.local.aws.eks.errors import (
+    closed_zone,
+    in_use,
+    invalid,
+    invalid_request,
+    not_found,
+)
 from clickhouse_byoc.local.aws.eks.node_group import LocalNodegroup, NodeAutoScalingGroup
 from clickhouse_byoc.local.aws.eks.updates import Document, Update
 from clickhouse_byoc.local.aws.iam.callers import Caller, role_exists
@@ -112,7 +118,7 @@ class LocalEksBackend(EKSBackend):
     def remove_cluster(self, name: str) -> LocalCluster:
         cluster = self.cluster(name)
         if cluster.deletion_protection:
-            raise refused(f"Cluster {name} has deletion protection enabled")
+            raise invalid_request(f"Cluster {name} has deletion protection enabled")
         if cluster.nodegroups:
             raise in_use("Cluster has nodegroups attached")
         del self.clusters[name]
@@ -169,12 +175,12 @@ class LocalEksBackend(EKSBackend):
         return self.cluster(cluster_name).updates
 
     def tags_of(self, arn: str) -> dict[str, str]:
-        for found, tags in self.tagged():
+        for found, tags in self.tags_by_arn():
             if found == arn:
                 return tags
         raise not_found("resource", arn)
 
-    def tagged(self) -> Iterator[tuple[str, dict[str, str]]]:
+    def tags_by_arn(self) -> Iterator[tuple[str, dict[str, str]]]:
         for cluster in self.clusters.values():
             yield cluster.arn, cluster.tags
             yield from ((nodes.arn, nodes.tags) for nodes in cluster.nodegroups.values())

@@ -17,7 +17,7 @@ from clickhouse_byoc.local.aws.settings import EksSettings
 
 LOG_TYPES = ("api", "audit", "authenticator", "controllerManager", "scheduler")
 
-KEPT = (
+PASSTHROUGH_FIELDS = (
     "zonalShiftConfig",
     "computeConfig",
     "storageConfig",
@@ -70,7 +70,9 @@ class LocalCluster(Cluster):
         support = checked_support(str(self.version), policy.get("supportType", "EXTENDED"))
         self.upgrade_policy = {"supportType": support}
         self.deletion_protection = bool(request.get("deletionProtection"))
-        self.kept: Document = {name: request[name] for name in KEPT if name in request}
+        self.kept: Document = {
+            name: request[name] for name in PASSTHROUGH_FIELDS if name in request
+        }
         self.updates: dict[str, Update] = {}
         self.addon_pods = eks.addon_pods
         self.addons: dict[str, Addon] = {}

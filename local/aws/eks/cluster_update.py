@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from clickhouse_byoc.local.aws.eks.cluster import (
-    KEPT,
+    PASSTHROUGH_FIELDS,
     LocalCluster,
     enabled_log_types,
     logging_config,
@@ -75,7 +75,7 @@ def change_protection(cluster: LocalCluster, request: Document) -> Update:
 
 
 def change_kept(cluster: LocalCluster, request: Document) -> Update:
-    changed = {name: value for name, value in request.items() if name in KEPT}
+    changed = {name: value for name, value in request.items() if name in PASSTHROUGH_FIELDS}
     cluster.kept |= changed
     if network := request.get("kubernetesNetworkConfig"):
         cluster.kubernetes_network_config |= network

@@ -17,16 +17,16 @@ API_PORT = 443
 PRIVATE = tuple(map(IPv4Network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")))
 
 
-def admits_somebody(ec2: Any, cluster: LocalCluster) -> bool:
+def is_reachable(ec2: Any, cluster: LocalCluster) -> bool:
     config = cluster.resources_vpc_config
     if config["endpointPublicAccess"]:
         return True
     ids = [config["clusterSecurityGroupId"], *config.get("securityGroupIds", ())]
     groups = [group for id_ in ids if (group := ec2.get_security_group_from_id(id_))]
-    return any(opens(rule, group.id) for group in groups for rule in group.ingress_rules)
+    return any(opens_api_port(rule, group.id) for group in groups for rule in group.ingress_rules)
 
 
-def opens(rule: Any, group_id: str) -> bool:
+def opens_api_port(rule: Any, group_id: str) -> bool:
     """A rule for the members of the group itself admits nodes and pods only."""
     if rule.ip_protocol not in ("tcp", "-1"):
         return False

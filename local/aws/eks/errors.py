@@ -39,5 +39,5 @@ def invalid(message: str) -> InvalidParameterException:
     return InvalidParameterException(message=message)
 
 
-def refused(message: str) -> InvalidRequestException:
+def invalid_request(message: str) -> InvalidRequestException:
     return InvalidRequestException(message=message)

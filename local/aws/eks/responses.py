@@ -23,7 +23,7 @@ from clickhouse_byoc.local.aws.eks.errors import not_found
 from clickhouse_byoc.local.aws.eks.updates import Document, Update
 from clickhouse_byoc.local.aws.iam.callers import caller_of
 
-PAGE = 100
+PAGE_SIZE = 100
 
 
 class LocalEksResponse(EKSResponse):
@@ -49,7 +49,7 @@ class LocalEksResponse(EKSResponse):
         """One page of a listing; the token is the position."""
         items = list(found)
         start = int(self.request.get("nextToken") or 0)
-        end = start + int(self.request.get("maxResults") or PAGE)
+        end = start + int(self.request.get("maxResults") or PAGE_SIZE)
         token = str(end) if end < len(items) else None
         return ActionResult({name: items[start:end], "nextToken": token, **more})
 
@@ -76,19 +76,21 @@ class LocalEksResponse(EKSResponse):
 
     def update_cluster_config(self) -> ActionResult:
         cluster = self.eks_backend.cluster(self.request["name"])
-        return self.noted(cluster.updates, cluster_update.update_config(cluster, self.request))
+        return self.record_update(
+            cluster.updates, cluster_update.update_config(cluster, self.request)
+        )
 
     def update_cluster_version(self) -> ActionResult:
         cluster = self.eks_backend.cluster(self.request["name"])
         update = cluster_update.update_version(cluster, self.request["version"])
-        return self.noted(cluster.updates, update)
+        return self.record_update(cluster.updates, update)
 
     def associate_encryption_config(self) -> ActionResult:
         cluster = self.cluster
         update = cluster_update.associate_encryption(cluster, self.request["encryptionConfig"])
-        return self.noted(cluster.updates, update)
+        return self.record_update(cluster.updates, update)
 
-    def noted(self, updates: dict[str, Update], update: Update) -> ActionResult:
+    def record_update(self, updates: dict[str, Update], update: Update) -> ActionResult:
         updates[update.id] = update
         return ActionResult({"update": update})
 
@@ -127,11 +129,13 @@ class LocalEksResponse(EKSResponse):
     def update_nodegroup_config(self) -> ActionResult:
         nodes = self.nodes()
         group = self.eks_backend.autoscaling_group(nodes)
-        return self.noted(nodes.updates, node_group.update_config(nodes, group, self.request))
+        return self.record_update(
+            nodes.updates, node_group.update_config(nodes, group, self.request)
+        )
 
     def update_nodegroup_version(self) -> ActionResult:
         nodes = self.nodes()
-        return self.noted(
+        return self.record_update(
             nodes.updates, node_group.update_version(nodes, self.cluster, self.request)
         )
 
@@ -146,7 +150,7 @@ class LocalEksResponse(EKSResponse):
 
     def update_addon(self) -> ActionResult:
         cluster = self.cluster
-        return self.noted(cluster.updates, addons.update_addon(cluster, self.request))
+        return self.record_update(cluster.updates, addons.update_addon(cluster, self.request))
 
     def delete_addon(self) -> ActionResult:
         return ActionResult({"addon": addons.delete_addon(self.cluster, self.request["addonName"])})

@@ -14,7 +14,7 @@ from werkzeug.wrappers import Request, Response
 from clickhouse_byoc.local.aws.eks.access import CLUSTER_ADMIN, AccessEntry
 from clickhouse_byoc.local.aws.eks.backend import LocalEksBackend, all_clusters
 from clickhouse_byoc.local.aws.eks.cluster import LocalCluster
-from clickhouse_byoc.local.aws.eks.endpoint import admits_somebody
+from clickhouse_byoc.local.aws.eks.endpoint import is_reachable
 from clickhouse_byoc.local.aws.eks.updates import Document
 from clickhouse_byoc.local.aws.iam.callers import Caller, caller_of
 from clickhouse_byoc.local.aws.iam.presigned import (
@@ -35,7 +35,7 @@ Signer = tuple[LocalEksBackend, LocalCluster, Caller]
 
 def token_review(request: Request) -> Response:
     review = json.loads(request.get_data())
-    status = reviewed(str(review.get("spec", {}).get("token", "")), datetime.now(UTC))
+    status = review_status(str(review.get("spec", {}).get("token", "")), datetime.now(UTC))
     answer = {
         "apiVersion": review.get("apiVersion", "authentication.k8s.io/v1"),
         "kind": "TokenReview",
@@ -44,17 +44,17 @@ def token_review(request: Request) -> Response:
     return Response(json.dumps(answer), content_type="application/json")
 
 
-def reviewed(token: str, now: datetime) -> Document:
+def review_status(token: str, now: datetime) -> Document:
     if not token.startswith(PREFIX):
         return {"authenticated": False}
     try:
-        signed = parse_presigned(decoded(token))
+        signed = parse_presigned(decode_token(token))
         require_identity_request(signed)
         backend, cluster, caller = signer(signed, now)
     except InvalidSignatureError as error:
         log.warning("EKS token refused: %s", error)
         return {"authenticated": False, "error": str(error)}
-    if not admits_somebody(backend.ec2, cluster):
+    if not is_reachable(backend.ec2, cluster):
         log.warning("EKS token refused: nobody is admitted to %s", cluster.name)
         return {
             "authenticated": False,
@@ -68,7 +68,7 @@ def reviewed(token: str, now: datetime) -> Document:
     return {"authenticated": True, "user": user(entry, caller)}
 
 
-def decoded(token: str) -> str:
+def decode_token(token: str) -> str:
     text = token.removeprefix(PREFIX)
     try:
         return base64.urlsafe_b64decode(text + "=" * (-len(text) % 4)).decode()

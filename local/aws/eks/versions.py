@@ -77,10 +77,10 @@ def cluster_versions(request: Document, day: date | None = None) -> Iterator[Doc
             continue
         if request.get("defaultOnly") and release.version != DEFAULT_VERSION:
             continue
-        yield described(release, status)
+        yield version_document(release, status)
 
 
-def described(release: Release, status: str) -> Document:
+def version_document(release: Release, status: str) -> Document:
     return {
         "clusterVersion": release.version,
         "clusterType": "eks",
@@ -116,11 +116,13 @@ def addon_versions(request: Document) -> Iterator[Document]:
             "type": "networking",
             "owner": "aws",
             "publisher": "eks",
-            "addonVersions": [offered(build, versions) for build, versions in builds.items()],
+            "addonVersions": [
+                addon_version_document(build, versions) for build, versions in builds.items()
+            ],
         }
 
 
-def offered(build: str, versions: list[str]) -> Document:
+def addon_version_document(build: str, versions: list[str]) -> Document:
     return {
         "addonVersion": build,
         "architecture": ["amd64", "arm64"],

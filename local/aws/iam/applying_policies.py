@@ -28,7 +28,7 @@ def policies_of(caller: Caller, access_key_id: str, ask: Ask) -> Policies:
     boundary = getattr(holder, "permissions_boundary_arn", None)
     return Policies(
         identity=identity_policies(holder),
-        boundary=managed(caller.account, boundary) if boundary else None,
+        boundary=managed_policy(caller.account, boundary) if boundary else None,
         session=session_policy(caller.account, access_key_id),
         resource=resource_policy(ask, caller.account),
     )
@@ -47,7 +47,7 @@ def identity_policies(holder: Any | None) -> dict[str, Document]:
         return {}
     found = {f"inline {name}": json.loads(text) for name, text in own_policies(holder).items()}
     for policy in holder.managed_policies.values():
-        found[policy.name] = in_force(policy)
+        found[policy.name] = default_version_document(policy)
     return found
 
 
@@ -56,13 +56,13 @@ def own_policies(holder: Any) -> Mapping[str, str]:
     return policies
 
 
-def managed(account: str, arn: str) -> Document:
+def managed_policy(account: str, arn: str) -> Document:
     """A boundary that does not exist lets nothing through."""
     policy = iam_backends[account][PARTITION].managed_policies.get(arn)
-    return in_force(policy) if policy else {"Statement": []}
+    return default_version_document(policy) if policy else {"Statement": []}
 
 
-def in_force(policy: Any) -> Document:
+def default_version_document(policy: Any) -> Document:
     version = policy.default_version_id
     text = next(v.document for v in policy.versions if v.version_id == version)
     document: Document = json.loads(text)

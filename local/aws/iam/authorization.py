@@ -109,7 +109,7 @@ def action(name: str) -> Action | None:
     return reference().get(name.lower())
 
 
-def matching(pattern: str) -> tuple[Action, ...]:
+def matching_actions(pattern: str) -> tuple[Action, ...]:
     """The actions that a policy means by a name, which may have wildcards."""
     return tuple(found for name, found in reference().items() if like(pattern.lower(), name))
 

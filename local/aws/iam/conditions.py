@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from ipaddress import ip_address, ip_network
 from typing import Any
 
-from clickhouse_byoc.local.aws.iam.variables import filled
+from clickhouse_byoc.local.aws.iam.variables import substitute_variables
 
 Context = Mapping[str, str | list[str]]
 Compare = Callable[[str, str], bool]
@@ -71,7 +71,7 @@ OPERATORS: dict[str, Compare] = {
     "NumericGreaterThanEquals": numeric(operator.ge),
     "IpAddress": in_network,
 }
-NEGATED: dict[str, str] = {
+NEGATED_OPERATORS: dict[str, str] = {
     "StringNotEquals": "StringEquals",
     "StringNotEqualsIgnoreCase": "StringEqualsIgnoreCase",
     "StringNotLike": "StringLike",
@@ -86,15 +86,15 @@ def conditions_hold(conditions: Mapping[str, Mapping[str, Any]], context: Contex
     """All operators and all their keys must hold; of a key's values, one."""
     keys = {key.lower(): value for key, value in context.items()}
     return all(
-        holds(name, given_by_policy(wanted, keys), keys.get(key.lower()))
+        holds(name, policy_values(wanted, keys), keys.get(key.lower()))
         for name, block in conditions.items()
         for key, wanted in block.items()
     )
 
 
-def given_by_policy(wanted: Any, keys: Context) -> list[str]:
+def policy_values(wanted: Any, keys: Context) -> list[str]:
     """A value with a variable that the request does not carry matches nothing."""
-    found = (filled(value, keys) for value in as_list(wanted))
+    found = (substitute_variables(value, keys) for value in as_list(wanted))
     return [value for value in found if value is not None]
 
 
@@ -106,8 +106,8 @@ def holds(name: str, wanted: list[str], given: str | list[str] | None) -> bool:
         if given is None:
             return True
         name = name.removesuffix("IfExists")
-    negated = name in NEGATED
-    compare = OPERATORS.get(NEGATED.get(name, name))
+    negated = name in NEGATED_OPERATORS
+    compare = OPERATORS.get(NEGATED_OPERATORS.get(name, name))
     if compare is None or quantifier not in ("", "ForAnyValue", "ForAllValues"):
         raise UnsupportedConditionError(name)
     if given is None:

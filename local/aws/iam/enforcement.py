@@ -33,11 +33,11 @@ from clickhouse_byoc.local.aws.iam.session_tags import session_of, transitive_ta
 from clickhouse_byoc.local.aws.iam.trust import iam_principal
 
 CREDENTIAL = re.compile(r"Credential=([^/]+)/\d+/([^/]+)/[^/]+/aws4_request")
-MOST_CALLS = 20_000
+MAX_TRACED_CALLS = 20_000
 
 
 @dataclass(frozen=True, kw_only=True)
-class Decided:
+class Decision:
     ask: Ask
     verdict: Verdict
 
@@ -47,7 +47,7 @@ class TracedCall:
     principal: str
     service: str
     operation: str
-    decided: tuple[Decided, ...]
+    decided: tuple[Decision, ...]
 
 
 @dataclass(kw_only=True)
@@ -85,7 +85,7 @@ class Enforcement:
             decided=decided,
         )
         with self.lock:
-            self.trace = [*self.trace[-MOST_CALLS:], traced]
+            self.trace = [*self.trace[-MAX_TRACED_CALLS:], traced]
         refused = refusal_text(caller, decided) if self.refuse else None
         if refused is None:
             make_service_linked_roles(call, [step.ask for step in decided])
@@ -109,17 +109,17 @@ class Enforcement:
         return as_json([asdict(call) for call in traced])
 
 
-def decisions(call: Call, caller: Caller, key: str) -> tuple[Decided, ...]:
+def decisions(call: Call, caller: Caller, key: str) -> tuple[Decision, ...]:
     facts = MotoFacts(account=call.account, region=call.region)
     principal = iam_principal(caller)
     wanted = asks(call, facts, caller_context(caller))
     return tuple(
-        Decided(ask=ask, verdict=decide(ask, policies_of(caller, key, ask), principal))
+        Decision(ask=ask, verdict=decide(ask, policies_of(caller, key, ask), principal))
         for ask in wanted
     )
 
 
-def refusal_text(caller: Caller, decided: tuple[Decided, ...]) -> str | None:
+def refusal_text(caller: Caller, decided: tuple[Decision, ...]) -> str | None:
     for step in decided:
         if not step.verdict.allowed:
             because = " ".join(filter(None, (step.verdict.reason, step.verdict.statement)))

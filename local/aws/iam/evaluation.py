@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import Any
 
 from clickhouse_byoc.local.aws.iam.conditions import Context, as_list, conditions_hold, like
-from clickhouse_byoc.local.aws.iam.variables import filled
+from clickhouse_byoc.local.aws.iam.variables import substitute_variables
 
 Document = Mapping[str, Any]
 Statement = Mapping[str, Any]
@@ -73,24 +73,28 @@ class Verdict:
 
 def decide(ask: Ask, policies: Policies, principal: Principal) -> Verdict:
     for name, document in named_documents(policies):
-        if (number := first(document, "Deny", ask)) is not None:
-            return denied("explicit deny", name, number)
+        if (number := first_matching_statement(document, "Deny", ask)) is not None:
+            return denial("explicit deny", name, number)
     resource = policies.resource
     direct = shared = None
     if resource is not None:
         own, root = principal.names - principal.root, principal.root
-        number = first(resource.document, "Deny", ask, principal)
+        number = first_matching_statement(resource.document, "Deny", ask, principal)
         if number is not None:
-            return denied("explicit deny", "resource policy", number)
-        direct = first(resource.document, "Allow", ask, replace(principal, names=own))
-        shared = first(resource.document, "Allow", ask, replace(principal, names=root))
+            return denial("explicit deny", "resource policy", number)
+        direct = first_matching_statement(
+            resource.document, "Allow", ask, replace(principal, names=own)
+        )
+        shared = first_matching_statement(
+            resource.document, "Allow", ask, replace(principal, names=root)
+        )
     for name, limit in (("boundary", policies.boundary), ("session policy", policies.session)):
-        if limit is not None and first(limit, "Allow", ask) is None:
+        if limit is not None and first_matching_statement(limit, "Allow", ask) is None:
             return Verdict(allowed=False, reason=f"not within the {name}")
-    return granted(ask, policies, principal, direct, shared)
+    return grant_verdict(ask, policies, principal, direct, shared)
 
 
-def granted(
+def grant_verdict(
     ask: Ask, policies: Policies, principal: Principal, direct: int | None, shared: int | None
 ) -> Verdict:
     """Nothing denies it and no limit is in the way: does somebody allow it?"""
@@ -98,7 +102,7 @@ def granted(
         (
             f"{name} #{number}"
             for name, document in policies.identity.items()
-            if (number := first(document, "Allow", ask)) is not None
+            if (number := first_matching_statement(document, "Allow", ask)) is not None
         ),
         None,
     )
@@ -124,11 +128,11 @@ def named_documents(policies: Policies) -> Iterator[tuple[str, Document]]:
         yield "session policy", policies.session
 
 
-def denied(reason: str, name: str, number: int) -> Verdict:
+def denial(reason: str, name: str, number: int) -> Verdict:
     return Verdict(allowed=False, reason=reason, statement=f"{name} #{number}")
 
 
-def first(
+def first_matching_statement(
     document: Document, effect: str, ask: Ask, principal: Principal | None = None
 ) -> int | None:
     """Number of the first statement that applies, naming the principal if it is to name one."""
@@ -147,20 +151,20 @@ def statements(document: Document) -> list[Statement]:
 def covers(statement: Statement, ask: Ask) -> bool:
     """Action, resource and conditions of a statement apply to what is asked."""
     action = ask.action.lower()
-    if not listed(statement, "Action", lambda pattern: like(pattern.lower(), action)):
+    if not element_matches(statement, "Action", lambda pattern: like(pattern.lower(), action)):
         return False
     keys = {key.lower(): value for key, value in ask.context.items()}
 
-    def meant(pattern: str) -> bool:
-        text = filled(pattern, keys)
+    def matches_resource(pattern: str) -> bool:
+        text = substitute_variables(pattern, keys)
         return text is not None and like(text, ask.resource)
 
-    if not listed(statement, "Resource", meant):
+    if not element_matches(statement, "Resource", matches_resource):
         return False
     return conditions_hold(statement.get("Condition", {}), ask.context)
 
 
-def listed(statement: Statement, element: str, matches: Any) -> bool:
+def element_matches(statement: Statement, element: str, matches: Any) -> bool:
     """`Action` or `NotAction`; a trust policy has no resource, being the role's own."""
     if f"Not{element}" in statement:
         return not any(matches(pattern) for pattern in as_list(statement[f"Not{element}"]))

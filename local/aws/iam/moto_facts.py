@@ -26,11 +26,11 @@ class MotoFacts:
     def tags(self, arn: str) -> Tags:
         service, resource = arn.split(":")[2], arn.split(":", 5)[5]
         if service == "eks":
-            return dict(next((t for found, t in self._eks.tagged() if found == arn), {}))
+            return dict(next((t for found, t in self._eks.tags_by_arn() if found == arn), {}))
         if service == "kms":
-            return self._tagged_by_service(self._kms, resource.removeprefix("key/"))
+            return self._service_tags(self._kms, resource.removeprefix("key/"))
         if service == "logs":
-            return self._tagged_by_service(logs_backends[self.account][self.region], arn)
+            return self._service_tags(logs_backends[self.account][self.region], arn)
         if service == "iam" and resource.startswith("policy/"):
             policy = self._iam.managed_policies.get(arn)
             return as_tags(policy.tags) if policy else {}
@@ -126,7 +126,7 @@ class MotoFacts:
         return [group for groups in self._ec2.groups.values() for group in groups.values()]
 
     @staticmethod
-    def _tagged_by_service(backend: Any, name: str) -> Tags:
+    def _service_tags(backend: Any, name: str) -> Tags:
         return dict(backend.tagger.get_tag_dict_for_resource(name))
 
     @property

@@ -5,7 +5,7 @@ from __future__ import annotations
 from moto.core.responses import ActionResult, EmptyResult
 from moto.iam.responses import IamResponse
 
-from clickhouse_byoc.local.aws.iam.simulation import simulated
+from clickhouse_byoc.local.aws.iam.simulation import simulate
 
 
 class LocalIamResponse(IamResponse):
@@ -28,5 +28,5 @@ class LocalIamResponse(IamResponse):
         return EmptyResult()
 
     def simulate_principal_policy(self) -> ActionResult:
-        results = list(simulated(self._get_params()))
+        results = list(simulate(self._get_params()))
         return ActionResult({"EvaluationResults": results, "IsTruncated": False})

@@ -11,7 +11,7 @@ from moto.sts.models import sts_backends
 
 from clickhouse_byoc.local.aws.iam.callers import PARTITION
 
-KEPT = "transitive_tags"
+TAGS_ATTRIBUTE = "transitive_tags"
 """Attribute of moto's sessions that were assumed here."""
 
 
@@ -22,14 +22,14 @@ def session_of(account: str, access_key_id: str) -> Any | None:
 def transitive_tags(session: Any | None) -> dict[str, str]:
     if session is None:
         return {}
-    kept: dict[str, str] | None = getattr(session, KEPT, None)
+    kept: dict[str, str] | None = getattr(session, TAGS_ATTRIBUTE, None)
     return dict(pod_tags(session)) if kept is None else kept
 
 
 def keep(session: Any, tags: Mapping[str, str], keys: Iterable[str], former: Any | None) -> None:
     """Of the tags that were passed, those named as transitive; and those of the session before."""
     own = {key: value for key, value in tags.items() if key in set(keys)}
-    setattr(session, KEPT, transitive_tags(former) | own)
+    setattr(session, TAGS_ATTRIBUTE, transitive_tags(former) | own)
 
 
 def pod_tags(session: Any) -> Iterator[tuple[str, str]]:

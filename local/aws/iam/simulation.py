@@ -7,15 +7,15 @@ from typing import Any
 
 from moto.iam.exceptions import NotFoundException
 
-from clickhouse_byoc.local.aws.iam.applying_policies import identity_policies, managed
+from clickhouse_byoc.local.aws.iam.applying_policies import identity_policies, managed_policy
 from clickhouse_byoc.local.aws.iam.callers import find_role
-from clickhouse_byoc.local.aws.iam.calls.table import as_aws_asks
+from clickhouse_byoc.local.aws.iam.calls.table import without_unsupported_keys
 from clickhouse_byoc.local.aws.iam.evaluation import Ask, Policies, Principal, decide
 
 NOBODY = Principal(kind="AWS", names=frozenset())
 
 
-def simulated(asked: Mapping[str, Any]) -> Iterator[dict[str, Any]]:
+def simulate(asked: Mapping[str, Any]) -> Iterator[dict[str, Any]]:
     """A result for each action and resource."""
     policies = policies_of_role(str(asked["PolicySourceArn"]))
     context = {
@@ -23,7 +23,7 @@ def simulated(asked: Mapping[str, Any]) -> Iterator[dict[str, Any]]:
     }
     for action in asked["ActionNames"]:
         for resource in asked.get("ResourceArns") or ("*",):
-            ask = as_aws_asks(Ask(action=action, resource=resource, context=context))
+            ask = without_unsupported_keys(Ask(action=action, resource=resource, context=context))
             yield {
                 "EvalActionName": action,
                 "EvalResourceName": resource,
@@ -38,7 +38,7 @@ def policies_of_role(arn: str) -> Policies:
     boundary = role.permissions_boundary_arn
     return Policies(
         identity=identity_policies(role),
-        boundary=managed(arn.split(":")[4], boundary) if boundary else None,
+        boundary=managed_policy(arn.split(":")[4], boundary) if boundary else None,
     )
 
 

@@ -55,7 +55,7 @@ def applies(
     wanted = as_list(statement.get("Action", []))
     if not any(like(pattern.lower(), action.lower()) for pattern in wanted):
         return False
-    if not named(statement.get("Principal", {}), principal):
+    if not names_principal(statement.get("Principal", {}), principal):
         return False
     try:
         return conditions_hold(statement.get("Condition", {}), context)
@@ -65,7 +65,7 @@ def applies(
         ) from error
 
 
-def named(given: Any, principal: Principal) -> bool:
+def names_principal(given: Any, principal: Principal) -> bool:
     if given == "*":
         return True
     return bool(principal.names.intersection(as_list(given.get(principal.kind, []))))

@@ -9,7 +9,7 @@ VARIABLE = re.compile(r"\$\{([^}]+)\}")
 LITERALS = {"*": "[*]", "?": "[?]", "$": "$"}
 
 
-def filled(text: str, keys: Mapping[str, str | list[str]]) -> str | None:
+def substitute_variables(text: str, keys: Mapping[str, str | list[str]]) -> str | None:
     """`text` with its variables' values, by lower-case key; None where one has no value.
 
     What stood for a wildcard's own character, or came in by a value, is no wildcard.

@@ -34,15 +34,15 @@ class Need:
     attributes: Mapping[str, Any] = field(default_factory=dict)
 
 
-def allowed(store: Store, member: str, need: Need) -> bool:
+def is_allowed(store: Store, member: str, need: Need) -> bool:
     context = {
-        "resource": described(need.resource),
+        "resource": resource_attributes(need.resource),
         "request": {"time": datetime.fromtimestamp(store.clock(), UTC)},
         **need.attributes,
     }
     for name in holders(store, need.resource):
         for binding in policy(store, name).get("bindings", ()):
-            if not any(is_meant(store, held, member) for held in binding["members"]):
+            if not any(matches_member(store, held, member) for held in binding["members"]):
                 continue
             if need.permission not in permissions_of(store, binding["role"]):
                 continue
@@ -73,7 +73,7 @@ def holders(store: Store, resource: str) -> Iterator[str]:
 
 
 def project_of_number(store: Store, number: str) -> str:
-    for entry in store.of("cloudresourcemanager.projects"):
+    for entry in store.entries_of("cloudresourcemanager.projects"):
         if entry.document["projectNumber"] == number:
             return entry.name
     return ""
@@ -88,7 +88,7 @@ def permissions_of(store: Store, role: str) -> frozenset[str]:
     return frozenset(found.document.get("includedPermissions", ()))
 
 
-def is_meant(store: Store, held: str, member: str) -> bool:
+def matches_member(store: Store, held: str, member: str) -> bool:
     if held in (member, short_name(member), "allUsers", "allAuthenticatedUsers"):
         return True
     kind, _, project = held.partition(":")
@@ -105,7 +105,7 @@ def short_name(member: str) -> str:
     return KUBERNETES_ACCOUNT.sub(r"serviceAccount:\1[\2/\3]", member)
 
 
-def described(resource: str) -> Document:
+def resource_attributes(resource: str) -> Document:
     """Name, service and type as conditions see them."""
     service, _, path = resource.partition("/")
     if service in WITHOUT_ATTRIBUTES:

@@ -34,7 +34,7 @@ METHODS: Mapping[str, Callable[..., Any]] = {
     "startsWith": lambda text, part: text.startswith(part),
 }
 
-MOST_ROLES = 10
+MAX_ROLES = 10
 
 
 class InvalidExpressionError(Exception):
@@ -42,7 +42,7 @@ class InvalidExpressionError(Exception):
 
 
 @cache
-def parsed(text: str) -> Expression:
+def parse(text: str) -> Expression:
     parser = Parser(tokens(text))
     found = parser.either()
     if parser.left:
@@ -53,7 +53,7 @@ def parsed(text: str) -> Expression:
 def holds(text: str, context: Context) -> bool:
     """A condition that cannot be decided does not hold."""
     try:
-        return parsed(text)(context) is True
+        return parse(text)(context) is True
     except (KeyError, TypeError, AttributeError):
         return False
 
@@ -84,13 +84,13 @@ class Parser:
     def either(self) -> Expression:
         first = self.both()
         while self.take("||"):
-            first = combined(any, first, self.both())
+            first = combine(any, first, self.both())
         return first
 
     def both(self) -> Expression:
         first = self.comparison()
         while self.take("&&"):
-            first = combined(all, first, self.comparison())
+            first = combine(all, first, self.comparison())
         return first
 
     def comparison(self) -> Expression:
@@ -116,8 +116,8 @@ class Parser:
         if name == "getAttribute":
             key, default = given
             return lambda context: context.get(key(context), default(context))
-        if name == "hasOnly" and len(given[0]({})) > MOST_ROLES:
-            raise InvalidExpressionError(f"hasOnly takes at most {MOST_ROLES} roles")
+        if name == "hasOnly" and len(given[0]({})) > MAX_ROLES:
+            raise InvalidExpressionError(f"hasOnly takes at most {MAX_ROLES} roles")
         if name not in METHODS:
             raise InvalidExpressionError(f"no function {name!r} is known")
         function = METHODS[name]
@@ -164,7 +164,7 @@ def attribute(owner: Expression, name: str) -> Expression:
     return lambda context: owner(context)[name]
 
 
-def combined(how: Callable[[Any], bool], first: Expression, second: Expression) -> Expression:
+def combine(how: Callable[[Any], bool], first: Expression, second: Expression) -> Expression:
     return lambda context: how(part(context) is True for part in (first, second))
 
 

@@ -13,13 +13,13 @@ from collections import deque
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
-from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.access.evaluation import Need, is_allowed
 from clickhouse_byoc.local.gcp.access.needs import needs
 from clickhouse_byoc.local.gcp.call import Call
 from clickhouse_byoc.local.gcp.errors import ApiError
 from clickhouse_byoc.local.gcp.store import Store
 
-MOST_CALLS = 20_000
+MAX_TRACED_CALLS = 20_000
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -35,7 +35,7 @@ class TracedCall:
 class Gate:
     def __init__(self, store: Store) -> None:
         self.store = store
-        self.trace: deque[TracedCall] = deque(maxlen=MOST_CALLS)
+        self.trace: deque[TracedCall] = deque(maxlen=MAX_TRACED_CALLS)
         self.principals: tuple[str, ...] = ()
         self.refuse = True
         """Else the calls of the principals are written down with what they lack, and go on."""
@@ -45,7 +45,7 @@ class Gate:
     def check(self, call: Call) -> None:
         wanted = tuple(needs(call))
         watched = any(fnmatchcase(call.caller, pattern) for pattern in self.principals)
-        lacking = [n for n in wanted if watched and not allowed(self.store, call.caller, n)]
+        lacking = [n for n in wanted if watched and not is_allowed(self.store, call.caller, n)]
         self.trace.append(
             TracedCall(
                 caller=call.caller,

@@ -10,7 +10,7 @@ from clickhouse_byoc.local.gcp.errors import ApiError, failed_precondition, inva
 PLAIN = re.compile(r"(user|group):[^@\s]+@[\w.-]+|domain:[\w.-]+|allUsers|allAuthenticatedUsers")
 ACCOUNT = re.compile(r"serviceAccount:(?P<name>[^@\s]+)@(?P<domain>[\w.-]+)")
 WORKLOAD = re.compile(r"serviceAccount:(?P<pool>[\w-]+\.svc\.id\.goog)\[[^/\]]+/[^/\]]+\]")
-FEDERATED = re.compile(
+FEDERATED_MEMBER = re.compile(
     r"principal(Set)?://iam\.googleapis\.com/projects/(?P<number>\d+)/locations/global/"
     r"workloadIdentityPools/(?P<pool>[^/]+)/.+"
 )
@@ -34,7 +34,7 @@ def require_member(call: Call, member: str) -> None:
         return None
     if found := WORKLOAD.fullmatch(member):
         return require_pool(call, found["pool"].partition(".")[0], found["pool"])
-    if found := FEDERATED.fullmatch(member):
+    if found := FEDERATED_MEMBER.fullmatch(member):
         return require_pool(call, call.cloud.projects.id_of(found["number"]), found["pool"])
     if found := ACCOUNT.fullmatch(member):
         return require_account(call, found["name"], found["domain"])
@@ -84,4 +84,4 @@ def is_account(call: Call, name: str, domain: str) -> bool:
         return True
     service = AGENTS.get(owner, owner.removeprefix("gcp-sa-"))
     project = projects.by_number.get(name.removeprefix("service-"), "")
-    return bool(project) and projects.enabled(project, f"{service}.googleapis.com")
+    return bool(project) and projects.is_enabled(project, f"{service}.googleapis.com")

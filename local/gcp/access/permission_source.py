@@ -28,8 +28,8 @@ PERMISSIONS = (
 
 BASIC = ("browser", "editor", "owner", "viewer")
 ROLES = (*PERMISSIONS, *BASIC)
-KEPT = (*BASIC, "container.serviceAgent")
-MOST_KINDS = 60
+INCLUDED_ROLES = (*BASIC, "container.serviceAgent")
+MAX_KINDS = 60
 """Roles for whole jobs have more kinds of resources, and no place in a deployment."""
 
 TAGS = re.compile(r"TagBinding|EffectiveTags")
@@ -45,7 +45,7 @@ def main() -> None:
         for file in sorted((folder / "roles").glob("*.json"))
         if file.stem.partition(".")[0] in ROLES
     }
-    everything = grouped(permission for held in roles.values() for permission in held)
+    everything = verbs_by_type(permission for held in roles.values() for permission in held)
     document = {
         "methods": {
             name: sorted({plain(each["name"]) for each in about["permissions"]})
@@ -56,8 +56,8 @@ def main() -> None:
         "permissions": {kind: " ".join(sorted(verbs)) for kind, verbs in everything.items()},
         "roles": {
             name: short(held, everything)
-            for name, held in ((name, grouped(held)) for name, held in roles.items())
-            if name in KEPT or len(held) <= MOST_KINDS or name.endswith("dmin")
+            for name, held in ((name, verbs_by_type(held)) for name, held in roles.items())
+            if name in INCLUDED_ROLES or len(held) <= MAX_KINDS or name.endswith("dmin")
         },
     }
     text = json.dumps(document, indent=1)
@@ -68,7 +68,7 @@ def plain(permission: str) -> str:
     return permission.replace("iam.googleapis.com-", "iam.googleapis.com/")
 
 
-def grouped(permissions: Iterable[str]) -> dict[str, set[str]]:
+def verbs_by_type(permissions: Iterable[str]) -> dict[str, set[str]]:
     """Verbs by type of resource."""
     found: dict[str, set[str]] = defaultdict(set)
     for permission in permissions:

@@ -13,31 +13,31 @@ FILE: Final = Path(__file__).parent / "permissions.json"
 
 
 @cache
-def known() -> Mapping[str, Any]:
+def load_permissions() -> Mapping[str, Any]:
     found: Mapping[str, Any] = json.loads(FILE.read_text())
     return found
 
 
 def of_method(method: str) -> tuple[str, ...]:
-    return tuple(known()["methods"].get(method, ()))
+    return tuple(load_permissions()["methods"].get(method, ()))
 
 
 @cache
 def all_permissions() -> frozenset[str]:
-    kinds = known()["permissions"].items()
+    kinds = load_permissions()["permissions"].items()
     return frozenset(f"{kind}.{verb}" for kind, verbs in kinds for verb in verbs.split())
 
 
 def is_role(name: str) -> bool:
-    return name.removeprefix("roles/") in known()["roles"]
+    return name.removeprefix("roles/") in load_permissions()["roles"]
 
 
 @cache
 def of_role(name: str) -> frozenset[str]:
     """The permissions of a predefined role, such as roles/storage.objectUser."""
-    every = known()["permissions"]
+    every = load_permissions()["permissions"]
     return frozenset(
         f"{kind}.{verb}"
-        for kind, verbs in known()["roles"][name.removeprefix("roles/")].items()
+        for kind, verbs in load_permissions()["roles"][name.removeprefix("roles/")].items()
         for verb in (every[kind] if verbs == "*" else verbs).split()
     )

@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from clickhouse_byoc.local.gcp.access.expressions import InvalidExpressionError, parsed
+from clickhouse_byoc.local.gcp.access.expressions import InvalidExpressionError, parse
 from clickhouse_byoc.local.gcp.access.members import require_member
 from clickhouse_byoc.local.gcp.access.permissions import is_role
 from clickhouse_byoc.local.gcp.call import Call
 from clickhouse_byoc.local.gcp.discovery import Document
-from clickhouse_byoc.local.gcp.errors import aborted, invalid
+from clickhouse_byoc.local.gcp.errors import aborted_error, invalid
 from clickhouse_byoc.local.gcp.store import Store, fingerprint
 
 EMPTY_ETAG = "ACAB"
@@ -27,13 +27,15 @@ def put_policy(call: Call, name: str, given: Document) -> Document:
     """Hold a policy in place of the one whose etag it carries."""
     old = policy(call.store, name)
     if given.get("etag", old["etag"]) != old["etag"]:
-        raise aborted(
+        raise aborted_error(
             "There were concurrent policy changes. Please retry the whole read-modify-write with"
             " exponential backoff."
         )
     held = grants(old)
-    bindings = [checked(call, binding, given, held) for binding in given.get("bindings") or ()]
-    merged = combined(binding for binding in bindings if binding["members"])
+    bindings = [
+        check_binding(call, binding, given, held) for binding in given.get("bindings") or ()
+    ]
+    merged = merge_bindings(binding for binding in bindings if binding["members"])
     version = 3 if any("condition" in binding for binding in merged) else 1
     new: Document = {"version": version, **({"bindings": merged} if merged else {})}
     if given.get("auditConfigs"):
@@ -43,7 +45,7 @@ def put_policy(call: Call, name: str, given: Document) -> Document:
     return new
 
 
-def checked(
+def check_binding(
     call: Call, binding: Document, given: Document, held: set[tuple[str, str, str]]
 ) -> Document:
     """Who had a role before may keep it, even if the role is deleted."""
@@ -66,7 +68,7 @@ def checked(
     if not condition.get("title"):
         raise invalid("A condition needs a title.", "badRequest")
     try:
-        parsed(condition.get("expression", ""))
+        parse(condition.get("expression", ""))
     except InvalidExpressionError as error:
         raise invalid(f"Error(s) in the condition '{condition['title']}': {error}") from None
     return found | {"condition": condition}
@@ -82,7 +84,7 @@ def require_role(call: Call, role: str) -> None:
         raise invalid(f"Role {role} is not supported for this resource.", "badRequest")
 
 
-def combined(bindings: Iterable[Document]) -> list[Document]:
+def merge_bindings(bindings: Iterable[Document]) -> list[Document]:
     """One binding for each role and condition."""
     found: list[Document] = []
     for binding in bindings:
@@ -112,7 +114,7 @@ def changed_roles(old: Document, new: Document) -> list[str]:
 
 def forget_member(store: Store, member: str, uid: str) -> None:
     """Policies keep an account that is deleted, under a name that a new one does not have."""
-    for entry in store.of("policies"):
+    for entry in store.entries_of("policies"):
         for binding in entry.document.get("bindings", ()):
             binding["members"] = [
                 f"deleted:{held}?uid={uid}" if held == member else held
@@ -121,10 +123,10 @@ def forget_member(store: Store, member: str, uid: str) -> None:
 
 
 def get_iam_policy(call: Call) -> Document:
-    call.existing()
+    call.require_entry()
     return policy(call.store, f"{call.service}/{call.resource}")
 
 
 def set_iam_policy(call: Call) -> Document:
-    call.existing()
+    call.require_entry()
     return put_policy(call, f"{call.service}/{call.resource}", call.body.get("policy") or {})

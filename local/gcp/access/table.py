@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.access.evaluation import Need, is_allowed
 from clickhouse_byoc.local.gcp.access.policies import get_iam_policy, set_iam_policy
 from clickhouse_byoc.local.gcp.call import Call, Handler
 from clickhouse_byoc.local.gcp.discovery import Document
@@ -20,7 +20,7 @@ def test_permissions(call: Call) -> Document:
     name = f"{call.service}/{call.resource}"
     wanted = call.body.get("permissions", [])
     held = [
-        p for p in wanted if allowed(call.store, call.caller, Need(permission=p, resource=name))
+        p for p in wanted if is_allowed(call.store, call.caller, Need(permission=p, resource=name))
     ]
     return {"permissions": held} if held else {}
 

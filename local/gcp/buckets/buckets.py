@@ -9,7 +9,7 @@ from clickhouse_byoc.local.gcp.call import Answer, Call, Handler
 from clickhouse_byoc.local.gcp.discovery import Document, service
 from clickhouse_byoc.local.gcp.errors import ApiError, invalid
 from clickhouse_byoc.local.gcp.kms.use import require_usable
-from clickhouse_byoc.local.gcp.store import Entry, fingerprint, merged, timestamp
+from clickhouse_byoc.local.gcp.store import Entry, fingerprint, merge_patch, timestamp
 
 COLLECTION = "storage.buckets"
 OBJECTS = "storage.objects"
@@ -17,7 +17,7 @@ NAME = re.compile(r"[a-z0-9][a-z0-9_.-]{1,61}[a-z0-9]")
 MULTI_REGIONS = frozenset({"ASIA", "EU", "US"})
 CLASSES = frozenset({"ARCHIVE", "COLDLINE", "NEARLINE", "STANDARD"})
 WEEK_S, SHORTEST_SOFT_DELETE_S, LONGEST_SOFT_DELETE_S = 604800, 604800, 7776000
-SWITCHED_BACK_WITHIN_S = 90 * 24 * 60 * 60
+SWITCH_BACK_PERIOD_S = 90 * 24 * 60 * 60
 
 
 def bucket(call: Call) -> Entry:
@@ -66,7 +66,7 @@ def insert(call: Call) -> Document:
         "timeCreated": now,
     }
     document = {field: value for field, value in document.items() if value is not None}
-    entry = call.store.add(f"storage/b/{name}", COLLECTION, completed(call, document, {}))
+    entry = call.store.add(f"storage/b/{name}", COLLECTION, complete_bucket(call, document, {}))
     call.store.add(f"storage/b/{name}:policy", "policies", first_policy(call.project, document))
     return entry.document
 
@@ -81,7 +81,7 @@ def first_policy(project: str, document: Document) -> Document:
     return {"bindings": bindings, "etag": "CAE=", "version": 1}
 
 
-def completed(call: Call, new: Document, old: Document) -> Document:
+def complete_bucket(call: Call, new: Document, old: Document) -> Document:
     """With what follows from the settings, and the refusals of those that cannot be."""
     now = call.store.now()
     if new["storageClass"] not in CLASSES:
@@ -90,7 +90,7 @@ def completed(call: Call, new: Document, old: Document) -> Document:
     access = config.get("uniformBucketLevelAccess") or {"enabled": False}
     before = (old.get("iamConfiguration") or {}).get("uniformBucketLevelAccess") or {}
     if access["enabled"]:
-        until = timestamp(call.store.clock() + SWITCHED_BACK_WITHIN_S)
+        until = timestamp(call.store.clock() + SWITCH_BACK_PERIOD_S)
         access = {"enabled": True, "lockedTime": before.get("lockedTime", until)}
     else:
         access = {"enabled": False}
@@ -164,21 +164,21 @@ def patch(call: Call) -> Document:
     for field in ("location", "name"):
         if field in call.body and call.body[field] not in (old[field], old[field].lower()):
             raise invalid(f"The field {field} of a bucket cannot be changed.")
-    entry.document = completed(call, merged(old, call.body), old)
+    entry.document = complete_bucket(call, merge_patch(old, call.body), old)
     return entry.document
 
 
-def listed(call: Call) -> Document:
+def list_buckets(call: Call) -> Document:
     number = call.cloud.projects.number_of(call.project)
     prefix = call.query.get("prefix", "")
-    found = [e.document for e in call.store.of(COLLECTION, f"storage/b/{prefix}")]
+    found = [e.document for e in call.store.entries_of(COLLECTION, f"storage/b/{prefix}")]
     items = [document for document in found if document["projectNumber"] == number]
     return {"kind": "storage#buckets", "items": items}
 
 
 def delete(call: Call) -> Answer:
     entry = bucket(call)
-    if next(call.store.of(OBJECTS, f"{entry.name}/o/"), None):
+    if next(call.store.entries_of(OBJECTS, f"{entry.name}/o/"), None):
         raise ApiError(409, "The bucket you tried to delete is not empty.", reason="conflict")
     call.store.remove(entry.name)
     call.store.remove(f"{entry.name}:policy")
@@ -226,7 +226,7 @@ def managed_folders(call: Call) -> Document:
 HANDLERS: dict[str, Handler] = {
     f"{COLLECTION}.insert": insert,
     f"{COLLECTION}.get": lambda call: bucket(call).document,
-    f"{COLLECTION}.list": listed,
+    f"{COLLECTION}.list": list_buckets,
     f"{COLLECTION}.patch": patch,
     f"{COLLECTION}.update": patch,
     f"{COLLECTION}.delete": delete,

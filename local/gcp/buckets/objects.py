@@ -14,12 +14,12 @@ from clickhouse_byoc.local.gcp.buckets.buckets import OBJECTS, bucket
 from clickhouse_byoc.local.gcp.call import Answer, Call, Handler
 from clickhouse_byoc.local.gcp.discovery import Document
 from clickhouse_byoc.local.gcp.errors import ApiError, invalid
-from clickhouse_byoc.local.gcp.store import Entry, merged
+from clickhouse_byoc.local.gcp.store import Entry, merge_patch
 
 
 def insert(call: Call) -> Document:
     held_by = bucket(call)
-    metadata, content, content_type = received(call)
+    metadata, content, content_type = read_upload(call)
     name = call.query.get("name") or metadata.get("name")
     if not name:
         raise invalid("Required", "required")
@@ -55,7 +55,7 @@ def insert(call: Call) -> Document:
     return call.store.add(path, OBJECTS, document).document
 
 
-def received(call: Call) -> tuple[Document, bytes, str]:
+def read_upload(call: Call) -> tuple[Document, bytes, str]:
     """Metadata, content and its type: as one body, or in two parts."""
     if not call.content_type.startswith("multipart/"):
         return {}, call.raw, call.content_type or "application/octet-stream"
@@ -69,7 +69,7 @@ def received(call: Call) -> tuple[Document, bytes, str]:
     )
 
 
-def found(call: Call) -> Entry:
+def require_object(call: Call) -> Entry:
     bucket(call)
     entry = call.store.find(f"storage/{call.resource}")
     if entry is None:
@@ -79,16 +79,16 @@ def found(call: Call) -> Entry:
 
 
 def get(call: Call) -> Answer | Document:
-    entry = found(call)
+    entry = require_object(call)
     if call.query.get("alt") != "media":
         return entry.document
     content: bytes = call.store.entries[f"{entry.name}:content"].document["content"]
     return Answer(body=content, content_type=entry.document["contentType"])
 
 
-def listed(call: Call) -> Document:
+def list_objects(call: Call) -> Document:
     held_by, prefix = bucket(call), call.query.get("prefix", "")
-    items = [e.document for e in call.store.of(OBJECTS, f"{held_by.name}/o/{prefix}")]
+    items = [e.document for e in call.store.entries_of(OBJECTS, f"{held_by.name}/o/{prefix}")]
     delimiter = call.query.get("delimiter")
     if not delimiter:
         return {"kind": "storage#objects", **({"items": items} if items else {})}
@@ -101,15 +101,15 @@ def listed(call: Call) -> Document:
 
 
 def delete(call: Call) -> Answer:
-    entry = found(call)
+    entry = require_object(call)
     call.store.remove(entry.name)
     call.store.remove(f"{entry.name}:content")
     return Answer(status=204)
 
 
 def patch(call: Call) -> Document:
-    entry = found(call)
-    new = merged(entry.document, call.body)
+    entry = require_object(call)
+    new = merge_patch(entry.document, call.body)
     new |= {"metageneration": str(int(new["metageneration"]) + 1), "updated": call.store.now()}
     entry.document = new
     return new
@@ -118,7 +118,7 @@ def patch(call: Call) -> Document:
 HANDLERS: dict[str, Handler] = {
     f"{OBJECTS}.insert": insert,
     f"{OBJECTS}.get": get,
-    f"{OBJECTS}.list": listed,
+    f"{OBJECTS}.list": list_objects,
     f"{OBJECTS}.patch": patch,
     f"{OBJECTS}.delete": delete,
 }

@@ -17,13 +17,13 @@ PRIVATE = IPv4Network("10.0.0.0/8")
 COLLECTIONS = ("compute.addresses", "compute.globalAddresses")
 
 
-def taken(call: Call) -> set[str]:
-    found = (entry.document for name in COLLECTIONS for entry in call.store.of(name))
+def used_addresses(call: Call) -> set[str]:
+    found = (entry.document for name in COLLECTIONS for entry in call.store.entries_of(name))
     return {document["address"] for document in found}
 
 
 def first_free(call: Call, cidr: IPv4Network, skipped: int) -> str:
-    held = taken(call)
+    held = used_addresses(call)
     for address in list(cidr.hosts())[skipped:]:
         if str(address) not in held:
             return str(address)
@@ -62,7 +62,7 @@ def fill_regional(call: Call, new: Document) -> None:
     wanted = new.get("address")
     if wanted and IPv4Address(wanted) not in cidr:
         raise invalid(f"Invalid value for field 'resource.address': '{wanted}'. Not in {cidr}.")
-    if wanted and wanted in taken(call):
+    if wanted and wanted in used_addresses(call):
         raise invalid(f"IP '{wanted}' is already being used by another resource.")
     new["address"] = wanted or first_free(call, cidr, 1)
 
@@ -78,7 +78,7 @@ def fill_global(call: Call, new: Document) -> None:
         return
     network = path_of(new["network"])
     held = [cidr for e in subnetworks_of(call.store, network) for cidr in ranges_of(e.document)]
-    for entry in call.store.of("compute.globalAddresses"):
+    for entry in call.store.entries_of("compute.globalAddresses"):
         other = entry.document
         if path_of(other.get("network", "")) == network:
             held.append(IPv4Network(f"{other['address']}/{other.get('prefixLength', 32)}"))

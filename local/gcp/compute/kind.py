@@ -8,16 +8,16 @@ from typing import Any
 
 from clickhouse_byoc.local.gcp.call import Call, Handler
 from clickhouse_byoc.local.gcp.compute.links import link, resolve, users
-from clickhouse_byoc.local.gcp.compute.listing import aggregated_list, listed
+from clickhouse_byoc.local.gcp.compute.listing import aggregated_list, list_collection
 from clickhouse_byoc.local.gcp.compute.operations import begin, scope_of
 from clickhouse_byoc.local.gcp.discovery import Document, service
 from clickhouse_byoc.local.gcp.errors import ApiError, invalid
-from clickhouse_byoc.local.gcp.store import fingerprint, merged
+from clickhouse_byoc.local.gcp.store import fingerprint, merge_patch
 
 Check = Callable[[Call, Document, Document], None]
 
 
-def nothing(call: Call, new: Document, old: Document) -> None:
+def no_check(call: Call, new: Document, old: Document) -> None:
     """The check of kinds that have none."""
 
 
@@ -30,10 +30,10 @@ class Kind:
     noun: str
     changeable: frozenset[str] = frozenset()
     defaults: Mapping[str, Any] = field(default_factory=dict)
-    fill: Check = nothing
-    made: Callable[[Call, str, Document], None] = lambda call, path, document: None
+    fill: Check = no_check
+    after_insert: Callable[[Call, str, Document], None] = lambda call, path, document: None
     """Called after creation: what Google makes besides."""
-    removed: Callable[[Call, str], None] = lambda call, path: None
+    before_delete: Callable[[Call, str], None] = lambda call, path: None
     has_fingerprint: bool = False
     labelled: bool = False
 
@@ -41,7 +41,7 @@ class Kind:
         found: dict[str, Handler] = {
             "insert": self.insert,
             "get": self.get,
-            "list": lambda call: listed(call, self.collection, self.noun),
+            "list": lambda call: list_collection(call, self.collection, self.noun),
             "aggregatedList": lambda call: aggregated_list(call, self.collection, self.noun),
             "delete": self.delete,
         }
@@ -75,7 +75,7 @@ class Kind:
         self.fill(call, document, {})
         self.mark(document)
         call.store.add(f"compute/{path}", self.collection, document, call.done_at())
-        self.made(call, path, document)
+        self.after_insert(call, path, document)
 
     def mark(self, document: Document) -> None:
         if self.has_fingerprint:
@@ -84,14 +84,18 @@ class Kind:
             document["labelFingerprint"] = fingerprint(document.get("labels", {}))
 
     def get(self, call: Call) -> Document:
-        return call.existing().document
+        return call.require_entry().document
 
     def patch(self, call: Call) -> Document:
-        entry = call.existing()
+        entry = call.require_entry()
         old, body = entry.document, dict(call.body)
         if self.has_fingerprint:
             require_fingerprint(body.pop("fingerprint", None), old["fingerprint"])
-        new = merged(old, body) if call.method.http == "PATCH" else {**replaced(old), **body}
+        new = (
+            merge_patch(old, body)
+            if call.method.http == "PATCH"
+            else {**fields_kept_on_replace(old), **body}
+        )
         resolve(call, self.collection, new)
         for name in new.keys() | old.keys():
             if new.get(name) != old.get(name) and name not in self.changeable:
@@ -103,33 +107,33 @@ class Kind:
 
     def change(self, call: Call, new: Document, operation: str) -> Document:
         """Hold the new document instead of the old one."""
-        entry = call.existing()
+        entry = call.require_entry()
         self.fill(call, new, entry.document)
         self.mark(new)
         entry.document = new
         return begin(call, operation, call.resource, new["id"])
 
     def set_labels(self, call: Call) -> Document:
-        old = call.existing().document
+        old = call.require_entry().document
         if call.body.get("labelFingerprint") != old["labelFingerprint"]:
             raise ApiError(412, "Labels fingerprint either invalid or resource labels have changed")
         return self.change(call, {**old, "labels": call.body.get("labels", {})}, "setLabels")
 
     def delete(self, call: Call) -> Document:
-        entry = call.existing()
+        entry = call.require_entry()
         for user in users(call.store, call.resource):
-            if self.owned(user.document, entry.document):
+            if self.is_owned(user.document, entry.document):
                 continue
             raise invalid(
                 f"The {self.noun} resource '{call.resource}' is already being used by"
                 f" '{user.name.partition('/')[2]}'",
                 "resourceInUseByAnotherResource",
             )
-        self.removed(call, call.resource)
+        self.before_delete(call, call.resource)
         call.store.remove(entry.name, call.done_at())
         return begin(call, "delete", call.resource, entry.document["id"])
 
-    def owned(self, user: Document, document: Document) -> bool:
+    def is_owned(self, user: Document, document: Document) -> bool:
         """Whether Google made the user together with this resource, and removes it likewise."""
         if self.noun != "network":
             return False
@@ -138,7 +142,7 @@ class Kind:
         return bool(user["kind"] == "compute#subnetwork" and document.get("autoCreateSubnetworks"))
 
 
-def replaced(old: Document) -> Document:
+def fields_kept_on_replace(old: Document) -> Document:
     """What stays where a request replaces the whole resource."""
     kept = ("creationTimestamp", "id", "kind", "name", "region", "selfLink", "zone")
     return {name: old[name] for name in kept if name in old}

@@ -46,7 +46,7 @@ def full_path(call: Call, value: str) -> str:
     return path if path.startswith("projects/") else f"projects/{call.project}/{path}"
 
 
-def changed(value: Any, field: str, change: Callable[[str], str]) -> None:
+def change_texts(value: Any, field: str, change: Callable[[str], str]) -> None:
     """Change the texts at a path of fields, in place and through lists."""
     name, _, rest = field.partition(".")
     for document in value if isinstance(value, list) else [value]:
@@ -54,7 +54,7 @@ def changed(value: Any, field: str, change: Callable[[str], str]) -> None:
         if held is None:
             continue
         if rest:
-            changed(held, rest, change)
+            change_texts(held, rest, change)
         else:
             document[name] = [*map(change, held)] if isinstance(held, list) else change(held)
 
@@ -72,7 +72,7 @@ def texts(value: Any, field: str) -> Iterator[str]:
 def resolve(call: Call, collection: str, document: Document) -> None:
     """Make every link whole. What it names must exist."""
 
-    def existing(value: str) -> str:
+    def resolve_link(value: str) -> str:
         if "/" not in value:
             return value  # an address, or a name that the kind itself knows
         path = full_path(call, value)
@@ -80,7 +80,7 @@ def resolve(call: Call, collection: str, document: Document) -> None:
         return link(path)
 
     for field in LINKS.get(collection, ()):
-        changed(document, field, existing)
+        change_texts(document, field, resolve_link)
 
 
 def find_ready(store: Store, path: str) -> Entry:

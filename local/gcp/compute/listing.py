@@ -12,19 +12,21 @@ from clickhouse_byoc.local.gcp.errors import invalid
 
 TERM = re.compile(r"""\(?\s*([\w.-]+)\s*(!=|=|:|eq|ne)\s*("[^"]*"|'[^']*'|[^\s)]+)\s*\)?""")
 JOINT = re.compile(r"\s+AND\s+|\)\s*\(")
-MOST = 500
+MAX_RESULTS = 500
 
 
-def listed(call: Call, collection: str, noun: str) -> Document:
-    found = [entry.document for entry in call.store.of(collection, f"compute/{call.match.path}/")]
-    page, following = paged(call, [item for item in found if matches(item, call.query)])
+def list_collection(call: Call, collection: str, noun: str) -> Document:
+    found = [
+        entry.document for entry in call.store.entries_of(collection, f"compute/{call.match.path}/")
+    ]
+    page, following = paginate(call, [item for item in found if matches(item, call.query)])
     answer = {"id": call.match.path, "items": page, "kind": f"compute#{noun}List"}
     return answer | ({"nextPageToken": following} if following else {})
 
 
 def aggregated_list(call: Call, collection: str, noun: str) -> Document:
     places: dict[str, Any] = {}
-    for entry in call.store.of(collection, f"compute/projects/{call.project}/"):
+    for entry in call.store.entries_of(collection, f"compute/projects/{call.project}/"):
         if matches(entry.document, call.query):
             path = entry.name.partition("/")[2]
             place = scope_of(path).split("/", 2)[2]
@@ -33,9 +35,9 @@ def aggregated_list(call: Call, collection: str, noun: str) -> Document:
     return {"id": call.match.path, "items": places, "kind": f"compute#{noun}AggregatedList"}
 
 
-def paged(call: Call, found: list[Document]) -> tuple[list[Document], str]:
+def paginate(call: Call, found: list[Document]) -> tuple[list[Document], str]:
     start = int(call.query.get("pageToken", 0))
-    end = start + int(call.query.get("maxResults", MOST))
+    end = start + int(call.query.get("maxResults", MAX_RESULTS))
     return found[start:end], str(end) if end < len(found) else ""
 
 

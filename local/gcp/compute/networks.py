@@ -25,7 +25,7 @@ def fill(call: Call, new: Document, old: Document) -> None:
         raise invalid(f"Invalid value for field 'resource.mtu': '{new['mtu']}'.")
 
 
-def made(call: Call, path: str, document: Document) -> None:
+def after_insert(call: Call, path: str, document: Document) -> None:
     """The way to the internet, and in auto mode a subnetwork for each region."""
     project = call.project
     route = f"default-route-{document['id'][-16:]}"
@@ -82,14 +82,14 @@ def add_default_network(call: Call) -> None:
     NETWORKS.hold(call, path, document)
 
 
-def removed(call: Call, path: str) -> None:
-    for entry in [*subnetworks_of(call.store, path), *call.store.of("compute.routes")]:
+def before_delete(call: Call, path: str) -> None:
+    for entry in [*subnetworks_of(call.store, path), *call.store.entries_of("compute.routes")]:
         if path_of(entry.document["network"]) == path:
             call.store.remove(entry.name, call.done_at())
 
 
 def add_peering(call: Call) -> Document:
-    network = call.existing().document
+    network = call.require_entry().document
     peering = dict(call.body.get("networkPeering") or {})
     peering.setdefault("name", call.body.get("name"))
     peering.setdefault("network", call.body.get("peerNetwork"))
@@ -154,7 +154,7 @@ def named_peering(call: Call, network: Document, name: str | None) -> Document:
 
 
 def update_peering(call: Call) -> Document:
-    network = call.existing().document
+    network = call.require_entry().document
     wanted = call.body.get("networkPeering") or {}
     held = named_peering(call, network, wanted.get("name"))
     changed = {name: value for name, value in wanted.items() if name != "network"}
@@ -163,7 +163,7 @@ def update_peering(call: Call) -> Document:
 
 
 def remove_peering(call: Call) -> Document:
-    network = call.existing().document
+    network = call.require_entry().document
     held = named_peering(call, network, call.body.get("name"))
     peer = call.entry(path_of(held["network"]))
     if peer and (back := peering_to(peer.document, call.resource)):
@@ -183,8 +183,8 @@ NETWORKS = Kind(
     ),
     defaults={"networkFirewallPolicyEnforcementOrder": "AFTER_CLASSIC_FIREWALL"},
     fill=fill,
-    made=made,
-    removed=removed,
+    after_insert=after_insert,
+    before_delete=before_delete,
 )
 PEERING_HANDLERS: dict[str, Handler] = {
     "compute.networks.addPeering": add_peering,

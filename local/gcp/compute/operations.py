@@ -38,18 +38,18 @@ def begin(call: Call, kind: str, target: str, target_id: str) -> Document:
     if not scope.endswith("/global"):
         document[scope.split("/")[2].removesuffix("s")] = link(scope)
     entry = call.store.add(f"compute/{path}", COLLECTION, document, call.done_at())
-    return as_seen(call, entry.document, entry.ready_at)
+    return with_status(call, entry.document, entry.ready_at)
 
 
-def as_seen(call: Call, document: Document, ready_at: float) -> Document:
+def with_status(call: Call, document: Document, ready_at: float) -> Document:
     if ready_at > call.store.clock():
         return {**document, "progress": 0, "status": "RUNNING"}
     return {**document, "progress": 100, "status": "DONE", "endTime": timestamp(ready_at)}
 
 
 def get(call: Call) -> Document:
-    entry = call.existing()
-    return as_seen(call, entry.document, entry.ready_at)
+    entry = call.require_entry()
+    return with_status(call, entry.document, entry.ready_at)
 
 
 def wait(call: Call) -> Answer:
@@ -57,4 +57,4 @@ def wait(call: Call) -> Answer:
     if entry is None:
         raise ApiError(404, f"The resource '{call.resource}' was not found")
     left_s = entry.ready_at - call.store.clock()
-    return Answer(body=as_seen(call, entry.document, entry.ready_at), again_in_s=max(left_s, 0))
+    return Answer(body=with_status(call, entry.document, entry.ready_at), again_in_s=max(left_s, 0))

@@ -48,7 +48,7 @@ def address_of(call: Call, new: Document) -> str:
     return first_free(call, IPv4Network(cidr), 1)
 
 
-def rule_made(call: Call, path: str, document: Document) -> None:
+def after_rule_insert(call: Call, path: str, document: Document) -> None:
     """The attachment decides whether a consumer is admitted."""
     if ATTACHMENT not in document.get("target", ""):
         return
@@ -68,23 +68,23 @@ def rule_made(call: Call, path: str, document: Document) -> None:
 
 
 def admission(attachment: Document, project: str) -> str:
-    if project in map(last, attachment.get("consumerRejectLists") or ()):
+    if project in map(last_segment, attachment.get("consumerRejectLists") or ()):
         return "REJECTED"
     if attachment["connectionPreference"] == "ACCEPT_AUTOMATIC":
         return "ACCEPTED"
     accepted = attachment.get("consumerAcceptLists") or ()
-    named = (last(each.get("projectIdOrNum") or "") for each in accepted)
+    named = (last_segment(each.get("projectIdOrNum") or "") for each in accepted)
     return "ACCEPTED" if project in named else "PENDING"
 
 
-def last(path: str) -> str:
+def last_segment(path: str) -> str:
     return path.rpartition("/")[2]
 
 
-def rule_removed(call: Call, path: str) -> None:
-    document = call.existing().document
+def before_rule_delete(call: Call, path: str) -> None:
+    document = call.require_entry().document
     for collection in COLLECTIONS:
-        for entry in call.store.of(collection):
+        for entry in call.store.entries_of(collection):
             if document["selfLink"] in entry.document.get("users", ()):
                 del entry.document["users"]
                 entry.document["status"] = "RESERVED"
@@ -106,7 +106,7 @@ def fill_attachment(call: Call, new: Document, old: Document) -> None:
                 f"Invalid value for field 'resource.natSubnets': '{link}'. Subnetwork must have"
                 " purpose=PRIVATE_SERVICE_CONNECT."
             )
-        for other in call.store.of("compute.serviceAttachments"):
+        for other in call.store.entries_of("compute.serviceAttachments"):
             same = other.document["selfLink"] == new["selfLink"]
             if not same and link in other.document["natSubnets"]:
                 raise invalid(f"The subnetwork '{link}' is used by another service attachment.")
@@ -124,8 +124,8 @@ FORWARDING_RULES, GLOBAL_FORWARDING_RULES = (
         noun="forwardingRule",
         changeable=frozenset({"allowGlobalAccess", "allowPscGlobalAccess", "sourceIpRanges"}),
         fill=fill_rule,
-        made=rule_made,
-        removed=rule_removed,
+        after_insert=after_rule_insert,
+        before_delete=before_rule_delete,
         has_fingerprint=True,
         labelled=True,
     )

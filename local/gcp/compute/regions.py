@@ -50,7 +50,7 @@ def all_zones(call: Call) -> list[Document]:
     ]
 
 
-def one(call: Call) -> Document:
+def get_location(call: Call) -> Document:
     places = all_regions(call) if "region" in call.match.names else all_zones(call)
     for place in places:
         if place["selfLink"] == link(call.resource):
@@ -76,8 +76,8 @@ def machine_type(call: Call) -> Document:
 HANDLERS: dict[str, Handler] = {
     "compute.machineTypes.get": machine_type,
     "compute.projects.get": lambda call: {"kind": "compute#project", "name": call.project},
-    "compute.regions.get": one,
+    "compute.regions.get": get_location,
     "compute.regions.list": lambda call: {"kind": "compute#regionList", "items": all_regions(call)},
-    "compute.zones.get": one,
+    "compute.zones.get": get_location,
     "compute.zones.list": lambda call: {"kind": "compute#zoneList", "items": all_zones(call)},
 }

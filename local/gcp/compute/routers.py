@@ -75,7 +75,7 @@ def require_ports(where: str, nat: Document) -> None:
 def require_one_for_all(call: Call, new: Document) -> None:
     """A network has one NAT gateway in a region that covers all subnetworks, and then no other."""
     nats = list(new.get("nats", ()))
-    for entry in call.store.of("compute.routers"):
+    for entry in call.store.entries_of("compute.routers"):
         other = entry.document
         same = other["network"] == new["network"] and other["region"] == new["region"]
         if same and other["selfLink"] != new["selfLink"] and entry.gone_at is None:

@@ -24,7 +24,7 @@ FEWEST_BITS, MOST_BITS = 4, 29
 
 
 def subnetworks_of(store: Store, network: str) -> Iterator[Entry]:
-    for entry in store.of("compute.subnetworks"):
+    for entry in store.entries_of("compute.subnetworks"):
         if path_of(entry.document["network"]) == network:
             yield entry
 
@@ -106,7 +106,7 @@ def require_free(call: Call, new: Document) -> None:
 
 
 def require_ranges_of_clusters(call: Call, new: Document, names: set[str | None]) -> None:
-    for entry in call.store.of(CLUSTERS):
+    for entry in call.store.entries_of(CLUSTERS):
         policy = entry.document["ipAllocationPolicy"]
         if path_of(entry.document["networkConfig"]["subnetwork"]) != path_of(new["selfLink"]):
             continue
@@ -119,7 +119,7 @@ def require_ranges_of_clusters(call: Call, new: Document, names: set[str | None]
                 )
 
 
-def made(call: Call, path: str, document: Document) -> None:
+def after_insert(call: Call, path: str, document: Document) -> None:
     network = call.entry(path_of(document["network"]))
     if network:
         network.document["subnetworks"] = [
@@ -128,8 +128,8 @@ def made(call: Call, path: str, document: Document) -> None:
         ]
 
 
-def removed(call: Call, path: str) -> None:
-    own = call.existing().document
+def before_delete(call: Call, path: str) -> None:
+    own = call.require_entry().document
     network = call.entry(path_of(own["network"]))
     if network:
         left = [each for each in network.document["subnetworks"] if each != own["selfLink"]]
@@ -138,12 +138,12 @@ def removed(call: Call, path: str) -> None:
 
 def set_private_access(call: Call) -> Document:
     wanted = call.body.get("privateIpGoogleAccess", False)
-    new = {**call.existing().document, "privateIpGoogleAccess": wanted}
+    new = {**call.require_entry().document, "privateIpGoogleAccess": wanted}
     return SUBNETWORKS.change(call, new, "setPrivateIpGoogleAccess")
 
 
 def expand(call: Call) -> Document:
-    old = call.existing().document
+    old = call.require_entry().document
     text = call.body.get("ipCidrRange", "")
     require_range("ipCidrRange", text)
     if not IPv4Network(text).supernet_of(IPv4Network(old["ipCidrRange"])):
@@ -164,8 +164,8 @@ SUBNETWORKS = Kind(
         }
     ),
     fill=fill,
-    made=made,
-    removed=removed,
+    after_insert=after_insert,
+    before_delete=before_delete,
     has_fingerprint=True,
 )
 RANGE_HANDLERS: dict[str, Handler] = {

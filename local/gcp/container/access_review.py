@@ -26,7 +26,9 @@ def is_allowed(store: Store, spec: Document) -> bool:
     members, asked = (spec.get("extra") or {}).get(MEMBER), spec.get("resourceAttributes")
     if not members or not asked:
         return False
-    return any(may(store, members[0], permission(asked), each.name) for each in store.of(CLUSTERS))
+    return any(
+        may(store, members[0], permission(asked), each.name) for each in store.entries_of(CLUSTERS)
+    )
 
 
 def permission(asked: Document) -> str:

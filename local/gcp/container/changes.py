@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from clickhouse_byoc.local.gcp.call import Call, Handler
-from clickhouse_byoc.local.gcp.container.clusters import POOLS, cluster_entry, marked
+from clickhouse_byoc.local.gcp.container.clusters import POOLS, cluster_entry, with_fingerprints
 from clickhouse_byoc.local.gcp.container.defaults import with_changes
 from clickhouse_byoc.local.gcp.container.operations import begin, require_idle
-from clickhouse_byoc.local.gcp.container.versions import chosen, numbers
+from clickhouse_byoc.local.gcp.container.versions import numbers, resolve_version
 from clickhouse_byoc.local.gcp.discovery import Document, service
 from clickhouse_byoc.local.gcp.errors import ApiError, invalid
 
@@ -65,7 +65,7 @@ def update(call: Call) -> Document:
         raise invalid(f"Only one field can be updated at a time, not {sorted(wishes)}.")
     require_idle(call, call.resource)
     if "desiredMasterVersion" in wishes:
-        return change(call, upgraded(entry.document, wishes["desiredMasterVersion"]))
+        return change(call, upgrade_master(entry.document, wishes["desiredMasterVersion"]))
     if wishes.keys() & OF_POOLS.keys():
         return change_pools(call, wishes)
     new = entry.document
@@ -77,8 +77,8 @@ def update(call: Call) -> Document:
     return change(call, new)
 
 
-def upgraded(cluster: Document, wanted: str) -> Document:
-    version = chosen(wanted, cluster["releaseChannel"]["channel"])
+def upgrade_master(cluster: Document, wanted: str) -> Document:
+    version = resolve_version(wanted, cluster["releaseChannel"]["channel"])
     old, new = numbers(cluster["currentMasterVersion"]), numbers(version)
     if new < old:
         raise invalid(f"Master cannot be downgraded to {version}.", "badRequest")
@@ -96,7 +96,7 @@ def change_pools(call: Call, wishes: Document) -> Document:
     changed = {OF_POOLS[wish]: wishes[wish] for wish in wishes.keys() & OF_POOLS.keys()}
     if changed.get("version") == "-":
         changed["version"] = cluster.document["currentMasterVersion"]
-    for pool in call.store.of(POOLS, f"{cluster.name}/nodePools/"):
+    for pool in call.store.entries_of(POOLS, f"{cluster.name}/nodePools/"):
         if wishes.get("desiredNodePoolId", pool.document["name"]) == pool.document["name"]:
             pool.document = {**pool.document, **changed}
     version = changed.get("version", cluster.document["currentNodeVersion"])
@@ -104,7 +104,7 @@ def change_pools(call: Call, wishes: Document) -> Document:
 
 
 def change(call: Call, new: Document, kind: str = "UPDATE_CLUSTER") -> Document:
-    cluster_entry(call).document = marked(new)
+    cluster_entry(call).document = with_fingerprints(new)
     return begin(call, kind, call.resource)
 
 

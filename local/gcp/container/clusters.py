@@ -6,13 +6,13 @@ import re
 
 from clickhouse_byoc.local.gcp.call import Call
 from clickhouse_byoc.local.gcp.compute.regions import zones_of
-from clickhouse_byoc.local.gcp.container.defaults import completed
+from clickhouse_byoc.local.gcp.container.defaults import with_defaults
 from clickhouse_byoc.local.gcp.container.groups import make_groups, nodes_of, remove_groups
 from clickhouse_byoc.local.gcp.container.networking import endpoints, region_of, subnetwork_of
 from clickhouse_byoc.local.gcp.container.nodes import node_config, node_pool, require_zones
-from clickhouse_byoc.local.gcp.container.operations import ROOT, begin, in_answers, require_idle
+from clickhouse_byoc.local.gcp.container.operations import ROOT, begin, require_idle, response_path
 from clickhouse_byoc.local.gcp.container.ranges import allocation, put_ranges
-from clickhouse_byoc.local.gcp.container.versions import chosen
+from clickhouse_byoc.local.gcp.container.versions import resolve_version
 from clickhouse_byoc.local.gcp.discovery import Document, service
 from clickhouse_byoc.local.gcp.errors import ApiError, invalid
 from clickhouse_byoc.local.gcp.iam.workload_identity import add_cluster_pool
@@ -32,7 +32,7 @@ def create(call: Call) -> Document:
         raise invalid(f'Invalid value for field "cluster.name": "{name}": {text}.', "badRequest")
     path = f"{call.match.path}/{name}"
     if call.entry(path):
-        raise ApiError(409, f"Already exists: {in_answers(path)}.")
+        raise ApiError(409, f"Already exists: {response_path(path)}.")
     if region_of(call.location) not in service("compute").regions:
         raise invalid(f'Location "{call.location}" does not exist.', "badRequest")
     pools = given.get("nodePools") or []
@@ -44,7 +44,7 @@ def create(call: Call) -> Document:
             raise invalid("Cluster.initial_node_count must be greater than zero.", "badRequest")
         first = {"name": "default-pool", "initialNodeCount": given["initialNodeCount"]}
         pools = [first | {"config": given.get("nodeConfig") or {}}]
-    cluster = described(call, path, given)
+    cluster = cluster_document(call, path, given)
     if (given.get("workloadIdentityConfig") or {}).get("workloadPool"):
         add_cluster_pool(call.store, call.project)
     made = {
@@ -61,13 +61,13 @@ def create(call: Call) -> Document:
     return begin(call, "CREATE_CLUSTER", path)
 
 
-def described(call: Call, path: str, given: Document) -> Document:
+def cluster_document(call: Call, path: str, given: Document) -> Document:
     """The cluster as GKE answers it, with what the request left out."""
     id_ = call.store.new_id()
     network, subnetwork = subnetwork_of(call, given)
     policy = allocation(call, given, subnetwork)
     channel = (given.get("releaseChannel") or {}).get("channel", "REGULAR")
-    version = chosen(given.get("initialClusterVersion"), channel)
+    version = resolve_version(given.get("initialClusterVersion"), channel)
     access = endpoints(call, given, id_)
     ip, private = access["ipEndpointsConfig"], given.get("privateClusterConfig") or {}
     locations = given.get("locations") or default_locations(call.location)
@@ -82,7 +82,7 @@ def described(call: Call, path: str, given: Document) -> Document:
     if key:
         require_usable(call, key, "container", region_of(call.location))
     cluster = {
-        **completed(given),
+        **with_defaults(given),
         "releaseChannel": {"channel": channel},
         "clusterIpv4Cidr": policy["clusterIpv4CidrBlock"],
         "controlPlaneEndpointsConfig": access,
@@ -113,13 +113,13 @@ def described(call: Call, path: str, given: Document) -> Document:
             "enablePrivateNodes": private_nodes(given),
             **{name: ip[name] for name in ("privateEndpoint", "publicEndpoint") if name in ip},
         },
-        "selfLink": ROOT + in_answers(path),
+        "selfLink": ROOT + response_path(path),
         "servicesIpv4Cidr": policy["servicesIpv4CidrBlock"],
         "subnetwork": subnetwork["name"],
     }
     if call.location.count("-") == 2:
         cluster["zone"] = call.location
-    return marked(cluster)
+    return with_fingerprints(cluster)
 
 
 def private_nodes(given: Document) -> bool:
@@ -133,7 +133,7 @@ def default_locations(location: str) -> list[str]:
     return [location] if location.count("-") == 2 else zones_of(location)[:3]
 
 
-def marked(cluster: Document) -> Document:
+def with_fingerprints(cluster: Document) -> Document:
     """With the fingerprints of its present content, and the state that follows from its wishes."""
     encryption = cluster["databaseEncryption"]
     cluster["databaseEncryption"] = encryption | {
@@ -152,7 +152,7 @@ def cluster_entry(call: Call, path: str = "") -> Entry:
     path = path or "/".join(call.match.path.split("/")[:6])
     found = call.entry(path)
     if found is None:
-        raise ApiError(404, f"Not found: {in_answers(path)}.")
+        raise ApiError(404, f"Not found: {response_path(path)}.")
     return found
 
 
@@ -162,10 +162,10 @@ def status(call: Call, entry: Entry) -> str:
     return "PROVISIONING" if entry.ready_at > call.store.clock() else "RUNNING"
 
 
-def as_seen(call: Call, entry: Entry) -> Document:
+def with_status(call: Call, entry: Entry) -> Document:
     pools = [
         pool.document | {"status": status(call, pool)}
-        for pool in call.store.of(POOLS, f"{entry.name}/nodePools/")
+        for pool in call.store.entries_of(POOLS, f"{entry.name}/nodePools/")
     ]
     return {
         **entry.document,
@@ -177,19 +177,19 @@ def as_seen(call: Call, entry: Entry) -> Document:
 
 
 def get(call: Call) -> Document:
-    return as_seen(call, cluster_entry(call))
+    return with_status(call, cluster_entry(call))
 
 
-def listed(call: Call) -> Document:
+def list_clusters(call: Call) -> Document:
     below = "" if call.location == "-" else f"container/{call.match.path}/"
-    found = call.store.of(CLUSTERS, below or f"container/projects/{call.project}/")
-    return {"clusters": [as_seen(call, entry) for entry in found]}
+    found = call.store.entries_of(CLUSTERS, below or f"container/projects/{call.project}/")
+    return {"clusters": [with_status(call, entry) for entry in found]}
 
 
 def delete(call: Call) -> Document:
     entry = cluster_entry(call)
     require_idle(call, call.resource)
-    for pool in list(call.store.of(POOLS, f"{entry.name}/nodePools/")):
+    for pool in list(call.store.entries_of(POOLS, f"{entry.name}/nodePools/")):
         remove_groups(call, pool.document)
         call.store.remove(pool.name, call.done_at())
     put_ranges(call, entry.document, present=False)

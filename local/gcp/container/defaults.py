@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 from clickhouse_byoc.local.gcp.discovery import Document
-from clickhouse_byoc.local.gcp.store import merged
+from clickhouse_byoc.local.gcp.store import merge_patch
 
-LOGGED = ("SYSTEM_COMPONENTS", "WORKLOADS")
-MONITORED = (
+LOGGING_COMPONENTS = ("SYSTEM_COMPONENTS", "WORKLOADS")
+MONITORING_COMPONENTS = (
     *("SYSTEM_COMPONENTS", "DAEMONSET", "DEPLOYMENT", "STATEFULSET", "JOBSET", "STORAGE", "HPA"),
     *("POD", "CADVISOR", "KUBELET", "DCGM"),
 )
@@ -28,13 +28,13 @@ CLUSTER: dict[str, Any] = {
     "defaultMaxPodsConstraint": {"maxPodsPerNode": "110"},
     "enterpriseConfig": {"clusterTier": "STANDARD"},
     "legacyAbac": {},
-    "loggingConfig": {"componentConfig": {"enableComponents": list(LOGGED)}},
+    "loggingConfig": {"componentConfig": {"enableComponents": list(LOGGING_COMPONENTS)}},
     "loggingService": "logging.googleapis.com/kubernetes",
     "maintenancePolicy": {"window": {}},
     "masterAuthorizedNetworksConfig": {"gcpPublicCidrsAccessEnabled": True},
     "monitoringConfig": {
         "advancedDatapathObservabilityConfig": {},
-        "componentConfig": {"enableComponents": list(MONITORED)},
+        "componentConfig": {"enableComponents": list(MONITORING_COMPONENTS)},
         "managedPrometheusConfig": {"enabled": True},
     },
     "monitoringService": "monitoring.googleapis.com/kubernetes",
@@ -60,7 +60,7 @@ CLUSTER: dict[str, Any] = {
 }
 
 
-def completed(given: Document) -> Document:
+def with_defaults(given: Document) -> Document:
     return with_changes(
         CLUSTER, {name: each for name, each in given.items() if name != "nodePools"}
     )
@@ -68,7 +68,7 @@ def completed(given: Document) -> Document:
 
 def with_changes(held: Document, given: Document) -> Document:
     """Clients leave out what is false, so an empty setting turns managed Prometheus off."""
-    new = merged(held, given)
+    new = merge_patch(held, given)
     if (given.get("monitoringConfig") or {}).get("managedPrometheusConfig") == {}:
         new["monitoringConfig"] = {**new["monitoringConfig"], "managedPrometheusConfig": {}}
     return new

@@ -48,5 +48,5 @@ def get(call: Call) -> Document:
     return found.document
 
 
-def listed(call: Call) -> Document:
-    return listing.listed(call, COLLECTION, "instanceGroupManager")
+def list_groups(call: Call) -> Document:
+    return listing.list_collection(call, COLLECTION, "instanceGroupManager")

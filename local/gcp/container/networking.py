@@ -10,13 +10,15 @@ from clickhouse_byoc.local.gcp.errors import invalid
 
 def subnetwork_of(call: Call, cluster: Document) -> tuple[str, Document]:
     """The path of the network, and the subnetwork; both must exist."""
-    network = named(call, cluster.get("network") or "default", "global/networks")
+    network = resource_path(call, cluster.get("network") or "default", "global/networks")
     if call.store.find(f"compute/{network}") is None:
         name = network.rpartition("/")[2]
         raise invalid(f'Project "{call.project}" has no network named "{name}".', "badRequest")
     region = region_of(call.location)
     default = network.rpartition("/")[2]
-    path = named(call, cluster.get("subnetwork") or default, f"regions/{region}/subnetworks")
+    path = resource_path(
+        call, cluster.get("subnetwork") or default, f"regions/{region}/subnetworks"
+    )
     found = call.store.find(f"compute/{path}")
     if found is None or not found.document["network"].endswith(network):
         raise invalid(f'Subnetwork "{path}" is not found in network "{network}".', "badRequest")
@@ -25,7 +27,7 @@ def subnetwork_of(call: Call, cluster: Document) -> tuple[str, Document]:
     return network, found.document
 
 
-def named(call: Call, value: str, collection: str) -> str:
+def resource_path(call: Call, value: str, collection: str) -> str:
     """GKE takes names alone as well as paths."""
     return full_path(call, value if "/" in value else f"{collection}/{value}")
 

@@ -6,18 +6,23 @@ from clickhouse_byoc.local.gcp.call import Call, Handler
 from clickhouse_byoc.local.gcp.container.clusters import POOLS, cluster_entry, status
 from clickhouse_byoc.local.gcp.container.groups import make_groups, remove_groups
 from clickhouse_byoc.local.gcp.container.nodes import node_pool, require_zones
-from clickhouse_byoc.local.gcp.container.operations import begin, in_answers, require_idle
+from clickhouse_byoc.local.gcp.container.operations import begin, require_idle, response_path
 from clickhouse_byoc.local.gcp.discovery import Document
 from clickhouse_byoc.local.gcp.errors import ApiError, invalid
-from clickhouse_byoc.local.gcp.store import Entry, merged
+from clickhouse_byoc.local.gcp.store import Entry, merge_patch
 
 OF_POOL = frozenset({"locations", "maintenancePolicy", "nodeDrainConfig", "queuedProvisioning"})
-RENAMED = {
+RENAMED_FIELDS = {
     "nodeNetworkConfig": "networkConfig",
     "nodeVersion": "version",
     "upgradeSettings": "upgradeSettings",
 }
-WRAPPED = {"labels": "labels", "resourceLabels": "labels", "tags": "tags", "taints": "taints"}
+WRAPPED_FIELDS = {
+    "labels": "labels",
+    "resourceLabels": "labels",
+    "tags": "tags",
+    "taints": "taints",
+}
 """Fields of a request that hold a value of that name instead of being it."""
 
 
@@ -34,7 +39,7 @@ def create(call: Call) -> Document:
     given: Document = call.body["nodePool"]
     path = f"{call.match.path}/{given.get('name')}"
     if call.entry(path):
-        raise ApiError(409, f"Already exists: {in_answers(path)}.")
+        raise ApiError(409, f"Already exists: {response_path(path)}.")
     require_idle(call, cluster.name.partition("/")[2])
     pool = node_pool(call, cluster.document, path, given)
     call.store.add(f"container/{path}", POOLS, pool, call.done_at())
@@ -47,9 +52,9 @@ def get(call: Call) -> Document:
     return entry.document | {"status": status(call, entry)}
 
 
-def listed(call: Call) -> Document:
+def list_pools(call: Call) -> Document:
     cluster = cluster_entry(call)
-    pools = call.store.of(POOLS, f"{cluster.name}/nodePools/")
+    pools = call.store.entries_of(POOLS, f"{cluster.name}/nodePools/")
     return {"nodePools": [pool.document | {"status": status(call, pool)} for pool in pools]}
 
 
@@ -68,12 +73,12 @@ def update(call: Call) -> Document:
     for name, value in call.body.items():
         if name in ignored:
             continue
-        if name in OF_POOL or name in RENAMED:
-            field = RENAMED.get(name, name)
+        if name in OF_POOL or name in RENAMED_FIELDS:
+            field = RENAMED_FIELDS.get(name, name)
             held = pool.get(field)
-            new[field] = merged(held, value) if isinstance(held, dict) else value
+            new[field] = merge_patch(held, value) if isinstance(held, dict) else value
         else:
-            config[name] = value.get(WRAPPED[name]) if name in WRAPPED else value
+            config[name] = value.get(WRAPPED_FIELDS[name]) if name in WRAPPED_FIELDS else value
     require_zones(call, new["locations"])
     if "diskSizeGb" in config:
         config["diskSizeGb"] = int(config["diskSizeGb"])
@@ -111,7 +116,7 @@ def set_management(call: Call) -> Document:
 HANDLERS: dict[str, Handler] = {
     "create": create,
     "get": get,
-    "list": listed,
+    "list": list_pools,
     "delete": delete,
     "update": update,
     "setSize": set_size,

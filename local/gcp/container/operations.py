@@ -11,7 +11,7 @@ COLLECTION = "container.projects.locations.operations"
 ROOT = "https://container.googleapis.com/v1/"
 
 
-def in_answers(path: str) -> str:
+def response_path(path: str) -> str:
     """GKE writes `zones` for clusters in one zone."""
     parts = path.split("/")
     if parts[2:3] == ["locations"] and parts[3].count("-") == 2:
@@ -25,36 +25,36 @@ def begin(call: Call, kind: str, target: str) -> Document:
     document = {
         "name": name,
         "operationType": kind,
-        "selfLink": ROOT + in_answers(f"{place}/operations/{name}"),
+        "selfLink": ROOT + response_path(f"{place}/operations/{name}"),
         "startTime": call.store.now(),
-        "targetLink": ROOT + in_answers(target),
+        "targetLink": ROOT + response_path(target),
         "zone": call.location,
     }
     entry = call.store.add(
         f"container/{place}/operations/{name}", COLLECTION, document, call.done_at()
     )
-    return as_seen(call, entry.document, entry.ready_at)
+    return with_status(call, entry.document, entry.ready_at)
 
 
-def as_seen(call: Call, document: Document, ready_at: float) -> Document:
+def with_status(call: Call, document: Document, ready_at: float) -> Document:
     if ready_at > call.store.clock():
         return {**document, "status": "RUNNING"}
     return {**document, "status": "DONE", "endTime": timestamp(ready_at)}
 
 
 def get(call: Call) -> Document:
-    entry = call.existing(f"Not found: {call.resource}.")
-    return as_seen(call, entry.document, entry.ready_at)
+    entry = call.require_entry(f"Not found: {call.resource}.")
+    return with_status(call, entry.document, entry.ready_at)
 
 
-def listed(call: Call) -> Document:
-    entries = call.store.of(COLLECTION, f"container/{call.match.path}/")
-    return {"operations": [as_seen(call, entry.document, entry.ready_at) for entry in entries]}
+def list_operations(call: Call) -> Document:
+    entries = call.store.entries_of(COLLECTION, f"container/{call.match.path}/")
+    return {"operations": [with_status(call, entry.document, entry.ready_at) for entry in entries]}
 
 
 def require_idle(call: Call, cluster: str) -> None:
-    for entry in call.store.of(COLLECTION):
+    for entry in call.store.entries_of(COLLECTION):
         target = entry.document["targetLink"]
-        if entry.ready_at > call.store.clock() and target == ROOT + in_answers(cluster):
+        if entry.ready_at > call.store.clock() and target == ROOT + response_path(cluster):
             name = entry.document["name"]
             raise failed_precondition(f"Cluster is running incompatible operation {name}.")

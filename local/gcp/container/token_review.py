@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import logging
 
-from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.access.evaluation import Need, is_allowed
 from clickhouse_byoc.local.gcp.access.identity import PREFIX, member_of, shows_email
 from clickhouse_byoc.local.gcp.access.permissions import of_role
 from clickhouse_byoc.local.gcp.container.clusters import CLUSTERS
@@ -27,11 +27,11 @@ def token_review(store: Store, review: Document) -> Document:
     return {
         "apiVersion": review.get("apiVersion", "authentication.k8s.io/v1"),
         "kind": "TokenReview",
-        "status": reviewed(store, str(review.get("spec", {}).get("token", ""))),
+        "status": review_status(store, str(review.get("spec", {}).get("token", ""))),
     }
 
 
-def reviewed(store: Store, token: str) -> Document:
+def review_status(store: Store, token: str) -> Document:
     """Other texts than real tokens count as the owner's elsewhere, but not here: the API server
     also asks about tokens of deleted pods."""
     if not token.startswith(PREFIX):
@@ -40,7 +40,7 @@ def reviewed(store: Store, token: str) -> Document:
     if member is None or is_disabled(store, member):
         return {"authenticated": False, "error": "the token is not valid or has expired"}
     email = member.partition(":")[2]
-    names = [cluster.name for cluster in store.of(CLUSTERS)]
+    names = [cluster.name for cluster in store.entries_of(CLUSTERS)]
     connected = [name for name in names if may(store, member, CONNECT, name)]
     if not connected:
         log.warning("a token of %s is refused: it may not connect to any cluster", email)
@@ -61,4 +61,4 @@ def may_do_everything(store: Store, member: str, cluster: str) -> bool:
 
 
 def may(store: Store, member: str, permission: str, cluster: str) -> bool:
-    return allowed(store, member, Need(permission=permission, resource=cluster))
+    return is_allowed(store, member, Need(permission=permission, resource=cluster))

@@ -16,7 +16,7 @@ CHANNELS = {
 """The first version of a channel is its default."""
 
 
-def chosen(wanted: str | None, channel: str) -> str:
+def resolve_version(wanted: str | None, channel: str) -> str:
     """The full version for one that may be short, `latest` or left out."""
     offered = CHANNELS.get(channel, VERSIONS[1:])
     if wanted in (None, "", "-"):

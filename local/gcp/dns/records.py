@@ -18,7 +18,7 @@ def path_of(held_by: Entry, record: Document) -> str:
     return f"{held_by.name}/rrsets/{record.get('name')}/{record.get('type')}"
 
 
-def checked(call: Call, held_by: Entry, record: Document, where: str) -> Document:
+def check_record(call: Call, held_by: Entry, record: Document, where: str) -> Document:
     name, kind = record.get("name", ""), record.get("type", "")
     zone_name = held_by.document["dnsName"]
     if not DNS_NAME.fullmatch(name) or not f".{name}".endswith(f".{zone_name}"):
@@ -30,7 +30,7 @@ def checked(call: Call, held_by: Entry, record: Document, where: str) -> Documen
             raise invalid(f"Invalid value for '{where}.rrdata': '{data}'")
     others = [
         entry.document["type"]
-        for entry in call.store.of(RECORDS, f"{held_by.name}/rrsets/{name}/")
+        for entry in call.store.entries_of(RECORDS, f"{held_by.name}/rrsets/{name}/")
         if entry.document["type"] != kind
     ]
     if others and (kind == "CNAME" or "CNAME" in others):
@@ -72,7 +72,7 @@ def change(call: Call) -> Document:
     added: dict[str, Document] = {}
     try:
         for index, record in enumerate(additions):
-            added |= prepared(call, held_by, record, f"entity.change.additions[{index}]")
+            added |= prepare_addition(call, held_by, record, f"entity.change.additions[{index}]")
     except ApiError:
         for record in deletions:
             whole = {"kind": "dns#resourceRecordSet", **record}
@@ -91,21 +91,23 @@ def change(call: Call) -> Document:
     return call.store.add(f"{held_by.name}/changes/{id_}", CHANGES, done).document
 
 
-def prepared(call: Call, held_by: Entry, record: Document, where: str) -> dict[str, Document]:
+def prepare_addition(
+    call: Call, held_by: Entry, record: Document, where: str
+) -> dict[str, Document]:
     path = path_of(held_by, record)
     if call.store.find(path):
         named = f"{record['name']} ({record['type']})"
         raise ApiError(409, f"The resource '{where}' named '{named}' already exists")
-    return {path: checked(call, held_by, record, where)}
+    return {path: check_record(call, held_by, record, where)}
 
 
 def create(call: Call) -> Document:
     held_by = zone(call)
-    ((name, record),) = prepared(call, held_by, call.body, "entity.rrset").items()
+    ((name, record),) = prepare_addition(call, held_by, call.body, "entity.rrset").items()
     return call.store.add(name, RECORDS, record).document
 
 
-def found(call: Call) -> Entry:
+def require_record(call: Call) -> Entry:
     zone(call)
     entry = call.entry()
     if entry is None:
@@ -115,26 +117,26 @@ def found(call: Call) -> Entry:
 
 
 def patch(call: Call) -> Document:
-    entry = found(call)
+    entry = require_record(call)
     new = {**entry.document, **call.body}
-    entry.document = checked(call, zone(call), new, "entity.rrset")
+    entry.document = check_record(call, zone(call), new, "entity.rrset")
     return entry.document
 
 
 def delete(call: Call) -> Document:
-    entry = found(call)
+    entry = require_record(call)
     if entry.document["type"] in OWN and entry.document["name"] == zone(call).document["dnsName"]:
         raise invalid(f"The zone needs its record set {entry.document['type']}.")
     call.store.remove(entry.name)
     return {}
 
 
-def listed(call: Call) -> Document:
+def list_records(call: Call) -> Document:
     below = f"{zone(call).name}/rrsets/"
     name, kind = call.query.get("name"), call.query.get("type")
     records = [
         entry.document
-        for entry in call.store.of(RECORDS, below)
+        for entry in call.store.entries_of(RECORDS, below)
         if name in (None, entry.document["name"]) and kind in (None, entry.document["type"])
     ]
     answer: Document = {"kind": "dns#resourceRecordSetsListResponse"}
@@ -143,10 +145,10 @@ def listed(call: Call) -> Document:
 
 HANDLERS: dict[str, Handler] = {
     f"{CHANGES}.create": change,
-    f"{CHANGES}.get": lambda call: call.existing().document,
+    f"{CHANGES}.get": lambda call: call.require_entry().document,
     f"{RECORDS}.create": create,
-    f"{RECORDS}.get": lambda call: found(call).document,
-    f"{RECORDS}.list": listed,
+    f"{RECORDS}.get": lambda call: require_record(call).document,
+    f"{RECORDS}.list": list_records,
     f"{RECORDS}.patch": patch,
     f"{RECORDS}.delete": delete,
 }

@@ -8,7 +8,7 @@ from clickhouse_byoc.local.gcp.call import Call, Handler
 from clickhouse_byoc.local.gcp.compute.links import find_ready, full_path, link
 from clickhouse_byoc.local.gcp.discovery import Document
 from clickhouse_byoc.local.gcp.errors import ApiError, invalid
-from clickhouse_byoc.local.gcp.store import Entry, merged
+from clickhouse_byoc.local.gcp.store import Entry, merge_patch
 
 ZONES = "dns.managedZones"
 RECORDS = "dns.resourceRecordSets"
@@ -83,7 +83,7 @@ def add_own_records(call: Call, path: str, document: Document) -> None:
 def patch(call: Call) -> Document:
     entry = zone(call)
     old = entry.document
-    new = merged(old, call.body)
+    new = merge_patch(old, call.body)
     for field in ("dnsName", "name", "visibility"):
         if new[field] != old[field]:
             raise invalid(f"The field 'entity.managedZone.{field}' cannot be changed.")
@@ -102,7 +102,7 @@ def patch(call: Call) -> Document:
 
 def delete(call: Call) -> Document:
     entry = zone(call)
-    records = list(call.store.of(RECORDS, f"{entry.name}/rrsets/"))
+    records = list(call.store.entries_of(RECORDS, f"{entry.name}/rrsets/"))
     if any(record.document["type"] not in OWN for record in records):
         raise invalid(
             f"The resource named '{entry.document['name']}' cannot be deleted because it contains"
@@ -115,9 +115,9 @@ def delete(call: Call) -> Document:
     return {}
 
 
-def listed(call: Call) -> Document:
+def list_zones(call: Call) -> Document:
     wanted = call.query.get("dnsName")
-    found = [entry.document for entry in call.store.of(ZONES, f"dns/{call.match.path}/")]
+    found = [entry.document for entry in call.store.entries_of(ZONES, f"dns/{call.match.path}/")]
     zones = [document for document in found if wanted in (None, document["dnsName"])]
     return {"kind": "dns#managedZonesListResponse", "managedZones": zones}
 
@@ -125,7 +125,7 @@ def listed(call: Call) -> Document:
 HANDLERS: dict[str, Handler] = {
     f"{ZONES}.create": create,
     f"{ZONES}.get": lambda call: zone(call).document,
-    f"{ZONES}.list": listed,
+    f"{ZONES}.list": list_zones,
     f"{ZONES}.patch": patch,
     f"{ZONES}.update": patch,
     f"{ZONES}.delete": delete,

@@ -14,13 +14,13 @@ from clickhouse_byoc.local.gcp.store import Entry, Store, fingerprint, timestamp
 COLLECTION = "iam.projects.serviceAccounts"
 ACCOUNT_ID = re.compile(r"[a-z]([-a-z0-9]{4,28}[a-z0-9])")
 LONGEST_NAME, LONGEST_DESCRIPTION = 100, 256
-MOST_LIFETIME_S = 3600
+MAX_LIFETIME_S = 3600
 
 
 def account(call: Call) -> Entry:
     """By address or unique id, in any project that the address names."""
     found = call.entry()
-    for entry in call.store.of(COLLECTION) if found is None else ():
+    for entry in call.store.entries_of(COLLECTION) if found is None else ():
         if entry.document["uniqueId"] == call.resource.rpartition("/")[2]:
             return entry
     if found is None:
@@ -66,8 +66,8 @@ def get(call: Call) -> Document:
     return account(call).document
 
 
-def listed(call: Call) -> Document:
-    found = call.store.of(COLLECTION, f"iam/{call.match.path}/")
+def list_accounts(call: Call) -> Document:
+    found = call.store.entries_of(COLLECTION, f"iam/{call.match.path}/")
     return {"accounts": [entry.document for entry in found]}
 
 
@@ -93,7 +93,7 @@ def delete(call: Call) -> Document:
     return {}
 
 
-def switched(call: Call) -> Document:
+def enable_or_disable(call: Call) -> Document:
     entry = account(call)
     entry.document = {k: v for k, v in entry.document.items() if k != "disabled"}
     if call.method.verb == "disable":
@@ -103,9 +103,9 @@ def switched(call: Call) -> Document:
 
 def generate_access_token(call: Call) -> Document:
     document = account_of_token(call)
-    lifetime_s = float(call.body.get("lifetime", f"{MOST_LIFETIME_S}s").removesuffix("s"))
-    if not 0 < lifetime_s <= MOST_LIFETIME_S:
-        raise invalid(f"The lifetime must be at most {MOST_LIFETIME_S} seconds.", "badRequest")
+    lifetime_s = float(call.body.get("lifetime", f"{MAX_LIFETIME_S}s").removesuffix("s"))
+    if not 0 < lifetime_s <= MAX_LIFETIME_S:
+        raise invalid(f"The lifetime must be at most {MAX_LIFETIME_S} seconds.", "badRequest")
     expires_at = call.store.clock() + lifetime_s
     member = f"serviceAccount:{document['email']}"
     token = new_token(member, expires_at, call.body.get("scope") or ())
@@ -138,10 +138,10 @@ def account_of_token(call: Call) -> Document:
 HANDLERS: dict[str, Handler] = {
     f"{COLLECTION}.create": create,
     f"{COLLECTION}.get": get,
-    f"{COLLECTION}.list": listed,
+    f"{COLLECTION}.list": list_accounts,
     f"{COLLECTION}.patch": patch,
     f"{COLLECTION}.delete": delete,
-    f"{COLLECTION}.disable": switched,
-    f"{COLLECTION}.enable": switched,
+    f"{COLLECTION}.disable": enable_or_disable,
+    f"{COLLECTION}.enable": enable_or_disable,
     "iamcredentials.projects.serviceAccounts.generateAccessToken": generate_access_token,
 }

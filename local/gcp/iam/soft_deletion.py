@@ -10,14 +10,14 @@ from clickhouse_byoc.local.gcp.errors import ApiError, invalid
 from clickhouse_byoc.local.gcp.store import Entry
 
 
-def found(call: Call) -> Entry:
+def require_entry(call: Call) -> Entry:
     entry = call.entry()
     if entry is None:
         raise ApiError(404, f"The resource {call.resource} was not found.")
     return entry
 
 
-def masked(call: Call, old: Document, fields: frozenset[str]) -> Document:
+def apply_update_mask(call: Call, old: Document, fields: frozenset[str]) -> Document:
     """The old document with the fields of the update mask out of the body."""
     names = call.query.get("updateMask", ",".join(call.body)).split(",")
     names = [camel(name.partition(".")[0]) for name in names if name]

@@ -7,7 +7,7 @@ import re
 from clickhouse_byoc.local.gcp.call import Call, Handler
 from clickhouse_byoc.local.gcp.discovery import Document
 from clickhouse_byoc.local.gcp.errors import ApiError, invalid
-from clickhouse_byoc.local.gcp.iam.soft_deletion import found, masked
+from clickhouse_byoc.local.gcp.iam.soft_deletion import apply_update_mask, require_entry
 from clickhouse_byoc.local.gcp.store import Store
 
 POOLS = "iam.projects.locations.workloadIdentityPools"
@@ -39,7 +39,7 @@ def create(call: Call) -> Document:
     if call.entry(path):
         raise ApiError(409, "Requested entity already exists")
     if collection == PROVIDERS:
-        found(call)
+        require_entry(call)
         require_provider(call.body)
     number = call.cloud.projects.number_of(call.project)
     name = path.replace(f"projects/{call.project}/", f"projects/{number}/", 1)
@@ -61,8 +61,8 @@ def require_provider(document: Document) -> None:
 
 
 def patch(call: Call) -> Document:
-    entry = found(call)
-    new = masked(call, entry.document, frozenset(FIELDS[call.method.collection]))
+    entry = require_entry(call)
+    new = apply_update_mask(call, entry.document, frozenset(FIELDS[call.method.collection]))
     if call.method.collection == PROVIDERS:
         require_provider(new)
     entry.document = new
@@ -70,7 +70,7 @@ def patch(call: Call) -> Document:
 
 
 def delete(call: Call) -> Document:
-    entry = found(call)
+    entry = require_entry(call)
     if entry.document["state"] == "DELETED":
         raise ApiError(404, f"The resource {call.resource} was not found.")
     entry.document = entry.document | {"state": "DELETED"}
@@ -78,23 +78,23 @@ def delete(call: Call) -> Document:
 
 
 def undelete(call: Call) -> Document:
-    entry = found(call)
+    entry = require_entry(call)
     entry.document = entry.document | {"state": "ACTIVE"}
     return operation(call, call.resource, entry.document)
 
 
-def listed(call: Call) -> Document:
+def list_pools_or_providers(call: Call) -> Document:
     collection = call.method.collection
     field = "workloadIdentityPool" + ("Providers" if collection == PROVIDERS else "s")
     deleted = call.query.get("showDeleted") == "true"
-    entries = call.store.of(collection, f"iam/{call.match.path}/")
+    entries = call.store.entries_of(collection, f"iam/{call.match.path}/")
     shown = [e.document for e in entries if deleted or e.document["state"] != "DELETED"]
     return {field: shown}
 
 
 def attestation_rules(call: Call) -> Document:
     """Only trust domains have any. The genuine provider asks for those of every pool."""
-    found(call)
+    require_entry(call)
     return {}
 
 
@@ -106,7 +106,7 @@ def operation(call: Call, path: str, response: Document) -> Document:
 
 
 def get_operation(call: Call) -> Document:
-    entry = found(call)
+    entry = require_entry(call)
     return entry.document | {"done": entry.ready_at <= call.store.clock()}
 
 
@@ -115,8 +115,8 @@ HANDLERS: dict[str, Handler] = {
     for collection in (POOLS, PROVIDERS)
     for verb, handler in {
         "create": create,
-        "get": lambda call: found(call).document,
-        "list": listed,
+        "get": lambda call: require_entry(call).document,
+        "list": list_pools_or_providers,
         "patch": patch,
         "delete": delete,
         "undelete": undelete,

@@ -9,7 +9,7 @@ from clickhouse_byoc.local.gcp.call import Call, Handler
 from clickhouse_byoc.local.gcp.compute.regions import all_regions
 from clickhouse_byoc.local.gcp.discovery import Document
 from clickhouse_byoc.local.gcp.errors import ApiError, failed_precondition, invalid
-from clickhouse_byoc.local.gcp.iam.soft_deletion import masked
+from clickhouse_byoc.local.gcp.iam.soft_deletion import apply_update_mask
 from clickhouse_byoc.local.gcp.kms.cipher import new_material
 from clickhouse_byoc.local.gcp.store import Entry, Store, timestamp
 
@@ -25,7 +25,7 @@ FIELDS = frozenset({"labels", "nextRotationTime", "rotationPeriod", "versionTemp
 DEFAULT_TEMPLATE = {"algorithm": "GOOGLE_SYMMETRIC_ENCRYPTION", "protectionLevel": "SOFTWARE"}
 
 
-def found(call: Call, path: str = "") -> Entry:
+def require_entry(call: Call, path: str = "") -> Entry:
     path = path or call.resource
     entry = call.entry(path)
     if entry is None:
@@ -54,7 +54,7 @@ def new_path(call: Call, parameter: str) -> str:
 
 
 def create_key(call: Call) -> Document:
-    found(call)
+    require_entry(call)
     path = new_path(call, "cryptoKeyId")
     if call.body.get("purpose") in (None, "CRYPTO_KEY_PURPOSE_UNSPECIFIED"):
         raise invalid("The field purpose must be set.", "badRequest")
@@ -83,7 +83,7 @@ def require_rotation(document: Document) -> None:
 
 
 def add_version(store: Store, key: Entry) -> Document:
-    number = sum(1 for _ in store.of(VERSIONS, f"{key.name}/")) + 1
+    number = sum(1 for _ in store.entries_of(VERSIONS, f"{key.name}/")) + 1
     path = f"{key.document['name']}/cryptoKeyVersions/{number}"
     now = store.now()
     document = {
@@ -99,11 +99,11 @@ def add_version(store: Store, key: Entry) -> Document:
 
 
 def create_version(call: Call) -> Document:
-    key = found(call)
+    key = require_entry(call)
     return add_version(call.store, key)
 
 
-def rotated(store: Store, key: Entry) -> None:
+def rotate_if_due(store: Store, key: Entry) -> None:
     """A new version becomes the primary one when the time has come."""
     due, period = key.document.get("nextRotationTime"), key.document.get("rotationPeriod")
     if due and period and datetime.fromisoformat(due).timestamp() <= store.clock():
@@ -114,31 +114,31 @@ def rotated(store: Store, key: Entry) -> None:
 
 
 def get_key(call: Call) -> Document:
-    key = found(call)
-    rotated(call.store, key)
+    key = require_entry(call)
+    rotate_if_due(call.store, key)
     primary = key.document.get("primary")
     if primary:
-        key.document["primary"] = found(call, primary["name"]).document
+        key.document["primary"] = require_entry(call, primary["name"]).document
     return key.document
 
 
 def patch_key(call: Call) -> Document:
-    key = found(call)
-    new = masked(call, key.document, FIELDS)
+    key = require_entry(call)
+    new = apply_update_mask(call, key.document, FIELDS)
     require_rotation(new)
     key.document = new
     return key.document
 
 
 def set_primary(call: Call) -> Document:
-    key = found(call)
+    key = require_entry(call)
     path = f"{call.resource}/cryptoKeyVersions/{call.body.get('cryptoKeyVersionId')}"
-    key.document = key.document | {"primary": found(call, path).document}
+    key.document = key.document | {"primary": require_entry(call, path).document}
     return key.document
 
 
 def patch_version(call: Call) -> Document:
-    version = found(call)
+    version = require_entry(call)
     wanted = call.body.get("state")
     if wanted not in ("ENABLED", "DISABLED") or version.document["state"] not in (
         *("ENABLED", "DISABLED"),
@@ -150,8 +150,8 @@ def patch_version(call: Call) -> Document:
 
 
 def destroy(call: Call) -> Document:
-    version = found(call)
-    key = found(call, call.resource.rpartition("/cryptoKeyVersions/")[0])
+    version = require_entry(call)
+    key = require_entry(call, call.resource.rpartition("/cryptoKeyVersions/")[0])
     after_s = float(key.document["destroyScheduledDuration"].removesuffix("s"))
     if version.document["state"].startswith("DESTROY"):
         raise failed_precondition(f"{call.resource} is already scheduled for destruction.")
@@ -161,7 +161,7 @@ def destroy(call: Call) -> Document:
 
 
 def restore(call: Call) -> Document:
-    version = found(call)
+    version = require_entry(call)
     if version.document["state"] != "DESTROY_SCHEDULED":
         raise failed_precondition(f"{call.resource} is not scheduled for destruction.")
     kept = {k: v for k, v in version.document.items() if k != "destroyTime"}
@@ -169,12 +169,12 @@ def restore(call: Call) -> Document:
     return version.document
 
 
-def listed(field: str, collection: str) -> Handler:
+def list_handler(field: str, collection: str) -> Handler:
     def answer(call: Call) -> Document:
         below = f"cloudkms/{call.match.path}/"
         items = [
             entry.document
-            for entry in call.store.of(collection, below)
+            for entry in call.store.entries_of(collection, below)
             if "/" not in entry.name.removeprefix(below)
         ]
         return {field: items, "totalSize": len(items)} if items else {}
@@ -184,16 +184,16 @@ def listed(field: str, collection: str) -> Handler:
 
 HANDLERS: dict[str, Handler] = {
     f"{RINGS}.create": create_ring,
-    f"{RINGS}.get": lambda call: found(call).document,
-    f"{RINGS}.list": listed("keyRings", RINGS),
+    f"{RINGS}.get": lambda call: require_entry(call).document,
+    f"{RINGS}.list": list_handler("keyRings", RINGS),
     f"{KEYS}.create": create_key,
     f"{KEYS}.get": get_key,
-    f"{KEYS}.list": listed("cryptoKeys", KEYS),
+    f"{KEYS}.list": list_handler("cryptoKeys", KEYS),
     f"{KEYS}.patch": patch_key,
     f"{KEYS}.updatePrimaryVersion": set_primary,
     f"{VERSIONS}.create": create_version,
-    f"{VERSIONS}.get": lambda call: found(call).document,
-    f"{VERSIONS}.list": listed("cryptoKeyVersions", VERSIONS),
+    f"{VERSIONS}.get": lambda call: require_entry(call).document,
+    f"{VERSIONS}.list": list_handler("cryptoKeyVersions", VERSIONS),
     f"{VERSIONS}.patch": patch_version,
     f"{VERSIONS}.destroy": destroy,
     f"{VERSIONS}.restore": restore,

@@ -7,15 +7,15 @@ import binascii
 
 from google_crc32c import value as crc32c
 
-from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.access.evaluation import Need, is_allowed
 from clickhouse_byoc.local.gcp.call import Call, Handler
 from clickhouse_byoc.local.gcp.discovery import Document
 from clickhouse_byoc.local.gcp.errors import ApiError, failed_precondition, invalid
 from clickhouse_byoc.local.gcp.kms.cipher import decrypt, encrypt, version_of
-from clickhouse_byoc.local.gcp.kms.keys import KEYS, found, get_key
+from clickhouse_byoc.local.gcp.kms.keys import KEYS, get_key, require_entry
 from clickhouse_byoc.local.gcp.project.services import agent_of
 
-LARGEST_PLAINTEXT = 64 * 1024
+MAX_PLAINTEXT_BYTES = 64 * 1024
 
 
 def data(call: Call, field: str) -> bytes:
@@ -30,7 +30,7 @@ def data(call: Call, field: str) -> bytes:
     return content
 
 
-def verified(call: Call, *fields: str) -> Document:
+def verify_checksums(call: Call, *fields: str) -> Document:
     """Confirms each checksum that was sent."""
     return {
         f"verified{field[:1].upper()}{field[1:]}Crc32c": True
@@ -40,7 +40,7 @@ def verified(call: Call, *fields: str) -> Document:
 
 
 def material(call: Call, version: str) -> bytes:
-    state = found(call, version).document["state"]
+    state = require_entry(call, version).document["state"]
     if state != "ENABLED":
         raise failed_precondition(f"{version} is not enabled, current state is: {state}.")
     key: bytes = call.store.entries[f"cloudkms/{version}:material"].document["key"]
@@ -49,13 +49,13 @@ def material(call: Call, version: str) -> bytes:
 
 def encrypt_call(call: Call) -> Document:
     path = call.resource.partition("/cryptoKeyVersions/")[0]
-    primary = found(call, path).document.get("primary")
+    primary = require_entry(call, path).document.get("primary")
     if primary is None:
         raise failed_precondition(f"{path} has no primary version to encrypt with.")
     name = call.resource if "/cryptoKeyVersions/" in call.resource else primary["name"]
     plaintext = data(call, "plaintext")
-    if len(plaintext) > LARGEST_PLAINTEXT:
-        raise invalid(f"The plaintext has more than {LARGEST_PLAINTEXT} bytes.", "badRequest")
+    if len(plaintext) > MAX_PLAINTEXT_BYTES:
+        raise invalid(f"The plaintext has more than {MAX_PLAINTEXT_BYTES} bytes.", "badRequest")
     number = int(name.rpartition("/")[2])
     authenticated = path.encode() + data(call, "additionalAuthenticatedData")
     made = encrypt(material(call, name), number, plaintext, authenticated)
@@ -63,8 +63,8 @@ def encrypt_call(call: Call) -> Document:
         "ciphertext": base64.b64encode(made).decode(),
         "ciphertextCrc32c": str(crc32c(made)),
         "name": name,
-        "protectionLevel": found(call, name).document["protectionLevel"],
-        **verified(call, "plaintext", "additionalAuthenticatedData"),
+        "protectionLevel": require_entry(call, name).document["protectionLevel"],
+        **verify_checksums(call, "plaintext", "additionalAuthenticatedData"),
     }
 
 
@@ -81,7 +81,7 @@ def decrypt_call(call: Call) -> Document:
     return {
         "plaintext": base64.b64encode(plaintext).decode(),
         "plaintextCrc32c": str(crc32c(plaintext)),
-        "protectionLevel": found(call, version).document["protectionLevel"],
+        "protectionLevel": require_entry(call, version).document["protectionLevel"],
         "usedPrimary": primary,
     }
 
@@ -97,7 +97,7 @@ def require_usable(call: Call, key: str, service: str, location: str) -> None:
     need = Need(permission="cloudkms.cryptoKeyVersions.useToEncrypt", resource=f"cloudkms/{name}")
     policy = call.store.find(f"cloudkms/{name}:policy")
     is_new = policy and call.store.clock() - policy.ready_at < call.cloud.gate.propagation_s
-    if entry is None or is_new or not allowed(call.store, f"serviceAccount:{agent}", need):
+    if entry is None or is_new or not is_allowed(call.store, f"serviceAccount:{agent}", need):
         raise ApiError(
             403 if service == "storage" else 400,
             f"Permission denied on Cloud KMS key {key}. Please ensure that the service account"

@@ -32,7 +32,7 @@ class StoredAccounts:
 
 
 @dataclass(frozen=True)
-class AskedAccounts:
+class RemoteAccounts:
     """Of a local Google Cloud at this URL."""
 
     url: str

@@ -9,7 +9,7 @@ from typing import Any, Protocol
 
 from clickhouse_byoc.clouds.cloud import VARIABLE
 from clickhouse_byoc.local.gcp.access.identity import new_token
-from clickhouse_byoc.local.gcp.metadata.accounts import AskedAccounts
+from clickhouse_byoc.local.gcp.metadata.accounts import RemoteAccounts
 from clickhouse_byoc.local.gcp.metadata.identity import PodAccount, Project
 from clickhouse_byoc.local.gcp.metadata.identity_tokens import IdentityTokens
 from clickhouse_byoc.local.gcp.metadata.server import PORT, Metadata, MetadataServer
@@ -69,7 +69,7 @@ def google_pods(
     metadata = Metadata(
         project=Project(id=settings.project, number=number_of(settings.project)),
         pods=pods,
-        accounts=AskedAccounts(settings.endpoint),
+        accounts=RemoteAccounts(settings.endpoint),
         new_token=new_token,
         identity_tokens=IdentityTokens(),
     )

@@ -87,7 +87,7 @@ class Metadata:
             case "":
                 about = {"aliases": ["default"], "email": email, "scopes": SCOPES}
                 recursive = "recursive" in request.rel_url.query
-                return shown(about) if recursive else text(PARTS)
+                return json_response(about) if recursive else text(PARTS)
             case "email":
                 return text(email)
             case "scopes":
@@ -107,7 +107,7 @@ class Metadata:
         if kind == "token":
             token = self.new_token(member, time.time() + TOKEN_LIFETIME_S)
             about = {"access_token": token, "expires_in": TOKEN_LIFETIME_S, "token_type": "Bearer"}
-            return shown(about)
+            return json_response(about)
         audience = parse_qs(request.query_string).get("audience", [""])[0]
         if not audience:
             return text("non-empty audience parameter required", 400)
@@ -154,5 +154,5 @@ def text(content: str, status: int = 200) -> web.Response:
     )
 
 
-def shown(document: object) -> web.Response:
+def json_response(document: object) -> web.Response:
     return web.Response(text=json.dumps(document), headers=FLAVOR, content_type="application/json")

@@ -19,8 +19,8 @@ def get(call: Call) -> Document:
     return found.document
 
 
-def listed(call: Call) -> Document:
-    return {"projects": [entry.document for entry in call.store.of(COLLECTION)]}
+def list_projects(call: Call) -> Document:
+    return {"projects": [entry.document for entry in call.store.entries_of(COLLECTION)]}
 
 
 def create(call: Call) -> Document:
@@ -42,7 +42,7 @@ def create(call: Call) -> Document:
 
 def update(call: Call) -> Document:
     get(call)
-    entry = call.existing()
+    entry = call.require_entry()
     changed: Document = {k: call.body[k] for k in ("labels", "name", "parent") if k in call.body}
     entry.document = entry.document | changed
     return entry.document
@@ -51,16 +51,16 @@ def update(call: Call) -> Document:
 def delete(call: Call) -> Document:
     """For thirty days it can be had back."""
     get(call)
-    entry = call.existing()
+    entry = call.require_entry()
     entry.document = entry.document | {"lifecycleState": "DELETE_REQUESTED"}
     return {}
 
 
 HANDLERS: dict[str, Handler] = {
-    "cloudresourcemanager.operations.get": lambda call: call.existing().document,
+    "cloudresourcemanager.operations.get": lambda call: call.require_entry().document,
     "cloudresourcemanager.projects.create": create,
     "cloudresourcemanager.projects.delete": delete,
     "cloudresourcemanager.projects.get": get,
-    "cloudresourcemanager.projects.list": listed,
+    "cloudresourcemanager.projects.list": list_projects,
     "cloudresourcemanager.projects.update": update,
 }

@@ -26,9 +26,9 @@ AGENTS = {
 """Domains of service agents that have another name than gcp-sa-<service>."""
 
 
-def described(call: Call, service: str) -> Document:
+def service_document(call: Call, service: str) -> Document:
     number = call.cloud.projects.number_of(call.project)
-    enabled = call.cloud.projects.enabled(call.project, service)
+    enabled = call.cloud.projects.is_enabled(call.project, service)
     return {
         "config": {"name": service},
         "name": f"projects/{number}/services/{service}",
@@ -42,17 +42,19 @@ def service_of(call: Call) -> str:
 
 
 def get(call: Call) -> Document:
-    return described(call, service_of(call))
+    return service_document(call, service_of(call))
 
 
-def listed(call: Call) -> Document:
+def list_services(call: Call) -> Document:
     below = f"serviceusage/projects/{call.project}/services/"
-    names = sorted(entry.name.rpartition("/")[2] for entry in call.store.of(COLLECTION, below))
-    return {"services": [described(call, name) for name in names]}
+    names = sorted(
+        entry.name.rpartition("/")[2] for entry in call.store.entries_of(COLLECTION, below)
+    )
+    return {"services": [service_document(call, name) for name in names]}
 
 
 def switch_on(call: Call, service: str) -> None:
-    first = not call.cloud.projects.enabled(call.project, service)
+    first = not call.cloud.projects.is_enabled(call.project, service)
     call.cloud.projects.enable(call.project, service)
     if not first:
         return
@@ -78,21 +80,21 @@ def grant(store: Store, resource: str, role: str, account: str) -> None:
 def enable(call: Call) -> Document:
     service = service_of(call)
     switch_on(call, service)
-    return operation(call, {"service": described(call, service)})
+    return operation(call, {"service": service_document(call, service)})
 
 
 def batch_enable(call: Call) -> Document:
     services = call.body.get("serviceIds", [])
     for service in services:
         switch_on(call, service)
-    return operation(call, {"services": [described(call, service) for service in services]})
+    return operation(call, {"services": [service_document(call, service) for service in services]})
 
 
 def disable(call: Call) -> Document:
     service, projects = service_of(call), call.cloud.projects
-    if not projects.enabled(call.project, service):
-        return operation(call, {"service": described(call, service)})
-    users = [user for user in NEEDED_BY.get(service, ()) if projects.enabled(call.project, user)]
+    if not projects.is_enabled(call.project, service):
+        return operation(call, {"service": service_document(call, service)})
+    users = [user for user in NEEDED_BY.get(service, ()) if projects.is_enabled(call.project, user)]
     if users and not call.body.get("disableDependentServices"):
         raise failed_precondition(
             f"The service {service} is depended on by the following active service(s):"
@@ -101,17 +103,17 @@ def disable(call: Call) -> Document:
         )
     for name in (service, *users):
         call.store.remove(f"serviceusage/projects/{call.project}/services/{name}")
-    return operation(call, {"service": described(call, service)})
+    return operation(call, {"service": service_document(call, service)})
 
 
 def operation(call: Call, response: Document) -> Document:
     name = f"operations/acf.{call.store.new_id()}"
     document = {"name": name, "response": response}
     entry = call.store.add(f"serviceusage/{name}", "operations", document, call.done_at())
-    return as_seen(call, entry.document, entry.ready_at)
+    return with_status(call, entry.document, entry.ready_at)
 
 
-def as_seen(call: Call, document: Document, ready_at: float) -> Document:
+def with_status(call: Call, document: Document, ready_at: float) -> Document:
     done = ready_at <= call.store.clock()
     return {**document, "done": True} if done else {"name": document["name"]}
 
@@ -120,7 +122,7 @@ def get_operation(call: Call) -> Document:
     entry = call.entry()
     if entry is None:
         raise ApiError(404, f"Operation {call.resource} not found.")
-    return as_seen(call, entry.document, entry.ready_at)
+    return with_status(call, entry.document, entry.ready_at)
 
 
 def agent_of(number: str, service: str) -> str:
@@ -144,5 +146,5 @@ HANDLERS: dict[str, Handler] = {
     "serviceusage.services.enable": enable,
     "serviceusage.services.generateServiceIdentity": generate_identity,
     "serviceusage.services.get": get,
-    "serviceusage.services.list": listed,
+    "serviceusage.services.list": list_services,
 }

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Protocol
 
-from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.access.evaluation import Need, is_allowed
 from clickhouse_byoc.local.gcp.discovery import Document
 from clickhouse_byoc.local.gcp.storage.refusal import DENIED, NO_BUCKET, RefusedError
 from clickhouse_byoc.local.gcp.store import Store
@@ -32,7 +32,7 @@ class StoredBuckets:
 
     def allows(self, member: str, permission: str, bucket: str, key: str) -> bool:
         resource = f"storage/b/{bucket}" + (f"/o/{key}" if key else "")
-        return allowed(self.store, member, Need(permission=permission, resource=resource))
+        return is_allowed(self.store, member, Need(permission=permission, resource=resource))
 
     def settings(self, bucket: str) -> Document:
         return self.store.entries[f"storage/b/{bucket}"].document

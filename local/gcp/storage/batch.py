@@ -13,7 +13,7 @@ from werkzeug.wrappers import Request, Response
 from clickhouse_byoc.local.gcp.storage.refusal import INVALID, RefusedError
 
 PATH = "/batch/storage/v1"
-MOST_CALLS = 100
+MAX_CALLS = 100
 BORDER = "batch_of_answers"
 
 
@@ -21,17 +21,17 @@ def answers(request: Request, call: Callable[[Request], Response]) -> Response:
     head = f"Content-Type: {request.headers.get('Content-Type', '')}\r\n\r\n".encode()
     message = email.message_from_bytes(head + request.get_data(), policy=email.policy.HTTP)
     parts = list(message.iter_parts()) if message.is_multipart() else []
-    if not 0 < len(parts) <= MOST_CALLS:
-        raise RefusedError(INVALID, f"a batch has 1 to {MOST_CALLS} calls, not {len(parts)}")
+    if not 0 < len(parts) <= MAX_CALLS:
+        raise RefusedError(INVALID, f"a batch has 1 to {MAX_CALLS} calls, not {len(parts)}")
     made = [
-        f"--{BORDER}\r\nContent-Type: application/http\r\n\r\n{as_text(call(asked_by(part)))}\r\n"
+        f"--{BORDER}\r\nContent-Type: application/http\r\n\r\n{as_text(call(parse_part(part)))}\r\n"
         for part in parts
     ]
     text = "".join([*made, f"--{BORDER}--\r\n"])
     return Response(text, content_type=f"multipart/mixed; boundary={BORDER}")
 
 
-def asked_by(part: email.message.Message) -> Request:
+def parse_part(part: email.message.Message) -> Request:
     text = part.get_payload(decode=True)
     assert isinstance(text, bytes)
     line = text.decode().lstrip().splitlines()[0]

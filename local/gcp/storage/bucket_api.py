@@ -12,7 +12,7 @@ from clickhouse_byoc.local.gcp.storage.objects import Objects
 from clickhouse_byoc.local.gcp.storage.refusal import NOT_EMPTY, NOT_HERE, RefusedError
 
 BUCKET = re.compile(r"/storage/v1/b/(?P<name>[^/]+)")
-PASSED_ON = ("Authorization", "Content-Type")
+FORWARDED_HEADERS = ("Authorization", "Content-Type")
 TIMEOUT_S = 30
 
 
@@ -31,7 +31,9 @@ class BucketApi:
         answer = requests.request(
             request.method,
             f"{self.url}{request.full_path}",
-            headers={name: request.headers[name] for name in PASSED_ON if name in request.headers},
+            headers={
+                name: request.headers[name] for name in FORWARDED_HEADERS if name in request.headers
+            },
             data=request.get_data(),
             timeout=TIMEOUT_S,
         )

@@ -26,7 +26,7 @@ MemberOf = Callable[[str], str | None]
 """The member that a token belongs to; None if it is not valid."""
 
 
-class Door:
+class StorageApplication:
     def __init__(self, buckets: Buckets, member_of: MemberOf, api_url: str = "") -> None:
         """`api_url` is that of the local Google Cloud, which answers calls about buckets."""
         self.member_of = member_of
@@ -40,18 +40,18 @@ class Door:
 
     def answer(self, request: Request) -> Response:
         if request.path == batch.PATH:
-            return self.in_json(request, self.several)
+            return self.answer_json(request, self.answer_batch)
         if OBJECTS.fullmatch(request.path):
-            return self.in_json(request, self.json.answer)
+            return self.answer_json(request, self.json.answer)
         if request.path.startswith(BUCKETS):
-            return self.in_json(request, self.buckets.answer)
+            return self.answer_json(request, self.buckets.answer)
         try:
             return self.xml.answer(request, self.caller(request))
         except RefusedError as refusal:
             log.info("%s %s: %s", request.method, request.path, refusal)
             return refusal.as_xml()
 
-    def in_json(
+    def answer_json(
         self, request: Request, answer: Callable[[Request, str | None], Response]
     ) -> Response:
         try:
@@ -60,7 +60,7 @@ class Door:
             log.info("%s %s: %s", request.method, request.path, refusal)
             return refusal.as_json()
 
-    def several(self, request: Request, member: str | None) -> Response:
+    def answer_batch(self, request: Request, member: str | None) -> Response:
         def call(each: Request) -> Response:
             try:
                 return self.json.answer(each, member)

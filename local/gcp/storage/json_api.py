@@ -40,20 +40,20 @@ class JsonApi:
         match request.method, found["part"], bool(key):
             case "GET", None, False:
                 require(self.buckets, member, "storage.objects.list", bucket)
-                return shown(self.listed(request, bucket))
+                return json_response(self.list_objects(request, bucket))
             case "GET", _, True:
                 require(self.buckets, member, "storage.objects.get", bucket, key)
                 if found["part"] or request.args.get("alt") == "media":
                     return self.content(request, bucket, key)
-                return shown(self.resource(bucket, key))
+                return json_response(self.resource(bucket, key))
             case "DELETE", None, True:
                 require(self.buckets, member, "storage.objects.delete", bucket, key)
-                return self.deleted(request, bucket, key)
+                return self.delete_object(request, bucket, key)
             case "POST", "upload", False:
-                return shown(self.uploaded(request, member, bucket))
+                return json_response(self.upload_object(request, member, bucket))
         raise RefusedError(NOT_HERE, f"{request.method} {request.path}")
 
-    def listed(self, request: Request, bucket: str) -> dict[str, Any]:
+    def list_objects(self, request: Request, bucket: str) -> dict[str, Any]:
         asked = {
             name: value for name, value in request.args.items() if value
         }  # Go sends empty ones
@@ -89,7 +89,7 @@ class JsonApi:
             found.data, found.status_code, headers, content_type=found.headers["Content-Type"]
         )
 
-    def deleted(self, request: Request, bucket: str, key: str) -> Response:
+    def delete_object(self, request: Request, bucket: str, key: str) -> Response:
         require_removable(self.buckets, self.objects, bucket, key, request.args.get("generation"))
         wanted = request.args.get(CONDITION)
         with generation_matches(self.objects, bucket, key, wanted, CONDITION):
@@ -98,7 +98,7 @@ class JsonApi:
             self.objects.forget(bucket, key)
         return Response(status=204)
 
-    def uploaded(self, request: Request, member: str | None, bucket: str) -> dict[str, Any]:
+    def upload_object(self, request: Request, member: str | None, bucket: str) -> dict[str, Any]:
         about, kind, content = upload_in(request)
         key = about.get("name") or request.args.get("name")
         if not key:
@@ -166,5 +166,5 @@ def checksum(content: bytes) -> str:
     return base64.b64encode(crc32c(content).to_bytes(4, "big")).decode()
 
 
-def shown(document: Mapping[str, Any]) -> Response:
+def json_response(document: Mapping[str, Any]) -> Response:
     return Response(json.dumps(document), content_type="application/json; charset=UTF-8")

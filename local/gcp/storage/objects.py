@@ -17,7 +17,7 @@ from werkzeug.wrappers import Response
 
 from clickhouse_byoc.local.gcp.storage.refusal import KINDS, Kind, RefusedError
 
-SIGNED = (
+AUTHORIZATION = (
     "AWS4-HMAC-SHA256 Credential=LOCAL/20260101/us-east-1/s3/aws4_request, SignedHeaders=host,"
     " Signature=0"
 )
@@ -27,7 +27,7 @@ HOST = "localhost"
 
 
 @dataclass(frozen=True, kw_only=True)
-class Written:
+class ObjectVersion:
     generation: int
     checksum: str = ""
     """CRC32C in Base64, if it is known."""
@@ -37,7 +37,7 @@ class Objects:
     def __init__(self) -> None:
         self.app: Any = create_backend_app("s3")
         self.made: set[str] = set()
-        self.written: dict[tuple[str, str], Written] = {}
+        self.written: dict[tuple[str, str], ObjectVersion] = {}
         self.turn = threading.RLock()
         """Held by conditional writes, from the look at the object to its change."""
 
@@ -64,10 +64,10 @@ class Objects:
     def forward(self, bucket: str, environ: dict[str, Any]) -> Response:
         """Raises RefusedError for what moto refuses."""
         self.make(bucket)
-        environ |= {"HTTP_HOST": HOST, "HTTP_AUTHORIZATION": SIGNED}
+        environ |= {"HTTP_HOST": HOST, "HTTP_AUTHORIZATION": AUTHORIZATION}
         answer = Response.from_app(self.app, environ)
         if answer.status_code >= 400:
-            raise refused(answer)
+            raise refusal_of(answer)
         return answer
 
     def make(self, bucket: str) -> None:
@@ -78,17 +78,17 @@ class Objects:
                 with suppress(RefusedError):  # somebody else in this process uses moto as well
                     self.ask("PUT", bucket)
 
-    def note(self, bucket: str, key: str, checksum: str = "") -> Written:
+    def note(self, bucket: str, key: str, checksum: str = "") -> ObjectVersion:
         """Gives a new version of an object its generation."""
         with self.turn:
             last = self.written.get((bucket, key))
             now = time.time_ns() // 1000
             generation = max(now, last.generation + 1) if last else now
-            made = Written(generation=generation, checksum=checksum)
+            made = ObjectVersion(generation=generation, checksum=checksum)
             self.written[bucket, key] = made
             return made
 
-    def version(self, bucket: str, key: str) -> Written | None:
+    def version(self, bucket: str, key: str) -> ObjectVersion | None:
         return self.written.get((bucket, key))
 
     def forget(self, bucket: str, key: str) -> None:
@@ -99,7 +99,7 @@ class Objects:
         return not any(name == bucket for name, _ in list(self.written))
 
 
-def refused(answer: Response) -> RefusedError:
+def refusal_of(answer: Response) -> RefusedError:
     code, message = f"Error{answer.status_code}", answer.status
     if answer.data:
         try:

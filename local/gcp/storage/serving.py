@@ -10,13 +10,13 @@ from contextlib import contextmanager
 from moto.moto_server.werkzeug_app import MotoRequestHandler
 from werkzeug.serving import make_server
 
-from clickhouse_byoc.local.gcp.storage.door import Door
+from clickhouse_byoc.local.gcp.storage.door import StorageApplication
 
 POLL_S = 0.05
 
 
 @contextmanager
-def serving(door: Door, address: str, port: int = 0) -> Iterator[str]:
+def serve_in_threads(door: StorageApplication, address: str, port: int = 0) -> Iterator[str]:
     """Its URL. Port 0 is any free one."""
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
     server = make_server(address, port, door, threaded=True, request_handler=MotoRequestHandler)

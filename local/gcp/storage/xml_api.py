@@ -21,7 +21,7 @@ ONLY_AMAZON = ("x-amz-copy-source", "x-amz-metadata-directive", "x-amz-storage-c
 """Google ignores these in requests with a token, so that a copy would be an empty object."""
 SILENT = ("HTTP_X_GOOG_STORAGE_CLASS", "HTTP_X_GOOG_IF_GENERATION_MATCH")
 """Headers that mean nothing to moto."""
-KNOWN = frozenset(
+KNOWN_PARAMETERS = frozenset(
     {
         *("delete", "uploads", "uploadId", "partNumber", "location", "list-type", "prefix"),
         *("delimiter", "marker", "max-keys", "start-after", "continuation-token", "fetch-owner"),
@@ -38,7 +38,7 @@ class XmlApi:
 
     def answer(self, request: Request, member: str | None) -> Response:
         bucket, _, key = request.path.lstrip("/").partition("/")
-        unknown = set(request.args) - KNOWN
+        unknown = set(request.args) - KNOWN_PARAMETERS
         if not bucket or unknown:
             what = f"?{min(unknown)}" if unknown else "the list of buckets"
             raise RefusedError(NOT_HERE, f"{request.method} {what}")
@@ -64,14 +64,14 @@ class XmlApi:
         with generation_matches(self.objects, bucket, key, wanted, "x-goog-if-generation-match"):
             found = self.objects.forward(bucket, environ)
             self.remember(request, bucket, key)
-        return self.in_googles_words(found, bucket, key)
+        return self.with_google_headers(found, bucket, key)
 
     def needs(self, request: Request, bucket: str, key: str) -> Iterator[tuple[str, str]]:
         """Permissions, and the objects for which they are needed."""
         asked, method = request.args, request.method
         if not key:
             if "delete" in asked:
-                for name in named_in(request.get_data()):
+                for name in object_names(request.get_data()):
                     yield "storage.objects.delete", name
             elif method == "HEAD" or "location" in asked:
                 yield "storage.buckets.get", ""
@@ -95,14 +95,14 @@ class XmlApi:
 
     def remember(self, request: Request, bucket: str, key: str) -> None:
         if "delete" in request.args:
-            for name in named_in(request.get_data()):
+            for name in object_names(request.get_data()):
                 self.objects.forget(bucket, name)
         elif deletes(request):
             self.objects.forget(bucket, key)
         elif completes(request):
             self.objects.note(bucket, key)
 
-    def in_googles_words(self, found: Response, bucket: str, key: str) -> Response:
+    def with_google_headers(self, found: Response, bucket: str, key: str) -> Response:
         for name, value in list(found.headers):
             if name.lower().startswith("x-amz-"):
                 del found.headers[name]
@@ -132,7 +132,7 @@ def refuse_other_dialect(request: Request) -> None:
             raise RefusedError(INVALID, f"{name} has no meaning in a request with a token")
 
 
-def named_in(document: bytes) -> list[str]:
+def object_names(document: bytes) -> list[str]:
     try:
         root = ElementTree.fromstring(document)  # noqa: S314 - from programs on this machine
     except ElementTree.ParseError as error:

@@ -96,7 +96,7 @@ class Client:
                 result: Json = json.loads(answer) if answer else {}
                 return result
         except (aiohttp.ClientError, TimeoutError, OSError) as cause:
-            raise unreachable(self.connection.server, cause) from cause
+            raise unreachable_error(self.connection.server, cause) from cause
 
     async def watch(self, path: str, version: str) -> AsyncIterator[Json]:
         """Yield watch events until the server ends the watch."""
@@ -118,7 +118,7 @@ class Client:
                         raise failure_of_status(event["object"])
                     yield event
         except (aiohttp.ClientError, TimeoutError, OSError) as cause:
-            raise unreachable(self.connection.server, cause) from cause
+            raise unreachable_error(self.connection.server, cause) from cause
 
 
 async def lines(stream: aiohttp.StreamReader) -> AsyncIterator[bytes]:
@@ -149,5 +149,5 @@ def failure_of_status(document: Any, status: int = 500) -> ApiError:
     )
 
 
-def unreachable(server: str, cause: BaseException) -> ApiUnreachableError:
+def unreachable_error(server: str, cause: BaseException) -> ApiUnreachableError:
     return ApiUnreachableError(f"The API server {server} does not answer: {cause!r}.")

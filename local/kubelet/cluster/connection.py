@@ -36,9 +36,9 @@ class Connection:
 def read_kubeconfig(file: Path) -> Connection:
     config = yaml.safe_load(file.read_text())
     try:
-        context = named(config, "contexts", config["current-context"])["context"]
-        cluster = named(config, "clusters", context["cluster"])["cluster"]
-        user = named(config, "users", context["user"])["user"]
+        context = find_entry(config, "contexts", config["current-context"])["context"]
+        cluster = find_entry(config, "clusters", context["cluster"])["cluster"]
+        user = find_entry(config, "users", context["user"])["user"]
         server = str(cluster["server"])
     except (KeyError, TypeError) as cause:
         raise KubeletError(f"The kubeconfig {file} lacks {cause}.") from cause
@@ -46,7 +46,7 @@ def read_kubeconfig(file: Path) -> Connection:
     return Connection(server=server.rstrip("/"), tls=tls, token=user.get("token"))
 
 
-def named(config: Any, section: str, name: str) -> dict[str, Any]:
+def find_entry(config: Any, section: str, name: str) -> dict[str, Any]:
     for entry in config[section]:
         if entry["name"] == name:
             return dict(entry)

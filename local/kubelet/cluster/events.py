@@ -15,8 +15,8 @@ from clickhouse_byoc.local.kubelet.cluster.objects import Json, timestamp
 from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
 
 log = logging.getLogger(__name__)
-REMEMBERED = 2048
-WAITING = 1000
+MAX_REMEMBERED_EVENTS = 2048
+MAX_QUEUED_EVENTS = 1000
 RETRY_S = 1.0
 
 
@@ -58,7 +58,7 @@ class Event:
 
 
 @dataclass(kw_only=True)
-class Written:
+class StoredEvent:
     path: str
     count: int
 
@@ -68,8 +68,8 @@ class Recorder:
 
     def __init__(self, client: Client) -> None:
         self._client = client
-        self._waiting: asyncio.Queue[tuple[Event, float]] = asyncio.Queue(WAITING)
-        self._written: OrderedDict[Event, Written] = OrderedDict()
+        self._waiting: asyncio.Queue[tuple[Event, float]] = asyncio.Queue(MAX_QUEUED_EVENTS)
+        self._written: OrderedDict[Event, StoredEvent] = OrderedDict()
 
     def record(self, event: Event) -> None:
         log.info("%s %s: %s", event.about.name, event.reason, event.message)
@@ -108,8 +108,8 @@ class Recorder:
         path = f"/api/v1/namespaces/{namespace}/events"
         document = to_json(event, at_s, namespace)
         await self._client.create(path, document)
-        self._written[event] = Written(path=f"{path}/{document['metadata']['name']}", count=1)
-        if len(self._written) > REMEMBERED:
+        self._written[event] = StoredEvent(path=f"{path}/{document['metadata']['name']}", count=1)
+        if len(self._written) > MAX_REMEMBERED_EVENTS:
             self._written.popitem(last=False)
 
 

@@ -13,8 +13,8 @@ from clickhouse_byoc.local.kubelet.cluster.objects import Json, key_of, version_
 from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
 
 log = logging.getLogger(__name__)
-FIRST_RETRY_S = 0.2
-LAST_RETRY_S = 5.0
+MIN_RETRY_S = 0.2
+MAX_RETRY_S = 5.0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -43,11 +43,11 @@ class Reflector:
         return iter(list(self._items.values()))
 
     async def run(self) -> None:
-        retry_s = FIRST_RETRY_S
+        retry_s = MIN_RETRY_S
         while True:
             try:
                 version = await self._list()
-                retry_s = FIRST_RETRY_S
+                retry_s = MIN_RETRY_S
                 await self._watch(version)
             except ApiUnreachableError as error:
                 log.warning("watch of %s: %s", self.path, error)
@@ -55,7 +55,7 @@ class Reflector:
                 if not error.is_gone:
                     log.warning("watch of %s: %s", self.path, error)
             await asyncio.sleep(retry_s * random.uniform(0.8, 1.2))  # noqa: S311 - spreads load only
-            retry_s = min(retry_s * 2, LAST_RETRY_S)
+            retry_s = min(retry_s * 2, MAX_RETRY_S)
 
     async def _list(self) -> str:
         answer = await self._client.get(self.path)

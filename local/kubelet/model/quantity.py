@@ -38,7 +38,7 @@ def whole_bytes(text: str | int | float) -> int:
     return math.ceil(parse_quantity(text))
 
 
-def divided(amount: Decimal, divisor: str | int) -> str:
+def divide_rounding_up(amount: Decimal, divisor: str | int) -> str:
     """What a resourceFieldRef shows: rounded up to whole multiples of the divisor."""
     unit = parse_quantity(divisor)
     return str(math.ceil(amount / (unit or Decimal(1))))

@@ -21,7 +21,7 @@ A, AAAA, ANY, INTERNET = 1, 28, 255, 1
 NO_ERROR, SERVER_FAILURE, NO_SUCH_NAME = 0, 2, 3
 RESPONSE, AUTHORITATIVE, RECURSION_WANTED, RECURSION_TO_BE_HAD = 0x8000, 0x0400, 0x0100, 0x0080
 UPSTREAM_TIMEOUT_S = 2.0
-SPARED_FOR_S = 10.0
+UPSTREAM_BACKOFF_S = 10.0
 DNS_PORT = 53
 
 Lookup = Callable[[str], tuple[str, ...] | None]
@@ -112,7 +112,7 @@ class DnsServer:
         try:
             return await ask(server, message)
         except (TimeoutError, OSError):
-            self._spared_until_s = loop.time() + SPARED_FOR_S
+            self._spared_until_s = loop.time() + UPSTREAM_BACKOFF_S
             return header(question, SERVER_FAILURE, 0)
 
     def _serve_datagram(

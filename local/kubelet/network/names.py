@@ -52,7 +52,7 @@ def addresses(found: Iterable[Record], domain: str) -> Mapping[str, tuple[str, .
     return {name: tuple(ips) for name, ips in table.items()}
 
 
-def published(services: Iterable[Json]) -> Mapping[str, str]:
+def external_names(services: Iterable[Json]) -> Mapping[str, str]:
     """Names outside the cluster that Services ask external-dns for, with their load balancers."""
     return {
         name: service["spec"]["clusterIP"]

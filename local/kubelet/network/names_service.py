@@ -9,7 +9,12 @@ from pathlib import Path
 from clickhouse_byoc.local.instance import write_atomically
 from clickhouse_byoc.local.kubelet.cluster.objects import Json
 from clickhouse_byoc.local.kubelet.model.pod import Pod
-from clickhouse_byoc.local.kubelet.network.names import Record, addresses, hosts_text, published
+from clickhouse_byoc.local.kubelet.network.names import (
+    Record,
+    addresses,
+    external_names,
+    hosts_text,
+)
 
 HEADER = "# Kept up to date by the process kubelet.\n127.0.0.1\tlocalhost\n"
 FALLBACK_OPTIONS = "options ndots:5 timeout:1 attempts:1\n"
@@ -55,7 +60,7 @@ class Names:
 
     def update(self, found: list[Record], services: list[Json]) -> None:
         self._services = services
-        self._published = published(services)
+        self._published = external_names(services)
         if found == self._records and self._machine_file.exists():
             return
         self._records = found

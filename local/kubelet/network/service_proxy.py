@@ -17,13 +17,13 @@ from clickhouse_byoc.local.kubelet.network.service_table import Backends, Place
 
 log = logging.getLogger(__name__)
 BACKLOG = 512
-ACCEPTS_IN_A_ROW = 64
+MAX_ACCEPTS_IN_A_ROW = 64
 CONNECT_TIMEOUT_S = 10.0
 IP_BIND_ADDRESS_NO_PORT = 24
 
 
 @dataclass(frozen=True, kw_only=True)
-class Sticky:
+class Affinity:
     place: Place
     used_at_s: float
 
@@ -37,7 +37,7 @@ class ServiceProxy:
         self._listeners: dict[Place, Listener] = {}
 
     @property
-    def listening(self) -> list[Place]:
+    def listening_places(self) -> list[Place]:
         return list(self._listeners)
 
     def update(self, table: Mapping[Place, Backends]) -> None:
@@ -76,7 +76,7 @@ class Listener:
         self._proxy = proxy
         self._loop = asyncio.get_running_loop()
         self._turn = random.randrange(1 << 16)  # noqa: S311 - where to begin
-        self._sticky: dict[str, Sticky] = {}
+        self._sticky: dict[str, Affinity] = {}
         self._pending: set[asyncio.Task[None]] = set()
         self._splices: set[Splice] = set()
         self._socket = socket.create_server((front.ip, front.port), backlog=BACKLOG)
@@ -95,7 +95,7 @@ class Listener:
         self._splices.clear()
 
     def _accept(self) -> None:
-        for _ in range(ACCEPTS_IN_A_ROW):
+        for _ in range(MAX_ACCEPTS_IN_A_ROW):
             try:
                 client, peer = self._socket.accept()
             except (BlockingIOError, InterruptedError, ConnectionAbortedError):
@@ -131,7 +131,7 @@ class Listener:
     def _candidates(self, peer: str) -> Iterator[Place]:
         """Every backend once: the client's own first, else in turn."""
         places = self.backends.places
-        first = self._remembered(peer)
+        first = self._affine_backend(peer)
         if first in places:
             yield first
         self._turn += 1
@@ -140,7 +140,7 @@ class Listener:
             if place != first:
                 yield place
 
-    def _remembered(self, peer: str) -> Place | None:
+    def _affine_backend(self, peer: str) -> Place | None:
         sticky = self._sticky.get(peer)
         affinity_s = self.backends.affinity_s
         if sticky is None or affinity_s is None:
@@ -149,7 +149,7 @@ class Listener:
 
     def _remember(self, peer: str, place: Place) -> None:
         if self.backends.affinity_s is not None:
-            self._sticky[peer] = Sticky(place=place, used_at_s=time.monotonic())
+            self._sticky[peer] = Affinity(place=place, used_at_s=time.monotonic())
 
 
 async def connect(place: Place, peer: str) -> socket.socket | None:

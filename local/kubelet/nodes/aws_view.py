@@ -25,8 +25,7 @@ from clickhouse_byoc.local.kubelet.settings import AwsSettings, Endpoint
 
 log = logging.getLogger(__name__)
 CREDENTIALS_PATH = "/v1/credentials"
-FRESH_S = 1.0
-LATE_S = 30.0
+MAX_CACHE_AGE_S = 1.0
 STEADY_AFTER_S = 30.0
 STEADY_SLOWDOWN = 5
 
@@ -84,7 +83,9 @@ class AwsView:
         answer counts only if it has the association."""
         wanted_at_s = time.monotonic()
         async with self._lock:
-            max_age_s = FRESH_S if self._cached(namespace, service_account) else 0
+            max_age_s = (
+                MAX_CACHE_AGE_S if self._cached_association(namespace, service_account) else 0
+            )
             if wanted_at_s - self._asked_at_s > max_age_s:
                 try:
                     started_s = time.monotonic()
@@ -92,9 +93,9 @@ class AwsView:
                     self._asked_at_s = started_s
                 except (BotoCoreError, ClientError) as error:
                     self._note_failure(error)
-        return self._cached(namespace, service_account)
+        return self._cached_association(namespace, service_account)
 
-    def _cached(self, namespace: str, service_account: str) -> Association | None:
+    def _cached_association(self, namespace: str, service_account: str) -> Association | None:
         for one in self._associations:
             if (one.namespace, one.service_account) == (namespace, service_account):
                 return one

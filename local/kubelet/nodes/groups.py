@@ -17,7 +17,7 @@ EFFECTS = {
     "NO_EXECUTE": "NoExecute",
     "PREFER_NO_SCHEDULE": "PreferNoSchedule",
 }
-ALIVE = ("ACTIVE", "CREATING", "UPDATING", "DEGRADED")
+LIVE_STATUSES = ("ACTIVE", "CREATING", "UPDATING", "DEGRADED")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -39,7 +39,7 @@ def find_groups(eks: Any, zones: Callable[[list[str]], tuple[str, ...]]) -> Iter
     for cluster in pages(eks, "list_clusters", "clusters"):
         for name in pages(eks, "list_nodegroups", "nodegroups", clusterName=cluster):
             group = eks.describe_nodegroup(clusterName=cluster, nodegroupName=name)["nodegroup"]
-            if group["status"] in ALIVE:
+            if group["status"] in LIVE_STATUSES:
                 yield read_group(group, cluster, region, zones(group["subnets"]))
 
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 GIB = 2**30
 MIB = 2**20
-MOST_PODS = 110
+MAX_PODS = 110
 GIB_PER_CPU = {"c": 2, "m": 4, "r": 8, "x": 16, "i": 8, "t": 4}
 SMALL_SIZES = {"nano": (2, 0.5), "micro": (2, 1.0), "small": (2, 2.0), "medium": (2, 4.0)}
 SIZES = {"medium": 1, "large": 2, "xlarge": 4, "metal": 64}
@@ -36,7 +36,7 @@ class InstanceType:
     @property
     def allocatable_bytes(self) -> int:
         """EKS keeps 255 MiB and 11 MiB per pod, and evicts below 100 MiB."""
-        return self.memory_bytes - (255 + 11 * MOST_PODS) * MIB - EVICTION_BYTES
+        return self.memory_bytes - (255 + 11 * MAX_PODS) * MIB - EVICTION_BYTES
 
 
 def instance_type(name: str) -> InstanceType:

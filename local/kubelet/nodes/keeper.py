@@ -30,11 +30,11 @@ from clickhouse_byoc.local.kubelet.settings import Settings
 log = logging.getLogger(__name__)
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 LEASE_DURATION_S = 40
-REPORT_EVERY_S = 60.0
+REPORT_INTERVAL_S = 60.0
 RETRY_S = 1.0
 
 
-class NodeKeeper:
+class NodeController:
     """`pods`, `changed` and `address_added` connect it to the parts that depend on nodes."""
 
     def __init__(
@@ -52,7 +52,7 @@ class NodeKeeper:
         self._nudge = asyncio.Event()
         self.changed: Callable[[], None] = lambda: None
         self.address_added: Callable[[str], None] = lambda _: None
-        self.nodes = Reflector(client, "/api/v1/nodes", self._seen)
+        self.nodes = Reflector(client, "/api/v1/nodes", self._on_node_change)
         self.pods: Reflector | None = None
         self._load()
 
@@ -80,7 +80,7 @@ class NodeKeeper:
         spec = self._wanted.get(node)
         return spec.allocatable if spec else {}
 
-    def want(self, specs: tuple[NodeSpec, ...]) -> None:
+    def set_desired(self, specs: tuple[NodeSpec, ...]) -> None:
         """The complete list of nodes that shall be there."""
         wanted = {spec.name: spec for spec in specs}
         if wanted == self._wanted:
@@ -119,7 +119,9 @@ class NodeKeeper:
         known = self.nodes.get(spec.name)
         if known is None:
             await self._register(spec, now_s)
-        elif not is_ready(known) or now_s - self._reported_at_s.get(spec.name, 0) > REPORT_EVERY_S:
+        elif (
+            not is_ready(known) or now_s - self._reported_at_s.get(spec.name, 0) > REPORT_INTERVAL_S
+        ):
             await self._report(spec, known, now_s)
         await self._renew(spec.name, now_s)
 
@@ -188,7 +190,7 @@ class NodeKeeper:
         self._places.pop(name, None)
         self._save()
 
-    def _seen(self, change: Change) -> None:
+    def _on_node_change(self, change: Change) -> None:
         if change.new is None or not is_ready(change.new):
             self._nudge.set()
 
@@ -226,7 +228,7 @@ def ready_since_s(node: Json, now_s: float) -> float:
 
 
 async def follow_file(
-    file: Path, keeper: NodeKeeper, read: Callable[[Path], tuple[NodeSpec, ...]]
+    file: Path, keeper: NodeController, read: Callable[[Path], tuple[NodeSpec, ...]]
 ) -> None:
     """The static list of nodes, read again when it changes; an unusable one changes nothing."""
     seen: int | None = None
@@ -235,7 +237,7 @@ async def follow_file(
         if changed_at != seen:
             seen = changed_at
             try:
-                keeper.want(read(file))
+                keeper.set_desired(read(file))
             except KubeletError as error:
                 log.error("%s", error)
         await asyncio.sleep(RETRY_S)

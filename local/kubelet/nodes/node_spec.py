@@ -11,11 +11,11 @@ from typing import Any
 
 from clickhouse_byoc.local.kubelet.cluster.objects import Json, timestamp
 from clickhouse_byoc.local.kubelet.errors import KubeletError
-from clickhouse_byoc.local.kubelet.nodes.instance_types import MOST_PODS
+from clickhouse_byoc.local.kubelet.nodes.instance_types import MAX_PODS
 
 STORAGE_BYTES = 100 * 2**30
 SIGN = "byoc.clickhouse.dev/process-kubelet"
-MANAGED = "byoc.clickhouse.dev/managed-by-node-group"
+MANAGED_ANNOTATION = "byoc.clickhouse.dev/managed-by-node-group"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -50,7 +50,7 @@ def resources(cpu: str, memory: str) -> dict[str, str]:
     return {
         "cpu": cpu,
         "memory": memory,
-        "pods": str(MOST_PODS),
+        "pods": str(MAX_PODS),
         "ephemeral-storage": str(STORAGE_BYTES),
     }
 
@@ -97,7 +97,7 @@ def node_object(spec: NodeSpec, facts: NodeFacts, address: str, now_s: float) ->
             "labels": node_labels(spec),
             "annotations": {
                 SIGN: "bubblewrap" if facts.isolates_mounts else "mounts are not isolated",
-                MANAGED: managed_record(spec),
+                MANAGED_ANNOTATION: managed_record(spec),
             },
         },
         "spec": {

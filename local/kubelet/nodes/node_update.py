@@ -7,7 +7,7 @@ from dataclasses import asdict
 
 from clickhouse_byoc.local.kubelet.cluster.objects import Json
 from clickhouse_byoc.local.kubelet.nodes.node_spec import (
-    MANAGED,
+    MANAGED_ANNOTATION,
     NodeSpec,
     managed_record,
     node_labels,
@@ -19,7 +19,7 @@ def update_patch(spec: NodeSpec, known: Json) -> Json | None:
     metadata = known["metadata"]
     wanted_labels = node_labels(spec)
     present = metadata.get("labels") or {}
-    managed = json.loads((metadata.get("annotations") or {}).get(MANAGED) or "{}")
+    managed = json.loads((metadata.get("annotations") or {}).get(MANAGED_ANNOTATION) or "{}")
     labels: Json = {
         name: value for name, value in wanted_labels.items() if present.get(name) != value
     }
@@ -28,12 +28,12 @@ def update_patch(spec: NodeSpec, known: Json) -> Json | None:
             labels[name] = None
     taints = wanted_taints(spec, known, managed.get("taints", []))
     record = managed_record(spec)
-    patch: Json = {"metadata": {"annotations": {MANAGED: record}}}
+    patch: Json = {"metadata": {"annotations": {MANAGED_ANNOTATION: record}}}
     if labels:
         patch["metadata"]["labels"] = labels
     if taints is not None:
         patch["spec"] = {"taints": taints}
-    unchanged = (metadata.get("annotations") or {}).get(MANAGED) == record
+    unchanged = (metadata.get("annotations") or {}).get(MANAGED_ANNOTATION) == record
     return None if unchanged and not labels and taints is None else patch
 
 

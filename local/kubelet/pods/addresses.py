@@ -20,7 +20,7 @@ class Addresses:
         self._last = 0
         self._load()
 
-    def of(self, uid: str) -> str:
+    def allocate(self, uid: str) -> str:
         """The pod's address; the first call chooses it."""
         if uid not in self._by_uid:
             self._by_uid[uid] = self._next_free()

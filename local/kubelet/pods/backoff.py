@@ -22,7 +22,7 @@ class Backoff:
         """When the next attempt may be made after a failure at `failed_at_s`."""
         return failed_at_s if self._is_over(failed_at_s, limits) else failed_at_s + self.delay_s
 
-    def tried(self, failed_at_s: float, now_s: float, limits: BackoffLimits) -> Backoff:
+    def after_attempt(self, failed_at_s: float, now_s: float, limits: BackoffLimits) -> Backoff:
         """Note an attempt made `now_s`, after the failure at `failed_at_s`."""
         if not self.delay_s or self._is_over(failed_at_s, limits):
             return replace(self, delay_s=limits.first_s, tried_at_s=now_s)

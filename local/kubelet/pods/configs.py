@@ -71,23 +71,23 @@ def references(pod: Pod) -> set[ConfigRef]:
 def environment_references(pod: Pod) -> Iterator[ConfigRef]:
     for container in pod.containers:
         for source in container.env_from:
-            yield from named(source.get("configMapRef"), source.get("secretRef"), "name")
+            yield from config_refs(source.get("configMapRef"), source.get("secretRef"), "name")
         for variable in container.env:
             value_from = variable.get("valueFrom") or {}
-            yield from named(
+            yield from config_refs(
                 value_from.get("configMapKeyRef"), value_from.get("secretKeyRef"), "name"
             )
 
 
 def volume_references(pod: Pod) -> Iterator[ConfigRef]:
     for volume in pod.volumes:
-        yield from named(volume.get("configMap"), None, "name")
-        yield from named(None, volume.get("secret"), "secretName")
+        yield from config_refs(volume.get("configMap"), None, "name")
+        yield from config_refs(None, volume.get("secret"), "secretName")
         for source in (volume.get("projected") or {}).get("sources") or ():
-            yield from named(source.get("configMap"), source.get("secret"), "name")
+            yield from config_refs(source.get("configMap"), source.get("secret"), "name")
 
 
-def named(config_map: Json | None, secret: Json | None, name: str) -> Iterator[ConfigRef]:
+def config_refs(config_map: Json | None, secret: Json | None, name: str) -> Iterator[ConfigRef]:
     if config_map and config_map.get(name):
         yield ConfigRef(kind=ConfigKind.CONFIG_MAP, name=config_map[name])
     if secret and secret.get(name):

@@ -14,7 +14,7 @@ from clickhouse_byoc.local.kubelet.pods.cloud_identity import TOKEN_FOLDER, PodC
 from clickhouse_byoc.local.kubelet.pods.configs import Configs
 from clickhouse_byoc.local.kubelet.pods.env import render, service_variables
 from clickhouse_byoc.local.kubelet.pods.fields import PodFacts
-from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.shared import WorkerContext
 from clickhouse_byoc.local.kubelet.pods.slot import Slot
 from clickhouse_byoc.local.kubelet.runtime.images import Image
 from clickhouse_byoc.local.kubelet.runtime.jail import DEFAULT_PATH, Bind, Isolation, Jail
@@ -27,7 +27,7 @@ NOBODY = 65534
 
 
 @dataclass(frozen=True, kw_only=True)
-class Ready:
+class PodSandbox:
     """What all containers of a pod start from."""
 
     facts: PodFacts
@@ -38,7 +38,7 @@ class Ready:
     cloud_token: Volume | None
 
 
-def jail_of(slot: Slot, ready: Ready, image: Image, shared: Shared) -> Jail:
+def jail_of(slot: Slot, ready: PodSandbox, image: Image, shared: WorkerContext) -> Jail:
     pod, container = ready.facts.pod, slot.container
     if image.without_root and not shared.isolation.places_mounts:
         image = image.without_root
@@ -71,7 +71,7 @@ def jail_of(slot: Slot, ready: Ready, image: Image, shared: Shared) -> Jail:
     )
 
 
-def in_attempt(jail: Jail, slot: Slot, isolation: Isolation) -> Jail:
+def with_attempt_files(jail: Jail, slot: Slot, isolation: Isolation) -> Jail:
     """Give the attempt that has begun its folder and its termination message."""
     folder = slot.attempt_folder
     folder.mkdir(parents=True, exist_ok=True)
@@ -103,7 +103,7 @@ def folder_binds(image: Image) -> Iterator[Bind]:
         yield Bind(source=Path(folder), target=place, read_only=True)
 
 
-def own_binds(ready: Ready) -> Iterator[Bind]:
+def own_binds(ready: PodSandbox) -> Iterator[Bind]:
     yield Bind(source=ready.hosts_file.parent, target=NAMES_FOLDER, read_only=True)
     if ready.cloud_token:
         yield Bind(source=ready.cloud_token.path, target=TOKEN_FOLDER, read_only=True)

@@ -20,7 +20,7 @@ class Running:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Ended:
+class Terminated:
     exit_code: int
     reason: str
     started_at_s: float
@@ -29,7 +29,7 @@ class Ended:
     message: str = ""
 
 
-State: TypeAlias = Waiting | Running | Ended
+State: TypeAlias = Waiting | Running | Terminated
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -41,7 +41,7 @@ class ContainerView:
 
     container: Container
     state: State
-    last: Ended | None = None
+    last: Terminated | None = None
     restart_count: int = 0
     container_id: str = ""
     image: str = ""

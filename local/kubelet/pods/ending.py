@@ -7,13 +7,13 @@ from collections.abc import Awaitable, Callable, Mapping
 
 from clickhouse_byoc.local.kubelet.model.container import ContainerKind
 from clickhouse_byoc.local.kubelet.model.pod import Pod
-from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.shared import WorkerContext
 from clickhouse_byoc.local.kubelet.pods.slot import Slot
 from clickhouse_byoc.local.kubelet.pods.stopping import Deadline, Stopper
 
 
-class PodEnding:
-    def __init__(self, shared: Shared, slots: Mapping[str, Slot]) -> None:
+class PodTerminator:
+    def __init__(self, shared: WorkerContext, slots: Mapping[str, Slot]) -> None:
         self._slots = slots
         self._stopper = Stopper(shared)
         self._deadline: Deadline | None = None

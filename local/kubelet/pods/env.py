@@ -18,7 +18,7 @@ here, so it is told the pod's own address."""
 
 
 @dataclass(frozen=True, kw_only=True)
-class Rendered:
+class RenderedCommand:
     """What the container is started with; the environment may hold secrets."""
 
     env: Mapping[str, str] = field(repr=False)
@@ -28,7 +28,7 @@ class Rendered:
 
 def render(
     container: Container, facts: PodFacts, configs: Configs, services: Mapping[str, str]
-) -> Rendered:
+) -> RenderedCommand:
     """`services` are the variables of the Services in the pod's namespace: anything else overrides
     them."""
     own = dict(from_sources(container, facts, configs))
@@ -37,7 +37,7 @@ def render(
         if value is not None:
             own[variable["name"]] = value
     env = {**services, **own}
-    return Rendered(
+    return RenderedCommand(
         env=env,
         command=tuple(expand(word, env) for word in container.command),
         args=tuple(expand(word, env) for word in container.args),

@@ -11,9 +11,9 @@ REFERENCE = re.compile(r"\$\$|\$\(([^()]*)\)")
 def expand(text: str, variables: Mapping[str, str]) -> str:
     """A name that is not defined stays as it is written."""
 
-    def replaced(match: re.Match[str]) -> str:
+    def substitute(match: re.Match[str]) -> str:
         if match[0] == "$$":
             return "$"
         return variables.get(match[1], match[0])
 
-    return REFERENCE.sub(replaced, text)
+    return REFERENCE.sub(substitute, text)

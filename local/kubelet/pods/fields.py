@@ -11,7 +11,7 @@ from clickhouse_byoc.local.kubelet.cluster.objects import Json
 from clickhouse_byoc.local.kubelet.errors import ConfigurationError
 from clickhouse_byoc.local.kubelet.model.container import Container
 from clickhouse_byoc.local.kubelet.model.pod import Pod
-from clickhouse_byoc.local.kubelet.model.quantity import divided, parse_quantity
+from clickhouse_byoc.local.kubelet.model.quantity import divide_rounding_up, parse_quantity
 
 SUBSCRIPT = re.compile(r"metadata\.(labels|annotations)\['(.*)'\]")
 
@@ -52,11 +52,11 @@ def field_value(facts: PodFacts, path: str) -> str:
 
 
 def quoted_lines(values: Mapping[str, str]) -> str:
-    def quoted(text: str) -> str:
+    def quote(text: str) -> str:
         escaped = text.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")
         return f'"{escaped}"'
 
-    return "\n".join(f"{name}={quoted(values[name])}" for name in sorted(values))
+    return "\n".join(f"{name}={quote(values[name])}" for name in sorted(values))
 
 
 def resource_value(facts: PodFacts, reference: Json, default: Container | None) -> str:
@@ -67,7 +67,7 @@ def resource_value(facts: PodFacts, reference: Json, default: Container | None) 
         raise ConfigurationError(f"container {name or ''!r} not found")
     kind, _, resource = str(reference["resource"]).partition(".")
     amount = amount_of(container, kind, resource, facts.node_allocatable)
-    return divided(amount, reference.get("divisor") or "1")
+    return divide_rounding_up(amount, reference.get("divisor") or "1")
 
 
 def amount_of(

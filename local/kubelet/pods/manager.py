@@ -12,7 +12,7 @@ from clickhouse_byoc.local.kubelet.cluster.reflector import Change, Reflector
 from clickhouse_byoc.local.kubelet.leftovers import recorded_processes
 from clickhouse_byoc.local.kubelet.model.pod import Pod, read_pod
 from clickhouse_byoc.local.kubelet.pods.configs import ConfigKind, ConfigRef, references
-from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.shared import WorkerContext
 from clickhouse_byoc.local.kubelet.pods.worker import PodWorker
 
 log = logging.getLogger(__name__)
@@ -23,7 +23,7 @@ class PodManager:
     def __init__(self, pods: Reflector, owns_node: Callable[[str], bool]) -> None:
         self._pods = pods
         self._owns_node = owns_node
-        self._shared: Shared | None = None
+        self._shared: WorkerContext | None = None
         self._workers: dict[str, PodWorker] = {}
         self._tasks: dict[str, asyncio.Task[None]] = {}
 
@@ -31,7 +31,7 @@ class PodManager:
     def workers(self) -> list[PodWorker]:
         return list(self._workers.values())
 
-    def begin(self, shared: Shared) -> None:
+    def begin(self, shared: WorkerContext) -> None:
         """The first list of pods is there: take up those of earlier, end what nobody knows of."""
         self._shared = shared
         known = {uid_of(raw) for raw in self._pods.items()}
@@ -110,7 +110,7 @@ class PodManager:
         if worker := self._workers.get(uid):
             worker.forget()
 
-    def _start(self, pod: Pod, shared: Shared) -> None:
+    def _start(self, pod: Pod, shared: WorkerContext) -> None:
         worker = PodWorker(pod, shared)
         self._workers[pod.uid] = worker
         self._tasks[pod.uid] = asyncio.create_task(self._run(worker))
@@ -121,7 +121,7 @@ class PodManager:
         self._workers.pop(uid, None)
         self._tasks.pop(uid, None)
 
-    def _end_unknown(self, shared: Shared, known: Iterable[str]) -> None:
+    def _end_unknown(self, shared: WorkerContext, known: Iterable[str]) -> None:
         """Pods that were deleted while no kubelet ran."""
         folder = shared.settings.pods_folder
         if not folder.exists():

@@ -44,7 +44,7 @@ class ProcessTrees:
         self._found: dict[int, list[int]] = {}
         self._at_s = 0.0
 
-    def of(self, roots: Iterable[int]) -> dict[int, list[int]]:
+    def trees_of(self, roots: Iterable[int]) -> dict[int, list[int]]:
         wanted = set(roots)
         if wanted != self._found.keys() or time.monotonic() - self._at_s > SCAN_S:
             processes = scan()
@@ -54,7 +54,7 @@ class ProcessTrees:
 
 
 def find_exceeding(limits: dict[int, int], trees: ProcessTrees) -> list[int]:
-    found = trees.of(limits)
+    found = trees.trees_of(limits)
     return [
         root for root, limit in limits.items() if unreclaimable_bytes(found[root], limit) > limit
     ]

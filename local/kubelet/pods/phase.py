@@ -9,8 +9,8 @@ from clickhouse_byoc.local.kubelet.model.container import ContainerKind
 from clickhouse_byoc.local.kubelet.model.pod import Pod
 from clickhouse_byoc.local.kubelet.pods.container_state import (
     ContainerView,
-    Ended,
     Running,
+    Terminated,
     Waiting,
 )
 
@@ -55,8 +55,8 @@ def final_phase(mains: Iterable[ContainerView]) -> Phase:
     return Phase.SUCCEEDED if good else Phase.FAILED
 
 
-def last_end(view: ContainerView) -> Ended | None:
-    return view.state if isinstance(view.state, Ended) else view.last
+def last_end(view: ContainerView) -> Terminated | None:
+    return view.state if isinstance(view.state, Terminated) else view.last
 
 
 def has_run(view: ContainerView) -> bool:

@@ -20,7 +20,7 @@ class Stage(StrEnum):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Seen:
+class ContainerObservation:
     """One container: `may_start_at_s` is the end of its back-off, `is_started` its startup gate."""
 
     stage: Stage = Stage.NEW
@@ -40,7 +40,7 @@ class Plan:
     is_over: bool = False
 
 
-def decide(pod: Pod, seen: Mapping[str, Seen], now_s: float) -> Plan:
+def decide(pod: Pod, seen: Mapping[str, ContainerObservation], now_s: float) -> Plan:
     mains = pod.of_kind(ContainerKind.MAIN)
     if any(seen[main.name].stage is not Stage.NEW for main in mains):
         return decide_running(pod, seen, now_s)
@@ -52,11 +52,11 @@ def decide(pod: Pod, seen: Mapping[str, Seen], now_s: float) -> Plan:
             return restart_sidecars_before(pod, container, seen, now_s)
         if not may_run(pod, container, state):
             return Plan(is_over=True)
-        return started_or_held([container], seen, now_s)
-    return started_or_held(mains, seen, now_s)
+        return plan_starts([container], seen, now_s)
+    return plan_starts(mains, seen, now_s)
 
 
-def has_passed(container: Container, state: Seen) -> bool:
+def has_passed(container: Container, state: ContainerObservation) -> bool:
     """Whether the next container in the line may start."""
     if container.kind is ContainerKind.SIDECAR:
         return state.stage is Stage.RUNNING and state.is_started
@@ -64,7 +64,7 @@ def has_passed(container: Container, state: Seen) -> bool:
 
 
 def restart_sidecars_before(
-    pod: Pod, current: Container, seen: Mapping[str, Seen], now_s: float
+    pod: Pod, current: Container, seen: Mapping[str, ContainerObservation], now_s: float
 ) -> Plan:
     line = pod.of_kind(ContainerKind.INIT, ContainerKind.SIDECAR)
     earlier = line[: line.index(current)]
@@ -73,10 +73,10 @@ def restart_sidecars_before(
         for one in earlier
         if one.kind is ContainerKind.SIDECAR and seen[one.name].stage is Stage.EXITED
     ]
-    return started_or_held(gone, seen, now_s)
+    return plan_starts(gone, seen, now_s)
 
 
-def decide_running(pod: Pod, seen: Mapping[str, Seen], now_s: float) -> Plan:
+def decide_running(pod: Pod, seen: Mapping[str, ContainerObservation], now_s: float) -> Plan:
     mains = pod.of_kind(ContainerKind.MAIN)
     wanted = [
         one
@@ -91,17 +91,17 @@ def decide_running(pod: Pod, seen: Mapping[str, Seen], now_s: float) -> Plan:
         for one in pod.of_kind(ContainerKind.SIDECAR)
         if seen[one.name].stage is not Stage.RUNNING
     ]
-    return started_or_held([*sidecars, *wanted], seen, now_s)
+    return plan_starts([*sidecars, *wanted], seen, now_s)
 
 
-def may_run(pod: Pod, container: Container, state: Seen) -> bool:
+def may_run(pod: Pod, container: Container, state: ContainerObservation) -> bool:
     if state.stage is Stage.NEW or state.must_restart:
         return True
     return pod.restart_policy_of(container).restarts(state.exit_code)
 
 
-def started_or_held(
-    containers: Iterable[Container], seen: Mapping[str, Seen], now_s: float
+def plan_starts(
+    containers: Iterable[Container], seen: Mapping[str, ContainerObservation], now_s: float
 ) -> Plan:
     waiting = {one.name: seen[one.name].may_start_at_s for one in containers}
     return Plan(

@@ -12,21 +12,21 @@ from clickhouse_byoc.local.kubelet.pods.cloud_identity import (
     TOKEN_LIFETIME_S,
     PodCloud,
 )
-from clickhouse_byoc.local.kubelet.pods.container_jail import Ready
+from clickhouse_byoc.local.kubelet.pods.container_jail import PodSandbox
 from clickhouse_byoc.local.kubelet.pods.fields import PodFacts
-from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.shared import WorkerContext
 from clickhouse_byoc.local.kubelet.volumes.atomic import FileContent, write_payload
 from clickhouse_byoc.local.kubelet.volumes.mounter import Volume
-from clickhouse_byoc.local.kubelet.volumes.payload import TokenWish
+from clickhouse_byoc.local.kubelet.volumes.payload import TokenSpec
 from clickhouse_byoc.local.kubelet.volumes.tokens import PodTokens
 
-IDENTITY_WISH = TokenWish(audience=TOKEN_AUDIENCE, expires_after_s=TOKEN_LIFETIME_S)
+IDENTITY_WISH = TokenSpec(audience=TOKEN_AUDIENCE, expires_after_s=TOKEN_LIFETIME_S)
 
 
 class Preparer:
     """Can be called again at any time: then it brings everything up to date."""
 
-    def __init__(self, shared: Shared, pod: Pod, folder: Path) -> None:
+    def __init__(self, shared: WorkerContext, pod: Pod, folder: Path) -> None:
         self._shared = shared
         self._folder = folder
         self._tokens = PodTokens(shared.client, pod)
@@ -43,24 +43,24 @@ class Preparer:
     def facts(self, pod: Pod) -> PodFacts:
         return PodFacts(
             pod=pod,
-            pod_ip=self._shared.addresses.of(pod.uid),
+            pod_ip=self._shared.addresses.allocate(pod.uid),
             host_ip=self._shared.nodes.address_of(pod.node),
             node_allocatable=self._shared.nodes.allocatable_of(pod.node),
         )
 
     def show_names(self, pod: Pod) -> Path:
         file = self._folder / "names" / "hosts"
-        self._shared.names.register(pod, self._shared.addresses.of(pod.uid), file)
+        self._shared.names.register(pod, self._shared.addresses.allocate(pod.uid), file)
         return file
 
-    async def prepare(self, pod: Pod) -> Ready:
+    async def prepare(self, pod: Pod) -> PodSandbox:
         facts = self.facts(pod)
         hosts_file = self.show_names(pod)
         configs = await self._shared.configs.load(pod)
         volumes = await self._shared.mounter.make(self.volumes_folder, facts, configs, self._tokens)
         if self._cloud is None:
             self._cloud = await self._shared.identity.of_pod(pod)
-        return Ready(
+        return PodSandbox(
             facts=facts,
             configs=configs,
             volumes=volumes,

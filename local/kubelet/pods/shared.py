@@ -30,7 +30,7 @@ class Nodes(Protocol):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Shared:
+class WorkerContext:
     settings: Settings
     client: Client
     recorder: Recorder
@@ -44,7 +44,7 @@ class Shared:
     nodes: Nodes
     identity: CloudIdentity
 
-    def say(
+    def record_event(
         self,
         pod: Pod,
         kind: Kind,

@@ -17,15 +17,15 @@ from clickhouse_byoc.local.kubelet.model.container import Container
 from clickhouse_byoc.local.kubelet.pods.backoff import Backoff, BackoffLimits
 from clickhouse_byoc.local.kubelet.pods.container_state import (
     ContainerView,
-    Ended,
     Running,
     State,
+    Terminated,
     Waiting,
 )
-from clickhouse_byoc.local.kubelet.pods.plan import Seen, Stage
+from clickhouse_byoc.local.kubelet.pods.plan import ContainerObservation, Stage
 from clickhouse_byoc.local.kubelet.probes.prober import ContainerProbes
 from clickhouse_byoc.local.kubelet.runtime.container_log import ContainerLog, Rotation
-from clickhouse_byoc.local.kubelet.runtime.execution import Inside
+from clickhouse_byoc.local.kubelet.runtime.execution import ExecTarget
 from clickhouse_byoc.local.kubelet.runtime.process import ContainerProcess, read_status
 from clickhouse_byoc.local.kubelet.runtime.process_id import ProcessId, identify
 
@@ -47,8 +47,8 @@ class Slot:
         self.container_id = ""
         self.image = ""
         self.started_at_s = 0.0
-        self.end: Ended | None = None
-        self.last: Ended | None = None
+        self.end: Terminated | None = None
+        self.last: Terminated | None = None
         self.backoff = Backoff()
         self.is_hooked = False
         self.is_out_of_memory = False
@@ -59,7 +59,7 @@ class Slot:
         self.pull_backoff = Backoff()
         self.process: ContainerProcess | None = None
         self.log: ContainerLog | None = None
-        self.inside: Inside | None = None
+        self.inside: ExecTarget | None = None
         self.probes: ContainerProbes | None = None
         self.watch: asyncio.Task[None] | None = None
         self.hook: asyncio.Task[None] | None = None
@@ -78,7 +78,7 @@ class Slot:
     def attempt_folder(self) -> Path:
         return self.folder / str(self.attempt)
 
-    def require_inside(self) -> Inside:
+    def require_inside(self) -> ExecTarget:
         if self.inside is None:
             raise StartError(f"container {self.container.name} is not running")
         return self.inside
@@ -89,8 +89,8 @@ class Slot:
     def container_log(self, rotation: Rotation) -> ContainerLog:
         return ContainerLog(self.log_file(self.attempt), rotation, pipes=self.folder)
 
-    def seen(self) -> Seen:
-        return Seen(
+    def observe(self) -> ContainerObservation:
+        return ContainerObservation(
             stage=self.stage,
             exit_code=self.end.exit_code if self.end else 0,
             is_started=self.is_started,
@@ -115,7 +115,9 @@ class Slot:
     def begin(self, rotation: Rotation) -> ContainerLog:
         """Open a new attempt; only the log of the one before is kept."""
         if self.end is not None:
-            self.backoff = self.backoff.tried(self.end.finished_at_s, time.time(), self.limits)
+            self.backoff = self.backoff.after_attempt(
+                self.end.finished_at_s, time.time(), self.limits
+            )
             self.last = self.end
         self.attempt += 1
         self.container_id = f"process://{uuid.uuid4().hex}{uuid.uuid4().hex}"
@@ -139,7 +141,7 @@ class Slot:
         self.waiting = None
         self.save()
 
-    def has_ended(self, end: Ended) -> None:
+    def has_ended(self, end: Terminated) -> None:
         if self.probes:
             self.probes.stop()
         if self.log:
@@ -199,8 +201,8 @@ class Slot:
         self.image = record["image"]
         self.started_at_s = record["started_at_s"]
         self.is_hooked = record["is_hooked"]
-        self.end = Ended(**record["end"]) if record["end"] else None
-        self.last = Ended(**record["last"]) if record["last"] else None
+        self.end = Terminated(**record["end"]) if record["end"] else None
+        self.last = Terminated(**record["last"]) if record["last"] else None
         self.backoff = Backoff(**record["backoff"])
         self.stage = Stage(record["stage"])
         self.waiting = None if self.end else self.waiting

@@ -8,34 +8,38 @@ from clickhouse_byoc.local.kubelet.cluster.events import Kind
 from clickhouse_byoc.local.kubelet.errors import (
     ConfigurationError,
     ImageError,
-    ImageOnItsWayError,
+    ImagePendingError,
     StartError,
 )
 from clickhouse_byoc.local.kubelet.model.pod import Pod
 from clickhouse_byoc.local.kubelet.pods.backoff import duration_text
-from clickhouse_byoc.local.kubelet.pods.container_jail import Ready, in_attempt, jail_of
-from clickhouse_byoc.local.kubelet.pods.container_state import Ended, Waiting
-from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.container_jail import (
+    PodSandbox,
+    jail_of,
+    with_attempt_files,
+)
+from clickhouse_byoc.local.kubelet.pods.container_state import Terminated, Waiting
+from clickhouse_byoc.local.kubelet.pods.shared import WorkerContext
 from clickhouse_byoc.local.kubelet.pods.slot import Slot
-from clickhouse_byoc.local.kubelet.runtime.execution import Inside
+from clickhouse_byoc.local.kubelet.runtime.execution import ExecTarget
 from clickhouse_byoc.local.kubelet.runtime.process import start
 
 CONFIG_RETRY_S = 10.0
-PULL_LOOK_S = 60.0
-CANNOT_START = 128
+PULL_RETRY_S = 60.0
+START_ERROR_EXIT_CODE = 128
 
 
 class Starter:
-    def __init__(self, shared: Shared) -> None:
+    def __init__(self, shared: WorkerContext) -> None:
         self._shared = shared
 
-    async def start(self, slot: Slot, ready: Ready) -> bool:
+    async def start(self, slot: Slot, ready: PodSandbox) -> bool:
         """Returns whether a process runs now; if not, the slot says why."""
         pod, container = ready.facts.pod, slot.container
         try:
             image = self._shared.images.program_for(container)
-        except ImageOnItsWayError as error:
-            self._pull_goes_on(slot, pod, str(error))
+        except ImagePendingError as error:
+            self._report_pulling(slot, pod, str(error))
             return False
         except ImageError as error:
             self._pull_failed(slot, pod, str(error))
@@ -46,33 +50,35 @@ class Starter:
             self._config_failed(slot, pod, str(error))
             return False
         present = f'Container image "{container.image}" already present on machine'
-        self._shared.say(pod, Kind.NORMAL, "Pulled", present, container)
+        self._shared.record_event(pod, Kind.NORMAL, "Pulled", present, container)
         log = slot.begin(self._shared.settings.rotation)
-        jail = in_attempt(jail, slot, self._shared.isolation)
-        self._shared.say(pod, Kind.NORMAL, "Created", "Container created", container)
+        jail = with_attempt_files(jail, slot, self._shared.isolation)
+        self._shared.record_event(pod, Kind.NORMAL, "Created", "Container created", container)
         started_at_s = time.time()
         try:
             process = await start(jail, self._shared.isolation, log)
         except StartError as error:
             self._start_failed(slot, pod, str(error), started_at_s)
             return False
-        slot.inside = Inside(
+        slot.inside = ExecTarget(
             process=process,
             isolation=self._shared.isolation,
             working_dir=jail.working_dir,
             env=jail.env,
         )
         slot.runs(process, started_at_s)
-        self._shared.say(pod, Kind.NORMAL, "Started", "Container started", container)
+        self._shared.record_event(pod, Kind.NORMAL, "Started", "Container started", container)
         return True
 
-    def held(self, slot: Slot, pod: Pod) -> None:
+    def report_backoff(self, slot: Slot, pod: Pod) -> None:
         """The container waits for the end of a back-off: say so, once."""
         waiting = slot.waiting
         if waiting and waiting.reason == "ErrImagePull":
             text = f'Back-off pulling image "{slot.container.image}"'
-            self._shared.say(pod, Kind.NORMAL, "BackOff", text, slot.container)
-            self._shared.say(pod, Kind.WARNING, "Failed", "Error: ImagePullBackOff", slot.container)
+            self._shared.record_event(pod, Kind.NORMAL, "BackOff", text, slot.container)
+            self._shared.record_event(
+                pod, Kind.WARNING, "Failed", "Error: ImagePullBackOff", slot.container
+            )
             slot.waiting = Waiting(
                 reason="ImagePullBackOff", message=f"{text}: ErrImagePull: {waiting.message}"
             )
@@ -88,16 +94,16 @@ class Starter:
                 f"Back-off restarting failed container {slot.container.name} in pod "
                 f"{pod.name}_{pod.namespace}({pod.uid})"
             )
-            self._shared.say(pod, Kind.WARNING, "BackOff", text, slot.container)
+            self._shared.record_event(pod, Kind.WARNING, "BackOff", text, slot.container)
 
-    def _pull_goes_on(self, slot: Slot, pod: Pod, message: str) -> None:
+    def _report_pulling(self, slot: Slot, pod: Pod, message: str) -> None:
         """As with a slow registry; the pod is woken when the program is there."""
         waiting = Waiting(reason="ContainerCreating", message=message)
         if slot.waiting != waiting:
             text = f'Pulling image "{slot.container.image}": {message}'
-            self._shared.say(pod, Kind.NORMAL, "Pulling", text, slot.container)
+            self._shared.record_event(pod, Kind.NORMAL, "Pulling", text, slot.container)
         slot.waiting = waiting
-        slot.retry_at_s = time.time() + PULL_LOOK_S
+        slot.retry_at_s = time.time() + PULL_RETRY_S
 
     def _pull_failed(self, slot: Slot, pod: Pod, why: str) -> None:
         image = slot.container.image
@@ -106,23 +112,23 @@ class Starter:
             (Kind.WARNING, "Failed", f'Failed to pull image "{image}": {why}'),
             (Kind.WARNING, "Failed", "Error: ErrImagePull"),
         ):
-            self._shared.say(pod, kind, reason, text, slot.container)
+            self._shared.record_event(pod, kind, reason, text, slot.container)
         now_s = time.time()
         limits = self._shared.settings.backoff
-        slot.pull_backoff = slot.pull_backoff.tried(now_s, now_s, limits)
+        slot.pull_backoff = slot.pull_backoff.after_attempt(now_s, now_s, limits)
         slot.retry_at_s = now_s + slot.pull_backoff.delay_s
         slot.waiting = Waiting(reason="ErrImagePull", message=why)
 
     def _config_failed(self, slot: Slot, pod: Pod, why: str) -> None:
-        self._shared.say(pod, Kind.WARNING, "Failed", f"Error: {why}", slot.container)
+        self._shared.record_event(pod, Kind.WARNING, "Failed", f"Error: {why}", slot.container)
         slot.retry_at_s = time.time() + CONFIG_RETRY_S
         slot.waiting = Waiting(reason="CreateContainerConfigError", message=why)
 
     def _start_failed(self, slot: Slot, pod: Pod, why: str, started_at_s: float) -> None:
-        self._shared.say(pod, Kind.WARNING, "Failed", f"Error: {why}", slot.container)
+        self._shared.record_event(pod, Kind.WARNING, "Failed", f"Error: {why}", slot.container)
         slot.has_ended(
-            Ended(
-                exit_code=CANNOT_START,
+            Terminated(
+                exit_code=START_ERROR_EXIT_CODE,
                 reason="StartError",
                 message=why,
                 started_at_s=started_at_s,

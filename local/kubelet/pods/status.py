@@ -10,9 +10,9 @@ from clickhouse_byoc.local.kubelet.model.container import ContainerKind
 from clickhouse_byoc.local.kubelet.model.pod import Pod
 from clickhouse_byoc.local.kubelet.pods.container_state import (
     ContainerView,
-    Ended,
     Running,
     State,
+    Terminated,
     Waiting,
 )
 from clickhouse_byoc.local.kubelet.pods.phase import Phase, is_up, phase_of
@@ -92,7 +92,7 @@ def container_status(view: ContainerView) -> Json:
 
 def is_ready(view: ContainerView) -> bool:
     if view.container.kind is ContainerKind.INIT:
-        return isinstance(view.state, Ended) and view.state.exit_code == 0
+        return isinstance(view.state, Terminated) and view.state.exit_code == 0
     return isinstance(view.state, Running) and view.is_started and view.is_ready
 
 

@@ -8,11 +8,11 @@ from collections.abc import Awaitable, Callable
 
 from clickhouse_byoc.local.kubelet.cluster.events import Kind
 from clickhouse_byoc.local.kubelet.model.pod import Pod
-from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.shared import WorkerContext
 from clickhouse_byoc.local.kubelet.pods.slot import Slot
 from clickhouse_byoc.local.kubelet.probes.checks import Target
 
-SHORTEST_GRACE_S = 2.0
+MIN_GRACE_S = 2.0
 
 
 class Deadline:
@@ -53,7 +53,7 @@ class Deadline:
 
 
 class Stopper:
-    def __init__(self, shared: Shared) -> None:
+    def __init__(self, shared: WorkerContext) -> None:
         self._shared = shared
 
     async def stop(
@@ -69,7 +69,7 @@ class Stopper:
             return
         container = slot.container
         text = message or f"Stopping container {container.name}"
-        self._shared.say(pod, Kind.NORMAL, "Killing", text, container)
+        self._shared.record_event(pod, Kind.NORMAL, "Killing", text, container)
         if container.pre_stop and deadline.left_s > 0:
             await deadline.wait(self._run_hook(slot, pod))
         if turn:
@@ -77,7 +77,7 @@ class Stopper:
         if not slot.is_running:
             return
         slot.process.terminate(self._shared.images.stop_signal(container))
-        if not await deadline.wait(slot.exited.wait(), SHORTEST_GRACE_S):
+        if not await deadline.wait(slot.exited.wait(), MIN_GRACE_S):
             slot.process.kill()
             await slot.exited.wait()
 
@@ -85,10 +85,10 @@ class Stopper:
         container = slot.container
         if container.pre_stop is None:
             return
-        target = target_of(slot, self._shared.addresses.of(pod.uid))
+        target = target_of(slot, self._shared.addresses.allocate(pod.uid))
         result = await self._shared.checker.check(container.pre_stop, target, pod.grace_s or 1)
         if not result.success and not result.text.startswith("HTTP probe failed"):
-            self._shared.say(
+            self._shared.record_event(
                 pod,
                 Kind.WARNING,
                 "FailedPreStopHook",

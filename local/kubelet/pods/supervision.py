@@ -11,24 +11,28 @@ from pathlib import Path
 from clickhouse_byoc.local.kubelet.cluster.events import Kind
 from clickhouse_byoc.local.kubelet.model.action import HttpGet
 from clickhouse_byoc.local.kubelet.model.pod import Pod
-from clickhouse_byoc.local.kubelet.pods.container_state import Ended
+from clickhouse_byoc.local.kubelet.pods.container_state import Terminated
 from clickhouse_byoc.local.kubelet.pods.plan import Stage
-from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.shared import WorkerContext
 from clickhouse_byoc.local.kubelet.pods.slot import Slot
 from clickhouse_byoc.local.kubelet.pods.stopping import target_of
 from clickhouse_byoc.local.kubelet.probes.checks import CheckResult
 from clickhouse_byoc.local.kubelet.probes.prober import ContainerProbes, ProbeKind, Reports
-from clickhouse_byoc.local.kubelet.runtime.execution import Inside, environment_of
-from clickhouse_byoc.local.kubelet.runtime.process import KILLED, ContainerProcess, read_status
+from clickhouse_byoc.local.kubelet.runtime.execution import ExecTarget, environment_of
+from clickhouse_byoc.local.kubelet.runtime.process import (
+    KILLED_EXIT_CODE,
+    ContainerProcess,
+    read_status,
+)
 
 log = logging.getLogger(__name__)
-LONGEST_MESSAGE_BYTES = 4096
-MESSAGE_LINES = 80
+MAX_MESSAGE_BYTES = 4096
+MAX_MESSAGE_LINES = 80
 HOOK_TIMEOUT_S = 3600.0
 
 
 class Supervisor:
-    def __init__(self, shared: Shared, changed: Callable[[], None]) -> None:
+    def __init__(self, shared: WorkerContext, changed: Callable[[], None]) -> None:
         self._shared = shared
         self._changed = changed
 
@@ -55,7 +59,7 @@ class Supervisor:
         slot.waiting = None
         slot.log = slot.container_log(self._shared.settings.rotation)
         slot.log.open()
-        slot.inside = Inside(
+        slot.inside = ExecTarget(
             process=process,
             isolation=self._shared.isolation,
             working_dir=slot.container.working_dir,
@@ -72,10 +76,10 @@ class Supervisor:
         def unhealthy(kind: ProbeKind, result: CheckResult) -> None:
             if slot.is_running and not slot.stopping:
                 text = f"{kind} probe failed: {result.text}"
-                self._shared.say(pod, Kind.WARNING, "Unhealthy", text, container)
+                self._shared.record_event(pod, Kind.WARNING, "Unhealthy", text, container)
 
         return ContainerProbes(
-            target_of(slot, self._shared.addresses.of(pod.uid)),
+            target_of(slot, self._shared.addresses.allocate(pod.uid)),
             slot.started_at_s,
             self._shared.checker,
             Reports(changed=self._changed, unhealthy=unhealthy),
@@ -84,13 +88,15 @@ class Supervisor:
     async def _run_hook(self, slot: Slot, pod: Pod) -> None:
         action = slot.container.post_start
         assert action is not None, "only containers with a hook come here"
-        target = target_of(slot, self._shared.addresses.of(pod.uid))
+        target = target_of(slot, self._shared.addresses.allocate(pod.uid))
         result = await self._shared.checker.check(action, target, HOOK_TIMEOUT_S)
         if not slot.is_running:
             return
         if not result.success and not (isinstance(action, HttpGet) and "statuscode" in result.text):
             text = f"PostStartHook failed: {result.text}"
-            self._shared.say(pod, Kind.WARNING, "FailedPostStartHook", text, slot.container)
+            self._shared.record_event(
+                pod, Kind.WARNING, "FailedPostStartHook", text, slot.container
+            )
             if slot.process:
                 slot.process.kill()
             return
@@ -110,11 +116,11 @@ class Supervisor:
     def _end(self, slot: Slot, code: int, finished_at_s: float) -> None:
         reason = "Completed" if code == 0 else "Error"
         if slot.is_out_of_memory:
-            reason, code = "OOMKilled", KILLED
+            reason, code = "OOMKilled", KILLED_EXIT_CODE
         if slot.hook:
             slot.hook.cancel()
         slot.has_ended(
-            Ended(
+            Terminated(
                 exit_code=code,
                 reason=reason,
                 message=termination_message(slot, code),
@@ -126,7 +132,7 @@ class Supervisor:
 
     def _note_past_end(self, slot: Slot, process: ContainerProcess) -> None:
         status = read_status(process.status_file)
-        code = KILLED if status.exit_code is None else status.exit_code
+        code = KILLED_EXIT_CODE if status.exit_code is None else status.exit_code
         try:
             finished_at_s = process.status_file.stat().st_mtime
         except FileNotFoundError:
@@ -138,14 +144,14 @@ def termination_message(slot: Slot, code: int) -> str:
     text = read_message(slot.attempt_folder / "message")
     if not text and code != 0 and slot.container.message_from_logs and slot.log:
         slot.log.pump()
-        text = slot.log.last_lines(count=MESSAGE_LINES)
+        text = slot.log.last_lines(count=MAX_MESSAGE_LINES)
     return text
 
 
 def read_message(file: Path) -> str:
     try:
         with file.open("rb") as message:
-            return message.read(LONGEST_MESSAGE_BYTES).decode(errors="replace")
+            return message.read(MAX_MESSAGE_BYTES).decode(errors="replace")
     except FileNotFoundError:
         return ""
 

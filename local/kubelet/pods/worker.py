@@ -14,12 +14,12 @@ from clickhouse_byoc.local.kubelet.cluster.objects import Json
 from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError, MountError
 from clickhouse_byoc.local.kubelet.model.pod import Pod
 from clickhouse_byoc.local.kubelet.pods.backoff import Backoff
-from clickhouse_byoc.local.kubelet.pods.container_jail import Ready
-from clickhouse_byoc.local.kubelet.pods.ending import PodEnding
+from clickhouse_byoc.local.kubelet.pods.container_jail import PodSandbox
+from clickhouse_byoc.local.kubelet.pods.ending import PodTerminator
 from clickhouse_byoc.local.kubelet.pods.judging import judge
 from clickhouse_byoc.local.kubelet.pods.plan import decide
 from clickhouse_byoc.local.kubelet.pods.preparing import Preparer
-from clickhouse_byoc.local.kubelet.pods.shared import Shared
+from clickhouse_byoc.local.kubelet.pods.shared import WorkerContext
 from clickhouse_byoc.local.kubelet.pods.slot import Slot
 from clickhouse_byoc.local.kubelet.pods.starting import Starter
 from clickhouse_byoc.local.kubelet.pods.status import PodView, Verdict, status_of
@@ -29,20 +29,20 @@ from clickhouse_byoc.local.kubelet.pods.supervision import Supervisor
 from clickhouse_byoc.local.kubelet.volumes.node_files import pod_logs
 
 log = logging.getLogger(__name__)
-FAR_S = 3600.0
+MAX_SLEEP_S = 3600.0
 WAITS_FOR_IMAGE = ("ErrImagePull", "ImagePullBackOff", "ContainerCreating")
 PULL_NOTE_S = 1.0
 API_RETRY_S = 1.0
 FAULT_RETRY_S = 5.0
-FIRST_MOUNT_RETRY_S = 0.5
-LAST_MOUNT_RETRY_S = 10.0
+MIN_MOUNT_RETRY_S = 0.5
+MAX_MOUNT_RETRY_S = 10.0
 FORCED_GRACE_S = 1.0
-LOGS_KEPT_S = 60.0
+LOG_RETENTION_S = 60.0
 """After the pod is deleted. Every kubelet looks for such logs once a minute."""
 
 
 class PodWorker:
-    def __init__(self, pod: Pod, shared: Shared) -> None:
+    def __init__(self, pod: Pod, shared: WorkerContext) -> None:
         self.pod = pod
         self.is_done = False
         self._shared = shared
@@ -60,13 +60,13 @@ class PodWorker:
         self._preparer = Preparer(shared, pod, self._folder)
         self._starter = Starter(shared)
         self._supervisor = Supervisor(shared, self.wake)
-        self._ending = PodEnding(shared, self.slots)
+        self._ending = PodTerminator(shared, self.slots)
         self._sender = StatusSender(shared.client, pod)
         self._status: Json = {}
         self._wake = asyncio.Event()
-        self._ready: Ready | None = None
+        self._ready: PodSandbox | None = None
         self._is_stale = True
-        self._mount_retry_s = FIRST_MOUNT_RETRY_S
+        self._mount_retry_s = MIN_MOUNT_RETRY_S
         self._verdict: Verdict | None = None
         self._created_at_s = time.time()
         self._is_forgotten = False
@@ -171,22 +171,22 @@ class PodWorker:
             await self._end(pod.deletion_grace_s)
             return await self._confirm_deletion()
         if self._is_over:
-            return now_s + FAR_S
+            return now_s + MAX_SLEEP_S
         self._verdict = self._verdict or await judge(pod, self._preparer.volumes_folder, now_s)
         if self._verdict or pod.is_finished:
             if self._verdict:
-                self._say_verdict(self._verdict)
+                self._record_verdict(self._verdict)
             await self._end(pod.grace_s)
-            return now_s + FAR_S
+            return now_s + MAX_SLEEP_S
         return await self._run_containers(pod)
 
     async def _run_containers(self, pod: Pod) -> float:
         self._ending.restart_where_due(pod)
         now_s = time.time()
-        plan = decide(pod, {name: slot.seen() for name, slot in self.slots.items()}, now_s)
+        plan = decide(pod, {name: slot.observe() for name, slot in self.slots.items()}, now_s)
         if plan.is_over:
             await self._end(pod.grace_s)
-            return now_s + FAR_S
+            return now_s + MAX_SLEEP_S
         if plan.start or self._is_stale or self._preparer.must_renew():
             try:
                 self._ready = await self._prepare(pod)
@@ -198,29 +198,29 @@ class PodWorker:
                 self._wake.set()
             self._report()
         for name in plan.held:
-            self._starter.held(self.slots[name], pod)
+            self._starter.report_backoff(self.slots[name], pod)
         self._report()
-        return self._next_look(now_s, plan.held)
+        return self._next_wakeup_s(now_s, plan.held)
 
-    async def _prepare(self, pod: Pod) -> Ready:
+    async def _prepare(self, pod: Pod) -> PodSandbox:
         self._is_stale = False
         try:
             ready = await self._preparer.prepare(pod)
         except BaseException:
             self._is_stale = True
             raise
-        self._mount_retry_s = FIRST_MOUNT_RETRY_S
+        self._mount_retry_s = MIN_MOUNT_RETRY_S
         return ready
 
     def _mount_failed(self, error: MountError) -> float:
-        self._shared.say(self.pod, Kind.WARNING, "FailedMount", str(error))
+        self._shared.record_event(self.pod, Kind.WARNING, "FailedMount", str(error))
         self._report()
         retry_at_s = time.time() + self._mount_retry_s
-        self._mount_retry_s = min(self._mount_retry_s * 2, LAST_MOUNT_RETRY_S)
+        self._mount_retry_s = min(self._mount_retry_s * 2, MAX_MOUNT_RETRY_S)
         return retry_at_s
 
-    def _next_look(self, now_s: float, held: Mapping[str, float]) -> float:
-        times = [now_s + FAR_S, *held.values()]
+    def _next_wakeup_s(self, now_s: float, held: Mapping[str, float]) -> float:
+        times = [now_s + MAX_SLEEP_S, *held.values()]
         waits = [slot.waiting for slot in self.slots.values()]
         if any(waiting and waiting.reason == "ErrImagePull" for waiting in waits):
             times.append(now_s + PULL_NOTE_S)
@@ -233,10 +233,10 @@ class PodWorker:
             times.append(now_s + self._shared.settings.volume_check_s)
         return min(times)
 
-    def _say_verdict(self, verdict: Verdict) -> None:
+    def _record_verdict(self, verdict: Verdict) -> None:
         if not self._is_ending:
             kind = Kind.WARNING if verdict.reason == "Evicted" else Kind.NORMAL
-            self._shared.say(self.pod, kind, verdict.reason, verdict.message)
+            self._shared.record_event(self.pod, kind, verdict.reason, verdict.message)
 
     async def _end(self, grace_s: float) -> None:
         """Stop what runs, and report the end."""
@@ -262,12 +262,14 @@ class PodWorker:
         except ApiError as error:
             if not (error.is_missing or error.is_conflict):
                 raise
-        return time.time() + FAR_S
+        return time.time() + MAX_SLEEP_S
 
     async def _clean_up(self) -> float:
         self._sender.stop()
         await asyncio.to_thread(shutil.rmtree, self._folder, ignore_errors=True)
-        asyncio.get_running_loop().call_later(LOGS_KEPT_S, shutil.rmtree, self._logs_folder, True)
+        asyncio.get_running_loop().call_later(
+            LOG_RETENTION_S, shutil.rmtree, self._logs_folder, True
+        )
         self._shared.addresses.release(self.pod.uid)
         self.is_done = True
         return 0.0
@@ -286,11 +288,11 @@ class PodWorker:
             will_not_restart=self._is_ending,
             verdict=self._verdict,
         )
-        self._status = status_of(view, merged(self.pod.status, self._status), time.time())
+        self._status = status_of(view, merge_status(self.pod.status, self._status), time.time())
         self._sender.offer(self._status)
 
 
-def merged(known: Json, reported: Json) -> Json:
+def merge_status(known: Json, reported: Json) -> Json:
     """What the API server knows, overlaid by what was reported last."""
     conditions = {one["type"]: one for one in known.get("conditions") or ()}
     conditions.update({one["type"]: one for one in reported.get("conditions") or ()})

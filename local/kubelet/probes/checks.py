@@ -22,11 +22,11 @@ from clickhouse_byoc.local.kubelet.model.action import (
     Wait,
 )
 from clickhouse_byoc.local.kubelet.model.container import Container
-from clickhouse_byoc.local.kubelet.runtime.execution import CommandTimeoutError, Inside, run
+from clickhouse_byoc.local.kubelet.runtime.execution import CommandTimeoutError, ExecTarget, run
 
 USER_AGENT = "kube-probe/1.35"
-MOST_REDIRECTS = 10
-LONGEST_TEXT = 1024
+MAX_REDIRECTS = 10
+MAX_TEXT_LENGTH = 1024
 GRPC_SERVING = b"\x08\x01"
 
 
@@ -42,7 +42,7 @@ class Target:
 
     container: Container
     pod_ip: str
-    inside: Callable[[], Inside]
+    inside: Callable[[], ExecTarget]
 
 
 class Checker:
@@ -93,7 +93,7 @@ class Checker:
         assert self._session is not None, "use the checker as an async context manager"
         url = place(action, target, port)
         headers = dict(action.headers)
-        for _ in range(MOST_REDIRECTS):
+        for _ in range(MAX_REDIRECTS):
             try:
                 async with self._session.get(url, headers=headers, allow_redirects=False) as got:
                     location = got.headers.get("Location")
@@ -129,7 +129,9 @@ async def check_command(action: RunCommand, target: Target, timeout_s: float) ->
         return CheckResult(success=False, text=f"{error} after {timeout_s:g}s")
     except StartError as error:
         return CheckResult(success=False, text=str(error))
-    return CheckResult(success=finished.exit_code == 0, text=finished.output.strip()[:LONGEST_TEXT])
+    return CheckResult(
+        success=finished.exit_code == 0, text=finished.output.strip()[:MAX_TEXT_LENGTH]
+    )
 
 
 async def check_grpc(action: GrpcCheck, target: Target, port: int, timeout_s: float) -> CheckResult:

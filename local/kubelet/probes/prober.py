@@ -11,7 +11,7 @@ from enum import StrEnum
 
 from clickhouse_byoc.local.kubelet.model.action import Probe
 from clickhouse_byoc.local.kubelet.probes.checks import Checker, CheckResult, Target
-from clickhouse_byoc.local.kubelet.probes.thresholds import ProbeRecord, observed
+from clickhouse_byoc.local.kubelet.probes.thresholds import ProbeRecord, record_result
 
 log = logging.getLogger(__name__)
 
@@ -57,13 +57,13 @@ class ContainerProbes:
         self.is_started, self.is_ready = is_started, is_ready
 
     def start(self) -> None:
-        self._task = asyncio.create_task(self._guarded())
+        self._task = asyncio.create_task(self._run_and_log_errors())
 
     def stop(self) -> None:
         if self._task:
             self._task.cancel()
 
-    async def _guarded(self) -> None:
+    async def _run_and_log_errors(self) -> None:
         try:
             await self._run()
         except Exception:
@@ -115,7 +115,7 @@ class ContainerProbes:
         result = await self._checker.check(probe.action, self._target, probe.timeout_s)
         if not result.success:
             self._reports.unhealthy(kind, result)
-        return observed(record, result.success, probe)
+        return record_result(record, result.success, probe)
 
     def _fail(self, kind: ProbeKind, probe: Probe) -> None:
         self.failure = ProbeFailure(kind=kind, probe=probe)

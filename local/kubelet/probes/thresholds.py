@@ -16,7 +16,7 @@ class ProbeRecord:
     in_a_row: int = 0
 
 
-def observed(record: ProbeRecord, success: bool, probe: Probe) -> ProbeRecord:
+def record_result(record: ProbeRecord, success: bool, probe: Probe) -> ProbeRecord:
     in_a_row = record.in_a_row + 1 if record.last is success else 1
     threshold = probe.success_threshold if success else probe.failure_threshold
     verdict = success if in_a_row >= threshold else record.verdict

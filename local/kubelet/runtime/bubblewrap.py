@@ -63,7 +63,7 @@ class Bubblewrap:
         )
         return Command(argv=argv, options=b"".join(f"{word}\0".encode() for word in options))
 
-    def entering(self, pid: int, working_dir: str, argv: tuple[str, ...]) -> tuple[str, ...]:
+    def exec_command(self, pid: int, working_dir: str, argv: tuple[str, ...]) -> tuple[str, ...]:
         user = ("-U", "--preserve-credentials") if has_own_users(pid) else ()
         folder = (f"--wdns={working_dir}",) if working_dir else ()
         return ("nsenter", "-t", str(pid), *user, "-m", "-p", "-u", "-i", *folder, "--", *argv)

@@ -14,10 +14,10 @@ from pathlib import Path
 
 CHUNK_BYTES = 64 * 1024
 PIPE_BYTES = 256 * 1024
-LONGEST_LINE_BYTES = 16 * 1024
+MAX_LINE_BYTES = 16 * 1024
 PREFIX_BYTES = 48
 F_SETPIPE_SZ = 1031
-ROTATED_AT = "%Y%m%d-%H%M%S"
+ROTATION_TIME_FORMAT = "%Y%m%d-%H%M%S"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -121,7 +121,7 @@ class ContainerLog:
             asyncio.get_running_loop().remove_reader(self._readers[stream])
             return False
         *lines, rest = (self._rest[stream] + chunk).split(b"\n")
-        if len(rest) > LONGEST_LINE_BYTES:
+        if len(rest) > MAX_LINE_BYTES:
             self._write(stream, lines)
             self._write(stream, [rest], tag=b"P")
             lines, rest = [], b""
@@ -146,7 +146,7 @@ class ContainerLog:
         os.close(self._sink)
         self._sink = None
         self.file.replace(next_name(self.file))
-        for part in rotated(self.file)[self._rotation.files - 1 :]:
+        for part in rotated_files(self.file)[self._rotation.files - 1 :]:
             part.unlink()
 
     def _announce(self) -> None:
@@ -157,13 +157,13 @@ class ContainerLog:
 def next_name(file: Path) -> Path:
     """Every kubelet adds the time in seconds. Here a log can be full again within the same one."""
     moment = datetime.datetime.now(datetime.UTC)
-    for newest in rotated(file)[:1]:
-        last = datetime.datetime.strptime(newest.name.rpartition(".")[2], ROTATED_AT)
+    for newest in rotated_files(file)[:1]:
+        last = datetime.datetime.strptime(newest.name.rpartition(".")[2], ROTATION_TIME_FORMAT)
         moment = max(moment, last.replace(tzinfo=datetime.UTC) + datetime.timedelta(seconds=1))
-    return file.with_name(f"{file.name}.{moment.strftime(ROTATED_AT)}")
+    return file.with_name(f"{file.name}.{moment.strftime(ROTATION_TIME_FORMAT)}")
 
 
-def rotated(file: Path) -> list[Path]:
+def rotated_files(file: Path) -> list[Path]:
     """The older parts of a log, newest first."""
     return sorted(file.parent.glob(f"{file.name}.*"), reverse=True)
 

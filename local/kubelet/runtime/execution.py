@@ -13,12 +13,12 @@ from pathlib import Path
 from clickhouse_byoc.local.kubelet.runtime.jail import Isolation
 from clickhouse_byoc.local.kubelet.runtime.process import ContainerProcess
 
-LARGEST_OUTPUT_BYTES = 10 * 1024
+MAX_OUTPUT_BYTES = 10 * 1024
 GRACE_S = 2.0
 
 
 @dataclass(frozen=True, kw_only=True)
-class Inside:
+class ExecTarget:
     """Where to run: the container's first process, its folder and its environment."""
 
     process: ContainerProcess
@@ -27,11 +27,11 @@ class Inside:
     env: Mapping[str, str] = field(repr=False)
 
     def argv(self, command: tuple[str, ...]) -> tuple[str, ...]:
-        return self.isolation.entering(self.process.inner.pid, self.working_dir, command)
+        return self.isolation.exec_command(self.process.inner.pid, self.working_dir, command)
 
 
 @dataclass(frozen=True, kw_only=True)
-class Finished:
+class ExecResult:
     exit_code: int
     output: str
 
@@ -40,7 +40,7 @@ class CommandTimeoutError(Exception):
     """The command was still running when its time was up."""
 
 
-async def run(inside: Inside, command: tuple[str, ...], timeout_s: float) -> Finished:
+async def run(inside: ExecTarget, command: tuple[str, ...], timeout_s: float) -> ExecResult:
     """Output is stdout and stderr together, cut at 10 KiB as a kubelet does."""
     try:
         process = await asyncio.create_subprocess_exec(
@@ -52,7 +52,7 @@ async def run(inside: Inside, command: tuple[str, ...], timeout_s: float) -> Fin
             start_new_session=True,
         )
     except OSError as error:
-        return Finished(exit_code=126, output=f"{command[0]}: {error.strerror}")
+        return ExecResult(exit_code=126, output=f"{command[0]}: {error.strerror}")
     assert process.stdout is not None
     try:
         async with asyncio.timeout(timeout_s):
@@ -63,7 +63,7 @@ async def run(inside: Inside, command: tuple[str, ...], timeout_s: float) -> Fin
     finally:
         if process.returncode is None:
             await end_group(process)
-    return Finished(
+    return ExecResult(
         exit_code=code if code >= 0 else 128 - code, output=output.decode(errors="replace")
     )
 
@@ -71,7 +71,7 @@ async def run(inside: Inside, command: tuple[str, ...], timeout_s: float) -> Fin
 async def read_some(stream: asyncio.StreamReader) -> bytes:
     kept = b""
     while chunk := await stream.read(4096):
-        kept = (kept + chunk)[:LARGEST_OUTPUT_BYTES]
+        kept = (kept + chunk)[:MAX_OUTPUT_BYTES]
     return kept
 
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from clickhouse_byoc.local.kubelet.errors import ImageError, ImageOnItsWayError
+from clickhouse_byoc.local.kubelet.errors import ImageError, ImagePendingError
 from clickhouse_byoc.local.kubelet.model.container import Container
 
 log = logging.getLogger(__name__)
@@ -38,7 +38,7 @@ class Delivery:
             return
         if has_failed:
             raise ImageError(self.failure.read_text())
-        raise ImageOnItsWayError(self.message)
+        raise ImagePendingError(self.message)
 
 
 @dataclass(frozen=True, kw_only=True)

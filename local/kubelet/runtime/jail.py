@@ -59,6 +59,6 @@ class Isolation(Protocol):
 
     def command(self, jail: Jail) -> Command: ...
 
-    def entering(self, pid: int, working_dir: str, argv: tuple[str, ...]) -> tuple[str, ...]:
+    def exec_command(self, pid: int, working_dir: str, argv: tuple[str, ...]) -> tuple[str, ...]:
         """The command that runs `argv` inside the container whose first process is `pid`."""
         ...

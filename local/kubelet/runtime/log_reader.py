@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import BinaryIO
 
-from clickhouse_byoc.local.kubelet.runtime.container_log import ContainerLog, rotated
+from clickhouse_byoc.local.kubelet.runtime.container_log import ContainerLog, rotated_files
 
 BLOCK_BYTES = 64 * 1024
 
@@ -25,8 +25,8 @@ class LogQuery:
 async def read_log(file: Path, live: ContainerLog | None, query: LogQuery) -> AsyncIterator[bytes]:
     """Yield what was written, and go on while `live` grows if asked to follow."""
     left = query.limit_bytes
-    async for line in selected(file, live, query):
-        text = shown(line, timestamps=query.timestamps)
+    async for line in select_lines(file, live, query):
+        text = format_line(line, timestamps=query.timestamps)
         if left is not None:
             text = text[:left]
             left -= len(text)
@@ -35,7 +35,9 @@ async def read_log(file: Path, live: ContainerLog | None, query: LogQuery) -> As
             return
 
 
-async def selected(file: Path, live: ContainerLog | None, query: LogQuery) -> AsyncIterator[bytes]:
+async def select_lines(
+    file: Path, live: ContainerLog | None, query: LogQuery
+) -> AsyncIterator[bytes]:
     since = None if query.since_s is None else moment_text(query.since_s).encode()
     async for line in lines(file, live, query):
         if since is None or line[: len(since)] >= since:
@@ -51,14 +53,14 @@ async def lines(file: Path, live: ContainerLog | None, query: LogQuery) -> Async
                 yield line
             if part == file and live is not None and query.follow:
                 is_followed = True
-                async for line in followed(log, live):
+                async for line in follow_lines(log, live):
                     yield line
     if query.follow and live is not None and not is_followed:
-        async for line in followed(None, live):
+        async for line in follow_lines(None, live):
             yield line
 
 
-async def followed(log: BinaryIO | None, live: ContainerLog) -> AsyncIterator[bytes]:
+async def follow_lines(log: BinaryIO | None, live: ContainerLog) -> AsyncIterator[bytes]:
     """Lines as they come, over rotations, until the container has ended."""
     current = log
     try:
@@ -109,7 +111,7 @@ def parts(file: Path, tail_lines: int | None) -> list[tuple[Path, int]]:
 def newest_first(file: Path) -> Iterator[Path]:
     if file.exists():
         yield file
-    yield from rotated(file)
+    yield from rotated_files(file)
 
 
 def tail_offset(file: Path, wanted: int) -> tuple[int, int]:
@@ -130,7 +132,7 @@ def tail_offset(file: Path, wanted: int) -> tuple[int, int]:
         return 0, count
 
 
-def shown(line: bytes, *, timestamps: bool) -> bytes:
+def format_line(line: bytes, *, timestamps: bool) -> bytes:
     at, _, rest = line.partition(b" ")
     _, _, rest = rest.partition(b" ")
     tag, _, text = rest.partition(b" ")

@@ -21,7 +21,7 @@ class Plain:
         argv = (sys.executable, "-I", "-S", str(INIT), "{status}", folder, "--", *jail.argv)
         return Command(argv=argv, options=b"")
 
-    def entering(self, pid: int, working_dir: str, argv: tuple[str, ...]) -> tuple[str, ...]:
+    def exec_command(self, pid: int, working_dir: str, argv: tuple[str, ...]) -> tuple[str, ...]:
         del pid
         folder = ("env", f"--chdir={working_dir}") if working_dir else ()
         return (*folder, *argv)

@@ -20,7 +20,7 @@ from clickhouse_byoc.local.kubelet.runtime.system_calls import memfd_create
 
 POLL_S = 0.002
 START_TIMEOUT_S = 30.0
-KILLED = 128 + signal.SIGKILL
+KILLED_EXIT_CODE = 128 + signal.SIGKILL
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -52,11 +52,11 @@ class ContainerProcess:
 
     async def exit_code(self) -> int:
         """Wait for the end. A run without a recorded code was killed from outside."""
-        await self.outer.ended()
+        await self.outer.wait_for_exit()
         self.inner.kill()
-        await self.inner.ended()
+        await self.inner.wait_for_exit()
         code = read_status(self.status_file).exit_code
-        return KILLED if code is None else code
+        return KILLED_EXIT_CODE if code is None else code
 
 
 async def start(jail: Jail, isolation: Isolation, log: ContainerLog) -> ContainerProcess:

@@ -32,7 +32,7 @@ class ProcessId:
     def kill(self) -> None:
         self.send(signal.SIGKILL)
 
-    async def ended(self) -> None:
+    async def wait_for_exit(self) -> None:
         """Wait for the end of the process, which need not be our child."""
         if not self.is_alive:
             return

@@ -9,14 +9,14 @@ PIDFD_OPEN = 434
 
 
 def memfd_create(name: str) -> int:
-    return checked(LIBC.memfd_create(name.encode(), 0))
+    return check_result(LIBC.memfd_create(name.encode(), 0))
 
 
 def pidfd_open(pid: int) -> int:
-    return checked(LIBC.syscall(*map(ctypes.c_long, (PIDFD_OPEN, pid, 0))))
+    return check_result(LIBC.syscall(*map(ctypes.c_long, (PIDFD_OPEN, pid, 0))))
 
 
-def checked(result: int) -> int:
+def check_result(result: int) -> int:
     if result < 0:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
     return result

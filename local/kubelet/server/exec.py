@@ -17,7 +17,7 @@ from aiohttp import web
 
 from clickhouse_byoc.local.kubelet.cluster.objects import Json
 from clickhouse_byoc.local.kubelet.errors import StartError
-from clickhouse_byoc.local.kubelet.runtime.execution import Inside, end_group
+from clickhouse_byoc.local.kubelet.runtime.execution import ExecTarget, end_group
 from clickhouse_byoc.local.kubelet.server.channels import (
     RESIZE,
     STDERR,
@@ -30,7 +30,7 @@ from clickhouse_byoc.local.kubelet.server.channels import (
 )
 from clickhouse_byoc.local.kubelet.server.lookup import Lookup
 from clickhouse_byoc.local.kubelet.server.spdy import Stream
-from clickhouse_byoc.local.kubelet.server.upgrade import hold, upgraded
+from clickhouse_byoc.local.kubelet.server.upgrade import hold, upgrade_connection
 
 log = logging.getLogger(__name__)
 SPDY_PROTOCOLS = ("v4.channel.k8s.io", "v3.channel.k8s.io", "v2.channel.k8s.io")
@@ -68,7 +68,7 @@ class ExecHandler:
             await socket.prepare(request)
             await execute(inside, wanted, WebSocketChannels(socket))
             return socket
-        session = upgraded(request, SPDY_PROTOCOLS)
+        session = upgrade_connection(request, SPDY_PROTOCOLS)
         streams: dict[str, Stream] = {}
         try:
             async with asyncio.timeout(STREAMS_TIMEOUT_S):
@@ -85,20 +85,20 @@ class ExecHandler:
 
 
 def read_request(request: web.Request) -> ExecRequest:
-    def asked(*names: str) -> bool:
+    def is_requested(*names: str) -> bool:
         return any(request.query.get(name) in ("1", "true") for name in names)
 
-    is_terminal = asked("tty")
+    is_terminal = is_requested("tty")
     return ExecRequest(
         command=tuple(request.query.getall("command", [])),
-        has_input=asked("input", "stdin"),
-        has_output=asked("output", "stdout"),
-        has_errors=asked("error", "stderr") and not is_terminal,
+        has_input=is_requested("input", "stdin"),
+        has_output=is_requested("output", "stdout"),
+        has_errors=is_requested("error", "stderr") and not is_terminal,
         is_terminal=is_terminal,
     )
 
 
-async def execute(inside: Inside, wanted: ExecRequest, channels: Channels) -> None:
+async def execute(inside: ExecTarget, wanted: ExecRequest, channels: Channels) -> None:
     try:
         run = on_terminal if wanted.is_terminal else on_pipes
         code = await run(inside, wanted, channels)
@@ -109,7 +109,7 @@ async def execute(inside: Inside, wanted: ExecRequest, channels: Channels) -> No
         await channels.finish(failure("InternalError", f"error executing command: {error}"))
 
 
-async def on_pipes(inside: Inside, wanted: ExecRequest, channels: Channels) -> int:
+async def on_pipes(inside: ExecTarget, wanted: ExecRequest, channels: Channels) -> int:
     pipe, nothing = asyncio.subprocess.PIPE, asyncio.subprocess.DEVNULL
     process = await asyncio.create_subprocess_exec(
         *inside.argv(wanted.command),
@@ -146,7 +146,7 @@ async def copy(source: asyncio.StreamReader | None, channels: Channels, channel:
         await channels.write(channel, data)
 
 
-async def on_terminal(inside: Inside, wanted: ExecRequest, channels: Channels) -> int:
+async def on_terminal(inside: ExecTarget, wanted: ExecRequest, channels: Channels) -> int:
     master, slave = pty.openpty()
     try:
         process = await asyncio.create_subprocess_exec(

@@ -20,7 +20,7 @@ ADMINISTRATORS = "system:masters"
 SUBRESOURCES = {"metrics": "metrics", "stats": "stats", "logs": "log"}
 VERBS = {"GET": "get", "HEAD": "get", "POST": "create", "PUT": "update", "DELETE": "delete"}
 ALLOWED_FOR_S, DENIED_FOR_S = 120.0, 10.0
-MOST_REMEMBERED = 1000
+MAX_CACHED_REVIEWS = 1000
 
 
 class Guard:
@@ -37,7 +37,7 @@ class Guard:
             return web.Response(
                 status=401, text="Unauthorized: no known client certificate and no token.\n"
             )
-        subresource, verb = asked_for(request.path), VERBS.get(request.method, "")
+        subresource, verb = subresource_of(request.path), VERBS.get(request.method, "")
         try:
             allowed = await self._allows(token, verb, subresource)
         except (ApiError, ApiUnreachableError) as error:
@@ -55,7 +55,7 @@ class Guard:
         if time.monotonic() < until_s:
             return allowed
         allowed = await self._review(token, verb, subresource)
-        if len(self._remembered) >= MOST_REMEMBERED:
+        if len(self._remembered) >= MAX_CACHED_REVIEWS:
             self._remembered.clear()
         kept_s = ALLOWED_FOR_S if allowed else DENIED_FOR_S
         self._remembered[key] = (time.monotonic() + kept_s, allowed)
@@ -79,7 +79,7 @@ class Guard:
         return bool(answer["status"].get("allowed"))
 
 
-def asked_for(path: str) -> str:
+def subresource_of(path: str) -> str:
     """The part of a node that a path of the kubelet's API belongs to."""
     return SUBRESOURCES.get(path.split("/")[1], "proxy")
 

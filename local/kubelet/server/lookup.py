@@ -33,8 +33,8 @@ class Lookup:
     def handler(
         self, serve: Callable[[web.Request, PodWorker, Slot], Awaitable[web.StreamResponse]]
     ) -> Callable[[web.Request], Awaitable[web.StreamResponse]]:
-        async def found(request: web.Request) -> web.StreamResponse:
+        async def handle(request: web.Request) -> web.StreamResponse:
             worker, slot = self.slot(request)
             return await serve(request, worker, slot)
 
-        return found
+        return handle

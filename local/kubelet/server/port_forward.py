@@ -10,7 +10,7 @@ from aiohttp import web
 
 from clickhouse_byoc.local.kubelet.server.lookup import Lookup
 from clickhouse_byoc.local.kubelet.server.spdy import Stream
-from clickhouse_byoc.local.kubelet.server.upgrade import hold, upgraded
+from clickhouse_byoc.local.kubelet.server.upgrade import hold, upgrade_connection
 
 log = logging.getLogger(__name__)
 PROTOCOLS = ("portforward.k8s.io",)
@@ -26,7 +26,7 @@ class PortForwardHandler:
         address = worker.address
         if address is None:
             return web.Response(status=400, text=f"pod {worker.pod.key} has no address yet\n")
-        session = upgraded(request, PROTOCOLS)
+        session = upgrade_connection(request, PROTOCOLS)
         waiting: dict[str, dict[str, Stream]] = {}
         tasks: set[asyncio.Task[None]] = set()
         while stream := await session.streams.get():

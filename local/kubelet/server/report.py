@@ -8,7 +8,7 @@ from aiohttp import web
 
 from clickhouse_byoc.local.kubelet.cluster.objects import Json
 from clickhouse_byoc.local.kubelet.network.service_proxy import ServiceProxy
-from clickhouse_byoc.local.kubelet.nodes.keeper import NodeKeeper
+from clickhouse_byoc.local.kubelet.nodes.keeper import NodeController
 from clickhouse_byoc.local.kubelet.pods.slot import Slot
 from clickhouse_byoc.local.kubelet.runtime.jail import Isolation
 from clickhouse_byoc.local.kubelet.server.samples import PodSample
@@ -17,7 +17,7 @@ from clickhouse_byoc.local.kubelet.server.stats import Stats
 
 class Reporter:
     def __init__(
-        self, stats: Stats, nodes: NodeKeeper, proxy: ServiceProxy, isolation: Isolation
+        self, stats: Stats, nodes: NodeController, proxy: ServiceProxy, isolation: Isolation
     ) -> None:
         self._stats = stats
         self._nodes = nodes
@@ -34,7 +34,7 @@ class Reporter:
                 "nodes": [self._node(name, samples) for name in self._nodes.names],
                 "pods": [pod_json(sample) for sample in samples],
                 "services": {
-                    "listening": len(self._proxy.listening),
+                    "listening": len(self._proxy.listening_places),
                     "connections": self._proxy.connections,
                     "not_listening": [
                         {"address": place.ip, "port": place.port, "why": why}

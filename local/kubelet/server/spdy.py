@@ -12,7 +12,7 @@ VERSION = 3
 SYN_STREAM, SYN_REPLY, RST_STREAM, SETTINGS, PING, GOAWAY = 1, 2, 3, 4, 6, 7
 FIN = 0x01
 CANCEL = 5
-LARGEST_FRAME_BYTES = 64 * 1024
+MAX_FRAME_BYTES = 64 * 1024
 HIGH_WATER_BYTES = 1 << 20
 
 # The dictionary that the specification prescribes for header compression.
@@ -66,8 +66,8 @@ class Stream:
         return await self._received.get()
 
     async def write(self, data: bytes) -> None:
-        for start in range(0, len(data), LARGEST_FRAME_BYTES):
-            chunk = data[start : start + LARGEST_FRAME_BYTES]
+        for start in range(0, len(data), MAX_FRAME_BYTES):
+            chunk = data[start : start + MAX_FRAME_BYTES]
             await self._session.send_data(self.number, chunk, flags=0)
 
     async def close(self) -> None:
@@ -157,7 +157,7 @@ class Session(asyncio.Protocol):
             if stream := self._open.get(number):
                 stream.feed(frame.body[4:], is_last=bool(frame.flags & FIN))
         elif frame.kind == SYN_STREAM:
-            self._opened(frame)
+            self._open_stream(frame)
         elif frame.kind == RST_STREAM:
             (number,) = struct.unpack_from("!I", frame.body)
             if stream := self._open.pop(number, None):
@@ -167,7 +167,7 @@ class Session(asyncio.Protocol):
         elif frame.kind == GOAWAY:
             self.close()
 
-    def _opened(self, frame: Frame) -> None:
+    def _open_stream(self, frame: Frame) -> None:
         number = struct.unpack_from("!I", frame.body)[0] & 0x7FFFFFFF
         headers = read_headers(self._inflate.decompress(frame.body[10:]))
         stream = Stream(number, headers, self)

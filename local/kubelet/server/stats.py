@@ -9,17 +9,17 @@ from collections.abc import Iterable
 from aiohttp import web
 
 from clickhouse_byoc.local.kubelet.cluster.objects import Json, timestamp
-from clickhouse_byoc.local.kubelet.nodes.keeper import NodeKeeper
+from clickhouse_byoc.local.kubelet.nodes.keeper import NodeController
 from clickhouse_byoc.local.kubelet.pods.manager import PodManager
 from clickhouse_byoc.local.kubelet.server.metric_text import container_lines, metric_lines
 from clickhouse_byoc.local.kubelet.server.samples import PodSample, measure, pod_sample
 
-FRESH_S = 10.0
+MAX_SAMPLE_AGE_S = 10.0
 """As in a genuine kubelet. To measure memory exactly, the kernel walks all pages of a process."""
 
 
 class Stats:
-    def __init__(self, pods: PodManager, nodes: NodeKeeper) -> None:
+    def __init__(self, pods: PodManager, nodes: NodeController) -> None:
         self._pods = pods
         self._nodes = nodes
         self._lock = asyncio.Lock()
@@ -31,12 +31,12 @@ class Stats:
     async def pods(self) -> tuple[PodSample, ...]:
         async with self._lock:
             roots = self._roots()
-            if roots != self._measured or time.monotonic() - self._at_s > FRESH_S:
+            if roots != self._measured or time.monotonic() - self._at_s > MAX_SAMPLE_AGE_S:
                 await self._take(roots)
         return self._samples
 
     async def serve_summary(self, request: web.Request) -> web.Response:
-        node, samples = self._seen_by(request, await self.pods())
+        node, samples = self._samples_for(request, await self.pods())
         now = timestamp(time.time())
         return web.json_response(
             {
@@ -46,15 +46,15 @@ class Stats:
         )
 
     async def serve_resource_metrics(self, request: web.Request) -> web.Response:
-        _, samples = self._seen_by(request, await self.pods())
+        _, samples = self._samples_for(request, await self.pods())
         return web.Response(text="".join(metric_lines(samples)), content_type="text/plain")
 
     async def serve_containers(self, request: web.Request) -> web.Response:
-        _, samples = self._seen_by(request, await self.pods())
+        _, samples = self._samples_for(request, await self.pods())
         text = "".join(container_lines(samples))
         return web.Response(text=text, content_type="text/plain")
 
-    def _seen_by(
+    def _samples_for(
         self, request: web.Request, samples: Iterable[PodSample]
     ) -> tuple[str, list[PodSample]]:
         """Nodes with an address of their own answer for themselves only."""

@@ -12,7 +12,7 @@ from clickhouse_byoc.local.kubelet.server.spdy import Session
 PROTOCOL_HEADER = "X-Stream-Protocol-Version"
 
 
-def upgraded(request: web.Request, supported: Iterable[str]) -> Session:
+def upgrade_connection(request: web.Request, supported: Iterable[str]) -> Session:
     """Answer 101 and take over the connection; from then on the request must not be answered."""
     transport = request.transport
     if request.headers.get("Upgrade", "").upper() != "SPDY/3.1" or transport is None:

@@ -33,7 +33,7 @@ class ClaimedVolume:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Fill:
+class VolumeUsage:
     volume: ClaimedVolume
     used_bytes: int
 
@@ -53,8 +53,8 @@ class VolumeMetrics:
         self._claims = claims
         self._thread = ThreadPoolExecutor(max_workers=1, thread_name_prefix="volumes")
         """Of its own: the pods' work must not wait behind a walk."""
-        self._measuring: asyncio.Task[list[Fill]] | None = None
-        self._known: list[Fill] | None = None
+        self._measuring: asyncio.Task[list[VolumeUsage]] | None = None
+        self._known: list[VolumeUsage] | None = None
         self._rest_until_s = 0.0
 
     async def serve(self, request: web.Request) -> web.Response:
@@ -62,7 +62,7 @@ class VolumeMetrics:
         fills = await self._fills()
         return web.Response(text="".join(metric_lines(fills)), content_type="text/plain")
 
-    async def _fills(self) -> list[Fill]:
+    async def _fills(self) -> list[VolumeUsage]:
         """The last known ones while newer ones are found out; who is the first waits for them."""
         if self._measuring is None and time.monotonic() >= self._rest_until_s:
             self._measuring = asyncio.create_task(self._measure())
@@ -71,12 +71,12 @@ class VolumeMetrics:
         assert self._measuring is not None, "nothing known, so a walk is under way"
         return await asyncio.shield(self._measuring)
 
-    async def _measure(self) -> list[Fill]:
+    async def _measure(self) -> list[VolumeUsage]:
         began_s = time.monotonic()
         try:
             volumes = list(self._volumes())
             loop = asyncio.get_running_loop()
-            fills = await loop.run_in_executor(self._thread, measured, volumes)
+            fills = await loop.run_in_executor(self._thread, measure_volumes, volumes)
         finally:
             self._measuring = None
         ended_s = time.monotonic()
@@ -114,11 +114,11 @@ def claims_of(pod: Pod) -> Iterator[str]:
             yield name
 
 
-def measured(volumes: Iterable[ClaimedVolume]) -> list[Fill]:
-    return [Fill(volume=volume, used_bytes=used_bytes(volume.folder)) for volume in volumes]
+def measure_volumes(volumes: Iterable[ClaimedVolume]) -> list[VolumeUsage]:
+    return [VolumeUsage(volume=volume, used_bytes=used_bytes(volume.folder)) for volume in volumes]
 
 
-def metric_lines(fills: Iterable[Fill]) -> Iterator[str]:
+def metric_lines(fills: Iterable[VolumeUsage]) -> Iterator[str]:
     listed = list(fills)
     for family in FAMILIES:
         name = f"kubelet_volume_stats_{family}_bytes"

@@ -16,7 +16,7 @@ DEFAULT_MODE = 0o644
 
 
 @dataclass(frozen=True, kw_only=True)
-class TokenWish:
+class TokenSpec:
     audience: str
     expires_after_s: int
 
@@ -24,7 +24,7 @@ class TokenWish:
 class Tokens(Protocol):
     """Gives tokens of the pod's service account."""
 
-    async def token(self, wish: TokenWish) -> str: ...
+    async def token(self, wish: TokenSpec) -> str: ...
 
 
 Payload = Mapping[str, FileContent]
@@ -43,10 +43,12 @@ async def payload_of(volume: Json, facts: PodFacts, configs: Configs, tokens: To
     if "downwardAPI" in volume:
         source = volume["downwardAPI"] or {}
         return from_fields(source, facts, mode_of(source))
-    return await projected(volume["projected"], facts, configs, tokens)
+    return await projected_payload(volume["projected"], facts, configs, tokens)
 
 
-async def projected(source: Json, facts: PodFacts, configs: Configs, tokens: Tokens) -> Payload:
+async def projected_payload(
+    source: Json, facts: PodFacts, configs: Configs, tokens: Tokens
+) -> Payload:
     mode = mode_of(source)
     files: dict[str, FileContent] = {}
     for part in source.get("sources") or ():
@@ -57,7 +59,7 @@ async def projected(source: Json, facts: PodFacts, configs: Configs, tokens: Tok
         elif one := part.get("downwardAPI"):
             files.update(from_fields(one, facts, mode))
         elif one := part.get("serviceAccountToken"):
-            wish = TokenWish(
+            wish = TokenSpec(
                 audience=one.get("audience") or "",
                 expires_after_s=int(one.get("expirationSeconds") or 3600),
             )

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from clickhouse_byoc.local.kubelet.cluster.client import Client
 from clickhouse_byoc.local.kubelet.cluster.objects import Json, parse_timestamp
 from clickhouse_byoc.local.kubelet.model.pod import Pod
-from clickhouse_byoc.local.kubelet.volumes.payload import TokenWish
+from clickhouse_byoc.local.kubelet.volumes.payload import TokenSpec
 
-LONGEST_USE_S = 24 * 3600.0
+MAX_TOKEN_AGE_S = 24 * 3600.0
 RENEW_AFTER = 0.8
 
 
@@ -26,21 +26,21 @@ class PodTokens:
     def __init__(self, client: Client, pod: Pod) -> None:
         self._client = client
         self._pod = pod
-        self._issued: dict[TokenWish, IssuedToken] = {}
+        self._issued: dict[TokenSpec, IssuedToken] = {}
 
     @property
     def renew_at_s(self) -> float | None:
         """When the first of them is due."""
         return min((token.renew_at_s for token in self._issued.values()), default=None)
 
-    async def token(self, wish: TokenWish) -> str:
+    async def token(self, wish: TokenSpec) -> str:
         issued = self._issued.get(wish)
         if issued is None or time.time() >= issued.renew_at_s:
             issued = await self._request(wish)
             self._issued[wish] = issued
         return issued.text
 
-    async def _request(self, wish: TokenWish) -> IssuedToken:
+    async def _request(self, wish: TokenSpec) -> IssuedToken:
         pod = self._pod
         answer = await self._client.create(
             f"/api/v1/namespaces/{pod.namespace}/serviceaccounts/{pod.service_account}/token",
@@ -51,11 +51,11 @@ class PodTokens:
         lifetime_s = parse_timestamp(status["expirationTimestamp"]) - now_s
         return IssuedToken(
             text=status["token"],
-            renew_at_s=now_s + min(lifetime_s * RENEW_AFTER, LONGEST_USE_S),
+            renew_at_s=now_s + min(lifetime_s * RENEW_AFTER, MAX_TOKEN_AGE_S),
         )
 
 
-def token_request(pod: Pod, wish: TokenWish) -> Json:
+def token_request(pod: Pod, wish: TokenSpec) -> Json:
     spec: Json = {
         "expirationSeconds": wish.expires_after_s,
         "boundObjectRef": {

@@ -22,7 +22,7 @@ def one_of(*accepted: object) -> Check:
 
 def enum(service: str, shape: str) -> Check:
     """The values that AWS's own service model lists."""
-    return in_collection(lambda: modelled(service)[shape]["enum"])
+    return in_collection(lambda: model_shapes(service)[shape]["enum"])
 
 
 def in_collection(accepted: Callable[[], Collection[object]]) -> Check:
@@ -35,7 +35,7 @@ def in_collection(accepted: Callable[[], Collection[object]]) -> Check:
 
 
 @cache
-def modelled(service: str) -> dict[str, dict[str, Any]]:
+def model_shapes(service: str) -> dict[str, dict[str, Any]]:
     shapes: dict[str, dict[str, Any]] = Loader().load_service_model(service, "service-2")["shapes"]
     return shapes
 

@@ -22,8 +22,8 @@ from clickhouse_byoc.local.plugins.aws.config import AssumeRole, AwsConfig
 from clickhouse_byoc.local.plugins.provider import Call, PluginError
 
 CONNECTIONS: Final = 64
-FIRST_LOOK: Final = timedelta(milliseconds=50)
-SLOWEST_LOOK: Final = timedelta(seconds=5)
+MIN_POLL_INTERVAL: Final = timedelta(milliseconds=50)
+MAX_POLL_INTERVAL: Final = timedelta(seconds=5)
 DEFAULT_TIMEOUT: Final = timedelta(minutes=20)
 ENDPOINT_NAMES: Final = {
     "cloudwatchlogs": "logs",
@@ -35,7 +35,7 @@ ENDPOINT_NAMES: Final = {
 Found = TypeVar("Found")
 
 
-class GaveUpError(PluginError):
+class WaitTimeoutError(PluginError):
     """What was waited for did not come."""
 
 
@@ -62,11 +62,11 @@ class Cloud:
                 if config.access_key:
                     core.set_credentials(config.access_key, config.secret_key, config.token)
                 for role in config.assume_roles:
-                    core._credentials = self._assumed(core, role)
+                    core._credentials = self._role_credentials(core, role)
                 self._core = core
             return self._core
 
-    def _assumed(self, core: Any, role: AssumeRole) -> Any:
+    def _role_credentials(self, core: Any, role: AssumeRole) -> Any:
         """Credentials that are fetched when they are first needed, and again when they expire."""
 
         def create_client(service: str, **given: Any) -> Any:
@@ -143,7 +143,7 @@ class Cloud:
         if self.account in forbidden or (allowed and self.account not in allowed):
             raise PluginError(f"AWS account {self.account} is not one that this provider may use")
 
-    def at(self, call: Call, region: str | None) -> Aws:
+    def for_call(self, call: Call, region: str | None) -> Aws:
         return Aws(cloud=self, call=call, region=region or self.default_region)
 
 
@@ -172,16 +172,16 @@ class Aws:
         """Look until there is an answer, ever less often."""
         within = self.call.timeout or within or DEFAULT_TIMEOUT
         deadline_s = time.monotonic() + within.total_seconds()
-        interval = FIRST_LOOK
+        interval = MIN_POLL_INTERVAL
         while True:
             found = look()
             if found is not None and found is not False:
                 return found
             if time.monotonic() > deadline_s:
-                raise GaveUpError(f"gave up {what} after {within}")
+                raise WaitTimeoutError(f"gave up {what} after {within}")
             self.call.progress(what)
             self.call.wait(interval)
-            interval = min(interval * 1.6, SLOWEST_LOOK)
+            interval = min(interval * 1.6, MAX_POLL_INTERVAL)
 
 
 def assume_args(role: AssumeRole) -> dict[str, Any]:

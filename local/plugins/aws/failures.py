@@ -40,13 +40,13 @@ def is_in_use(error: ClientError) -> bool:
     return STILL_IN_USE.search(code(error)) is not None
 
 
-def is_not_yet_seen(error: ClientError) -> bool:
+def is_propagation_delay(error: ClientError) -> bool:
     """IAM is told everywhere with a delay: a new role may not be known to the service yet."""
     return NOT_YET_SEEN.search(f"{code(error)} {message(error)}") is not None
 
 
 @contextlib.contextmanager
-def missing_is_fine() -> Iterator[None]:
+def ignore_not_found() -> Iterator[None]:
     try:
         yield
     except ClientError as error:

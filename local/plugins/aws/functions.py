@@ -143,4 +143,4 @@ def call_function(cloud: Cloud, token: str, args: Props) -> Props:
     name = token.rsplit(":", 1)[-1]
     call = Call(urn="", type=token, name=name)
     with readable_errors(name):
-        return function(cloud.at(call, args.get("region")), args)
+        return function(cloud.for_call(call, args.get("region")), args)

@@ -10,7 +10,7 @@ from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.documents import pick, request
 from clickhouse_byoc.local.plugins.aws.names import unique_name
 from clickhouse_byoc.local.plugins.aws.resource import AwsResource
-from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.aws.role_delay import retry_until_role_propagates
 from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs
 from clickhouse_byoc.local.plugins.provider import AutoName, Property, Props, Schema, as_json
 
@@ -53,7 +53,7 @@ class Key(AwsResource):
             KeySpec=inputs["customerMasterKeySpec"],
             Tags=pairs(inputs.get("tags"), "TagKey", "TagValue") or None,
         )
-        made = once_roles_are_known(aws, lambda: kms.create_key(**wanted))
+        made = retry_until_role_propagates(aws, lambda: kms.create_key(**wanted))
         return str(made["KeyMetadata"]["KeyId"])
 
     def finish(self, aws: Aws, id_: str, inputs: Props) -> None:
@@ -135,7 +135,7 @@ def put_policy(aws: Aws, id_: str, inputs: Props) -> None:
         "Policy": inputs["policy"],
         "BypassPolicyLockoutSafetyCheck": inputs["bypassPolicyLockoutSafetyCheck"],
     }
-    once_roles_are_known(aws, lambda: kms.put_key_policy(**wanted))
+    retry_until_role_propagates(aws, lambda: kms.put_key_policy(**wanted))
 
 
 class Alias(AwsResource):

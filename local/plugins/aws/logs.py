@@ -7,7 +7,7 @@ from typing import ClassVar
 
 from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.documents import pick, request
-from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.names import name_properties, unique_name
 from clickhouse_byoc.local.plugins.aws.resource import AwsResource
 from clickhouse_byoc.local.plugins.provider import Property, Props, Schema
 
@@ -15,7 +15,7 @@ from clickhouse_byoc.local.plugins.provider import Property, Props, Schema
 class LogGroup(AwsResource):
     service = "logs"
     properties: ClassVar[Schema] = {
-        **named(512),
+        **name_properties(512),
         "deletionProtectionEnabled": Property(computed=True),
         "kmsKeyId": Property(),
         "logGroupClass": Property(computed=True, replaces=True),

@@ -9,7 +9,7 @@ from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.provider import AutoName, Property, Props, Schema
 
 
-def named(max_length: int, **more: Any) -> Schema:
+def name_properties(max_length: int, **more: Any) -> Schema:
     """The properties `name` and `namePrefix`."""
     return {
         "name": Property(computed=True, replaces=True, auto_name=AutoName(max_length=max_length)),

@@ -41,5 +41,5 @@ class AwsProvider(Provider):
 
     def invoke(self, token: str, args: Props) -> Props:
         if token not in FUNCTIONS:
-            raise UnsupportedTypeError(self._unsupported("function", token, FUNCTIONS))
+            raise UnsupportedTypeError(self._unsupported_message("function", token, FUNCTIONS))
         return call_function(self.cloud, token, args)

@@ -45,7 +45,7 @@ class ResourceShareAccepter(AwsResource):
             )
         return share
 
-    def ready(self, aws: Aws, id_: str, known: Props) -> None:
+    def wait_until_ready(self, aws: Aws, id_: str, known: Props) -> None:
         aws.until(
             lambda: (invitation(aws, id_) or {}).get("status") == ACCEPTED,
             "waiting for the share to be accepted",

@@ -8,15 +8,15 @@ from typing import Any, ClassVar
 
 from botocore.exceptions import ClientError
 
-from clickhouse_byoc.local.plugins.aws.cloud import Aws, Cloud, GaveUpError
+from clickhouse_byoc.local.plugins.aws.cloud import Aws, Cloud, WaitTimeoutError
 from clickhouse_byoc.local.plugins.aws.failures import (
     is_in_use,
     is_not_found,
     readable_errors,
 )
 from clickhouse_byoc.local.plugins.aws.fields import as_text_documents
-from clickhouse_byoc.local.plugins.aws.validation import refused
-from clickhouse_byoc.local.plugins.nested import settable, with_unknown_fields
+from clickhouse_byoc.local.plugins.aws.validation import validation_failures
+from clickhouse_byoc.local.plugins.nested import with_unknown_fields, without_computed
 from clickhouse_byoc.local.plugins.provider import (
     UNKNOWN,
     Call,
@@ -38,8 +38,8 @@ TAGS: Schema = {
     "tags": Property(),
     "tagsAll": Property(read_only=True, derived_from="tags"),
 }
-RELEASED_WITHIN = timedelta(minutes=10)
-KNOWN_WITHIN = timedelta(minutes=2)
+RELEASE_TIMEOUT = timedelta(minutes=10)
+CONSISTENCY_TIMEOUT = timedelta(minutes=2)
 
 
 class AwsResource(Resource):
@@ -84,7 +84,7 @@ class AwsResource(Resource):
         """
         raise NotImplementedError
 
-    def ready(self, aws: Aws, id_: str, known: Props) -> None:
+    def wait_until_ready(self, aws: Aws, id_: str, known: Props) -> None:
         """Wait until it can be used."""
 
     def change(
@@ -102,14 +102,14 @@ class AwsResource(Resource):
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
         raise NotImplementedError
 
-    def gone(self, aws: Aws, id_: str, known: Props) -> bool:
+    def is_gone(self, aws: Aws, id_: str, known: Props) -> bool:
         """Asked after `remove` until it is so."""
         return True
 
     def check(self, call: Call, inputs: Props, old: Props | None) -> Props:
         inputs = as_text_documents(self.schema, self.with_default_tags(inputs))
         checked = super().check(call, inputs, old)
-        if failures := tuple(refused(call.type, checked)):
+        if failures := tuple(validation_failures(call.type, checked)):
             raise InvalidInputsError(*failures)
         for name, known in self.schema.items():
             prefix = f"{name}Prefix"
@@ -125,7 +125,7 @@ class AwsResource(Resource):
         return inputs | {"tags": tags} if tags else inputs
 
     def diff(self, call: Call, before: State, inputs: Props) -> Diff:
-        found = list(changes(self.schema, self.believed(before, inputs), inputs))
+        found = list(changes(self.schema, self.effective_old_inputs(before, inputs), inputs))
         region = self.region_of(inputs)
         if (
             self.regional
@@ -136,7 +136,7 @@ class AwsResource(Resource):
         first = self.delete_before_replace or self.keeps_its_name(call, before.inputs, inputs)
         return Diff(changes=tuple(found), delete_before_replace=first)
 
-    def believed(self, before: State, inputs: Props) -> Props:
+    def effective_old_inputs(self, before: State, inputs: Props) -> Props:
         """The old inputs, and those that the program newly writes down but that were so before."""
         new = {name: value for name, value in inputs.items() if name not in before.inputs}
         seen = live_inputs(self.schema, new, before.outputs)
@@ -148,7 +148,7 @@ class AwsResource(Resource):
             known.auto_name is not None
             and name in new
             and old.get(name) == new[name]
-            and not known.auto_name.made(new[name], call.name)
+            and not known.auto_name.is_generated(new[name], call.name)
             for name, known in self.schema.items()
         )
 
@@ -169,7 +169,7 @@ class AwsResource(Resource):
         return planned
 
     def create(self, call: Call, inputs: Props) -> State:
-        aws = self.cloud.at(call, inputs.get("region"))
+        aws = self.cloud.for_call(call, inputs.get("region"))
         with readable_errors(f"creating {call.name}"):
             noted = self.note(aws, inputs)
             id_ = self.make(aws, inputs)
@@ -182,13 +182,13 @@ class AwsResource(Resource):
         return state
 
     def settle(self, call: Call, state: State) -> Props:
-        aws = self.cloud.at(call, state.outputs.get("region"))
+        aws = self.cloud.for_call(call, state.outputs.get("region"))
         with readable_errors(f"waiting for {call.name}"):
-            self.ready(aws, state.id, state.outputs)
+            self.wait_until_ready(aws, state.id, state.outputs)
             found = aws.until(
                 lambda: self.find(aws, state.id, state.outputs),
                 f"waiting for {call.name} to be seen",
-                KNOWN_WITHIN,
+                CONSISTENCY_TIMEOUT,
             )
         return self.outputs(aws, found, state.outputs)
 
@@ -221,7 +221,7 @@ class AwsResource(Resource):
         region = known.get("region")
         if before is None and self.regional and "@" in id_:
             id_, region = id_.rsplit("@", 1)
-        aws = self.cloud.at(call, region)
+        aws = self.cloud.for_call(call, region)
         with readable_errors(f"reading {call.name}"):
             try:
                 found = self.find(aws, id_, known)
@@ -243,7 +243,7 @@ class AwsResource(Resource):
             if name not in live or name in old:
                 continue
             if belongs(name, live[name]):
-                inputs[name] = settable(known.fields, live[name])
+                inputs[name] = without_computed(known.fields, live[name])
         return inputs
 
     def is_imported(self, name: str, value: object) -> bool:
@@ -265,13 +265,13 @@ class AwsResource(Resource):
 
     def update(self, call: Call, before: State, inputs: Props) -> Props:
         known = before.outputs | before.inputs
-        aws = self.cloud.at(call, before.outputs.get("region"))
+        aws = self.cloud.for_call(call, before.outputs.get("region"))
         with readable_errors(f"updating {call.name}"):
             live = self.find(aws, before.id, known)
             if live is None:
                 raise PluginError(f"{call.name} ({before.id}) is gone: run a refresh")
             live = self.outputs(aws, live, before.outputs | inputs)
-            changed = self.changed(before, inputs, live)
+            changed = self.changed_properties(before, inputs, live)
             if "tags" in changed:
                 self.change_tags(aws, before.id, inputs.get("tags", {}), live)
             if rest := changed - {"tags"}:
@@ -279,7 +279,7 @@ class AwsResource(Resource):
         told = {name: v for name, v in before.outputs.items() if self.schema[name].read_only}
         return told | ({"region": aws.region} if self.regional else {}) | inputs
 
-    def changed(self, before: State, inputs: Props, live: Props) -> set[str]:
+    def changed_properties(self, before: State, inputs: Props, live: Props) -> set[str]:
         """What the program wants otherwise than AWS has it, whatever the state believes."""
         seen = live_inputs(self.schema, inputs, live)
         found = {name for name, value in inputs.items() if seen.get(name) != value}
@@ -300,9 +300,9 @@ class AwsResource(Resource):
 
     def delete(self, call: Call, before: State) -> None:
         known = before.outputs | before.inputs
-        aws = self.cloud.at(call, before.outputs.get("region"))
+        aws = self.cloud.for_call(call, before.outputs.get("region"))
 
-        def removed() -> bool:
+        def try_remove() -> bool:
             try:
                 self.remove(aws, before.id, known)
             except ClientError as error:
@@ -316,7 +316,7 @@ class AwsResource(Resource):
 
         def is_gone() -> bool:
             try:
-                return self.gone(aws, before.id, known)
+                return self.is_gone(aws, before.id, known)
             except ClientError as error:
                 if is_not_found(error):
                     return True
@@ -325,7 +325,7 @@ class AwsResource(Resource):
         in_use: list[ClientError] = []
         with readable_errors(f"deleting {call.name}"):
             try:
-                aws.until(removed, "waiting until nothing depends on it", RELEASED_WITHIN)
-            except GaveUpError:
+                aws.until(try_remove, "waiting until nothing depends on it", RELEASE_TIMEOUT)
+            except WaitTimeoutError:
                 raise in_use[-1] from None
             aws.until(is_gone, "waiting until it is deleted")

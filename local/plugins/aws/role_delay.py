@@ -8,28 +8,28 @@ from typing import TypeVar
 
 from botocore.exceptions import ClientError
 
-from clickhouse_byoc.local.plugins.aws.cloud import Aws, GaveUpError
-from clickhouse_byoc.local.plugins.aws.failures import is_not_yet_seen
+from clickhouse_byoc.local.plugins.aws.cloud import Aws, WaitTimeoutError
+from clickhouse_byoc.local.plugins.aws.failures import is_propagation_delay
 
-KNOWN_WITHIN = timedelta(seconds=30)
+PROPAGATION_TIMEOUT = timedelta(seconds=30)
 
 Made = TypeVar("Made")
 
 
-def once_roles_are_known(aws: Aws, make: Callable[[], Made]) -> Made:
+def retry_until_role_propagates(aws: Aws, make: Callable[[], Made]) -> Made:
     """Call until AWS's services know of a role that was made a moment ago."""
     last: list[ClientError] = []
 
-    def made() -> tuple[Made] | None:
+    def attempt() -> tuple[Made] | None:
         try:
             return (make(),)
         except ClientError as error:
-            if not is_not_yet_seen(error):
+            if not is_propagation_delay(error):
                 raise
             last.append(error)
             return None
 
     try:
-        return aws.until(made, "waiting until the role is known", KNOWN_WITHIN)[0]
-    except GaveUpError:
+        return aws.until(attempt, "waiting until the role is known", PROPAGATION_TIMEOUT)[0]
+    except WaitTimeoutError:
         raise last[-1] from None

@@ -164,7 +164,7 @@ class Record(AwsResource):
             zone, name, type_, set_id = record_parts(id_)
             fqdn = name
         for record in records(aws, zone):
-            same_name = bare(unescaped(record["Name"])) == bare(fqdn)
+            same_name = bare(unescape_name(record["Name"])) == bare(fqdn)
             if same_name and record["Type"] == type_ and record.get("SetIdentifier") == set_id:
                 return {"zoneId": zone, "name": name, "type": type_, **read_record(record)}
         return None
@@ -217,7 +217,7 @@ def api_record(name: str, props: Props) -> dict[str, Any]:
     if "records" in props:
         wanted["TTL"] = int(props.get("ttl", 300))
         wanted["ResourceRecords"] = [
-            {"Value": quoted(value, props["type"])} for value in props["records"]
+            {"Value": quote_value(value, props["type"])} for value in props["records"]
         ]
     for alias in props.get("aliases") or []:
         wanted["AliasTarget"] = {
@@ -237,9 +237,9 @@ def api_record(name: str, props: Props) -> dict[str, Any]:
 
 
 def read_record(record: dict[str, Any]) -> Props:
-    told: Props = {"fqdn": bare(unescaped(record["Name"]))}
+    told: Props = {"fqdn": bare(unescape_name(record["Name"]))}
     if values := record.get("ResourceRecords"):
-        told["records"] = [unquoted(item["Value"], record["Type"]) for item in values]
+        told["records"] = [unquote_value(item["Value"], record["Type"]) for item in values]
         told["ttl"] = record.get("TTL")
     if target := record.get("AliasTarget"):
         told["aliases"] = [
@@ -272,15 +272,15 @@ def record_parts(id_: str) -> tuple[str, str, str, str | None]:
     raise PluginError(f"{id_!r} is not the id of a record: ZONE_name_TYPE")
 
 
-def quoted(value: str, type_: str) -> str:
+def quote_value(value: str, type_: str) -> str:
     return f'"{value}"' if type_ in ("TXT", "SPF") and not value.startswith('"') else value
 
 
-def unquoted(value: str, type_: str) -> str:
+def unquote_value(value: str, type_: str) -> str:
     return value.removeprefix('"').removesuffix('"') if type_ in ("TXT", "SPF") else value
 
 
-def unescaped(name: str) -> str:
+def unescape_name(name: str) -> str:
     return name.replace("\\052", "*")
 
 

@@ -8,8 +8,8 @@ from typing import Any, ClassVar
 
 from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.documents import pick, request
-from clickhouse_byoc.local.plugins.aws.failures import missing_is_fine
-from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.failures import ignore_not_found
+from clickhouse_byoc.local.plugins.aws.names import name_properties, unique_name
 from clickhouse_byoc.local.plugins.aws.resource import AwsResource
 from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs
 from clickhouse_byoc.local.plugins.provider import (
@@ -29,7 +29,7 @@ CURRENT = "AWSCURRENT"
 class Secret(AwsResource):
     service = "secretsmanager"
     properties: ClassVar[Schema] = {
-        **named(512),
+        **name_properties(512),
         "description": Property(),
         "forceOverwriteReplicaSecret": Property(default=False, write_only=True),
         "kmsKeyId": Property(),
@@ -170,5 +170,5 @@ class SecretVersion(AwsResource):
         secret, _, version = id_.partition("|")
         for stage in known.get("versionStages", []):
             if stage != CURRENT:
-                with missing_is_fine():
+                with ignore_not_found():
                     self.move_stage(aws, secret, stage, source=version)

@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 
 from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.documents import pascal
-from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.names import name_properties, unique_name
 from clickhouse_byoc.local.plugins.aws.resource import AwsResource
 from clickhouse_byoc.local.plugins.provider import Call, Property, Props, Schema, as_json
 
@@ -31,7 +31,7 @@ REST = {
 class Queue(AwsResource):
     service = "sqs"
     properties: ClassVar[Schema] = {
-        **named(80),
+        **name_properties(80),
         **{name: Property(default=default) for name, (_, default) in NUMBERS.items()},
         **{name: Property(computed=True, same=as_json) for name in DOCUMENTS},
         "contentBasedDeduplication": Property(default=False),

@@ -192,7 +192,7 @@ RULES: Final[Mapping[str, Mapping[str, Check]]] = {
 }
 
 
-def refused(type_: str, inputs: Props) -> Iterator[Failure]:
+def validation_failures(type_: str, inputs: Props) -> Iterator[Failure]:
     """What the official plugin would refuse; a value that is not known yet is not judged."""
     current = type_.replace("V2", "")  # as SDK 6 calls some types of S3
     for path, check in RULES.get(current, {}).items():

@@ -29,5 +29,5 @@ class GcpProvider(Provider):
 
     def invoke(self, token: str, args: Props) -> Props:
         if token not in FUNCTIONS:
-            raise UnsupportedTypeError(self._unsupported("function", token, FUNCTIONS))
+            raise UnsupportedTypeError(self._unsupported_message("function", token, FUNCTIONS))
         return call_function(self.api, token, args)

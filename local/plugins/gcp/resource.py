@@ -12,7 +12,7 @@ from clickhouse_byoc.local.plugins.gcp.failures import missing_is_fine, readable
 from clickhouse_byoc.local.plugins.gcp.links import last
 from clickhouse_byoc.local.plugins.gcp.mapping import Document, Names, from_api, put, to_api
 from clickhouse_byoc.local.plugins.gcp.schemas import LABELS, Rules, schema_for, wrong_values
-from clickhouse_byoc.local.plugins.nested import settable, with_unknown_fields
+from clickhouse_byoc.local.plugins.nested import with_unknown_fields, without_computed
 from clickhouse_byoc.local.plugins.provider import (
     UNKNOWN,
     AutoName,
@@ -148,7 +148,7 @@ class GcpResource(Resource):
     def keeps_its_name(self, call: Call, inputs: Props) -> bool:
         """Whether its successor would have the same name, which the program chose."""
         rule, name = self.rules.auto_name, inputs.get("name")
-        return rule is None or name is UNKNOWN or not rule.made(name, call.name)
+        return rule is None or name is UNKNOWN or not rule.is_generated(name, call.name)
 
     def plan(self, call: Call, inputs: Props, before: State | None) -> Props:
         planned = super().plan(call, inputs, before)
@@ -219,7 +219,7 @@ class GcpResource(Resource):
             return super().inputs_of(call, found, before)
         inputs = super().inputs_of(call, found, None)
         return {
-            name: settable(self.known[name].fields, value)
+            name: without_computed(self.known[name].fields, value)
             for name, value in inputs.items()
             if name not in self.not_imported
         } | {

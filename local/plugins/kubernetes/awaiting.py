@@ -18,39 +18,39 @@ from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster
 from clickhouse_byoc.local.plugins.kubernetes.discovery import ObjectKind
 from clickhouse_byoc.local.plugins.kubernetes.identity import ObjectName
 from clickhouse_byoc.local.plugins.kubernetes.readiness import (
-    AWAITED,
-    TEN_MINUTES,
-    Awaited,
+    DEFAULT_TIMEOUT,
+    READINESS_CHECKS,
     Readiness,
+    ReadinessCheck,
     wait_for,
 )
 from clickhouse_byoc.local.plugins.kubernetes.stuck_pods import why_stuck
 from clickhouse_byoc.local.plugins.provider import Call, PluginError, Props
 
-FIRST_LOOK = timedelta(milliseconds=50)
-SLOWEST_LOOK = timedelta(seconds=1)
-EXPLAIN_EVERY = timedelta(seconds=5)
-GONE_WITHIN = timedelta(minutes=10)
+MIN_POLL_INTERVAL = timedelta(milliseconds=50)
+MAX_POLL_INTERVAL = timedelta(seconds=1)
+EXPLAIN_INTERVAL = timedelta(seconds=5)
+DELETE_TIMEOUT = timedelta(minutes=10)
 
 
-def awaited_for(kind: ObjectKind, object_: Props) -> Awaited | None:
+def readiness_check_for(kind: ObjectKind, object_: Props) -> ReadinessCheck | None:
     """What to wait for, None for nothing."""
     if is_set(object_, SKIP_AWAIT):
         return None
     rule = wait_for(str(annotations_of(object_).get(WAIT_FOR, "")))
-    return Awaited(rule=rule, within=TEN_MINUTES) if rule else AWAITED.get(kind)
+    return ReadinessCheck(rule=rule, within=DEFAULT_TIMEOUT) if rule else READINESS_CHECKS.get(kind)
 
 
-def until_ready(call: Call, cluster: Cluster, kind: ObjectKind, object_: Props) -> Props:
+def wait_until_ready(call: Call, cluster: Cluster, kind: ObjectKind, object_: Props) -> Props:
     """The object when it is ready, or as it is where nothing is to be waited for."""
-    awaited = awaited_for(kind, object_)
+    awaited = readiness_check_for(kind, object_)
     if awaited is None or _binds_later(cluster, kind, object_):
         return object_
     within = call.timeout or timeout_of(object_) or awaited.within
     name = ObjectName.of_object(object_)
     what = f"{kind.kind} {name}"
-    told = _Told(call)
-    for elapsed in looks(call):
+    told = _Progress(call)
+    for elapsed in polls(call):
         found = cluster.find(kind, name)
         if found is None:
             raise PluginError(f"{what} was deleted while it was waited for")
@@ -63,8 +63,8 @@ def until_ready(call: Call, cluster: Cluster, kind: ObjectKind, object_: Props) 
             if readiness.failed or late:
                 raise PluginError(_failure(what, readiness, within, why))
             told.explain(readiness, why, elapsed)
-        elif elapsed >= SLOWEST_LOOK:
-            told.tell(readiness)
+        elif elapsed >= MAX_POLL_INTERVAL:
+            told.report(readiness)
     raise AssertionError("looks never end")
 
 
@@ -74,7 +74,7 @@ def why_unhealthy(cluster: Cluster, kind: ObjectKind, object_: Props) -> str:
     The official plugin judges a Deployment by its ReplicaSets, and takes a refusal to list them for
     an empty list.
     """
-    awaited = AWAITED.get(kind)
+    awaited = READINESS_CHECKS.get(kind)
     if awaited is None or not awaited.owns_pods or is_set(object_, SKIP_AWAIT):
         return ""
     readiness = awaited.rule(object_)
@@ -96,18 +96,22 @@ def why_unhealthy(cluster: Cluster, kind: ObjectKind, object_: Props) -> str:
     return "" if uid in owners else "its ReplicaSet cannot be seen"
 
 
-def until_gone(call: Call, cluster: Cluster, kind: ObjectKind, name: ObjectName, uid: str) -> None:
+def wait_until_gone(
+    call: Call, cluster: Cluster, kind: ObjectKind, name: ObjectName, uid: str
+) -> None:
     """Wait until the object is no more, or is another one of the same name."""
-    within = call.timeout or GONE_WITHIN
-    told = _Told(call)
-    for elapsed in looks(call):
+    within = call.timeout or DELETE_TIMEOUT
+    told = _Progress(call)
+    for elapsed in polls(call):
         found = cluster.find(kind, name)
         if found is None or found["metadata"]["uid"] != uid:
             return
         left = still_there(found)
         if elapsed >= within:
-            raise PluginError(f"{kind.kind} {name} is not gone after {spoken(within)}: {left}")
-        if elapsed >= SLOWEST_LOOK:
+            raise PluginError(
+                f"{kind.kind} {name} is not gone after {format_duration(within)}: {left}"
+            )
+        if elapsed >= MAX_POLL_INTERVAL:
             told.show(f"waiting until it is gone: {left}")
 
 
@@ -131,17 +135,17 @@ def still_there(object_: Props) -> str:
     return "; ".join(texts) or "it is being terminated"
 
 
-def looks(call: Call) -> Iterator[timedelta]:
+def polls(call: Call) -> Iterator[timedelta]:
     """The time elapsed at each look, at growing intervals, until the user interrupts."""
     started_s = time.monotonic()
-    interval = FIRST_LOOK
+    interval = MIN_POLL_INTERVAL
     while True:
         yield timedelta(seconds=time.monotonic() - started_s)
         call.wait(interval)
-        interval = min(interval * 1.5, SLOWEST_LOOK)
+        interval = min(interval * 1.5, MAX_POLL_INTERVAL)
 
 
-class _Told:
+class _Progress:
     """What the user has seen so far, so that nothing is said twice."""
 
     def __init__(self, call: Call) -> None:
@@ -150,14 +154,14 @@ class _Told:
         self._explained_at = timedelta()
 
     def explanation_due(self, elapsed: timedelta) -> bool:
-        return elapsed - self._explained_at >= EXPLAIN_EVERY
+        return elapsed - self._explained_at >= EXPLAIN_INTERVAL
 
     def explain(self, readiness: Readiness, why: str, elapsed: timedelta) -> None:
         self._explained_at = elapsed
         first = why.partition("\n")[0]
         self.show(f"waiting: {readiness.text}: {first}" if first else f"waiting: {readiness.text}")
 
-    def tell(self, readiness: Readiness) -> None:
+    def report(self, readiness: Readiness) -> None:
         if not self._text.startswith(f"waiting: {readiness.text}"):
             self.show(f"waiting: {readiness.text}")
 
@@ -169,13 +173,15 @@ class _Told:
 
 def _failure(what: str, readiness: Readiness, within: timedelta, why: str) -> str:
     outcome = (
-        "will not become ready" if readiness.failed else f"is not ready after {spoken(within)}"
+        "will not become ready"
+        if readiness.failed
+        else f"is not ready after {format_duration(within)}"
     )
     reasons = "".join(f"\n  {line}" for line in why.splitlines())
     return f"{what} {outcome}: {readiness.text}{reasons}"
 
 
-def spoken(time_: timedelta) -> str:
+def format_duration(time_: timedelta) -> str:
     seconds = time_.total_seconds()
     return f"{seconds / 60:g} min" if seconds >= 60 else f"{seconds:g} s"
 

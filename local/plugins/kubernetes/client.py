@@ -37,7 +37,7 @@ INTERNAL_ERROR_PAUSES_S = (0.2, 0.5, 1.0)
 WRONG_FIELD = "typed patch object"
 """What the API server says, with status 500, of an apply that has an unknown field."""
 
-REQUEST_WITHIN_S = 60
+REQUEST_TIMEOUT_S = 60
 CONNECTIONS = 64
 APPLY = "application/apply-patch+yaml"
 JSON_PATCH = "application/json-patch+json"
@@ -98,17 +98,19 @@ class Client:
         data = None if body is None else json.dumps(body).encode()
         for pause_s in INTERNAL_ERROR_PAUSES_S:
             try:
-                return self._answered(method, url, data, content_type)
+                return self._send_authenticated(method, url, data, content_type)
             except ApiError as error:
                 if error.code != 500 or WRONG_FIELD in str(error):
                     raise
             time.sleep(pause_s)
-        return self._answered(method, url, data, content_type)
+        return self._send_authenticated(method, url, data, content_type)
 
-    def _answered(self, method: str, url: str, data: bytes | None, content_type: str) -> Answer:
+    def _send_authenticated(
+        self, method: str, url: str, data: bytes | None, content_type: str
+    ) -> Answer:
         credential = self._credentials.current()
         response = self._send(method, url, data, content_type, credential)
-        if response.status == 401 and self._credentials.refused(credential):
+        if response.status == 401 and self._credentials.invalidate(credential):
             response = self._send(method, url, data, content_type, self._credentials.current())
         return _answer(response)
 
@@ -127,7 +129,7 @@ class Client:
                 body=data,
                 headers=headers,
                 retries=CREATION_RETRIES if method == "POST" else RETRIES,
-                timeout=REQUEST_WITHIN_S,
+                timeout=REQUEST_TIMEOUT_S,
             )
         except urllib3.exceptions.HTTPError as error:
             reason = getattr(error, "reason", None) or error

@@ -13,7 +13,7 @@ from clickhouse_byoc.local.plugins.kubernetes.discovery import (
     UnknownKindError,
 )
 from clickhouse_byoc.local.plugins.kubernetes.identity import ObjectName
-from clickhouse_byoc.local.plugins.kubernetes.managed_fields import handed_over
+from clickhouse_byoc.local.plugins.kubernetes.managed_fields import transfer_ownership
 from clickhouse_byoc.local.plugins.provider import PluginError, Props
 
 CREATOR = "pulumi-kubernetes"
@@ -56,7 +56,7 @@ class Cluster:
 
     def apply(self, inputs: Props, live: Props, manager: str, *, dry_run: bool = False) -> Answer:
         """Server-side apply over an object that exists."""
-        taken = handed_over(live, manager)
+        taken = transfer_ownership(live, manager)
         if taken is not None and not dry_run:
             self._hand_over(inputs, live, manager)
         force = (
@@ -81,7 +81,7 @@ class Cluster:
         """Controllers write to the object at any time, so it is read again after a conflict."""
         path = self._path(inputs)
         for left in reversed(range(HAND_OVER_TRIES)):
-            taken = handed_over(live, manager)
+            taken = transfer_ownership(live, manager)
             if taken is None:
                 return
             version = live["metadata"]["resourceVersion"]

@@ -32,11 +32,11 @@ OWN_PREFIX = "__"
 """Of keys that the plugin adds to the state."""
 
 
-def held(shape: Props, live: Props, kind: ObjectKind) -> Props:
+def prune_to_shape(shape: Props, live: Props, kind: ObjectKind) -> Props:
     """The part of `live` that `shape` has fields for; what means the same keeps the form that it
     has in `shape`."""
     shape = {name: value for name, value in shape.items() if not name.startswith(OWN_PREFIX)}
-    found: Props = _held(shape, live, typed=is_typed(kind), field="")
+    found: Props = _prune(shape, live, typed=is_typed(kind), field="")
     return found
 
 
@@ -47,11 +47,11 @@ def is_typed(kind: ObjectKind) -> bool:
     return "." not in kind.group or kind.group.endswith(".k8s.io")
 
 
-def _held(shape: Any, live: Any, *, typed: bool, field: str) -> Any:
+def _prune(shape: Any, live: Any, *, typed: bool, field: str) -> Any:
     if isinstance(shape, dict) and isinstance(live, dict):
         inner = field if field in QUANTITIES else None
         kept = {
-            name: _held(value, live[name], typed=typed, field=inner or name)
+            name: _prune(value, live[name], typed=typed, field=inner or name)
             for name, value in shape.items()
             if name in live
         }
@@ -60,7 +60,7 @@ def _held(shape: Any, live: Any, *, typed: bool, field: str) -> Any:
         return kept
     if isinstance(shape, list) and isinstance(live, list):
         pairs = zip(shape, live, strict=False)
-        return [_held(ours, theirs, typed=typed, field=field) for ours, theirs in pairs]
+        return [_prune(ours, theirs, typed=typed, field=field) for ours, theirs in pairs]
     if typed and field in QUANTITIES and same_quantity(shape, live):
         return shape
     return live
@@ -79,7 +79,7 @@ def same_quantity(one: Any, other: Any) -> bool:
         return False
 
 
-def importable(live: Props) -> Props:
+def importable_inputs(live: Props) -> Props:
     """What a program would set to describe an object that exists."""
     metadata = {k: v for k, v in live["metadata"].items() if k not in SERVERS_OWN}
     rest = {k: v for k, v in live.items() if k not in ("status", "metadata")}

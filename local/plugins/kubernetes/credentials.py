@@ -11,7 +11,7 @@ from datetime import UTC, datetime, timedelta
 
 from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import ExecPlugin, KubeconfigError, User
 
-EXEC_WITHIN = timedelta(seconds=60)
+EXEC_TIMEOUT = timedelta(seconds=60)
 RENEW_BEFORE = timedelta(seconds=30)
 
 
@@ -36,11 +36,11 @@ class Credentials:
         if user.exec_plugin is None:
             return Credential(header=_header(user), certificate=user.certificate, key=user.key)
         with self._lock:
-            if self._cached is None or _expired(self._cached):
+            if self._cached is None or _is_expired(self._cached):
                 self._cached = run_exec_plugin(user.exec_plugin)
             return self._cached
 
-    def refused(self, credential: Credential) -> bool:
+    def invalidate(self, credential: Credential) -> bool:
         """Forget a credential that the server did not take; says whether another may help."""
         with self._lock:
             if self._user.exec_plugin is None:
@@ -65,7 +65,7 @@ def run_exec_plugin(plugin: ExecPlugin) -> Credential:
             capture_output=True,
             text=True,
             check=False,
-            timeout=EXEC_WITHIN.total_seconds(),
+            timeout=EXEC_TIMEOUT.total_seconds(),
         )
     except FileNotFoundError as error:
         raise KubeconfigError(
@@ -73,14 +73,14 @@ def run_exec_plugin(plugin: ExecPlugin) -> Credential:
             f"{plugin.install_hint}".strip()
         ) from error
     except subprocess.TimeoutExpired as error:
-        raise KubeconfigError(f"{plugin.command} gave no token within {EXEC_WITHIN}") from error
+        raise KubeconfigError(f"{plugin.command} gave no token within {EXEC_TIMEOUT}") from error
     if done.returncode:
         reason = done.stderr.strip() or "no message"
         raise KubeconfigError(f"{plugin.command} exited with {done.returncode}: {reason}")
-    return _parsed(plugin, done.stdout)
+    return _parse_credential(plugin, done.stdout)
 
 
-def _parsed(plugin: ExecPlugin, output: str) -> Credential:
+def _parse_credential(plugin: ExecPlugin, output: str) -> Credential:
     try:
         status = json.loads(output)["status"]
     except (ValueError, KeyError, TypeError) as error:
@@ -96,7 +96,7 @@ def _parsed(plugin: ExecPlugin, output: str) -> Credential:
     )
 
 
-def _expired(credential: Credential) -> bool:
+def _is_expired(credential: Credential) -> bool:
     at = credential.expires_at
     return at is not None and datetime.now(UTC) >= at - RENEW_BEFORE
 

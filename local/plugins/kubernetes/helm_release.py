@@ -8,7 +8,7 @@ from http import HTTPStatus
 from typing import ClassVar
 
 from clickhouse_byoc.local.plugins.kubernetes.annotations import annotations_of
-from clickhouse_byoc.local.plugins.kubernetes.awaiting import until_ready
+from clickhouse_byoc.local.plugins.kubernetes.awaiting import wait_until_ready
 from clickhouse_byoc.local.plugins.kubernetes.client import ApiError
 from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster, kind_of
 from clickhouse_byoc.local.plugins.kubernetes.helm_chart import CHART, render
@@ -64,7 +64,7 @@ class HelmRelease(Resource):
         cluster = self._cluster()
         for each in state.outputs[OBJECTS]:
             kind = kind_of(each)
-            until_ready(call, cluster, kind, cluster.get(kind, ObjectName.of_object(each)))
+            wait_until_ready(call, cluster, kind, cluster.get(kind, ObjectName.of_object(each)))
         return state.outputs
 
     def read(self, call: Call, id_: str, before: State | None) -> State | None:

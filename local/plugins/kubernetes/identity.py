@@ -52,7 +52,7 @@ def with_kind(type_: str, inputs: Props) -> Props:
     return {"apiVersion": wanted.api_version, "kind": wanted.kind} | dashed
 
 
-DASHED = {
+DASHED_NAMES = {
     name.replace("-", "_"): name
     for name in (
         "x-kubernetes-embedded-resource",
@@ -65,23 +65,23 @@ DASHED = {
     )
 }
 """Keys that the SDK and the recorded outputs write with underscores."""
-UNDERSCORED = {name: key for key, name in DASHED.items()}
+UNDERSCORED_NAMES = {name: key for key, name in DASHED_NAMES.items()}
 
 
 def with_dashes(value: Any) -> Any:
-    return _renamed(value, DASHED)
+    return _rename_keys(value, DASHED_NAMES)
 
 
 def with_underscores(value: Any) -> Any:
-    return _renamed(value, UNDERSCORED)
+    return _rename_keys(value, UNDERSCORED_NAMES)
 
 
-def _renamed(value: Any, names: Mapping[str, str]) -> Any:
+def _rename_keys(value: Any, names: Mapping[str, str]) -> Any:
     if isinstance(value, list):
-        return [_renamed(item, names) for item in value]
+        return [_rename_keys(item, names) for item in value]
     if not isinstance(value, dict):
         return value
-    return {names.get(key, key): _renamed(item, names) for key, item in value.items()}
+    return {names.get(key, key): _rename_keys(item, names) for key, item in value.items()}
 
 
 def with_name(inputs: Props, old: Props | None, logical_name: str, seed: bytes) -> Props:

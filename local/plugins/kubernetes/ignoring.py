@@ -20,7 +20,7 @@ def without_ignored(inputs: Props, ignored: Iterable[str], live: Props, manager:
     inputs = copy.deepcopy(inputs)
     others, ours = fields_of_others(live, manager), fields_of(live, manager)
     for text in ignored:
-        path = parsed_path(text)
+        path = parse_path(text)
         if has(others, path) and not has(ours, path):
             _remove(inputs, path)
         else:
@@ -34,17 +34,17 @@ def is_ignored(path: PropertyPath, ignored: Iterable[str]) -> bool:
     return any(
         len(wanted) <= len(parts)
         and all(part in ("*", found) for part, found in zip(wanted, parts, strict=False))
-        for wanted in map(parsed_path, ignored)
+        for wanted in map(parse_path, ignored)
     )
 
 
-def parsed_path(text: str) -> list[str]:
+def parse_path(text: str) -> list[str]:
     """`spec.template["a.b"][0]` -> spec, template, a.b, 0."""
     return [quoted or index or plain for quoted, index, plain in PART.findall(text)]
 
 
 def _remove(object_: Any, path: list[str]) -> None:
-    holder = _at(object_, path[:-1])
+    holder = _value_at(object_, path[:-1])
     if isinstance(holder, dict):
         holder.pop(path[-1], None)
 
@@ -52,13 +52,13 @@ def _remove(object_: Any, path: list[str]) -> None:
 def _copy(object_: Any, source: Any, path: list[str]) -> None:
     """Set the value that the source has at the path; nothing where it has none or a list is on the
     way, whose items need not be the same."""
-    value = _at(source, path)
-    holder = _at(object_, path[:-1])
+    value = _value_at(source, path)
+    holder = _value_at(object_, path[:-1])
     if value is not None and isinstance(holder, dict):
         holder[path[-1]] = copy.deepcopy(value)
 
 
-def _at(object_: Any, path: list[str]) -> Any:
+def _value_at(object_: Any, path: list[str]) -> Any:
     for part in path:
         if not isinstance(object_, dict):
             return None

@@ -59,9 +59,9 @@ def parse_kubeconfig(
     chosen = context or document.get("current-context")
     if not chosen:
         raise KubeconfigError("the kubeconfig has no current-context, and no context is configured")
-    entry = _named(document, "contexts", chosen, "context")
-    cluster_entry = _named(document, "clusters", cluster or entry.get("cluster"), "cluster")
-    user_entry = _named(document, "users", entry["user"], "user") if entry.get("user") else {}
+    entry = _find_entry(document, "contexts", chosen, "context")
+    cluster_entry = _find_entry(document, "clusters", cluster or entry.get("cluster"), "cluster")
+    user_entry = _find_entry(document, "users", entry["user"], "user") if entry.get("user") else {}
     if not cluster_entry.get("server"):
         raise KubeconfigError(f"the kubeconfig's cluster {entry.get('cluster')!r} has no server")
     if cluster_entry.get("proxy-url"):
@@ -92,7 +92,7 @@ def _document(given: str) -> tuple[dict[str, Any], Path]:
     return document, folder
 
 
-def _named(document: dict[str, Any], group: str, name: Any, what: str) -> dict[str, Any]:
+def _find_entry(document: dict[str, Any], group: str, name: Any, what: str) -> dict[str, Any]:
     for entry in document.get(group) or []:
         if entry.get("name") == name:
             return dict(entry.get(what) or {})

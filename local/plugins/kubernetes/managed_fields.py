@@ -18,7 +18,7 @@ CLIENT_SIDE = frozenset(
 creates an object, which is not an apply."""
 
 
-def handed_over(object_: Props, manager: str) -> list[Mapping[str, Any]] | None:
+def transfer_ownership(object_: Props, manager: str) -> list[Mapping[str, Any]] | None:
     """The entries with all that such managers own under `manager`; None where they own nothing.
 
     Shared instead, a field that leaves the program would stay in the object.

@@ -15,14 +15,18 @@ from clickhouse_byoc.local.plugins.kubernetes.annotations import (
     timeout_of,
 )
 from clickhouse_byoc.local.plugins.kubernetes.awaiting import (
-    looks,
-    until_gone,
-    until_ready,
+    polls,
+    wait_until_gone,
+    wait_until_ready,
     why_unhealthy,
 )
 from clickhouse_byoc.local.plugins.kubernetes.client import Answer, ApiError, Unreachable
 from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster
-from clickhouse_byoc.local.plugins.kubernetes.comparing import held, importable, with_data
+from clickhouse_byoc.local.plugins.kubernetes.comparing import (
+    importable_inputs,
+    prune_to_shape,
+    with_data,
+)
 from clickhouse_byoc.local.plugins.kubernetes.discovery import UnknownKindError
 from clickhouse_byoc.local.plugins.kubernetes.identity import (
     FIELD_MANAGER_KEY,
@@ -42,7 +46,7 @@ from clickhouse_byoc.local.plugins.kubernetes.recorded_state import (
     live_of,
     outputs_of,
 )
-from clickhouse_byoc.local.plugins.kubernetes.replacing import delete_first, marked
+from clickhouse_byoc.local.plugins.kubernetes.replacing import delete_first, mark_replacements
 from clickhouse_byoc.local.plugins.provider import (
     UNKNOWN,
     Call,
@@ -58,7 +62,7 @@ from clickhouse_byoc.local.plugins.provider import (
 )
 from clickhouse_byoc.local.plugins.schema import changes
 
-PREREQUISITES_WITHIN = timedelta(seconds=15)
+PREREQUISITES_TIMEOUT = timedelta(seconds=15)
 """How long a missing kind or namespace may take to appear, as with the official plugin."""
 
 NOT_TO_BE_HAD = frozenset({403, 404})
@@ -112,13 +116,13 @@ class ClusterObject(Resource):
         cluster, kind = self._cluster(), kind_of_type(call.type)
         recorded, live = with_data(inputs_of(before)), live_of(before)
         name = ObjectName.of_id(before.id)
-        old, new = held(recorded, live, kind), inputs
+        old, new = prune_to_shape(recorded, live, kind), inputs
         old["metadata"] = {**(old.get("metadata") or {}), "name": name.name}
         if name.namespace is not None:
             old = with_namespace(old, name.namespace)
             new = with_namespace(new, cluster.default_namespace)
         seen = [c for c in changes({}, old, new) if not is_ignored(c.path, call.ignore_changes)]
-        found = marked(kind, seen, cluster.settings.mutable_kinds)
+        found = mark_replacements(kind, seen, cluster.settings.mutable_kinds)
         return Diff(changes=tuple(found), delete_before_replace=delete_first(old, new))
 
     def plan(self, call: Call, inputs: Props, before: State | None) -> Props:
@@ -127,7 +131,7 @@ class ClusterObject(Resource):
             return unknown_outputs(inputs, before)
         cluster = self._cluster()
         try:
-            answer = self._tried(call, cluster, inputs, before)
+            answer = self._dry_run(call, cluster, inputs, before)
         except UnknownKindError:
             return unknown_outputs(inputs, before)
         except ApiError as error:
@@ -137,31 +141,31 @@ class ClusterObject(Resource):
         self._warn(call, cluster, answer.warnings)
         return expected_outputs(inputs, answer.body, before)
 
-    def _tried(self, call: Call, cluster: Cluster, inputs: Props, before: State | None) -> Answer:
+    def _dry_run(self, call: Call, cluster: Cluster, inputs: Props, before: State | None) -> Answer:
         if before is None:
             return cluster.create(inputs, dry_run=True)
-        return self._applied(call, cluster, inputs, before, dry_run=True)
+        return self._apply_object(call, cluster, inputs, before, dry_run=True)
 
     def create(self, call: Call, inputs: Props) -> State:
         cluster = self._cluster()
         manager = field_manager(call.urn, {})
-        object_ = self._created(call, cluster, inputs)
+        object_ = self._create_object(call, cluster, inputs)
         outputs = outputs_of(object_, inputs, manager)
         return State(id=str(ObjectName.of_object(object_)), outputs=outputs, inputs=inputs)
 
-    def _created(self, call: Call, cluster: Cluster, inputs: Props) -> Props:
+    def _create_object(self, call: Call, cluster: Cluster, inputs: Props) -> Props:
         """Wait for a kind or a namespace that other resources make meanwhile."""
-        for elapsed in looks(call):
+        for elapsed in polls(call):
             try:
                 answer = cluster.create(inputs)
             except UnknownKindError:
-                if elapsed >= PREREQUISITES_WITHIN:
+                if elapsed >= PREREQUISITES_TIMEOUT:
                     raise
                 call.progress(f"waiting for the kind {kind_of_type(call.type)}")
             except ApiError as error:
                 if error.reason == ALREADY_EXISTS:
                     raise ObjectExistsError(str(error)) from error
-                if error.code != 404 or elapsed >= PREREQUISITES_WITHIN:
+                if error.code != 404 or elapsed >= PREREQUISITES_TIMEOUT:
                     raise
                 call.progress(f"waiting: {error}")
             else:
@@ -171,7 +175,7 @@ class ClusterObject(Resource):
 
     def settle(self, call: Call, state: State) -> Props:
         cluster, kind = self._cluster(), kind_of_type(call.type)
-        ready = until_ready(call, cluster, kind, state.outputs)
+        ready = wait_until_ready(call, cluster, kind, state.outputs)
         if kind.kind == "CustomResourceDefinition":
             cluster.discovery.forget(ready["spec"]["group"])
         manager = state.outputs[FIELD_MANAGER_KEY]
@@ -189,9 +193,11 @@ class ClusterObject(Resource):
             return None
         recorded = before.outputs if before else {}
         if before is None or not before.inputs:
-            inputs = importable(live)
+            inputs = importable_inputs(live)
         else:
-            inputs = held(with_data(with_dashes(before.inputs)), live, kind_of_type(call.type))
+            inputs = prune_to_shape(
+                with_data(with_dashes(before.inputs)), live, kind_of_type(call.type)
+            )
         outputs = outputs_of(live, inputs, field_manager(call.urn, recorded), recorded)
         state = State(id=str(ObjectName.of_object(live)), outputs=outputs, inputs=inputs)
         if before is not None and (why := why_unhealthy(cluster, kind_of_type(call.type), live)):
@@ -200,12 +206,12 @@ class ClusterObject(Resource):
 
     def update(self, call: Call, before: State, inputs: Props) -> Props:
         cluster = self._cluster()
-        answer = self._applied(call, cluster, inputs, before)
+        answer = self._apply_object(call, cluster, inputs, before)
         self._warn(call, cluster, answer.warnings)
         manager = field_manager(call.urn, before.outputs)
         return outputs_of(answer.body, inputs, manager, before.outputs)
 
-    def _applied(
+    def _apply_object(
         self, call: Call, cluster: Cluster, inputs: Props, before: State, *, dry_run: bool = False
     ) -> Answer:
         """Over the object that exists, with what the program leaves to others as it is there."""
@@ -237,7 +243,7 @@ class ClusterObject(Resource):
             raise
         waits = not (is_set(recorded, SKIP_AWAIT) and kind.kind in LEFT_DYING)
         if waits and "deletionTimestamp" in answer.get("metadata", {}):
-            until_gone(call, cluster, kind, name, answer["metadata"]["uid"])
+            wait_until_gone(call, cluster, kind, name, answer["metadata"]["uid"])
         if kind.kind == "CustomResourceDefinition":
             cluster.discovery.forget(before.outputs["spec"]["group"])
 

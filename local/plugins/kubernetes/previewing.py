@@ -8,7 +8,7 @@ from clickhouse_byoc.local.plugins.provider import UNKNOWN, Props, State
 
 MADE_ON_CREATION = ("uid", "creationTimestamp")
 CHANGED_BY_WRITING = ("resourceVersion", "generation")
-ALLOCATED = {
+ALLOCATED_FIELDS = {
     ("v1", "Service"): ("clusterIP", "clusterIPs", "healthCheckNodePort"),
     ("v1", "PersistentVolumeClaim"): ("volumeName",),
     ("v1", "Pod"): ("nodeName",),
@@ -19,9 +19,9 @@ ALLOCATED = {
 def unknown_outputs(inputs: Props, before: State | None) -> Props:
     """Without asking the API server: the inputs, over what the object was before."""
     if before is None:
-        return _created(inputs, inputs)
-    merged: Props = _merged(before.outputs, inputs)
-    return _written(merged)
+        return _outputs_after_create(inputs, inputs)
+    merged: Props = _deep_merge(before.outputs, inputs)
+    return _outputs_after_write(merged)
 
 
 def expected_outputs(inputs: Props, answer: Props, before: State | None) -> Props:
@@ -29,23 +29,25 @@ def expected_outputs(inputs: Props, answer: Props, before: State | None) -> Prop
     metadata = {k: v for k, v in answer["metadata"].items() if k != "managedFields"}
     metadata["name"] = inputs["metadata"]["name"]
     answer = answer | {"metadata": metadata}
-    return _created(inputs, answer) if before is None else _written(answer)
+    return _outputs_after_create(inputs, answer) if before is None else _outputs_after_write(answer)
 
 
-def _created(inputs: Props, outputs: Props) -> Props:
+def _outputs_after_create(inputs: Props, outputs: Props) -> Props:
     metadata = outputs.get("metadata")
     if isinstance(metadata, dict):
         unknown = dict.fromkeys((*MADE_ON_CREATION, *CHANGED_BY_WRITING), UNKNOWN)
         outputs = outputs | {"metadata": metadata | unknown}
     spec, wanted = outputs.get("spec"), inputs.get("spec")
     if isinstance(spec, dict) and isinstance(wanted, dict):
-        allocated = ALLOCATED.get((str(inputs.get("apiVersion")), str(inputs.get("kind"))), ())
+        allocated = ALLOCATED_FIELDS.get(
+            (str(inputs.get("apiVersion")), str(inputs.get("kind"))), ()
+        )
         unknown = {name: UNKNOWN for name in allocated if name not in wanted}
         outputs = outputs | {"spec": spec | unknown}
     return outputs | {"status": UNKNOWN}
 
 
-def _written(outputs: Props) -> Props:
+def _outputs_after_write(outputs: Props) -> Props:
     metadata = outputs.get("metadata")
     if isinstance(metadata, dict):
         unknown = dict.fromkeys(CHANGED_BY_WRITING, UNKNOWN)
@@ -53,7 +55,7 @@ def _written(outputs: Props) -> Props:
     return outputs
 
 
-def _merged(old: Any, new: Any) -> Any:
+def _deep_merge(old: Any, new: Any) -> Any:
     if isinstance(old, dict) and isinstance(new, dict):
-        return old | {key: _merged(old.get(key), value) for key, value in new.items()}
+        return old | {key: _deep_merge(old.get(key), value) for key, value in new.items()}
     return new

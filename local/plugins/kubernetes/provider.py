@@ -97,11 +97,11 @@ class KubernetesProvider(Provider):
         """Reads the kubeconfig on first use, so that what needs no cluster works without one."""
         with self._lock:
             if self._cluster is None:
-                self._cluster = connected(self._given)
+                self._cluster = connect(self._given)
             return self._cluster
 
 
-def connected(config: Props) -> Cluster:
+def connect(config: Props) -> Cluster:
     access = parse_kubeconfig(
         config.get("kubeconfig") or default_kubeconfig(),
         context=config.get("context"),

@@ -41,7 +41,7 @@ TOP: Mapping[tuple[str, str], Fields] = {
 VALUES = {"ConfigMap": ("data", "binaryData"), "Secret": ("data", "stringData", "type")}
 
 
-def marked(
+def mark_replacements(
     kind: ObjectKind, changes: Iterable[Change], mutable_kinds: frozenset[str]
 ) -> list[Change]:
     """The changes, with those that need a new object marked.

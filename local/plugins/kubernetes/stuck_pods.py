@@ -8,7 +8,7 @@ from typing import Any
 from clickhouse_byoc.local.plugins.kubernetes.client import Client
 from clickhouse_byoc.local.plugins.provider import PluginError, Props
 
-MOST_PODS = 3
+MAX_PODS = 3
 
 
 def why_stuck(client: Client, object_: Props) -> str:
@@ -22,11 +22,11 @@ def why_stuck(client: Client, object_: Props) -> str:
             query = {"labelSelector": selector_text(object_["spec"].get("selector") or {})}
             pods = client.get(f"/api/v1/namespaces/{namespace}/pods", **query)["items"]
         stuck = [pod for pod in pods if not is_ready(pod)]
-        lines = [f"pod {p['metadata']['name']}: {reason(client, p)}" for p in stuck[:MOST_PODS]]
+        lines = [f"pod {p['metadata']['name']}: {reason(client, p)}" for p in stuck[:MAX_PODS]]
     except PluginError as error:
         return f"its pods cannot be read: {error}"
-    if len(stuck) > MOST_PODS:
-        lines.append(f"and {len(stuck) - MOST_PODS} more pods")
+    if len(stuck) > MAX_PODS:
+        lines.append(f"and {len(stuck) - MAX_PODS} more pods")
     if not pods:
         lines.append(last_warning(client, namespace, metadata["uid"]) or "it has no pods")
     return "\n".join(lines)

@@ -74,7 +74,7 @@ class BridgedProvider(Provider):
     def _find(self, what: str, token: str, schemas: Mapping[str, bytes]) -> tuple[str, ValueType]:
         name = type_name(token, self.prefix, schemas)
         if name is None:
-            raise UnsupportedTypeError(self._unsupported(what, token, ()))
+            raise UnsupportedTypeError(self._unsupported_message(what, token, ()))
         return name, block_type(CLASSES["Schema"].FromString(schemas[name]).block)
 
 

@@ -9,7 +9,7 @@ import yaml
 from clickhouse_byoc.components.errors import ConfigError
 from clickhouse_byoc.components.kubernetes.monitoring import PrometheusArgs
 from clickhouse_byoc.local.prometheus.targets import pod_targets
-from clickhouse_byoc.local.prometheus.translation import translated
+from clickhouse_byoc.local.prometheus.translation import translate_config
 from tests.components.kubernetes.baseline import (
     MONITORING,
     containers,
@@ -36,7 +36,7 @@ def test_the_configuration_is_accepted(tmp_path):
     """Debian's promtool knows no Kubernetes discovery; all else is checked as it is."""
     (tmp_path / "rules.yaml").write_text(DOCUMENTS["rules.yaml"])
     config = tmp_path / "prometheus.yaml"
-    config.write_text(yaml.safe_dump(translated(CONFIG, tmp_path, tmp_path)))
+    config.write_text(yaml.safe_dump(translate_config(CONFIG, tmp_path, tmp_path)))
     checked("promtool", "check", "config", "--syntax-only", config)
     said = checked("promtool", "check", "rules", tmp_path / "rules.yaml")
     assert "SUCCESS" in said

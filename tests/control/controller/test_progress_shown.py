@@ -2,14 +2,16 @@
 
 import re
 
-from clickhouse_byoc.server.console.rendering import rendered
+from clickhouse_byoc.server.console.rendering import render_template
 from tests.control.controller.api_view import api_service
 from tests.control.controller.stage import PRIMARY, Stage
 from tests.control.controller.test_faults import BIGGER, nodes_lack
 
 
 def header(stage: Stage) -> str:
-    html = rendered("service_header.html", service=api_service(stage, "main"), current_tab="")
+    html = render_template(
+        "service_header.html", service=api_service(stage, "main"), current_tab=""
+    )
     return " ".join(re.sub("<[^>]*>", "", html).replace("\N{MULTIPLICATION SIGN}", "x").split())
 
 

@@ -24,7 +24,7 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
 )
 from clickhouse_byoc.server.database.tables.organization import Activity
 from clickhouse_byoc.server.database.upgrade import upgrade
-from clickhouse_byoc.server.identity.founding import Founded, found_organization
+from clickhouse_byoc.server.identity.founding import NewOrganization, bootstrap_organization
 from clickhouse_byoc.server.provisioning.workers import Workers
 from clickhouse_byoc.server.settings import RateLimit, Settings
 from tests.control.server.conformity.activity_types import activity_types
@@ -40,7 +40,7 @@ class Api:
 
     plane: ControlPlane
     client: TestClient
-    founded: Founded
+    founded: NewOrganization
 
     @property
     def organization(self) -> str:
@@ -65,9 +65,9 @@ class Api:
             return infrastructure.id
 
 
-def found(plane: ControlPlane, name: str = "Acme") -> Founded:
+def found(plane: ControlPlane, name: str = "Acme") -> NewOrganization:
     with plane.database.write() as session:
-        return found_organization(
+        return bootstrap_organization(
             session, name=name, email=f"ada@{name}.example", person="Ada", password=PASSWORD
         )
 

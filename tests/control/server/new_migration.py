@@ -11,14 +11,14 @@ from pathlib import Path
 from alembic import command
 
 from clickhouse_byoc.server.database.database import Database
-from clickhouse_byoc.server.database.upgrade import FOLDER, configuration, newest, upgrade
+from clickhouse_byoc.server.database.upgrade import FOLDER, configuration, head_revision, upgrade
 
 
 def main(message: str) -> None:
     with tempfile.TemporaryDirectory() as folder:
         database = Database(f"sqlite:///{Path(folder, 'server.db')}")
         upgrade(database)
-        number = int(newest() or 0) + 1
+        number = int(head_revision() or 0) + 1
         with database.writing.begin() as connection:
             config = configuration(connection)
             config.set_main_option("file_template", "%%(rev)s_%%(slug)s")

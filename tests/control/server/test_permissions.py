@@ -2,7 +2,7 @@ from uuid import UUID
 
 import pytest
 
-from clickhouse_byoc.server.identity.permissions import Permission, Policy, first_beyond, granted
+from clickhouse_byoc.server.identity.permissions import Permission, Policy, first_beyond, is_granted
 
 ORGANIZATION, OTHER = UUID(int=1), UUID(int=2)
 SERVICE, SIBLING = UUID(int=3), UUID(int=4)
@@ -35,7 +35,7 @@ CASES = {
 
 @pytest.mark.parametrize(("policies", "expected"), CASES.values(), ids=CASES.keys())
 def test_viewing_a_service(policies: tuple[Policy, ...], expected: bool) -> None:
-    assert granted(policies, Permission.VIEW_SERVICE, ORGANIZATION, SERVICE) is expected
+    assert is_granted(policies, Permission.VIEW_SERVICE, ORGANIZATION, SERVICE) is expected
 
 
 MANAGE_ALL = policy("instance/*", Permission.MANAGE_SERVICE)

@@ -23,7 +23,7 @@ from sqlalchemy.exc import OperationalError
 from clickhouse_byoc.local.instance import port_is_free
 from clickhouse_byoc.server.administration import create_organization
 from clickhouse_byoc.server.database.database import Database
-from clickhouse_byoc.server.identity.founding import Founded
+from clickhouse_byoc.server.identity.founding import NewOrganization
 from tests.control.server.conftest import PASSWORD
 from tests.control.server.postgres import new_database
 from tests.waiting import wait_for
@@ -88,7 +88,7 @@ def running(folder: Path, database: Database, count: int) -> Iterator[list[Serve
 
 
 def create_keys(
-    servers: list[Server], founded: Founded, worker: int, ended: threading.Event
+    servers: list[Server], founded: NewOrganization, worker: int, ended: threading.Event
 ) -> set[str]:
     """The names that a server confirmed."""
     confirmed, number = set(), 0

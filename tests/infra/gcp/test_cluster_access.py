@@ -12,7 +12,7 @@ from clickhouse_byoc.cli.gcp.kube_token import access_token
 from clickhouse_byoc.clouds.gcp import identity
 from clickhouse_byoc.infra.gcp.google import SCOPES
 from clickhouse_byoc.infra.gcp.scope import cluster_admins, features, reader
-from clickhouse_byoc.local.gcp.access.evaluation import Need, allowed
+from clickhouse_byoc.local.gcp.access.evaluation import Need, is_allowed
 from clickhouse_byoc.local.gcp.access.identity import OWNER, new_token
 from clickhouse_byoc.local.gcp.cloud import Cloud
 from clickhouse_byoc.local.gcp.container.access_review import access_review
@@ -109,7 +109,7 @@ def test_nodes_can_pull_but_not_push_images_of_the_project(cloud: Cloud) -> None
     place = "artifactregistry/projects/acme-clickhouse/locations/europe-west4/repositories/byoc"
     for verb, expected in (("download", True), ("upload", False)):
         need = Need(permission=f"artifactregistry.repositories.{verb}Artifacts", resource=place)
-        assert allowed(cloud.store, f"serviceAccount:acme-node@{DOMAIN}", need) == expected
+        assert is_allowed(cloud.store, f"serviceAccount:acme-node@{DOMAIN}", need) == expected
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ from werkzeug.wrappers import Request, Response
 
 from clickhouse_byoc.infra.gcp import google
 from clickhouse_byoc.infra.gcp.google import GoogleError, credentials_in, google_in, metadata_host
-from clickhouse_byoc.local.gcp.storage.serving import serving
+from clickhouse_byoc.local.gcp.storage.serving import serve_in_threads
 from tests.control.clouds.worlds import free_port
 from tests.local.gcp.stand_ins import StandIns, metadata
 
@@ -43,7 +43,7 @@ def test_a_call_is_repeated_while_the_service_is_busy_but_not_after_a_refusal() 
     def fake_service(_: Request) -> Response:
         return Response("{}", statuses.pop(0))
 
-    with serving(fake_service, "127.0.0.1") as url:
+    with serve_in_threads(fake_service, "127.0.0.1") as url:
         api = google_in({"GOOGLE_OAUTH_ACCESS_TOKEN": "a", "GOOGLE_IAM_CUSTOM_ENDPOINT": f"{url}/"})
         assert api.get("iam", "a") == {}
         with pytest.raises(GoogleError, match="403"):

@@ -13,9 +13,9 @@ from clickhouse_byoc.contract import keeper_ensemble
 from clickhouse_byoc.contract.keeper_ensemble import Ensemble, Standing, first_members
 from clickhouse_byoc.controller.reconcile.keeper_reports import HttpKeeperReports
 from clickhouse_byoc.local.clickhouse.engine import Engine
-from clickhouse_byoc.local.clickhouse.keeper import WAITING_PORTS
-from clickhouse_byoc.local.clickhouse.keeper_membership import one_step
-from clickhouse_byoc.local.clickhouse.keeper_metrics import say
+from clickhouse_byoc.local.clickhouse.keeper import WAITING_PORT_OFFSET
+from clickhouse_byoc.local.clickhouse.keeper_membership import next_members
+from clickhouse_byoc.local.clickhouse.keeper_metrics import send_command
 from clickhouse_byoc.local.clickhouse.zookeeper import Member
 from clickhouse_byoc.scaling.steps import Reason
 from clickhouse_byoc.warehouses.keeper.members import EnsembleSeen, MemberSeen, next_member_step
@@ -131,9 +131,9 @@ def test_a_member_that_the_others_do_not_know_opens_no_port(running: Running) ->
     )
     running.apply()
     newcomer = running.keepers[2]
-    waiting = KEEPER_PORT + WAITING_PORTS
+    waiting = KEEPER_PORT + WAITING_PORT_OFFSET
     wait_for(
-        lambda: say(newcomer.address, waiting, "ruok") == "imok",
+        lambda: send_command(newcomer.address, waiting, "ruok") == "imok",
         within_s=30,
         what="its program runs",
     )
@@ -157,4 +157,4 @@ STEPS = {
 @pytest.mark.parametrize(("there", "listed", "wanted"), STEPS.values(), ids=STEPS.keys())
 def test_one_member_at_a_time(there: set[int], listed: list[Member], wanted: set[int]) -> None:
     known = {member.number: member for member in listed}
-    assert one_step(dict.fromkeys(there, ""), known) == wanted
+    assert next_members(dict.fromkeys(there, ""), known) == wanted

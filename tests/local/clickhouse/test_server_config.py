@@ -68,10 +68,10 @@ def test_each_role_has_its_port_on_the_pods_address(main_file: Path) -> None:
     listeners = listeners_of(config)
     interserver, prometheus, genuine = listeners.listen_hosts()
     assert genuine == "127.0.0.9"
-    assert listeners.placed(interserver, 8123) == ("127.0.0.9", 9009)
-    assert listeners.placed(prometheus, 8123) == ("127.0.0.9", 9363)
-    assert listeners.placed(genuine, 8123) == ("127.0.0.9", 8123)
-    assert listeners.placed("127.0.0.8", 80) == ("127.0.0.8", 80)
+    assert listeners.real_address(interserver, 8123) == ("127.0.0.9", 9009)
+    assert listeners.real_address(prometheus, 8123) == ("127.0.0.9", 9363)
+    assert listeners.real_address(genuine, 8123) == ("127.0.0.9", 8123)
+    assert listeners.real_address("127.0.0.8", 80) == ("127.0.0.8", 80)
     assert set(listeners.role_ports) == {Role.INTERSERVER, Role.PROMETHEUS}
 
 

@@ -20,8 +20,8 @@ from clickhouse_byoc.local.gcp.metadata.identity import USER, PodAccount, Projec
 from clickhouse_byoc.local.gcp.metadata.identity_tokens import IdentityTokens
 from clickhouse_byoc.local.gcp.metadata.server import Metadata, MetadataServer
 from clickhouse_byoc.local.gcp.storage.access import StoredBuckets
-from clickhouse_byoc.local.gcp.storage.door import Door
-from clickhouse_byoc.local.gcp.storage.serving import serving
+from clickhouse_byoc.local.gcp.storage.door import StorageApplication
+from clickhouse_byoc.local.gcp.storage.serving import serve_in_threads
 from clickhouse_byoc.local.gcp.store import Store
 
 PROJECT = Project(id="acme", number="123456789012")
@@ -86,8 +86,8 @@ class StandIns:
 @contextmanager
 def storage(stand_ins: StandIns) -> Iterator[str]:
     """Its address."""
-    door = Door(StoredBuckets(stand_ins.store), stand_ins.tokens.get)
-    with serving(door, "127.0.0.1") as url:
+    door = StorageApplication(StoredBuckets(stand_ins.store), stand_ins.tokens.get)
+    with serve_in_threads(door, "127.0.0.1") as url:
         yield url
 
 

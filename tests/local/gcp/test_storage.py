@@ -9,7 +9,7 @@ import pytest
 from werkzeug.test import Client
 
 from clickhouse_byoc.local.gcp.storage.access import StoredBuckets
-from clickhouse_byoc.local.gcp.storage.door import Door
+from clickhouse_byoc.local.gcp.storage.door import StorageApplication
 from tests.local.gcp.stand_ins import StandIns, binding
 
 WRITER, READER = "serviceAccount:writer@acme.iam.gserviceaccount.com", "user:reader@example.com"
@@ -32,7 +32,7 @@ def there() -> StandIns:
 
 @pytest.fixture(scope="module")
 def client(there: StandIns) -> Client:
-    made = Client(Door(StoredBuckets(there.store), there.tokens.get))
+    made = Client(StorageApplication(StoredBuckets(there.store), there.tokens.get))
     assert made.put("/full/a", data=b"first", headers=as_("writer")).status_code == 200
     return made
 

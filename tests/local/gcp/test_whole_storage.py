@@ -13,10 +13,10 @@ from google.oauth2.credentials import Credentials
 
 from clickhouse_byoc.local.gcp.access.identity import OWNER, member_of, new_token
 from clickhouse_byoc.local.gcp.cloud import Cloud
-from clickhouse_byoc.local.gcp.metadata.accounts import AskedAccounts
+from clickhouse_byoc.local.gcp.metadata.accounts import RemoteAccounts
 from clickhouse_byoc.local.gcp.storage.access import StoredBuckets
-from clickhouse_byoc.local.gcp.storage.door import Door
-from clickhouse_byoc.local.gcp.storage.serving import serving
+from clickhouse_byoc.local.gcp.storage.door import StorageApplication
+from clickhouse_byoc.local.gcp.storage.serving import serve_in_threads
 from tests.local.gcp.clients import PROJECT, client
 from tests.local.gcp.stand_ins import api
 
@@ -32,10 +32,10 @@ def api_url(cloud: Cloud) -> Iterator[str]:
 def test_a_bucket_from_its_creation_to_its_deletion(
     cloud: Cloud, api_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    door = Door(
+    door = StorageApplication(
         StoredBuckets(cloud.store), lambda token: member_of(token, time.time()), api_url=api_url
     )
-    with serving(door, "127.0.0.1") as url:
+    with serve_in_threads(door, "127.0.0.1") as url:
         monkeypatch.setenv("STORAGE_EMULATOR_HOST", url)
         owner = Credentials(new_token(OWNER, time.time() + 60))
         storage = Client(project=PROJECT, credentials=owner)
@@ -59,6 +59,6 @@ def test_the_metadata_server_asks_for_policies(cloud: Cloud, api_url: str) -> No
     binding = {"role": "roles/iam.workloadIdentityUser", "members": [OWNER]}
     resource = f"projects/{PROJECT}/serviceAccounts/{SERVER}"
     accounts.setIamPolicy(resource=resource, body={"policy": {"bindings": [binding]}}).execute()
-    asked = AskedAccounts(api_url)
+    asked = RemoteAccounts(api_url)
     assert asyncio.run(asked.policy_of(SERVER))["bindings"] == [binding]
     assert asyncio.run(asked.policy_of(f"x{SERVER}")) == {}

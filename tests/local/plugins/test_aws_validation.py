@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from clickhouse_byoc.local.plugins.aws.table import TYPES
-from clickhouse_byoc.local.plugins.aws.validation import RULES, refused
+from clickhouse_byoc.local.plugins.aws.validation import RULES, validation_failures
 from clickhouse_byoc.local.plugins.schema import Schema
 from clickhouse_byoc.local.plugins.values import UNKNOWN
 
@@ -47,19 +47,19 @@ WRONG = {
 
 @pytest.mark.parametrize(("type_", "inputs"), WRONG.values(), ids=WRONG.keys())
 def test_a_wrong_input_is_refused_by_its_path(type_: str, inputs: dict[str, object]) -> None:
-    (failure,) = refused(type_, inputs)
+    (failure,) = validation_failures(type_, inputs)
     assert failure.property.split(".")[0] in inputs
     assert failure.reason.startswith(("must ", "has ", "may "))
 
 
 def test_values_that_are_not_known_yet_are_not_judged() -> None:
     given = {"principalArn": UNKNOWN, "clusterName": UNKNOWN}
-    assert list(refused("aws:eks/accessEntry:AccessEntry", given)) == []
+    assert list(validation_failures("aws:eks/accessEntry:AccessEntry", given)) == []
 
 
 def test_each_item_of_a_list_is_judged() -> None:
     taints = [{"key": "a", "effect": "NO_SCHEDULE"}, {"key": "k" * 64, "effect": "NO_SCHEDULE"}]
-    (failure,) = refused("aws:eks/nodeGroup:NodeGroup", {"taints": taints})
+    (failure,) = validation_failures("aws:eks/nodeGroup:NodeGroup", {"taints": taints})
     assert failure.property == "taints[1].key"
 
 

@@ -10,7 +10,7 @@ from clickhouse_byoc.local.prometheus.translation import (
     Search,
     UnknownRoleError,
     searches,
-    translated,
+    translate_config,
 )
 
 POD = {
@@ -89,7 +89,7 @@ def test_a_node_is_its_kubelet():
 
 
 def test_discovery_becomes_files_and_the_rest_stays(tmp_path):
-    changed = translated(DOCUMENT, tmp_path, tmp_path / "config")
+    changed = translate_config(DOCUMENT, tmp_path, tmp_path / "config")
     pods, fixed = changed["scrape_configs"]
     assert pods["file_sd_configs"][0]["files"] == [str(tmp_path / "pod-a-b.json")]
     assert "kubernetes_sd_configs" not in yaml.safe_dump(changed)

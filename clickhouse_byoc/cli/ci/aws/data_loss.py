@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clickhouse_byoc.cli.ci.plans.steps import Props, Step, at, mappings
+from clickhouse_byoc.cli.ci.plans.steps import Props, Step, mappings, value_at
 from clickhouse_byoc.cli.ci.risks.tables import (
     Guard,
-    away_from,
-    fewer,
-    shorter,
-    to,
+    changes_from,
+    changes_to,
+    is_shorter_period,
+    is_shorter_retention,
 )
 
 HOLDERS = {
@@ -38,37 +38,37 @@ GUARDS = (
     Guard(
         type="aws:s3/bucket:Bucket",
         path="forceDestroy",
-        weaker=to(True),
+        weaker=changes_to(True),
         says="can now be deleted with its objects (forceDestroy)",
     ),
     Guard(
         type="aws:s3/bucketVersioning:BucketVersioning",
         path="versioningConfiguration.status",
-        weaker=away_from("Enabled"),
+        weaker=changes_from("Enabled"),
         says="overwritten and deleted objects are no longer kept (versioning {new})",
     ),
     Guard(
         type="aws:s3/bucketObjectLockConfiguration:BucketObjectLockConfiguration",
         path="rule.defaultRetention.days",
-        weaker=shorter,
+        weaker=is_shorter_period,
         says="objects are locked for {new} instead of {old} days",
     ),
     Guard(
         type="aws:kms/key:Key",
         path="deletionWindowInDays",
-        weaker=fewer,
+        weaker=is_shorter_retention,
         says="a deleted key can be restored for {new} instead of {old} days",
     ),
     Guard(
         type="aws:kms/key:Key",
         path="isEnabled",
-        weaker=to(False),
+        weaker=changes_to(False),
         says="is disabled: data encrypted with it cannot be read",
     ),
     Guard(
         type="aws:cloudwatch/logGroup:LogGroup",
         path="retentionInDays",
-        weaker=fewer,
+        weaker=is_shorter_retention,
         says="logs are kept for {new} instead of {old} days",
     ),
 )
@@ -86,7 +86,7 @@ def earlier_expiry(step: Step) -> Iterator[str]:
     """Rules that now expire objects earlier."""
     was, will = lifecycle(step.old), lifecycle(step.new)
     for key, days in sorted(will.items()):
-        if fewer(was.get(key), days):
+        if is_shorter_retention(was.get(key), days):
             before = f"{was[key]:g} days" if was.get(key) else "never"
             yield f"{key[1]} are deleted after {days:g} days instead of {before} (rule `{key[0]}`)"
 
@@ -97,5 +97,5 @@ def lifecycle(props: Props) -> dict[tuple[str, str], float]:
         for rule in mappings(props.get("rules"))
         if rule.get("status") == "Enabled"
         for path, what in EXPIRIES.items()
-        if (days := at(rule, path))
+        if (days := value_at(rule, path))
     }

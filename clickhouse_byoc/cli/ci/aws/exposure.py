@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from clickhouse_byoc.cli.ci.plans.steps import Props, Step, listed, mappings, number
+from clickhouse_byoc.cli.ci.plans.steps import Props, Step, as_list, mappings, number
 from clickhouse_byoc.cli.ci.risks.tables import (
     Opening,
     OpeningReader,
@@ -21,7 +21,7 @@ PRIVATE_ANNOTATIONS = {
 def cluster(props: Props) -> Iterator[Opening]:
     [config] = list(mappings(props.get("vpcConfig")))[:1] or [{}]
     if config.get("endpointPublicAccess", True):  # public by default in AWS
-        for cidr in listed(config.get("publicAccessCidrs")) or ["0.0.0.0/0"]:
+        for cidr in as_list(config.get("publicAccessCidrs")) or ["0.0.0.0/0"]:
             yield Opening(target="the Kubernetes API server", source=str(cidr))
 
 
@@ -59,7 +59,7 @@ SOURCES = (
 
 def sources(rule: Mapping[str, Any], protocol: Any) -> Iterator[Opening]:
     for name in SOURCES:
-        for source in listed(rule.get(name)):
+        for source in as_list(rule.get(name)):
             yield Opening(target=ports(rule, protocol), source=str(source))
 
 
@@ -90,7 +90,7 @@ def load_balancer(props: Props) -> Iterator[Opening]:
 
 
 def endpoint_service(props: Props) -> Iterator[Opening]:
-    for principal in listed(props.get("allowedPrincipals")):
+    for principal in as_list(props.get("allowedPrincipals")):
         yield Opening(target="the endpoint service", source=str(principal))
 
 
@@ -132,7 +132,7 @@ LIMITS = {
 }
 
 
-def unblocked(step: Step) -> Iterator[str]:
+def lifted_public_access_blocks(step: Step) -> Iterator[str]:
     lifted = [name for name in BLOCK_SETTINGS if step.old.get(name) and not step.new.get(name)]
     if lifted:
         yield f"the bucket may become public: {', '.join(f'`{name}`' for name in lifted)} off"

@@ -7,13 +7,20 @@ from functools import partial
 from typing import Any
 
 from clickhouse_byoc.cli.ci.aws.iam_document import UnreadableError, documents, rights_of_document
-from clickhouse_byoc.cli.ci.permissions.grant import BECOME, USE, Grant, GrantReader, known, whole
-from clickhouse_byoc.cli.ci.plans.steps import Props, Step, at, listed, mappings
+from clickhouse_byoc.cli.ci.permissions.grant import (
+    BECOME,
+    USE,
+    Grant,
+    GrantReader,
+    cloud_name,
+    inherited_right,
+)
+from clickhouse_byoc.cli.ci.plans.steps import Props, Step, as_list, mappings, value_at
 
 
 def document(path: str, holder: str, named: str, step: Step, props: Props) -> Iterator[Grant]:
     """A resource with a policy document as a property."""
-    content = at(props, path)
+    content = value_at(props, path)
     if not content:
         return
     name = f"{holder} {name_at(named, step, props)}"
@@ -41,7 +48,7 @@ def role(step: Step, props: Props) -> Iterator[Grant]:
         read("", each.get("policy"), f"an inline policy of {step.resource}")
         for each in mappings(props.get("inlinePolicies"))
     ]
-    managed = {whole(USE, arn) for arn in listed(props.get("managedPolicyArns"))}
+    managed = {inherited_right(USE, arn) for arn in as_list(props.get("managedPolicyArns"))}
     yield Grant(
         holder=f"role {name}",
         rights=frozenset(managed).union(*(each.rights for each in inline)),
@@ -50,26 +57,29 @@ def role(step: Step, props: Props) -> Iterator[Grant]:
 
 
 def attachment(holder: str, step: Step, props: Props) -> Iterator[Grant]:
-    right = whole(USE, props.get("policyArn"))
+    right = inherited_right(USE, props.get("policyArn"))
     name = name_at(holder, step, props)
     yield Grant(holder=f"{holder} {name}", rights=frozenset({right}))
 
 
 def pod_identity(step: Step, props: Props) -> Iterator[Grant]:
     account = f"service account {props.get('namespace')}/{props.get('serviceAccount')}"
-    right = whole(BECOME, props.get("roleArn"))
+    right = inherited_right(BECOME, props.get("roleArn"))
     yield Grant(holder=account, rights=frozenset({right}))
 
 
 def access_policy(step: Step, props: Props) -> Iterator[Grant]:
-    places = ", ".join(map(str, listed(at(props, "accessScope.namespaces")))) or "the whole cluster"
-    right = whole(USE, f"{props.get('policyArn')} in {places}")
+    places = (
+        ", ".join(map(str, as_list(value_at(props, "accessScope.namespaces"))))
+        or "the whole cluster"
+    )
+    right = inherited_right(USE, f"{props.get('policyArn')} in {places}")
     who = name_at("principalArn", step, props)
     yield Grant(holder=f"cluster access of {who}", rights=frozenset({right}))
 
 
 def name_at(path: str, step: Step, props: Props) -> str:
-    return known(path, step, props, last_part)
+    return cloud_name(path, step, props, last_part)
 
 
 def last_part(name: str) -> str:

@@ -8,7 +8,7 @@ from itertools import product
 from typing import Any
 
 from clickhouse_byoc.cli.ci.permissions.rights import Condition, Right
-from clickhouse_byoc.cli.ci.plans.steps import SEALED, UNKNOWN, listed
+from clickhouse_byoc.cli.ci.plans.steps import MASKED_VALUE, UNKNOWN, as_list
 
 
 class UnreadableError(Exception):
@@ -17,18 +17,18 @@ class UnreadableError(Exception):
 
 def rights_of_document(document: Any) -> Iterator[Right]:
     """Accepts JSON text or a parsed document."""
-    read = parsed(document)
-    for statement in listed(read.get("Statement")):
+    read = parse_document(document)
+    for statement in as_list(read.get("Statement")):
         if not isinstance(statement, Mapping):
             raise UnreadableError("it is not a policy document")
         yield from rights_of_statement(statement)
 
 
-def parsed(document: Any) -> Mapping[str, Any]:
+def parse_document(document: Any) -> Mapping[str, Any]:
     if isinstance(document, str):
         if UNKNOWN in document:
             raise UnreadableError("it is not known until the update")
-        if document == SEALED:
+        if document == MASKED_VALUE:
             raise UnreadableError("it is a secret")
         try:
             document = json.loads(document)
@@ -40,8 +40,8 @@ def parsed(document: Any) -> Mapping[str, Any]:
 
 
 def rights_of_statement(statement: Mapping[str, Any]) -> Iterator[Right]:
-    actions = listed(statement.get("Action") or statement.get("NotAction"))
-    resources = listed(statement.get("Resource") or statement.get("NotResource")) or [""]
+    actions = as_list(statement.get("Action") or statement.get("NotAction"))
+    resources = as_list(statement.get("Resource") or statement.get("NotResource")) or [""]
     conditions = tuple(sorted(conditions_of(statement.get("Condition") or {})))
     for who, action, resource in product(principals(statement), actions, resources):
         yield Right(
@@ -64,14 +64,14 @@ def principals(statement: Mapping[str, Any]) -> list[str]:
 
 def names(principal: Any) -> list[str]:
     if not isinstance(principal, Mapping):
-        return [str(each) for each in listed(principal)]
-    return [str(each) for kind in principal.values() for each in listed(kind)]
+        return [str(each) for each in as_list(principal)]
+    return [str(each) for kind in principal.values() for each in as_list(kind)]
 
 
 def conditions_of(block: Mapping[str, Any]) -> Iterator[Condition]:
     for operator, pairs in block.items():
         for key, values in pairs.items():
-            texts = tuple(sorted(str(value) for value in listed(values)))
+            texts = tuple(sorted(str(value) for value in as_list(values)))
             yield Condition(operator=operator, key=key, values=texts)
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from clickhouse_byoc.cli.ci.risks.tables import (
     Guard,
-    shorter,
-    to,
+    changes_to,
+    is_shorter_period,
 )
 
 HOLDERS = {
@@ -18,19 +18,19 @@ GUARDS = (
     Guard(
         type="gcp:storage/bucket:Bucket",
         path="forceDestroy",
-        weaker=to(True),
+        weaker=changes_to(True),
         says="can now be deleted with its objects (forceDestroy)",
     ),
     Guard(
         type="gcp:storage/bucket:Bucket",
         path="softDeletePolicy.retentionDurationSeconds",
-        weaker=shorter,
+        weaker=is_shorter_period,
         says="deleted objects can be restored for {new} instead of {old} seconds",
     ),
     Guard(
         type="gcp:container/cluster:Cluster",
         path="deletionProtection",
-        weaker=to(False),
+        weaker=changes_to(False),
         says="can now be deleted (deletionProtection)",
     ),
 )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from clickhouse_byoc.cli.ci.plans.steps import Props, Step, at, listed, mappings
+from clickhouse_byoc.cli.ci.plans.steps import Props, Step, as_list, mappings, value_at
 from clickhouse_byoc.cli.ci.risks.tables import Opening, OpeningReader
 
 PRIVATE_ANNOTATIONS = {"networking.gke.io/load-balancer-type": "Internal"}
@@ -17,7 +17,7 @@ def firewall(props: Props) -> Iterator[Opening]:
         return
     outbound = props.get("direction") == "EGRESS"
     keys = ["destinationRanges"] if outbound else SOURCES
-    peers = [str(peer) for key in keys for peer in listed(props.get(key))] or ["0.0.0.0/0"]
+    peers = [str(peer) for key in keys for peer in as_list(props.get(key))] or ["0.0.0.0/0"]
     for rule in mappings(props.get("allows")):
         for target in ports(rule):
             for peer in peers:
@@ -31,7 +31,7 @@ def ports(rule: Props) -> list[str]:
     protocol = rule.get("protocol")
     if protocol == "all":
         return ["every port"]
-    return [f"{protocol} {port}" for port in listed(rule.get("ports"))] or [f"all of {protocol}"]
+    return [f"{protocol} {port}" for port in as_list(rule.get("ports"))] or [f"all of {protocol}"]
 
 
 def peering(props: Props) -> Iterator[Opening]:
@@ -50,20 +50,20 @@ def service_attachment(props: Props) -> Iterator[Opening]:
 def cluster(props: Props) -> Iterator[Opening]:
     """IP endpoints are on by default. IAM guards the DNS endpoint, unless that accepts tokens of
     Kubernetes."""
-    dns = at(props, "controlPlaneEndpointsConfig.dnsEndpointConfig")
-    if at(dns, "allowExternalTraffic") and at(dns, "enableK8sTokensViaDns"):
+    dns = value_at(props, "controlPlaneEndpointsConfig.dnsEndpointConfig")
+    if value_at(dns, "allowExternalTraffic") and value_at(dns, "enableK8sTokensViaDns"):
         yield Opening(target="the Kubernetes API server, without IAM,", source="0.0.0.0/0")
-    if at(props, "controlPlaneEndpointsConfig.ipEndpointsConfig.enabled") is False:
+    if value_at(props, "controlPlaneEndpointsConfig.ipEndpointsConfig.enabled") is False:
         return
     target = "the Kubernetes API server"
     networks = props.get("masterAuthorizedNetworksConfig")
-    if networks is None and not at(props, "privateClusterConfig.enablePrivateEndpoint"):
+    if networks is None and not value_at(props, "privateClusterConfig.enablePrivateEndpoint"):
         yield Opening(target=target, source="0.0.0.0/0")
-    for block in mappings(at(networks, "cidrBlocks")):
+    for block in mappings(value_at(networks, "cidrBlocks")):
         yield Opening(target=target, source=str(block.get("cidrBlock")))
 
 
-def unblocked(step: Step) -> Iterator[str]:
+def lifted_public_access_prevention(step: Step) -> Iterator[str]:
     was, will = (props.get("publicAccessPrevention") for props in (step.old, step.new))
     if was == "enforced" and will != was:
         yield "the bucket may become public: `publicAccessPrevention` is no longer enforced"

@@ -5,31 +5,33 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from functools import partial
 
-from clickhouse_byoc.cli.ci.permissions.grant import USE, Grant, GrantReader, known
+from clickhouse_byoc.cli.ci.permissions.grant import USE, Grant, GrantReader, cloud_name
 from clickhouse_byoc.cli.ci.permissions.rights import Condition, Right
-from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN, Props, Step, at, listed
+from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN, Props, Step, as_list, value_at
 
 NOT_KNOWN = "a value that is not yet known"
 
 
 def member(kind: str, path: str, step: Step, props: Props) -> Iterator[Grant]:
     """One role for one principal, on the resource that `path` names."""
-    expression = at(props, "condition.expression")
-    condition = Condition(operator="Equals", key="the condition", values=(shown(expression),))
+    expression = value_at(props, "condition.expression")
+    condition = Condition(operator="Equals", key="the condition", values=(value_text(expression),))
     right = Right(
-        action=f"{USE} {shown(props.get('role'))}",
-        resource=f"{kind} {shown(props.get(path))}",
+        action=f"{USE} {value_text(props.get('role'))}",
+        resource=f"{kind} {value_text(props.get(path))}",
         conditions=(condition,) if expression else (),
     )
-    yield Grant(holder=known("member", step, props), rights=frozenset({right}))
+    yield Grant(holder=cloud_name("member", step, props), rights=frozenset({right}))
 
 
 def custom_role(step: Step, props: Props) -> Iterator[Grant]:
-    rights = {Right(action=shown(each), resource="") for each in listed(props.get("permissions"))}
-    yield Grant(holder=f"role {known('roleId', step, props)}", rights=frozenset(rights))
+    rights = {
+        Right(action=value_text(each), resource="") for each in as_list(props.get("permissions"))
+    }
+    yield Grant(holder=f"role {cloud_name('roleId', step, props)}", rights=frozenset(rights))
 
 
-def shown(value: object) -> str:
+def value_text(value: object) -> str:
     return NOT_KNOWN if value is None or UNKNOWN in str(value) else str(value)
 
 

@@ -12,5 +12,5 @@ TABLES = CloudTables(
     limits=exposure.LIMITS,
     private_annotations=exposure.PRIVATE_ANNOTATIONS,
     grants=grants.GRANTS,
-    exposure_checks={"gcp:storage/bucket:Bucket": exposure.unblocked},
+    exposure_checks={"gcp:storage/bucket:Bucket": exposure.lifted_public_access_prevention},
 )

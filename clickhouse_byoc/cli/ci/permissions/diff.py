@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 
 from clickhouse_byoc.cli.ci.permissions.grant import Grant
 from clickhouse_byoc.cli.ci.permissions.grants import grants_of
-from clickhouse_byoc.cli.ci.permissions.rights import Right, beyond
-from clickhouse_byoc.cli.ci.plans.parents import outliving
+from clickhouse_byoc.cli.ci.permissions.rights import Right, rights_beyond
+from clickhouse_byoc.cli.ci.plans.parents import without_deleted_children
 from clickhouse_byoc.cli.ci.plans.steps import Step
 from clickhouse_byoc.infra.state_layers import Resource
 
@@ -32,12 +32,12 @@ class PermissionChange:
         return bool(self.added or self.no_longer_denied)
 
     @property
-    def empty(self) -> bool:
+    def is_empty(self) -> bool:
         return not (self.widens or self.removed or self.denied or self.unreadable)
 
 
 @dataclass(kw_only=True)
-class Held:
+class HolderRights:
     """All documents of one holder, so that moving a statement between them is not a change."""
 
     old: set[Right] = field(default_factory=set)
@@ -47,17 +47,17 @@ class Held:
 
 
 def permission_changes(steps: Iterable[Step]) -> list[PermissionChange]:
-    holders: dict[str, Held] = defaultdict(Held)
-    for step in outliving(steps):
+    holders: dict[str, HolderRights] = defaultdict(HolderRights)
+    for step in without_deleted_children(steps):
         before = {each.holder: each for each in grants_of(step, step.old)}
         after = {each.holder: each for each in grants_of(step, step.new)}
         for holder in sorted({*before, *after}):
             add(holders[holder], step, before.get(holder), after.get(holder))
-    changes = [compared(holder, held) for holder, held in sorted(holders.items())]
-    return [change for change in changes if not change.empty]
+    changes = [compare_rights(holder, held) for holder, held in sorted(holders.items())]
+    return [change for change in changes if not change.is_empty]
 
 
-def add(held: Held, step: Step, before: Grant | None, after: Grant | None) -> None:
+def add(held: HolderRights, step: Step, before: Grant | None, after: Grant | None) -> None:
     held.resources[step.resource.urn] = step.resource
     held.old |= before.rights if before else frozenset()
     held.new |= after.rights if after else frozenset()
@@ -65,7 +65,7 @@ def add(held: Held, step: Step, before: Grant | None, after: Grant | None) -> No
         held.unreadable += after.unreadable
 
 
-def compared(holder: str, held: Held) -> PermissionChange:
+def compare_rights(holder: str, held: HolderRights) -> PermissionChange:
     return difference(
         holder,
         held.old,
@@ -87,10 +87,10 @@ def difference(
     return PermissionChange(
         holder=holder,
         resources=resources,
-        added=beyond(will[True], was[True]),
-        removed=beyond(was[True], will[True]),
-        denied=beyond(will[False], was[False]),
-        no_longer_denied=beyond(was[False], will[False]),
+        added=rights_beyond(will[True], was[True]),
+        removed=rights_beyond(was[True], will[True]),
+        denied=rights_beyond(will[False], was[False]),
+        no_longer_denied=rights_beyond(was[False], will[False]),
         unreadable=unreadable,
     )
 

@@ -23,12 +23,12 @@ URN_PARTS = 4
 Holders = Mapping[str, frozenset[Right]]
 
 
-def compared(old: Holders, new: Holders) -> list[PermissionChange]:
+def compare_holders(old: Holders, new: Holders) -> list[PermissionChange]:
     changes = [
         difference(holder, old.get(holder, ()), new.get(holder, ()))
         for holder in sorted({*old, *new})
     ]
-    return [change for change in changes if not change.empty]
+    return [change for change in changes if not change.is_empty]
 
 
 def read_holders(path: Path) -> Holders:

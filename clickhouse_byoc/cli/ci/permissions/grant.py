@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from clickhouse_byoc.cli.ci.permissions.rights import Right
-from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN, Props, Step, at
+from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN, Props, Step, value_at
 
 BECOME = "become"
 USE = "use all rights of"
@@ -23,16 +23,16 @@ class Grant:
 GrantReader = Callable[[Step, Props], Iterator[Grant]]
 
 
-def known(path: str, step: Step, props: Props, short: Callable[[str], str] = str) -> str:
+def cloud_name(path: str, step: Step, props: Props, short: Callable[[str], str] = str) -> str:
     """The name in the cloud. If a replacement's name is not yet known, the current one; for a new
     resource, the name in the program."""
-    for value in (at(props, path), at(step.old, path)):
+    for value in (value_at(props, path), value_at(step.old, path)):
         if isinstance(value, str) and value and UNKNOWN not in value:
             return short(value)
     return step.resource.name
 
 
-def whole(verb: str, target: Any) -> Right:
+def inherited_right(verb: str, target: Any) -> Right:
     """Stands for all permissions of another identity or policy, named in `action`."""
     text = str(target or "")
     return Right(

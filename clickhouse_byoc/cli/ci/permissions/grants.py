@@ -6,10 +6,16 @@ from collections.abc import Iterator, Mapping
 from itertools import product
 from typing import Any
 
-from clickhouse_byoc.cli.ci.clouds import CLOUDS, merged
-from clickhouse_byoc.cli.ci.permissions.grant import USE, Grant, GrantReader, known, whole
+from clickhouse_byoc.cli.ci.clouds import CLOUDS, merge_tables
+from clickhouse_byoc.cli.ci.permissions.grant import (
+    USE,
+    Grant,
+    GrantReader,
+    cloud_name,
+    inherited_right,
+)
 from clickhouse_byoc.cli.ci.permissions.rights import Right
-from clickhouse_byoc.cli.ci.plans.steps import Props, Step, at, kind_of, listed, mappings
+from clickhouse_byoc.cli.ci.plans.steps import Props, Step, as_list, kind_of, mappings, value_at
 
 
 def grants_of(step: Step, props: Props) -> Iterator[Grant]:
@@ -30,37 +36,37 @@ def rights_of_rule(rule: Mapping[str, Any], place: str) -> Iterator[Right]:
     targets = [
         f"{resource}{f'.{group}' if group else ''}{f' {name}' if name else ''} {place}"
         for group, resource, name in product(
-            listed(rule.get("apiGroups")) or [""],
-            listed(rule.get("resources")),
-            listed(rule.get("resourceNames")) or [""],
+            as_list(rule.get("apiGroups")) or [""],
+            as_list(rule.get("resources")),
+            as_list(rule.get("resourceNames")) or [""],
         )
     ]
-    targets += [f"path {path}" for path in listed(rule.get("nonResourceURLs"))]
-    for verb, target in product(listed(rule.get("verbs")), targets):
+    targets += [f"path {path}" for path in as_list(rule.get("nonResourceURLs"))]
+    for verb, target in product(as_list(rule.get("verbs")), targets):
         yield Right(action=str(verb), resource=target)
 
 
 def rbac_binding(step: Step, props: Props) -> Iterator[Grant]:
     _, place = object_name(step, props)
-    bound = f"Kubernetes role {at(props, 'roleRef.name')} {place}"
+    bound = f"Kubernetes role {value_at(props, 'roleRef.name')} {place}"
     for subject in mappings(props.get("subjects")):
         space = subject.get("namespace")
         name = f"{space}/{subject.get('name')}" if space else subject.get("name")
         yield Grant(
             holder=f"{subject.get('kind', 'subject')} {name}",
-            rights=frozenset({whole(USE, bound)}),
+            rights=frozenset({inherited_right(USE, bound)}),
         )
 
 
 def object_name(step: Step, props: Props) -> tuple[str, str]:
-    space, name = at(props, "metadata.namespace"), known("metadata.name", step, props)
+    space, name = value_at(props, "metadata.namespace"), cloud_name("metadata.name", step, props)
     if not space:
         return name, "in the whole cluster"
     return f"{space}/{name}", f"in {space}"
 
 
 READERS: Mapping[str, GrantReader] = {
-    **merged(cloud.grants for cloud in CLOUDS),
+    **merge_tables(cloud.grants for cloud in CLOUDS),
     "kubernetes:rbac.authorization.k8s.io:Role": rbac_role,
     "kubernetes:rbac.authorization.k8s.io:ClusterRole": rbac_role,
     "kubernetes:rbac.authorization.k8s.io:RoleBinding": rbac_binding,

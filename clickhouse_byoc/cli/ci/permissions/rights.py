@@ -45,11 +45,13 @@ def includes(wide: Right, narrow: Right) -> bool:
         matches(wide.who, narrow.who, folded=False)
         and matches(wide.action, narrow.action, folded=True)
         and matches(wide.resource, narrow.resource, folded=False)
-        and all(any(weaker(asked, met) for met in narrow.conditions) for asked in wide.conditions)
+        and all(
+            any(is_weaker(asked, met) for met in narrow.conditions) for asked in wide.conditions
+        )
     )
 
 
-def weaker(asked: Condition, met: Condition) -> bool:
+def is_weaker(asked: Condition, met: Condition) -> bool:
     """True if every request that meets `met` also meets `asked`."""
     if asked == met:
         return True
@@ -59,7 +61,7 @@ def weaker(asked: Condition, met: Condition) -> bool:
     return few <= many if "Not" in asked.operator else many <= few
 
 
-def beyond(rights: Iterable[Right], given: Iterable[Right]) -> tuple[Right, ...]:
+def rights_beyond(rights: Iterable[Right], given: Iterable[Right]) -> tuple[Right, ...]:
     """The permissions that no `given` one includes."""
     given = tuple(given)
     same = frozenset(given)
@@ -79,12 +81,14 @@ def matches(pattern: str, text: str, *, folded: bool) -> bool:
     if "*" not in pattern and "?" not in pattern:
         return folded and pattern.lower() == text.lower()
     return (
-        compiled(pattern.lower() if folded else pattern).fullmatch(text.lower() if folded else text)
+        compile_pattern(pattern.lower() if folded else pattern).fullmatch(
+            text.lower() if folded else text
+        )
         is not None
     )
 
 
 @cache
-def compiled(pattern: str) -> re.Pattern[str]:
+def compile_pattern(pattern: str) -> re.Pattern[str]:
     words = {"*": ".*", "?": "[^*]"}
     return re.compile("".join(words.get(sign, re.escape(sign)) for sign in pattern), re.DOTALL)

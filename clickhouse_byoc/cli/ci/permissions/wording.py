@@ -10,8 +10,8 @@ from clickhouse_byoc.cli.ci.permissions.diff import PermissionChange
 from clickhouse_byoc.cli.ci.permissions.rights import Condition, Right
 from clickhouse_byoc.cli.ci.reports.markdown import code
 
-MOST_ACTIONS = 12
-MOST_RESOURCES = 6
+MAX_ACTIONS = 12
+MAX_RESOURCES = 6
 OPERATORS = {
     "Equals": "is",
     "NotEquals": "is not",
@@ -65,19 +65,19 @@ def lines(change: PermissionChange) -> list[str]:
 
 def phrases(rights: Iterable[Right]) -> Iterator[str]:
     """Groups actions with the same principal, resources and conditions."""
-    for (who, actions, conditions), resources in grouped(rights):
-        text = some(actions, MOST_ACTIONS)
+    for (who, actions, conditions), resources in group_rights(rights):
+        text = abbreviate(actions, MAX_ACTIONS)
         if any(resources):
-            text += f" on {some(resources, MOST_RESOURCES)}"
+            text += f" on {abbreviate(resources, MAX_RESOURCES)}"
         if who:
             text = f"{code(who)}: {text}" if who != "*" else f"**anyone** (`*`): {text}"
-        yield text + "".join(when(conditions))
+        yield text + "".join(condition_clauses(conditions))
 
 
 Group = tuple[str, tuple[str, ...], tuple[Condition, ...]]
 
 
-def grouped(rights: Iterable[Right]) -> list[tuple[Group, tuple[str, ...]]]:
+def group_rights(rights: Iterable[Right]) -> list[tuple[Group, tuple[str, ...]]]:
     actions: dict[tuple[str, str, tuple[Condition, ...]], set[str]] = defaultdict(set)
     for right in rights:
         action = f"everything but {right.action}" if right.excepts_action else right.action
@@ -89,12 +89,12 @@ def grouped(rights: Iterable[Right]) -> list[tuple[Group, tuple[str, ...]]]:
     return [(group, tuple(places)) for group, places in resources.items()]
 
 
-def some(texts: tuple[str, ...], most: int) -> str:
+def abbreviate(texts: tuple[str, ...], most: int) -> str:
     shown = ", ".join(code(text) for text in texts[:most] if text)
     return shown if len(texts) <= most else f"{shown} and {len(texts) - most} more"
 
 
-def when(conditions: Iterable[Condition]) -> Iterator[str]:
+def condition_clauses(conditions: Iterable[Condition]) -> Iterator[str]:
     for index, condition in enumerate(conditions):
         yield f"{' when' if index == 0 else ' and'} {condition_words(condition)}"
 
@@ -110,8 +110,8 @@ def condition_words(condition: Condition) -> str:
         bare = bare.removeprefix(type_)
     key = f"{SETS[of_set]} {code(condition.key)}" if of_set in SETS else code(condition.key)
     verb = OPERATORS.get(bare, operator)
-    values = " or ".join(code(value) for value in condition.values[:MOST_RESOURCES])
-    if len(condition.values) > MOST_RESOURCES:
-        values += f" or {len(condition.values) - MOST_RESOURCES} more"
+    values = " or ".join(code(value) for value in condition.values[:MAX_RESOURCES])
+    if len(condition.values) > MAX_RESOURCES:
+        values += f" or {len(condition.values) - MAX_RESOURCES} more"
     optional = " (or is missing)" if rest.endswith("IfExists") else ""
     return f"{key} {verb} {values}{optional}"

@@ -37,7 +37,7 @@ def actor(env: Mapping[str, str], by: str | None = None) -> Actor:
     """`by` is a name from the command line, which takes precedence."""
     for system in SYSTEMS:
         if name := env.get(system.name):
-            return Actor(name=by or name, run=system.run.format_map(Present(env)))
+            return Actor(name=by or name, run=system.run.format_map(EmptyIfMissing(env)))
     return Actor(name=by or user(), run=socket.gethostname())
 
 
@@ -48,6 +48,6 @@ def user() -> str:
         return "unknown"
 
 
-class Present(dict[str, str]):
+class EmptyIfMissing(dict[str, str]):
     def __missing__(self, key: str) -> str:
         return ""

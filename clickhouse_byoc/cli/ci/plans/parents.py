@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from clickhouse_byoc.cli.ci.clouds import CLOUDS, merged
-from clickhouse_byoc.cli.ci.plans.steps import Step, at
+from clickhouse_byoc.cli.ci.clouds import CLOUDS, merge_tables
+from clickhouse_byoc.cli.ci.plans.steps import Step, value_at
 from clickhouse_byoc.operations.deployments.events import Change
 
 PARENTS = {
-    **merged(cloud.parents for cloud in CLOUDS),
+    **merge_tables(cloud.parents for cloud in CLOUDS),
     "kubernetes:core/v1:Namespace": "metadata.namespace",
 }
 """Properties that refer to the parent resource."""
 
 
-def outliving(steps: Iterable[Step]) -> list[Step]:
+def without_deleted_children(steps: Iterable[Step]) -> list[Step]:
     """Skips resources that are deleted with their bucket, network or namespace, since they no
     longer protect or expose anything."""
     steps = list(steps)
@@ -26,5 +26,5 @@ def outliving(steps: Iterable[Step]) -> list[Step]:
         for step in steps
         if step.change is not Change.DELETE
         or step.type in PARENTS
-        or not any((path, at(step.old, path)) in gone for path in PARENTS.values())
+        or not any((path, value_at(step.old, path)) in gone for path in PARENTS.values())
     ]

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from clickhouse_byoc.cli.ci.permissions.diff import permission_changes
 from clickhouse_byoc.cli.ci.plans.policy_results import PolicyResult, known_rules, result_of
 from clickhouse_byoc.cli.ci.plans.review import Review
-from clickhouse_byoc.cli.ci.plans.saved_plan import PLAN, Facts, saved
+from clickhouse_byoc.cli.ci.plans.saved_plan import PLAN, Facts, make_saved_plan
 from clickhouse_byoc.cli.ci.plans.source import Source
 from clickhouse_byoc.cli.ci.plans.steps import Step, step_of
 from clickhouse_byoc.cli.ci.risks.danger import dangers
@@ -82,7 +82,7 @@ def preview(
     permissions = tuple(permission_changes(steps))
     results = tuple(sorted(seen.policies, key=lambda result: result.order))
     review = Review(
-        saved=saved(facts, file if outcome.ok and file.exists() else None),
+        saved=make_saved_plan(facts, file if outcome.ok and file.exists() else None),
         steps=steps,
         permissions=permissions,
         dangers=tuple(dangers(steps, permissions)),

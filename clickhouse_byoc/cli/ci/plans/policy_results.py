@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from pulumi.automation.events import EngineEvent
 
 NOT_RUN = "can't run policy"
-DURING = "during preview: "
+PREVIEW_PREFIX = "during preview: "
 REMEDY = "Remedy: "
 
 
@@ -59,7 +59,7 @@ def result_of(event: EngineEvent) -> PolicyResult | None:
     message = redacted(ANSI.sub("", policy.message)).strip()
     text, _, remedy = message.rpartition(REMEDY) if REMEDY in message else (message, "", "")
     if NOT_RUN in text:  # keep only the reason, as rule and resource are shown separately
-        text = text.rpartition(DURING)[2]
+        text = text.rpartition(PREVIEW_PREFIX)[2]
     level = Level.MANDATORY if policy.enforcement_level == "mandatory" else Level.ADVISORY
     if NOT_RUN in message and level is Level.ADVISORY:
         level = Level.UNKNOWN

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 from clickhouse_byoc.cli.ci.plans.actor import Actor
-from clickhouse_byoc.cli.ci.plans.saved_plan import SHOWN, Facts, SavedPlan
-from clickhouse_byoc.cli.ci.reports.markdown import code, table, words
+from clickhouse_byoc.cli.ci.plans.saved_plan import SHORT_DIGEST_LENGTH, Facts, SavedPlan
+from clickhouse_byoc.cli.ci.reports.markdown import code, escape_prose, table
 from clickhouse_byoc.cli.output import plain
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.wording import Tense, sentence
@@ -34,7 +34,8 @@ class Record:
 
 def message(plan: SavedPlan, by: Actor) -> str:
     """The message for the stack's history."""
-    return f"byoc ci apply {plan.digest[:SHOWN]} of commit {plan.facts.commit[:SHOWN]} by {by.name}"
+    digest, commit = plan.digest[:SHORT_DIGEST_LENGTH], plan.facts.commit[:SHORT_DIGEST_LENGTH]
+    return f"byoc ci apply {digest} of commit {commit} by {by.name}"
 
 
 def document(record: Record) -> dict[str, Any]:
@@ -81,11 +82,11 @@ def markdown(record: Record) -> str:
     ]
     if record.failures:
         lines += ["> [!CAUTION]", "> Completed changes are kept. Run the preview again.", ""]
-        lines += [f"- {words(text)}" for text in record.failures] + [""]
+        lines += [f"- {escape_prose(text)}" for text in record.failures] + [""]
     rows = [
         ["digest", code(record.plan.digest)],
-        ["commit", code(record.here.commit[:SHOWN])],
+        ["commit", code(record.here.commit[:SHORT_DIGEST_LENGTH])],
         ["applied by", code(record.by.name)],
-        ["run", words(record.by.run)],
+        ["run", escape_prose(record.by.run)],
     ]
     return "\n".join([*lines, *table(["", ""], rows)]) + "\n"

@@ -33,22 +33,22 @@ class Review:
 
     @property
     def ok(self) -> bool:
-        return self.saved.applicable
+        return self.saved.is_applicable
 
     @property
     def violations(self) -> tuple[PolicyResult, ...]:
-        return self.at(Level.MANDATORY)
+        return self.results_at(Level.MANDATORY)
 
-    def at(self, level: Level) -> tuple[PolicyResult, ...]:
+    def results_at(self, level: Level) -> tuple[PolicyResult, ...]:
         return tuple(result for result in self.policies if result.level is level)
 
     @property
-    def changed(self) -> tuple[Step, ...]:
+    def changed_steps(self) -> tuple[Step, ...]:
         return tuple(step for step in self.steps if step.change is not Change.SAME)
 
     @property
     def counts(self) -> Counter[Change]:
-        return Counter(step.change for step in self.changed)
+        return Counter(step.change for step in self.changed_steps)
 
 
 def document(review: Review) -> dict[str, Any]:
@@ -58,7 +58,7 @@ def document(review: Review) -> dict[str, Any]:
         "result": "succeeded" if review.ok else "failed",
         "edited": list(review.edited),
         "changes": {change.value: count for change, count in sorted(review.counts.items())},
-        "resources": [resource(step) for step in review.changed],
+        "resources": [resource(step) for step in review.changed_steps],
         "dangers": [
             {
                 "kind": danger.kind.value,

@@ -14,9 +14,9 @@ from clickhouse_byoc.operations.deployments.state_digest import canonical
 
 PLAN = "plan.json"
 PREVIEW = "preview.json"
-WRITTEN = "Create it with `byoc ci preview --out FOLDER`."
+CREATE_REMEDY = "Create it with `byoc ci preview --out FOLDER`."
 FORMAT = 1
-SHOWN = 12
+SHORT_DIGEST_LENGTH = 12
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -40,7 +40,7 @@ class SavedPlan:
     digest: str
 
     @property
-    def applicable(self) -> bool:
+    def is_applicable(self) -> bool:
         return bool(self.plan)
 
 
@@ -48,7 +48,7 @@ class StaleError(CliError):
     """The approved plan can no longer be applied. Nothing was changed."""
 
 
-def saved(facts: Facts, plan: Path | None) -> SavedPlan:
+def make_saved_plan(facts: Facts, plan: Path | None) -> SavedPlan:
     digest = hashlib.sha256(plan.read_bytes()).hexdigest() if plan else ""
     return SavedPlan(facts=facts, plan=digest, digest=digest_of(facts, digest))
 
@@ -67,21 +67,21 @@ def document(plan: SavedPlan) -> dict[str, Any]:
 def load(folder: Path) -> SavedPlan:
     file = folder / PREVIEW
     if not file.is_file():
-        raise UsageError(f"There is no {PREVIEW} in {folder}.", WRITTEN)
+        raise UsageError(f"There is no {PREVIEW} in {folder}.", CREATE_REMEDY)
     try:
         read = read_json(file)
         if read["format"] != FORMAT:
             raise UsageError(f"{file} has format {read['format']!r}; this version reads {FORMAT}.")
         return SavedPlan(facts=Facts(**read["facts"]), plan=read["plan"], digest=read["digest"])
     except FileError as error:
-        raise UsageError(f"Cannot read {file}: {error}.", WRITTEN) from error
+        raise UsageError(f"Cannot read {file}: {error}.", CREATE_REMEDY) from error
     except (KeyError, TypeError) as error:
-        raise UsageError(f"{file} is not a saved preview.", WRITTEN) from error
+        raise UsageError(f"{file} is not a saved preview.", CREATE_REMEDY) from error
 
 
 def check_files(plan: SavedPlan, folder: Path, approved: str | None) -> None:
     """Raises StaleError unless the files are the approved plan."""
-    if not plan.applicable:
+    if not plan.is_applicable:
         raise StaleError(
             "This preview failed, so there is no plan to apply.",
             "Fix the problems in its summary and run the preview again.",
@@ -93,13 +93,14 @@ def check_files(plan: SavedPlan, folder: Path, approved: str | None) -> None:
         raise UsageError(f"There is no {PLAN} in {folder}.", "Copy the whole folder.") from None
     if held != plan.plan or digest_of(plan.facts, held) != plan.digest:
         raise StaleError(
-            f"The files in {folder} do not match the digest {plan.digest[:SHOWN]}: they were"
-            " changed after the preview.",
+            f"The files in {folder} do not match the digest {plan.digest[:SHORT_DIGEST_LENGTH]}:"
+            " they were changed after the preview.",
             "Use the unchanged folder from the preview, or run the preview again.",
         )
     if approved and not plan.digest.startswith(approved.lower()):
         raise StaleError(
-            f"The plan has the digest {plan.digest[:SHOWN]}, but {approved} was approved.",
+            f"The plan has the digest {plan.digest[:SHORT_DIGEST_LENGTH]},"
+            f" but {approved} was approved.",
             "Use the folder of the approved preview.",
         )
 
@@ -110,13 +111,13 @@ def differences(made: Facts, now: Facts) -> Iterator[str]:
         yield f"it is for stack {made.stack}, but this is {now.stack}"
     if made.base != now.base:
         yield (
-            f"it is based on commit {made.base[:SHOWN]} of the target branch,"
-            f" which was at {now.base[:SHOWN]}"
+            f"it is based on commit {made.base[:SHORT_DIGEST_LENGTH]} of the target branch,"
+            f" which was at {now.base[:SHORT_DIGEST_LENGTH]}"
         )
     if made.tree != now.tree:
         yield (
-            f"it was created from the files of commit {made.commit[:SHOWN]},"
-            f" which differ from those of {now.commit[:SHOWN]}"
+            f"it was created from the files of commit {made.commit[:SHORT_DIGEST_LENGTH]},"
+            f" which differ from those of {now.commit[:SHORT_DIGEST_LENGTH]}"
         )
     if made.state != now.state:
         yield "the stack's recorded state has changed since, so something else was applied"

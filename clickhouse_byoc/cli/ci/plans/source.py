@@ -24,7 +24,7 @@ class Source:
 def read_source(project: Path, without: Path) -> Source:
     """Excludes the folder `without`, which contains results."""
     top = Path(git(project, "rev-parse", "--show-toplevel"))
-    commit = resolved(project, "HEAD")
+    commit = resolve_revision(project, "HEAD")
     tree = tree_of(top, without.resolve())
     changed = git(top, "diff-tree", "-r", "--name-only", commit, tree.id, env=tree.env)
     source = Source(commit=commit, tree=tree.id, edited=tuple(changed.splitlines()))
@@ -61,7 +61,7 @@ def tree_of(top: Path, without: Path) -> Tree:
     return Tree(id=git(top, "write-tree", env=env), env=env, folder=folder)
 
 
-def resolved(project: Path, revision: str) -> str:
+def resolve_revision(project: Path, revision: str) -> str:
     """The full id of a commit."""
     try:
         return git(project, "rev-parse", "--verify", "--end-of-options", f"{revision}^{{commit}}")

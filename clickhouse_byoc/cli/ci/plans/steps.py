@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 Props = Mapping[str, Any]
 UNKNOWN = "04da6b54-80e4-46f7-96ec-b56ff0331ba9"
 """The engine's placeholder for text that is not known until the update."""
-SEALED = "[secret]"
+MASKED_VALUE = "[secret]"
 """The engine's placeholder for a secret."""
 
 
@@ -37,7 +37,7 @@ class Step:
     """The cloud resource is kept when it is removed from the state."""
 
     @property
-    def goes(self) -> bool:
+    def is_deleted(self) -> bool:
         """True if the current resource is deleted in the cloud."""
         return self.change in (Change.DELETE, Change.REPLACE) and not self.kept
 
@@ -46,7 +46,7 @@ class Step:
         return self.resource.type
 
     @property
-    def thing(self) -> str:
+    def display_name(self) -> str:
         """The name in the program, with the name in the cloud if it differs."""
         own = self.id.rpartition("/")[2]
         return (
@@ -62,13 +62,13 @@ def step_of(event: EngineEvent) -> Step | None:
     change = COUNTED.get(str(metadata.op.value))
     if change is None:
         return None
-    step = built(metadata, change)
+    step = build_step(metadata, change)
     if not step.resource.counts or (change is Change.SAME and not step.protection_ends):
         return None
     return step
 
 
-def built(metadata: StepEventMetadata, change: Change) -> Step:
+def build_step(metadata: StepEventMetadata, change: Change) -> Step:
     old, new = metadata.old, metadata.new
     return Step(
         resource=resource_of(metadata.urn),
@@ -100,7 +100,7 @@ def number(value: Any) -> str:
     return f"{value:g}" if isinstance(value, int | float) else str(value)
 
 
-def at(props: Any, path: str) -> Any:
+def value_at(props: Any, path: str) -> Any:
     """The value at a dotted path, or None if any part is missing or unknown."""
     value = props
     for key in path.split("."):
@@ -112,7 +112,7 @@ def at(props: Any, path: str) -> Any:
     return value
 
 
-def listed(value: Any) -> list[Any]:
+def as_list(value: Any) -> list[Any]:
     """Wraps a single value in a list."""
     if value is None:
         return []
@@ -121,4 +121,4 @@ def listed(value: Any) -> list[Any]:
 
 def mappings(value: Any) -> Iterator[Mapping[str, Any]]:
     """Yields one or several blocks and skips unknown values."""
-    return (each for each in listed(value) if isinstance(each, Mapping))
+    return (each for each in as_list(value) if isinstance(each, Mapping))

@@ -8,13 +8,13 @@ from dataclasses import dataclass
 from typing import Any
 
 from clickhouse_byoc.cli.ci.clouds import CLOUDS
-from clickhouse_byoc.cli.ci.plans.steps import SEALED, UNKNOWN, Step, kind_of
+from clickhouse_byoc.cli.ci.plans.steps import MASKED_VALUE, UNKNOWN, Step, kind_of
 
 HIDDEN_KINDS = {"kubernetes:core:Secret", *(type_ for cloud in CLOUDS for type_ in cloud.secrets)}
 HIDDEN_PATHS = re.compile(
     r"(?i)password|secret(?!\w*arn)|token|private_?key|credential|auth_?key|passphrase"
 )
-LONGEST = 60
+MAX_VALUE_LENGTH = 60
 ABSENT = "nothing"
 DOCUMENT = "a policy document"
 MISSING = object()
@@ -55,8 +55,8 @@ def leaves(path: str, old: Any, new: Any) -> Iterator[tuple[str, Any, Any]]:
 def value_text(value: Any, *, sealed: bool) -> str:
     if value is MISSING or value is None:
         return ABSENT
-    if sealed or value == SEALED:
-        return SEALED
+    if sealed or value == MASKED_VALUE:
+        return MASKED_VALUE
     if isinstance(value, Mapping | list):
         return contents(value)
     if isinstance(value, bool | float):
@@ -66,7 +66,7 @@ def value_text(value: Any, *, sealed: bool) -> str:
         return "not yet known"
     if text.startswith("{") and '"Statement"' in text:
         return DOCUMENT
-    if len(text) > LONGEST or "\n" in text:
+    if len(text) > MAX_VALUE_LENGTH or "\n" in text:
         return f"text of {len(text)} characters"
     return text or "empty"
 
@@ -75,7 +75,7 @@ def contents(value: Any) -> str:
     """Shows lists of short plain values in full, and only the size of anything else."""
     if isinstance(value, list) and all(isinstance(each, str | int | float) for each in value):
         text = ", ".join(map(str, value))
-        if UNKNOWN not in text and len(text) <= LONGEST:
+        if UNKNOWN not in text and len(text) <= MAX_VALUE_LENGTH:
             return f"[{text}]"
     noun = "element" if isinstance(value, list) else "field"
     return f"{len(value)} {noun}{'' if len(value) == 1 else 's'}"

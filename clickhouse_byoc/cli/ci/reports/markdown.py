@@ -8,21 +8,21 @@ from collections.abc import Iterable, Sequence
 from clickhouse_byoc.cli.redaction import redacted
 
 SPECIAL = re.compile(r"([\\`*_{}\[\]<>#|~@])")
-LONGEST = 300
+MAX_TEXT_LENGTH = 300
 
 
 def code(text: str) -> str:
     """A code span, in which mentions, links and tags have no effect."""
-    flat = shortened(" ".join(redacted(text).split())).replace("|", "\\|")
+    flat = truncate(" ".join(redacted(text).split())).replace("|", "\\|")
     longest = max((len(run) for run in re.findall(r"`+", flat)), default=0)
     fence = "`" * (longest + 1)
     pad = " " if longest else ""
     return f"{fence}{pad}{flat}{pad}{fence}" if flat else ""
 
 
-def words(text: str) -> str:
+def escape_prose(text: str) -> str:
     """Escapes a sentence from another source but keeps its code spans."""
-    flat = shortened(" ".join(redacted(text).split()), 3 * LONGEST)
+    flat = truncate(" ".join(redacted(text).split()), 3 * MAX_TEXT_LENGTH)
     parts = re.split(r"(`[^`]+`)", flat)
     return "".join(
         code(part[1:-1]) if part[:1] == "`" and len(part) > 1 else SPECIAL.sub(r"\\\1", part)
@@ -30,7 +30,7 @@ def words(text: str) -> str:
     )
 
 
-def shortened(text: str, most: int = LONGEST) -> str:
+def truncate(text: str, most: int = MAX_TEXT_LENGTH) -> str:
     return text if len(text) <= most else f"{text[: most - 1]}…"
 
 
@@ -44,11 +44,11 @@ def row(cells: Sequence[str]) -> str:
     return f"| {' | '.join(cells)} |"
 
 
-def folded(title: str, lines: Iterable[str]) -> list[str]:
+def details_block(title: str, lines: Iterable[str]) -> list[str]:
     return [f"<details><summary>{title}</summary>", "", *lines, "", "</details>", ""]
 
 
-def some(lines: Sequence[str], most: int, rest: str) -> list[str]:
+def first_lines(lines: Sequence[str], most: int, rest: str) -> list[str]:
     """The first lines and the number left out."""
     if len(lines) <= most:
         return list(lines)

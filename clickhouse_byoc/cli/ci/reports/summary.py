@@ -8,23 +8,29 @@ from itertools import groupby
 from clickhouse_byoc.cli.ci.permissions.wording import lines as permission_lines
 from clickhouse_byoc.cli.ci.plans.policy_results import Level, PolicyResult
 from clickhouse_byoc.cli.ci.plans.review import Review
-from clickhouse_byoc.cli.ci.plans.saved_plan import SHOWN
+from clickhouse_byoc.cli.ci.plans.saved_plan import SHORT_DIGEST_LENGTH
 from clickhouse_byoc.cli.ci.plans.steps import Step
 from clickhouse_byoc.cli.ci.plans.value_changes import DOCUMENT, ValueChange, value_changes
-from clickhouse_byoc.cli.ci.reports.markdown import code, folded, some, table, words
+from clickhouse_byoc.cli.ci.reports.markdown import (
+    code,
+    details_block,
+    escape_prose,
+    first_lines,
+    table,
+)
 from clickhouse_byoc.cli.ci.risks.danger import TITLES, RiskCategory
 from clickhouse_byoc.cli.output import counted
 from clickhouse_byoc.infra.state_layers import ORDER
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.wording import WORDS, Tense, sentence
 
-MOST_CHARACTERS = 60_000
+MAX_CHARACTERS = 60_000
 """GitHub allows 65,536 characters in a comment."""
-MOST_DANGERS = 15
-MOST_RESOURCES = 60
-MOST_VALUES = 5
-MOST_RESULTS = 20
-MOST_RIGHTS = 12
+MAX_DANGERS = 15
+MAX_RESOURCES = 60
+MAX_VALUES = 5
+MAX_RESULTS = 20
+MAX_RIGHTS = 12
 SHOWN_CHANGES = (Change.CREATE, Change.UPDATE, Change.REPLACE, Change.DELETE)
 MORE = "see `preview.json`"
 
@@ -47,11 +53,11 @@ def summary(review: Review) -> str:
         *policies(review),
         *permissions(review),
     ]
-    room = MOST_CHARACTERS - sum(len(line) + 1 for line in (*head, *foot))
-    return "\n".join([*head, *fitting(body, room), *foot]) + "\n"
+    room = MAX_CHARACTERS - sum(len(line) + 1 for line in (*head, *foot))
+    return "\n".join([*head, *truncate_lines(body, room), *foot]) + "\n"
 
 
-def fitting(lines: Sequence[str], room: int) -> list[str]:
+def truncate_lines(lines: Sequence[str], room: int) -> list[str]:
     kept: list[str] = []
     opened = 0
     for line in lines:
@@ -65,8 +71,8 @@ def fitting(lines: Sequence[str], room: int) -> list[str]:
 
 def verdict(review: Review) -> list[str]:
     if review.ok:
-        lines = ["> [!WARNING]", f"> {dangers_counted(review)}"] if review.dangers else []
-        if not review.changed:
+        lines = ["> [!WARNING]", f"> {danger_counts(review)}"] if review.dangers else []
+        if not review.changed_steps:
             lines = ["No changes."]
     else:
         causes = []
@@ -76,14 +82,14 @@ def verdict(review: Review) -> list[str]:
             causes.append(counted(len(review.failures), "error"))
         lines = ["> [!CAUTION]", f"> **This cannot be applied**: {', '.join(causes)}."]
         if review.dangers:
-            lines.append(f"> {dangers_counted(review)}")
+            lines.append(f"> {danger_counts(review)}")
     lines = [*lines, ""]
-    for text in review.failures[:MOST_RESULTS]:
+    for text in review.failures[:MAX_RESULTS]:
         lines += ["```text", *(line.replace("```", "'''") for line in text.splitlines()), "```"]
     return [*lines, ""] if review.failures else lines
 
 
-def dangers_counted(review: Review) -> str:
+def danger_counts(review: Review) -> str:
     parts = [
         f"{TITLES[kind].lower()} ({len(list(group))})"
         for kind, group in groupby(review.dangers, key=lambda danger: danger.kind)
@@ -93,7 +99,7 @@ def dangers_counted(review: Review) -> str:
 
 def danger(review: Review) -> Iterator[str]:
     if not review.dangers:
-        if review.changed:
+        if review.changed_steps:
             yield from ("No data loss, no new permissions or network access, no downtime.", "")
         return
     yield from ("### Danger", "")
@@ -102,23 +108,24 @@ def danger(review: Review) -> Iterator[str]:
         if not found:
             continue
         yield from (f"**{TITLES[kind]}**", "")
-        yield from some(
-            [f"- {code(each.about)}: {prose(each.message)}" for each in found], MOST_DANGERS, MORE
+        yield from first_lines(
+            [f"- {code(each.about)}: {prose(each.message)}" for each in found], MAX_DANGERS, MORE
         )
         yield ""
 
 
 def prose(message: str) -> str:
     """Keeps bold text in the product's own sentences."""
-    return words(message).replace("\\*\\*", "**")
+    return escape_prose(message).replace("\\*\\*", "**")
 
 
 def changes(review: Review) -> Iterator[str]:
-    if not review.changed:
+    if not review.changed_steps:
         return
     shown = [change for change in SHOWN_CHANGES if review.counts[change]]
     by_layer = {
-        name: [step for step in review.changed if step.resource.layer == name] for name in ORDER
+        name: [step for step in review.changed_steps if step.resource.layer == name]
+        for name in ORDER
     }
     rows = [
         [name, *(cell(steps, change) for change in shown)]
@@ -130,8 +137,9 @@ def changes(review: Review) -> Iterator[str]:
     for name, steps in by_layer.items():
         if steps:
             listed = [line for step in sorted(steps, key=urgency) for line in step_lines(step)]
-            yield from folded(
-                f"{name}: {counted(len(steps), 'resource')}", some(listed, MOST_RESOURCES, MORE)
+            yield from details_block(
+                f"{name}: {counted(len(steps), 'resource')}",
+                first_lines(listed, MAX_RESOURCES, MORE),
             )
 
 
@@ -142,18 +150,18 @@ def cell(steps: Sequence[Step], change: Change) -> str:
 
 def urgency(step: Step) -> tuple[int, str]:
     order = (Change.DELETE, Change.REPLACE, Change.UPDATE, Change.CREATE)
-    return order.index(step.change), step.thing
+    return order.index(step.change), step.display_name
 
 
 def step_lines(step: Step) -> Iterator[str]:
     verb = WORDS[step.change].planned.removeprefix("to ")
     because = f" because of {', '.join(map(code, step.causes))}" if step.causes else ""
-    yield f"- {verb} {code(step.thing)}{because}"
+    yield f"- {verb} {code(step.display_name)}{because}"
     values = list(value_changes(step))
-    for each in values[:MOST_VALUES]:
+    for each in values[:MAX_VALUES]:
         yield f"  - {code(each.path)}: {value_words(each)}"
-    if len(values) > MOST_VALUES:
-        yield f"  - and {len(values) - MOST_VALUES} more values"
+    if len(values) > MAX_VALUES:
+        yield f"  - and {len(values) - MAX_VALUES} more values"
 
 
 def value_words(change: ValueChange) -> str:
@@ -165,17 +173,21 @@ def value_words(change: ValueChange) -> str:
 def policies(review: Review) -> Iterator[str]:
     if not review.rules:
         return
-    counts = ", ".join(f"{len(review.at(level))} {title}" for level, title in LEVEL_TITLES.items())
+    counts = ", ".join(
+        f"{len(review.results_at(level))} {title}" for level, title in LEVEL_TITLES.items()
+    )
     partly = " They checked only part of the plan, because it failed." if review.failures else ""
     rules = counted(len(review.rules), "rule")
     yield from ("### Policies", "", f"{rules}; violations: {counts}.{partly}", "")
     for level in (Level.MANDATORY, Level.ADVISORY):
-        found = review.at(level)
-        yield from some([result_line(each) for each in found], MOST_RESULTS, MORE)
-    unknown = review.at(Level.UNKNOWN)
+        found = review.results_at(level)
+        yield from first_lines([result_line(each) for each in found], MAX_RESULTS, MORE)
+    unknown = review.results_at(Level.UNKNOWN)
     if unknown:
         listed = [result_line(each) for each in unknown]
-        yield from folded("not known until the update", some(listed, MOST_RESULTS, MORE))
+        yield from details_block(
+            "not known until the update", first_lines(listed, MAX_RESULTS, MORE)
+        )
     yield ""
 
 
@@ -188,9 +200,9 @@ LEVEL_TITLES = {
 
 def result_line(result: PolicyResult) -> str:
     where = f" at {code(str(result.resource))}" if result.resource else ""
-    remedy = f" **Remedy:** {words(result.remedy)}" if result.remedy else ""
+    remedy = f" **Remedy:** {escape_prose(result.remedy)}" if result.remedy else ""
     strong = "**" if result.level is Level.MANDATORY else ""
-    return f"- {strong}{code(result.rule)}{strong}{where}: {words(result.message)}{remedy}"
+    return f"- {strong}{code(result.rule)}{strong}{where}: {escape_prose(result.message)}{remedy}"
 
 
 def permissions(review: Review) -> Iterator[str]:
@@ -200,32 +212,35 @@ def permissions(review: Review) -> Iterator[str]:
     wider = [change for change in review.permissions if change.widens or change.unreadable]
     for change in wider:
         yield from (f"{code(change.holder)}", "")
-        yield from (*some(permission_lines(change), MOST_RIGHTS, MORE), "")
+        yield from (*first_lines(permission_lines(change), MAX_RIGHTS, MORE), "")
     narrower = [change for change in review.permissions if change not in wider]
     if narrower:
         listed = [
             line
             for change in narrower
-            for line in (code(change.holder), "", *permission_lines(change)[:MOST_RIGHTS], "")
+            for line in (code(change.holder), "", *permission_lines(change)[:MAX_RIGHTS], "")
         ]
-        yield from folded(f"narrowed: {counted(len(narrower), 'holder')}", listed)
+        yield from details_block(f"narrowed: {counted(len(narrower), 'holder')}", listed)
 
 
 def plan(review: Review) -> Iterator[str]:
     saved = review.saved
     facts = saved.facts
     rows = [
-        ["digest", code(saved.digest) if saved.applicable else "none: the preview failed"],
-        ["made from commit", code(facts.commit[:SHOWN])],
-        ["base commit", code(facts.base[:SHOWN])],
-        ["recorded state", code(facts.state[:SHOWN])],
+        ["digest", code(saved.digest) if saved.is_applicable else "none: the preview failed"],
+        ["made from commit", code(facts.commit[:SHORT_DIGEST_LENGTH])],
+        ["base commit", code(facts.base[:SHORT_DIGEST_LENGTH])],
+        ["recorded state", code(facts.state[:SHORT_DIGEST_LENGTH])],
     ]
     if review.edited:
-        rows.append(["edited after the commit", ", ".join(map(code, review.edited[:MOST_VALUES]))])
+        rows.append(["edited after the commit", ", ".join(map(code, review.edited[:MAX_VALUES]))])
     yield from table(["", ""], rows)
-    if saved.applicable and review.changed:
-        yield from ("", f"`byoc ci apply --plan FOLDER --digest {saved.digest[:SHOWN]}`")
+    if saved.is_applicable and review.changed_steps:
+        yield from (
+            "",
+            f"`byoc ci apply --plan FOLDER --digest {saved.digest[:SHORT_DIGEST_LENGTH]}`",
+        )
         yield "applies exactly this plan. It fails if files, base or recorded state have changed."
     if review.warnings:
-        listed = [f"- {words(text)}" for text in review.warnings[:MOST_RESULTS]]
-        yield from ("", *folded(counted(len(review.warnings), "warning"), listed))
+        listed = [f"- {escape_prose(text)}" for text in review.warnings[:MAX_RESULTS]]
+        yield from ("", *details_block(counted(len(review.warnings), "warning"), listed))

@@ -9,12 +9,12 @@ from enum import StrEnum
 from clickhouse_byoc.cli.ci.clouds import CLOUDS
 from clickhouse_byoc.cli.ci.permissions.diff import PermissionChange
 from clickhouse_byoc.cli.ci.permissions.wording import phrases
-from clickhouse_byoc.cli.ci.plans.parents import outliving
+from clickhouse_byoc.cli.ci.plans.parents import without_deleted_children
 from clickhouse_byoc.cli.ci.plans.steps import Step
 from clickhouse_byoc.cli.ci.risks import data_loss, downtime, exposure
 from clickhouse_byoc.infra.state_layers import ORDER, Resource
 
-MOST_PHRASES = 4
+MAX_PHRASES = 4
 
 
 class RiskCategory(StrEnum):
@@ -54,12 +54,12 @@ CHECKS = (
 def dangers(steps: Iterable[Step], permissions: Iterable[PermissionChange]) -> list[Danger]:
     steps = list(steps)
     found = [
-        Danger(kind=kind, resource=step.resource, about=step.thing, message=message)
+        Danger(kind=kind, resource=step.resource, about=step.display_name, message=message)
         for kind, messages in CHECKS
-        for step in (outliving(steps) if kind is RiskCategory.EXPOSURE else steps)
+        for step in (without_deleted_children(steps) if kind is RiskCategory.EXPOSURE else steps)
         for message in messages(step)
     ]
-    found += [danger for change in permissions for danger in widened(change)]
+    found += [danger for change in permissions for danger in permission_dangers(change)]
     kinds = list(RiskCategory)
     return sorted(
         found,
@@ -72,14 +72,14 @@ def dangers(steps: Iterable[Step], permissions: Iterable[PermissionChange]) -> l
     )
 
 
-def widened(change: PermissionChange) -> Iterator[Danger]:
+def permission_dangers(change: PermissionChange) -> Iterator[Danger]:
     texts = [f"may now {phrase}" for phrase in phrases(change.added)]
     texts += [f"is no longer denied {phrase}" for phrase in phrases(change.no_longer_denied)]
     texts += [f"cannot be compared: {text}" for text in change.unreadable]
     if not texts:
         return
-    if len(texts) > MOST_PHRASES:
-        texts = [*texts[:MOST_PHRASES], f"{len(texts) - MOST_PHRASES} more: see Permissions"]
+    if len(texts) > MAX_PHRASES:
+        texts = [*texts[:MAX_PHRASES], f"{len(texts) - MAX_PHRASES} more: see Permissions"]
     yield Danger(
         kind=RiskCategory.PERMISSIONS,
         resource=change.resources[0],

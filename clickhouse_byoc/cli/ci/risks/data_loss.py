@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from clickhouse_byoc.cli.ci.clouds import CLOUDS, merged
-from clickhouse_byoc.cli.ci.plans.steps import Step, at, kind_of
+from clickhouse_byoc.cli.ci.clouds import CLOUDS, merge_tables
+from clickhouse_byoc.cli.ci.plans.steps import Step, kind_of, value_at
 from clickhouse_byoc.cli.ci.risks.tables import (
     Guard,
-    to,
+    changes_to,
 )
 from clickhouse_byoc.operations.deployments.events import Change
 
 OWN = "kubernetes:byoc.clickhouse.dev"
 HOLDERS: Mapping[str, str] = {
-    **merged(cloud.holders for cloud in CLOUDS),
+    **merge_tables(cloud.holders for cloud in CLOUDS),
     "kubernetes:core:Namespace": "everything in the namespace, including volume claims",
     "kubernetes:core:PersistentVolume": "the volume's content, unless it is retained",
     "kubernetes:core:PersistentVolumeClaim": "the volume's content, unless it is retained",
@@ -37,14 +37,14 @@ def messages(step: Step) -> Iterator[str]:
     if step.protection_ends and step.change is not Change.DELETE:
         yield "is no longer protected: a later update may delete it"
     if step.old and step.new:
-        yield from weakened(step)
+        yield from weakened_guards(step)
 
 
 def losses(step: Step) -> Iterator[str]:
     kind = kind_of(step.type)
-    if not step.goes or (kind != WAREHOUSE and kind not in HOLDERS):
+    if not step.is_deleted or (kind != WAREHOUSE and kind not in HOLDERS):
         return
-    lost = HOLDERS.get(kind) or RETENTION[at(step.old, "spec.dataRetention") or "retain"]
+    lost = HOLDERS.get(kind) or RETENTION[value_at(step.old, "spec.dataRetention") or "retain"]
     if step.change is Change.DELETE:
         yield f"**is deleted**: {lost}"
         return
@@ -57,17 +57,17 @@ GUARDS = (
     Guard(
         type=WAREHOUSE,
         path="spec.dataRetention",
-        weaker=to("delete"),
+        weaker=changes_to("delete"),
         says="its data will now be deleted with its primary (dataRetention `delete`)",
     ),
 )
-DATA_CHECKS = merged(cloud.data_checks for cloud in CLOUDS)
+DATA_CHECKS = merge_tables(cloud.data_checks for cloud in CLOUDS)
 
 
-def weakened(step: Step) -> Iterator[str]:
+def weakened_guards(step: Step) -> Iterator[str]:
     kind = kind_of(step.type)
     for guard in GUARDS:
-        old, new = at(step.old, guard.path), at(step.new, guard.path)
+        old, new = value_at(step.old, guard.path), value_at(step.new, guard.path)
         if guard.type == kind and guard.weaker(old, new):
             yield guard.says.format(old=value_text(old), new=value_text(new))
     if kind in DATA_CHECKS:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from clickhouse_byoc.cli.ci.clouds import CLOUDS, merged
-from clickhouse_byoc.cli.ci.plans.steps import Step, at, kind_of
+from clickhouse_byoc.cli.ci.clouds import CLOUDS, merge_tables
+from clickhouse_byoc.cli.ci.plans.steps import Step, kind_of, value_at
 from clickhouse_byoc.cli.ci.risks.tables import (
     Interruption,
     changes,
@@ -16,7 +16,7 @@ from clickhouse_byoc.operations.deployments.events import Change
 
 OWN = "kubernetes:byoc.clickhouse.dev"
 STOPS: Mapping[str, str] = {
-    **merged(cloud.stops for cloud in CLOUDS),
+    **merge_tables(cloud.stops for cloud in CLOUDS),
     "kubernetes:apps:Deployment": "its pods stop",
     "kubernetes:apps:StatefulSet": "its pods stop",
     "kubernetes:apps:DaemonSet": "its pods stop",
@@ -30,7 +30,7 @@ STOPS: Mapping[str, str] = {
 
 def messages(step: Step) -> Iterator[str]:
     kind = kind_of(step.type)
-    if step.goes and kind in STOPS:
+    if step.is_deleted and kind in STOPS:
         how = "deleted" if step.change is Change.DELETE else "replaced"
         because = ", ".join(f"`{cause}`" for cause in step.causes)
         yield f"is {how}{f' because of {because}' if because else ''}: {STOPS[kind]}"
@@ -87,7 +87,7 @@ INTERRUPTIONS = (
 
 def interruptions(step: Step, kind: str) -> Iterator[str]:
     for each in INTERRUPTIONS:
-        old, new = at(step.old, each.path), at(step.new, each.path)
+        old, new = value_at(step.old, each.path), value_at(step.new, each.path)
         if each.type == kind and each.felt(old, new):
             yield each.says.format(old=value_text(old), new=value_text(new))
 

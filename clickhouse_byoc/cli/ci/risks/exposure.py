@@ -6,16 +6,16 @@ import ipaddress
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from clickhouse_byoc.cli.ci.clouds import CLOUDS, merged
+from clickhouse_byoc.cli.ci.clouds import CLOUDS, merge_tables
 from clickhouse_byoc.cli.ci.plans.steps import (
     UNKNOWN,
     Props,
     Step,
-    at,
+    as_list,
     kind_of,
-    listed,
     mappings,
     number,
+    value_at,
 )
 from clickhouse_byoc.cli.ci.risks.tables import (
     Opening,
@@ -24,21 +24,21 @@ from clickhouse_byoc.cli.ci.risks.tables import (
 from clickhouse_byoc.operations.deployments.events import Change
 
 EVERYBODY = ("0.0.0.0/0", "::/0")
-PRIVATE_ANNOTATIONS = merged(cloud.private_annotations for cloud in CLOUDS)
+PRIVATE_ANNOTATIONS = merge_tables(cloud.private_annotations for cloud in CLOUDS)
 
 
 def messages(step: Step) -> Iterator[str]:
-    yield from unguarded(step)
+    yield from removed_restrictions(step)
     reader = READERS.get(kind_of(step.type))
     if reader is None or not step.new:
         return
     was = frozenset(reader(step.old)) if step.old else frozenset()
     for opening in sorted(frozenset(reader(step.new)) - was):
         if not any(contains(old, opening) for old in was):
-            yield described(opening)
+            yield describe_opening(opening)
 
 
-def described(opening: Opening) -> str:
+def describe_opening(opening: Opening) -> str:
     if opening.source in EVERYBODY:
         everybody = "the whole internet" if opening.arrow == "from" else "everything"
         return f"{opening.target} is open {opening.arrow} **{everybody}** (`{opening.source}`)"
@@ -65,18 +65,18 @@ def network(text: str) -> ipaddress.IPv4Network | ipaddress.IPv6Network | None:
 
 
 def service(props: Props) -> Iterator[Opening]:
-    if at(props, "spec.type") != "LoadBalancer":
+    if value_at(props, "spec.type") != "LoadBalancer":
         return
-    notes = at(props, "metadata.annotations") or {}
+    notes = value_at(props, "metadata.annotations") or {}
     inside = any(str(notes.get(key)) == value for key, value in PRIVATE_ANNOTATIONS.items())
     target = f"the {'private' if inside else 'public'} load balancer"
-    for cidr in listed(at(props, "spec.loadBalancerSourceRanges")) or ["0.0.0.0/0"]:
+    for cidr in as_list(value_at(props, "spec.loadBalancerSourceRanges")) or ["0.0.0.0/0"]:
         yield Opening(target=target, source=str(cidr))
 
 
 def network_policy(props: Props) -> Iterator[Opening]:
     for direction, ends, arrow in (("ingress", "from", "from"), ("egress", "to", "to")):
-        for rule in mappings(at(props, f"spec.{direction}")):
+        for rule in mappings(value_at(props, f"spec.{direction}")):
             target = f"{policy_ports(rule)} {'into' if arrow == 'from' else 'out of'} its pods"
             for peer in list(mappings(rule.get(ends))) or [{"ipBlock": {"cidr": "0.0.0.0/0"}}]:
                 yield Opening(target=target, source=policy_peer(peer), arrow=arrow)
@@ -93,36 +93,36 @@ def policy_ports(rule: Mapping[str, Any]) -> str:
 
 def policy_peer(peer: Mapping[str, Any]) -> str:
     if "ipBlock" in peer:
-        return str(at(peer, "ipBlock.cidr"))
+        return str(value_at(peer, "ipBlock.cidr"))
     texts = []
     for name, word in (("namespaceSelector", "namespaces"), ("podSelector", "pods")):
         if name in peer:
-            labels = at(peer, f"{name}.matchLabels") or {}
+            labels = value_at(peer, f"{name}.matchLabels") or {}
             chosen = ", ".join(f"{key}={value}" for key, value in sorted(labels.items()))
-            more = "" if not at(peer, f"{name}.matchExpressions") else " and expressions"
+            more = "" if not value_at(peer, f"{name}.matchExpressions") else " and expressions"
             texts.append(f"{word} {chosen or 'of any label'}{more}")
     return " / ".join(texts)
 
 
 def own_service(props: Props) -> Iterator[Opening]:
-    for entry in mappings(at(props, "spec.allowlist")):
+    for entry in mappings(value_at(props, "spec.allowlist")):
         yield Opening(target="the service", source=str(entry.get("cidr")))
 
 
 READERS: Mapping[str, OpeningReader] = {
-    **merged(cloud.openings for cloud in CLOUDS),
+    **merge_tables(cloud.openings for cloud in CLOUDS),
     "kubernetes:core:Service": service,
     "kubernetes:networking.k8s.io:NetworkPolicy": network_policy,
     "kubernetes:byoc.clickhouse.dev:Service": own_service,
 }
-EXPOSURE_CHECKS = merged(cloud.exposure_checks for cloud in CLOUDS)
+EXPOSURE_CHECKS = merge_tables(cloud.exposure_checks for cloud in CLOUDS)
 LIMITS = {
-    **merged(cloud.limits for cloud in CLOUDS),
+    **merge_tables(cloud.limits for cloud in CLOUDS),
     "kubernetes:networking.k8s.io:NetworkPolicy": "it no longer restricts its pods",
 }
 
 
-def unguarded(step: Step) -> Iterator[str]:
+def removed_restrictions(step: Step) -> Iterator[str]:
     """Restrictions that are removed or weakened."""
     kind = kind_of(step.type)
     if step.change is Change.DELETE and kind in LIMITS:
@@ -130,6 +130,6 @@ def unguarded(step: Step) -> Iterator[str]:
     if kind in EXPOSURE_CHECKS and step.old and step.new:
         yield from EXPOSURE_CHECKS[kind](step)
     if kind.endswith(":NetworkPolicy") and step.old and step.new:
-        was, will = (set(listed(at(p, "spec.policyTypes"))) for p in (step.old, step.new))
+        was, will = (set(as_list(value_at(p, "spec.policyTypes"))) for p in (step.old, step.new))
         for type_ in sorted(was - will):
             yield f"no longer restricts {type_.lower()} of its pods"

@@ -33,20 +33,20 @@ class Guard:
     says: str
 
 
-def to(value: object) -> Callable[[Any, Any], bool]:
+def changes_to(value: object) -> Callable[[Any, Any], bool]:
     return lambda old, new: bool(old != new and new == value)
 
 
-def away_from(value: object) -> Callable[[Any, Any], bool]:
+def changes_from(value: object) -> Callable[[Any, Any], bool]:
     return lambda old, new: bool(old == value and new != value)
 
 
-def shorter(old: Any, new: Any) -> bool:
+def is_shorter_period(old: Any, new: Any) -> bool:
     """Compares periods. An empty value means none."""
     return bool(old and (not new or new < old))
 
 
-def fewer(old: Any, new: Any) -> bool:
+def is_shorter_retention(old: Any, new: Any) -> bool:
     """Compares days. An empty value means forever."""
     return bool(new and (not old or new < old))
 

@@ -16,7 +16,7 @@ from clickhouse_byoc.operations.sql.target import PASSWORD_KEYS, find_target, ke
 from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.checks.resize import REPORT
 from clickhouse_byoc.operations.verification.checks.storage import (
-    GENERATED,
+    GENERATED_ROWS_QUERY,
     ROWS,
     TABLE,
     checksum_of,
@@ -25,7 +25,7 @@ from clickhouse_byoc.operations.verification.results import Status, Verdict, fai
 from clickhouse_byoc.operations.verification.scratch import SQL_TIMEOUT_S, USER, Scratch, is_running
 
 BACKUP_BUCKET = "Check the policy of the backup bucket and its KMS key: `byoc drift`."
-RESTORING = f"Check that the workload pool has room for two more replicas. {REPORT}"
+RESTORE_REMEDY = f"Check that the workload pool has room for two more replicas. {REPORT}"
 
 
 def observe_backup(scratch: Scratch) -> BackupView:
@@ -78,7 +78,7 @@ def observe_restore(scratch: Scratch) -> Restore:
         scratch.send(target, statement, SQL_TIMEOUT_S).require()
         for statement in (
             f"SYSTEM SYNC REPLICA {TABLE}",
-            checksum_of(f"({GENERATED})"),
+            checksum_of(f"({GENERATED_ROWS_QUERY})"),
             checksum_of(TABLE),
         )
     )
@@ -106,6 +106,6 @@ RESTORE = Check(
     name="restore",
     observe=observe_restore,
     judge=judge_restore,
-    remedy=RESTORING,
+    remedy=RESTORE_REMEDY,
     needs=("backup",),
 )

@@ -26,7 +26,7 @@ from clickhouse_byoc.operations.verification.scratch import (
 
 REFUSAL = re.compile(r"The allow-list of this service does not contain (\S+)\.$")
 ROUTE_TIMEOUT = timedelta(seconds=60)
-AGREEING = 4
+REQUIRED_AGREEING_VISITS = 4
 """Requests in a row that must have the same outcome. They can reach different ingress pods, and
 leave from different addresses."""
 INGRESS = "Check the ingress with `byoc status`, and its log: docs/network.md."
@@ -68,7 +68,7 @@ def admit_this_machine(scratch: Scratch, endpoint: Endpoint) -> Visit:
     """Sets the scratch warehouse's entrance if it works."""
 
     def look() -> Visit:
-        for _ in range(AGREEING):
+        for _ in range(REQUIRED_AGREEING_VISITS):
             seen = visit(scratch, endpoint)
             if seen.refused_address and seen.refused_address not in scratch.own_addresses:
                 scratch.own_addresses.append(seen.refused_address)
@@ -109,7 +109,7 @@ def observe_allowlist(scratch: Scratch) -> Listing:
     endpoint, balancer = find_endpoint(scratch)
 
     def look() -> Visit:
-        visits = [visit(scratch, endpoint) for _ in range(AGREEING)]
+        visits = [visit(scratch, endpoint) for _ in range(REQUIRED_AGREEING_VISITS)]
         return next((each for each in visits if not each.is_refused), visits[0])
 
     scratch.entrance = None

@@ -21,10 +21,10 @@ from clickhouse_byoc.warehouses.server.statements import literal
 
 GUARD = "s3_allow_server_credentials_in_user_queries"
 UNKNOWN_SETTING, CONSTRAINT_VIOLATION, ACCESS_DENIED, S3_ERROR = 115, 452, 497, 499
-DENIED = re.compile(r"(?i)Access ?Denied|InvalidAccessKeyId|HTTP response code: 40[13]")
+DENIAL_PATTERN = re.compile(r"(?i)Access ?Denied|InvalidAccessKeyId|HTTP response code: 40[13]")
 IDENTITY_SETTINGS = ("use_environment_credentials", "http_client")
 """With these, a disk asks for the identity of its pod."""
-EXPOSED = "Until then, anyone with the grant S3 can read the data of all warehouses."
+EXPOSURE_WARNING = "Until then, anyone with the grant S3 can read the data of all warehouses."
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -50,7 +50,7 @@ def judge_identity(seen: Identity) -> Verdict:
     if wanted and wanted not in variables:
         return failed(f"The pods of {account} get no identity: {wanted} is not set.", remedy)
     if seen.write.code:
-        is_denied = DENIED.search(seen.write.text)
+        is_denied = DENIAL_PATTERN.search(seen.write.text)
         return failed(
             f"{account} cannot write: {seen.write.error}", remedy if is_denied else BUCKET
         )
@@ -96,9 +96,9 @@ def judge_attempts(seen: Attempts) -> Verdict:
     if seen.lifting.code == UNKNOWN_SETTING:
         return failed(
             "This version of ClickHouse cannot keep the pod's identity from users' SQL.",
-            f"Use version 26.7 or newer: docs/upgrades.md. {EXPOSED}",
+            f"Use version 26.7 or newer: docs/upgrades.md. {EXPOSURE_WARNING}",
         )
-    remedy = f"Deploy the current controller and server images with `byoc up`. {EXPOSED}"
+    remedy = f"Deploy the current controller and server images with `byoc up`. {EXPOSURE_WARNING}"
     if any(not each.code for each in seen.listings):
         return failed("A user's query listed the data bucket with the pod's identity.", remedy)
     if not seen.lifting.code:
@@ -111,7 +111,7 @@ def judge_attempts(seen: Attempts) -> Verdict:
 
 
 def is_denied(answer: Answer) -> bool:
-    by_bucket = answer.code == S3_ERROR and DENIED.search(answer.text) is not None
+    by_bucket = answer.code == S3_ERROR and DENIAL_PATTERN.search(answer.text) is not None
     return answer.code == ACCESS_DENIED or by_bucket
 
 

@@ -13,7 +13,7 @@ from clickhouse_byoc.operations.verification.checks.start import (
     IMAGES,
     PULL_FAILURES,
     containers_of,
-    waiting_of,
+    waiting_state,
 )
 from clickhouse_byoc.operations.verification.results import Verdict, failed, not_checked, ok
 from clickhouse_byoc.operations.verification.scratch import Scratch
@@ -28,10 +28,10 @@ def observe_images(scratch: Scratch) -> list[Document]:
 
 def judge_images(pods: Sequence[Document]) -> Verdict:
     containers = [each for pod in pods for each in containers_of(pod)]
-    refused = [each for each in containers if waiting_of(each).get("reason") in PULL_FAILURES]
+    refused = [each for each in containers if waiting_state(each).get("reason") in PULL_FAILURES]
     if refused:
         names = ", ".join(sorted({each["image"] for each in refused}))
-        why = waiting_of(refused[0]).get("message") or waiting_of(refused[0])["reason"]
+        why = waiting_state(refused[0]).get("message") or waiting_state(refused[0])["reason"]
         return failed(f"Nodes cannot pull {names}: {why}", IMAGES)
     pulled = {each["image"] for each in containers if each.get("imageID")}
     unstarted = {app_of(pod) for pod in pods} | {SERVER_APP}

@@ -22,7 +22,9 @@ SERIES = {
     "the state exporter": 'byoc_service_phase{{warehouse="{run}"}}',
     "the kubelets": 'container_memory_working_set_bytes{{pod=~"{run}-.*"}}',
 }
-DOWN = 'count by (job, app) (max_over_time(up{warehouse=""}[1m]) == 0 and up offset 2m)'
+DOWN_TARGETS_QUERY = (
+    'count by (job, app) (max_over_time(up{warehouse=""}[1m]) == 0 and up offset 2m)'
+)
 """Not the pods of other warehouses, nor a node that has just been added."""
 TARGETS = (
     "Check the pods with `byoc status`, and the network policies with `byoc drift`. Prometheus"
@@ -31,15 +33,15 @@ TARGETS = (
 
 
 @dataclass(frozen=True, kw_only=True)
-class Scraped:
+class ScrapeResult:
     series: Mapping[str, int]
     """How many each source has."""
     down: tuple[str, ...] = ()
 
 
-def observe_metrics(scratch: Scratch) -> Scraped:
+def observe_metrics(scratch: Scratch) -> ScrapeResult:
     scratch.poller.show("waiting for the next scrape")
-    with opened(connect_prometheus(scratch.cluster)) as prometheus:
+    with open_prometheus(connect_prometheus(scratch.cluster)) as prometheus:
         return scratch.poller.settle(
             lambda: read_series(prometheus, scratch.name),
             lambda seen: judge_metrics(seen).status is Status.OK,
@@ -48,7 +50,7 @@ def observe_metrics(scratch: Scratch) -> Scraped:
 
 
 @contextmanager
-def opened(prometheus: Prometheus) -> Iterator[Prometheus]:
+def open_prometheus(prometheus: Prometheus) -> Iterator[Prometheus]:
     try:
         with closing(prometheus):
             yield prometheus
@@ -56,17 +58,19 @@ def opened(prometheus: Prometheus) -> Iterator[Prometheus]:
         raise UnreachableError(f"{error}.") from error
 
 
-def read_series(prometheus: Prometheus, run: str) -> Scraped:
-    return Scraped(
+def read_series(prometheus: Prometheus, run: str) -> ScrapeResult:
+    return ScrapeResult(
         series={
             source: len(list(prometheus.now(query.format(run=run))))
             for source, query in SERIES.items()
         },
-        down=tuple(sorted(each.get("app") or each["job"] for each, _ in prometheus.now(DOWN))),
+        down=tuple(
+            sorted(each.get("app") or each["job"] for each, _ in prometheus.now(DOWN_TARGETS_QUERY))
+        ),
     )
 
 
-def judge_metrics(seen: Scraped) -> Verdict:
+def judge_metrics(seen: ScrapeResult) -> Verdict:
     if missing := [source for source, count in seen.series.items() if not count]:
         return failed(f"Prometheus has no metrics from {', '.join(missing)}.", TARGETS)
     if seen.down:

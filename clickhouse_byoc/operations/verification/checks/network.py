@@ -22,7 +22,7 @@ from clickhouse_byoc.warehouses.server.statements import literal
 OPEN, CLOSED_INBOUND, CLOSED_OUTBOUND = 9701, 9702, 9703
 """Nothing listens on them. A policy opens the first in both directions, and each of the others in
 one, so that only the other direction can drop a connection."""
-DROPPED_AFTER_S = 4
+CONNECT_TIMEOUT_S = 4
 POLICY_TIMEOUT = timedelta(seconds=60)
 ENFORCEMENT = (
     "Check that the cluster's network plugin enforces policies, and that the policy `default-deny`"
@@ -30,7 +30,7 @@ ENFORCEMENT = (
 )
 
 
-class Reach(StrEnum):
+class Reachability(StrEnum):
     ANSWERED = "answered"
     REFUSED = "refused"
     """The packet arrived at a port on which nothing listens."""
@@ -42,21 +42,21 @@ class Reach(StrEnum):
 def request_to(host: str, port: int) -> str:
     return (
         f"SELECT * FROM url({literal(f'http://{host}:{port}/ping')}, LineAsString, 'line String')"
-        f" SETTINGS http_max_tries = 1, http_connection_timeout = {DROPPED_AFTER_S},"
+        f" SETTINGS http_max_tries = 1, http_connection_timeout = {CONNECT_TIMEOUT_S},"
         " http_make_head_request = 0"
     )
 
 
-def reach_of(answer: Answer) -> Reach:
+def reachability_of(answer: Answer) -> Reachability:
     if not answer.code:
-        return Reach.ANSWERED
+        return Reachability.ANSWERED
     patterns = {
-        Reach.UNRESOLVED: "DNS_ERROR|Not found address of host|Host not found",
-        Reach.REFUSED: "Connection refused",
-        Reach.DROPPED: "connect timed out",
+        Reachability.UNRESOLVED: "DNS_ERROR|Not found address of host|Host not found",
+        Reachability.REFUSED: "Connection refused",
+        Reachability.DROPPED: "connect timed out",
     }
     found = (reach for reach, pattern in patterns.items() if re.search(pattern, answer.text))
-    return next(found, Reach.UNKNOWN)
+    return next(found, Reachability.UNKNOWN)
 
 
 def observe_dns(scratch: Scratch) -> dict[str, Answer]:
@@ -70,7 +70,7 @@ def observe_dns(scratch: Scratch) -> dict[str, Answer]:
 def judge_dns(answers: dict[str, Answer]) -> Verdict:
     """A connection that is refused or dropped had an address."""
     for name, answer in answers.items():
-        if reach_of(answer) in (Reach.UNRESOLVED, Reach.UNKNOWN):
+        if reachability_of(answer) in (Reachability.UNRESOLVED, Reachability.UNKNOWN):
             return failed(f"A replica cannot resolve {name}: {answer.error}", DNS)
     return ok("A replica resolves the names of another replica and of its service.")
 
@@ -88,7 +88,7 @@ def observe_paths(scratch: Scratch, closed_port: int) -> Paths:
     first, second = scratch.two_replicas()
     opened = scratch.poller.settle(
         lambda: scratch.ask_replica(first, request_to(second.address, OPEN)),
-        lambda answer: reach_of(answer) is Reach.REFUSED,
+        lambda answer: reachability_of(answer) is Reachability.REFUSED,
         POLICY_TIMEOUT,
     )
     closed = scratch.ask_replica(first, request_to(second.address, closed_port))
@@ -116,15 +116,15 @@ def probe_policy(run: str) -> Document:
 
 
 def judge_paths(seen: Paths, direction: str) -> Verdict:
-    if reach_of(seen.opened) is not Reach.REFUSED:
+    if reachability_of(seen.opened) is not Reachability.REFUSED:
         return failed(
             f"A connection that a policy allows does not arrive: {seen.opened.error}",
             "Check the network plugin's pods in kube-system, and the firewall between nodes.",
         )
-    reach = reach_of(seen.closed)
-    if reach is Reach.DROPPED:
+    reach = reachability_of(seen.closed)
+    if reach is Reachability.DROPPED:
         return ok(f"An {direction} connection is dropped unless a policy allows it.")
-    if reach in (Reach.REFUSED, Reach.ANSWERED):
+    if reach in (Reachability.REFUSED, Reachability.ANSWERED):
         return failed(f"An {direction} connection arrives that no policy allows.", ENFORCEMENT)
     return failed(f"The connection ended in an unexpected way: {seen.closed.error}", ENFORCEMENT)
 

@@ -45,7 +45,7 @@ class Resize:
 
 
 def observe_resize(scratch: Scratch) -> Resize:
-    wanted = scratch.plan.resized
+    wanted = scratch.plan.resize_target
     first, second = scratch.two_replicas()
     table = f"CREATE TABLE {TABLE} (batch UInt32, id UInt64) ORDER BY (batch, id)"
     scratch.ask_replica(first, table).require()

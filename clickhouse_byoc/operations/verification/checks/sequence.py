@@ -56,7 +56,7 @@ def check_names(names: Collection[str]) -> None:
         )
 
 
-def why_not(
+def skip_reason(
     check: Check[Any], site: Site, skipped: Collection[str], earlier: Mapping[str, Status]
 ) -> str:
     """Empty if the check can run. `earlier` lacks those that the deployment cannot show, which

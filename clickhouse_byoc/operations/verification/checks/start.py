@@ -99,12 +99,12 @@ def observe_start(scratch: Scratch) -> Start:
 def wait_for_replicas(scratch: Scratch) -> ServiceView:
     """Waits for nodes that are being added, but not for a container that cannot start."""
 
-    def done(seen: tuple[ServiceView, list[Document]]) -> bool:
-        if stuck := hopeless(seen[1], datetime.now(UTC)):
+    def is_done(seen: tuple[ServiceView, list[Document]]) -> bool:
+        if stuck := permanent_failure(seen[1], datetime.now(UTC)):
             raise OperationError(stuck)
         return is_running(seen[0])
 
-    return scratch.poller.until(lambda: (scratch.view(), scratch.pods()), done, describe)[0]
+    return scratch.poller.until(lambda: (scratch.view(), scratch.pods()), is_done, describe)[0]
 
 
 def describe(seen: tuple[ServiceView, list[Document]]) -> str:
@@ -118,20 +118,20 @@ def containers_of(pod: Document) -> list[Document]:
     return [*(status.get("initContainerStatuses") or ()), *(status.get("containerStatuses") or ())]
 
 
-def waiting_of(container: Document) -> Document:
+def waiting_state(container: Document) -> Document:
     return (container.get("state") or {}).get("waiting") or {}
 
 
-def hopeless(pods: Sequence[Document], now: datetime) -> str:
+def permanent_failure(pods: Sequence[Document], now: datetime) -> str:
     """A new node can fail its first pulls, and a server its first start."""
     for pod in pods:
         started = optional_moment((pod.get("status") or {}).get("startTime")) or now
         is_old = now - started >= PULL_TIMEOUT
         for container in containers_of(pod):
             name = f"{container['name']} of {pod['metadata']['name']}"
-            if is_old and waiting_of(container).get("reason") in PULL_FAILURES:
+            if is_old and waiting_state(container).get("reason") in PULL_FAILURES:
                 return f"The container {name} does not get its image."
-            if container.get("restartCount", 0) >= MAX_RESTARTS and waiting_of(container):
+            if container.get("restartCount", 0) >= MAX_RESTARTS and waiting_state(container):
                 return f"The container {name} keeps failing."
     return ""
 
@@ -147,7 +147,7 @@ def find_clues(scratch: Scratch) -> list[str]:
             if (condition["type"], condition["status"]) == ("PodScheduled", "False"):
                 clues.append(f"Unschedulable: {condition.get('message', '')}")
         for container in containers_of(pod):
-            waiting = waiting_of(container)
+            waiting = waiting_state(container)
             if waiting.get("reason") in PULL_FAILURES:
                 clues.append(f"{waiting['reason']}: {waiting.get('message', '')}")
             with suppress(OperationError):  # it has no log before its first start
@@ -176,11 +176,11 @@ def judge_start(seen: Start) -> Verdict:
     clues = [each for each in seen.clues if not UNUSED_MEMBER.search(each)]
     for pattern, remedy in causes:
         if clue := next((each for each in clues if re.search(pattern, each)), None):
-            return failed(f"{seen.problem} {shortened(clue)}", remedy)
-    return failed(" ".join([seen.problem, *map(shortened, clues[:1])]), UNKNOWN)
+            return failed(f"{seen.problem} {shorten_clue(clue)}", remedy)
+    return failed(" ".join([seen.problem, *map(shorten_clue, clues[:1])]), UNKNOWN)
 
 
-def shortened(clue: str) -> str:
+def shorten_clue(clue: str) -> str:
     return re.sub(r"^.*<(Error|Fatal)> |, Stack trace.*", "", clue)[:400]
 
 

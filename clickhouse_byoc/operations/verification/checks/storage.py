@@ -12,7 +12,7 @@ from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
 from clickhouse_byoc.operations.verification.scratch import Scratch
 
 TABLE, ROWS = "sample", 100_000
-GENERATED = f"SELECT number AS id, hex(sipHash128(number)) AS text FROM numbers({ROWS})"
+GENERATED_ROWS_QUERY = f"SELECT number AS id, hex(sipHash128(number)) AS text FROM numbers({ROWS})"
 
 
 def checksum_of(source: str) -> str:
@@ -23,18 +23,18 @@ def checksum_of(source: str) -> str:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Stored:
+class StorageResult:
     written: str
     read: tuple[str, ...]
     """The checksum on each replica, read past its cache."""
     local_parts: int
 
 
-def observe_storage(scratch: Scratch) -> Stored:
+def observe_storage(scratch: Scratch) -> StorageResult:
     first, second = scratch.two_replicas()
     for replica, statement in (
         (first, f"CREATE TABLE {TABLE} (id UInt64, text String) ORDER BY id"),
-        (first, f"INSERT INTO {TABLE} {GENERATED}"),
+        (first, f"INSERT INTO {TABLE} {GENERATED_ROWS_QUERY}"),
         (second, "SYSTEM SYNC DATABASE REPLICA default"),
         (second, f"SYSTEM SYNC REPLICA {TABLE}"),
     ):
@@ -43,14 +43,14 @@ def observe_storage(scratch: Scratch) -> Stored:
         f"SELECT count() FROM system.parts WHERE table = '{TABLE}' AND active"
         " AND disk_name NOT IN (SELECT name FROM system.disks WHERE is_remote)"
     )
-    return Stored(
-        written=scratch.ask_replica(first, checksum_of(f"({GENERATED})")).require(),
+    return StorageResult(
+        written=scratch.ask_replica(first, checksum_of(f"({GENERATED_ROWS_QUERY})")).require(),
         read=tuple(scratch.ask_replica(r, checksum_of(TABLE)).require() for r in (first, second)),
         local_parts=int(scratch.ask_replica(first, local_parts).require()),
     )
 
 
-def judge_storage(seen: Stored) -> Verdict:
+def judge_storage(seen: StorageResult) -> Verdict:
     if seen.local_parts:
         return failed(
             "The rows are on a replica's volume instead of the data bucket.",

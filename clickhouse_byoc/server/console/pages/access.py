@@ -62,7 +62,7 @@ async def request(page: Opened, sent: SentLists) -> Response:
         await page.api.post(f"{page.home}/accessRequests", body)
     except RefusedError as refused:
         return await show(page, error=refused.text, status=refused.status)
-    return page.go("/access", "requested")
+    return page.redirect("/access", "requested")
 
 
 @router.post("/{infrastructure_id}")
@@ -76,7 +76,7 @@ async def change_policy(page: Opened, infrastructure_id: UUID, form: Sent) -> Re
         await page.api.patch(path, body)
     except RefusedError as refused:
         return await show(page, error=refused.text, status=refused.status)
-    return page.go("/access", "saved")
+    return page.redirect("/access", "saved")
 
 
 @router.post("/{infrastructure_id}/{name}")
@@ -89,4 +89,4 @@ async def decide(page: Opened, infrastructure_id: UUID, name: str, form: Sent) -
         await page.api.post(f"{path}/{decision}")
     except RefusedError as refused:
         return await show(page, error=refused.text, status=refused.status)
-    return page.go("/access", DECISIONS.get(decision, ""))
+    return page.redirect("/access", DECISIONS.get(decision, ""))

@@ -16,7 +16,7 @@ from clickhouse_byoc.server.console.page import Opened, Page
 router = APIRouter(prefix="/organizations/{organization_id}/activity")
 FIELDS = ("createdAt", "type", "actorType", "actorDetails", "actorIpAddress", "serviceId")
 COLUMNS = (*FIELDS, "subject", "change")
-MOST = 200
+MAX_ROWS = 200
 FORMULA = ("=", "+", "-", "@", "\t", "\r")
 """Spreadsheets run cells that start like this."""
 
@@ -26,7 +26,7 @@ async def activity(page: Opened, search: str = "", since: str = "", until: str =
     rows = await find_rows(page, search, since, until)
     return page.render(
         "activity.html",
-        rows=rows[:MOST],
+        rows=rows[:MAX_ROWS],
         total=len(rows),
         search=search,
         since=since,

@@ -63,7 +63,7 @@ async def show_form(page: Page, values: Form, **more: Any) -> Response:
 async def create(page: Opened, form: Sent) -> Response:
     """The answer holds the password, which is shown only once."""
     if page.is_resent:
-        return page.go("/services", "resent")
+        return page.redirect("/services", "resent")
     try:
         body = await request_body(page, form) | {"ipAccessList": chosen_allowlist(form)}
         answer = await page.api.post(f"{page.home}/services", body)

@@ -85,7 +85,7 @@ async def change(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
         await page.api.patch(f"{page.home}/byocInfrastructure/{infrastructure_id}", body)
     except RefusedError as refused:
         return await show(page, infrastructure_id, error=refused.text, status=refused.status)
-    return page.go(f"/infrastructure/{infrastructure_id}", "saved")
+    return page.redirect(f"/infrastructure/{infrastructure_id}", "saved")
 
 
 @router.post("/{infrastructure_id}/delete")
@@ -95,4 +95,4 @@ async def delete(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
         await page.api.delete(f"{page.home}/byocInfrastructure/{infrastructure_id}?data={data}")
     except RefusedError as refused:
         return await show(page, infrastructure_id, error=refused.text, status=refused.status)
-    return page.go(f"/infrastructure/{infrastructure_id}", "deleted")
+    return page.redirect(f"/infrastructure/{infrastructure_id}", "deleted")

@@ -18,15 +18,15 @@ router = APIRouter(prefix="/organizations/{organization_id}/infrastructure/new")
 
 @router.get("")
 async def start(page: Opened, cloud: str = "") -> Response:
-    return await show_form(page, {"cloud": known(cloud)})
+    return await show_form(page, {"cloud": cloud_or_default(cloud)})
 
 
-def known(cloud: str) -> str:
+def cloud_or_default(cloud: str) -> str:
     return cloud if cloud in WIZARDS else next(iter(WIZARDS))
 
 
 async def show_form(page: Page, sent: Form, **more: Any) -> Response:
-    cloud = known(sent.get("cloud", ""))
+    cloud = cloud_or_default(sent.get("cloud", ""))
     wizard = WIZARDS[cloud]
     templates = await page.get("/byocInfrastructure/onboardingTemplate", provider=cloud)
     shown = {"checks": None, "error": None, "templates": templates} | more
@@ -48,12 +48,12 @@ async def set_up(page: Opened, form: Sent) -> Response:
         made = await page.api.post(f"{page.home}/byocInfrastructure", body)
     except RefusedError as refused:
         return await show_form(page, form, error=refused.text, status=refused.status)
-    return page.go(f"/infrastructure/{made['id']}")
+    return page.redirect(f"/infrastructure/{made['id']}")
 
 
 def request_body(form: Form) -> dict[str, Any]:
     """Only what belongs to the chosen kind of network."""
-    wizard = WIZARDS[known(form.get("cloud", ""))]
+    wizard = WIZARDS[cloud_or_default(form.get("cloud", ""))]
     body: dict[str, Any] = {
         "regionId": form.get("regionId", ""),
         "displayName": form.get("name", ""),
@@ -77,7 +77,7 @@ def words(text: str) -> list[str]:
 @router.post("/template")
 async def template(page: Opened, form: Sent) -> Response:
     """A file for the person who owns the account."""
-    wizard = WIZARDS[known(form.get("cloud", ""))]
+    wizard = WIZARDS[cloud_or_default(form.get("cloud", ""))]
     wanted = next((each for each in wizard.templates if each.tool == form.get("tool")), None)
     body = {"regionId": form.get("regionId", ""), "accountId": form.get("accountId", "")}
     body |= {each.field: form[each.field] for each in wizard.secrets if form.get(each.field)}

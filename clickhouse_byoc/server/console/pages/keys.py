@@ -31,7 +31,7 @@ async def show(page: Page, **values: Any) -> Response:
 async def create(page: Opened, sent: SentLists) -> Response:
     """The secret is shown once, so the answer is the page itself."""
     if page.is_resent:
-        return page.go("/keys", "resent")
+        return page.redirect("/keys", "resent")
     form = {name: values[-1] for name, values in sent.items()}
     try:
         body: dict[str, Any] = {
@@ -59,4 +59,4 @@ async def change(page: Opened, key_id: UUID, form: Sent) -> Response:
             await page.api.patch(path, {"state": form.get("state")})
     except RefusedError as refused:
         return await show(page, error=refused.text, status=refused.status)
-    return page.go("/keys", "removed" if form.get("state") == "deleted" else "saved")
+    return page.redirect("/keys", "removed" if form.get("state") == "deleted" else "saved")

@@ -19,24 +19,24 @@ RANGES = {
     7 * 24 * 60: "1 week",
 }
 """By minutes."""
-SHOWN = 500
+MAX_LINES = 500
 
 
 @router.get("")
 async def logs(shown: Shown, text: str = "", minutes: int = 60, replica: str = "") -> Response:
     chosen = minutes if minutes in RANGES else 60
-    asked = {"minutes": chosen, "text": text, "replica": replica or None, "limit": SHOWN}
+    asked = {"minutes": chosen, "text": text, "replica": replica or None, "limit": MAX_LINES}
     found: dict[str, Any] = {"result": []}
     error = ""
     try:
-        found = await shown.page.api.whole(f"{shown.page.home}{shown.path}/logs", **asked)
+        found = await shown.page.api.get_envelope(f"{shown.page.home}{shown.path}/logs", **asked)
     except RefusedError as refused:
         error = refused.text
     return await shown.render(
         "logs.html",
         lines=found["result"],
         missing=found.get("notice"),
-        most=SHOWN,
+        most=MAX_LINES,
         failure=error,
         text=text,
         chosen=chosen,

@@ -34,7 +34,7 @@ async def show(page: Page, **values: Any) -> Response:
 async def invite(page: Opened, sent: SentLists) -> Response:
     """The link is shown once, so the answer is the page itself."""
     if page.is_resent:
-        return page.go("/members", "resent")
+        return page.redirect("/members", "resent")
     email = (sent.get("email") or [""])[-1]
     try:
         body = {"email": email, "assignedRoleIds": at_least_one(sent, "roles", "role")}
@@ -47,7 +47,7 @@ async def invite(page: Opened, sent: SentLists) -> Response:
 @router.post("/invitations/{invitation_id}")
 async def withdraw(page: Opened, invitation_id: UUID) -> Response:
     await page.api.delete(f"{page.home}/invitations/{invitation_id}")
-    return page.go("/members", "removed")
+    return page.redirect("/members", "removed")
 
 
 @router.post("/roles")
@@ -63,7 +63,7 @@ async def create_role(page: Opened, sent: SentLists) -> Response:
         await page.api.post(f"{page.home}/roles", body)
     except RefusedError as refused:
         return await show(page, error=refused.text, status=refused.status)
-    return page.go("/members", "created")
+    return page.redirect("/members", "created")
 
 
 @router.post("/roles/{role_id}")
@@ -72,7 +72,7 @@ async def delete_role(page: Opened, role_id: UUID) -> Response:
         await page.api.delete(f"{page.home}/roles/{role_id}")
     except RefusedError as refused:
         return await show(page, error=refused.text, status=refused.status)
-    return page.go("/members", "removed")
+    return page.redirect("/members", "removed")
 
 
 @router.post("/{person_id}")
@@ -85,4 +85,4 @@ async def change(page: Opened, person_id: UUID, sent: SentLists) -> Response:
             await page.api.patch(path, {"assignedRoleIds": at_least_one(sent, "roles", "role")})
     except RefusedError as refused:
         return await show(page, error=refused.text, status=refused.status)
-    return page.go("/members", "removed" if "remove" in sent else "saved")
+    return page.redirect("/members", "removed" if "remove" in sent else "saved")

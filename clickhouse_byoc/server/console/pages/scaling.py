@@ -48,7 +48,7 @@ async def change_scaling(shown: Shown, form: Sent) -> Response:
         await shown.page.api.patch(f"{shown.api_path}/replicaScaling", scaling_body(form))
     except RefusedError as refused:
         return await show_scaling(shown, form, error=refused.text, status=refused.status)
-    return shown.page.go(f"{shown.path}/scaling", "saved")
+    return shown.page.redirect(f"{shown.path}/scaling", "saved")
 
 
 def changed_fields(form: Form) -> Form:
@@ -104,7 +104,7 @@ async def change_schedule(shown: Shown, sent: SentLists) -> Response:
         await shown.page.api.post(f"{shown.api_path}/scalingSchedule", {"entries": kept})
     except RefusedError as refused:
         return await show_schedule(shown, error=refused.text, status=refused.status)
-    return shown.page.go(f"{shown.path}/schedule", "saved")
+    return shown.page.redirect(f"{shown.path}/schedule", "saved")
 
 
 def entry(form: Form, weekdays: Sequence[str]) -> dict[str, Any]:

@@ -16,7 +16,7 @@ from clickhouse_byoc.server.console.connecting import examples
 from clickhouse_byoc.server.console.forms import Sent, difference, number, tags
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.public_api import RefusedError
-from clickhouse_byoc.server.console.rendering import rendered
+from clickhouse_byoc.server.console.rendering import render_template
 from clickhouse_byoc.server.console.terraform import service_resource
 
 router = APIRouter(prefix="/organizations/{organization_id}/services/{service_id}")
@@ -92,14 +92,14 @@ async def header(shown: Shown, tab: str = "") -> Response:
 async def speed(shown: Shown) -> Response:
     """A part of the overview that is loaded later, so that the page does not wait for it."""
     panels = await shown.panels(timedelta(hours=1), *SPEED)
-    return HTMLResponse(rendered("speed.html", panels=panels))
+    return HTMLResponse(render_template("speed.html", panels=panels))
 
 
 @router.post("/password")
 async def reset_password(shown: Shown) -> Response:
     """The new password is shown once, so the answer is the page itself."""
     if shown.page.is_resent:
-        return shown.page.go(shown.path, "resent")
+        return shown.page.redirect(shown.path, "resent")
     answer = await shown.page.api.patch(f"{shown.api_path}/password", {})
     return await show_overview(shown, password=answer["password"])
 
@@ -110,7 +110,7 @@ async def delete(shown: Shown) -> Response:
         await shown.page.api.delete(f"{shown.api_path}?force=true")
     except RefusedError as refused:
         return await show_overview(shown, error=refused.text, status=refused.status)
-    return shown.page.go("/services", "deleted")
+    return shown.page.redirect("/services", "deleted")
 
 
 @router.get("/health")
@@ -152,7 +152,7 @@ async def plan_backups(shown: Shown, form: Sent) -> Response:
         await shown.page.api.patch(f"{shown.api_path}/backupConfiguration", body)
     except RefusedError as refused:
         return await show_backups(shown, error=refused.text, status=refused.status)
-    return shown.page.go(f"{shown.path}/backups", "saved")
+    return shown.page.redirect(f"{shown.path}/backups", "saved")
 
 
 @router.get("/network")
@@ -176,7 +176,7 @@ async def change_network(shown: Shown, form: Sent) -> Response:
             await shown.page.api.patch(shown.api_path, {"ipAccessList": change})
     except RefusedError as refused:
         return await show_network(shown, error=refused.text, status=refused.status, values=form)
-    return shown.page.go(f"{shown.path}/network", "saved")
+    return shown.page.redirect(f"{shown.path}/network", "saved")
 
 
 @router.get("/settings")
@@ -219,4 +219,4 @@ async def change_settings(shown: Shown, form: Sent) -> Response:
                 await api.delete(f"{path}/clickhouseSettings/{form.get('setting', '')}")
     except RefusedError as refused:
         return await show_settings(shown, error=refused.text, status=refused.status)
-    return shown.page.go(f"{shown.path}/settings", "saved")
+    return shown.page.redirect(f"{shown.path}/settings", "saved")

@@ -17,7 +17,7 @@ from clickhouse_byoc.server.console.page import Opened
 router = APIRouter(prefix="/organizations/{organization_id}/services")
 Service = Mapping[str, Any]
 
-PAGE = 50
+PAGE_SIZE = 50
 """Warehouses on one page."""
 COMMANDS = {"start": "started", "stop": "stopped", "awake": "woken"}
 
@@ -35,9 +35,9 @@ async def services(page: Opened, search: str = "", after: int = 0) -> Response:
     grouped = warehouses(each for each in found if matches(each, search))
     return page.render(
         "services.html",
-        warehouses=grouped[after : after + PAGE],
+        warehouses=grouped[after : after + PAGE_SIZE],
         after=after,
-        more=after + PAGE if len(grouped) > after + PAGE else None,
+        more=after + PAGE_SIZE if len(grouped) > after + PAGE_SIZE else None,
         total=len(found),
         shown=sum(len(each.services) for each in grouped),
         search=search,
@@ -50,7 +50,7 @@ async def change_state(page: Opened, service_id: UUID, form: Sent) -> Response:
     await page.api.patch(f"{page.home}/services/{service_id}/state", {"command": command})
     tab = next((each.path for each in SERVICE_TABS if each.path == form.get("from")), "")
     back = "/services" if form.get("from") == "services" else f"/services/{service_id}{tab}"
-    return page.go(back, COMMANDS.get(command, ""))
+    return page.redirect(back, COMMANDS.get(command, ""))
 
 
 def matches(service: Service, search: str) -> bool:

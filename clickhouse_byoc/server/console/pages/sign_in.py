@@ -8,7 +8,7 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 from clickhouse_byoc.server.console.forms import Sent
 from clickhouse_byoc.server.console.page import api_of
 from clickhouse_byoc.server.console.public_api import RefusedError
-from clickhouse_byoc.server.console.rendering import rendered
+from clickhouse_byoc.server.console.rendering import render_template
 
 router = APIRouter()
 
@@ -29,7 +29,7 @@ async def sign_in_page(request: Request, next: str = "/") -> Response:
 async def form(request: Request, next: str, email: str = "", error: str = "") -> Response:
     options = await api_of(request).auth("options")
     shown = {"next": own_path(next), "email": email, "error": error, "options": options}
-    return HTMLResponse(rendered("sign_in.html", **shown), 401 if error else 200)
+    return HTMLResponse(render_template("sign_in.html", **shown), 401 if error else 200)
 
 
 @router.post("/sign-in")
@@ -70,7 +70,7 @@ async def join_form(request: Request, token: str, name: str = "", error: str = "
         "name": name,
         "error": error,
     }
-    return HTMLResponse(rendered("join.html", **shown), 400 if error else 200)
+    return HTMLResponse(render_template("join.html", **shown), 400 if error else 200)
 
 
 @router.post("/join")

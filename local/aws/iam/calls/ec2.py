@@ -130,24 +130,24 @@ def asks(call: Call, facts: Facts) -> Iterator[Ask]:
     if known is None:
         raise LookupError(action)
     if known.makes:
-        yield from made(call, known.makes, action)
+        yield from creation_asks(call, known.makes, action)
     checked = [id_ for id_ in sorted(ids(call, facts)) if kind_of(id_) in known.checks]
     for id_ in checked:
         tags = resource_tags(facts.ec2_tags(id_), "ec2")
         yield Ask(action=action, resource=arn(call, id_), context=tags)
     if not (checked or known.makes):  # what an association belonged to is not known any more
         for kind in sorted(known.checks):
-            yield Ask(action=action, resource=every(call, kind))
-    yield from behind(call, facts)
+            yield Ask(action=action, resource=wildcard_arn(call, kind))
+    yield from dependent_asks(call, facts)
 
 
-def every(call: Call, kind: str) -> str:
+def wildcard_arn(call: Call, kind: str) -> str:
     return f"arn:aws:ec2:{call.region}:{call.account}:{kind}/*"
 
 
-def made(call: Call, kind: str, action: str) -> Iterator[Ask]:
-    tags = tags_brought(call, kind)
-    resource = every(call, kind)
+def creation_asks(call: Call, kind: str, action: str) -> Iterator[Ask]:
+    tags = tags_in_request(call, kind)
+    resource = wildcard_arn(call, kind)
     if kind == "security-group-rule" and not tags:
         return
     context = request_tags(tags)
@@ -157,7 +157,7 @@ def made(call: Call, kind: str, action: str) -> Iterator[Ask]:
         yield Ask(action="ec2:CreateTags", resource=resource, context=context | creation)
 
 
-def tags_brought(call: Call, kind: str) -> dict[str, str]:
+def tags_in_request(call: Call, kind: str) -> dict[str, str]:
     given = call.params.get("TagSpecifications") or ()
     return {
         key: value
@@ -175,7 +175,7 @@ def tag_asks(call: Call, facts: Facts, action: str) -> Iterator[Ask]:
         yield Ask(action=action, resource=arn(call, id_), context=there | context)
 
 
-def behind(call: Call, facts: Facts) -> Iterator[Ask]:
+def dependent_asks(call: Call, facts: Facts) -> Iterator[Ask]:
     """Rights that AWS asks of the same caller on the way of the call."""
     if call.operation == "CreateFlowLogs":
         role = call.params.get("DeliverLogsPermissionArn")
@@ -183,7 +183,7 @@ def behind(call: Call, facts: Facts) -> Iterator[Ask]:
             yield pass_role(role, FLOW_LOGS, call.params.get("ResourceIds", ()))
         yield Ask(action="logs:CreateLogDelivery", resource="*")
     if call.params.get("SupportedRegions") or call.params.get("AddSupportedRegions"):
-        services = every(call, "vpc-endpoint-service")
+        services = wildcard_arn(call, "vpc-endpoint-service")
         yield Ask(action="vpce:AllowMultiRegion", resource=services)
     if call.operation == "CreateVpcEndpoint" and call.params.get("PrivateDnsEnabled"):
         yield Ask(action="route53:AssociateVPCWithHostedZone", resource=AWS_ZONE)

@@ -63,16 +63,16 @@ def asks(call: Call, facts: Facts) -> Iterator[Ask]:
         given = request_tags(pairs(call.params.get("tags")))
         if keys := call.params.get("tagKeys"):
             given["aws:TagKeys"] = list(keys)
-        yield Ask(action=action, resource=target, context=here(facts, target) | given)
+        yield Ask(action=action, resource=target, context=tag_context(facts, target) | given)
     elif call.operation in UNBOUND:
         yield Ask(action=action, resource="*")
     else:
-        target = existing(call, facts, action)
+        target = existing_arn(call, facts, action)
         policy = call.params.get("policyArn")
         more = {"eks:policyArn": policy} if policy else {}
-        yield Ask(action=action, resource=target, context=here(facts, target) | more)
+        yield Ask(action=action, resource=target, context=tag_context(facts, target) | more)
         yield from roles_passed(call)
-        yield from launched(call, facts)
+        yield from launch_asks(call, facts)
 
 
 def creation(call: Call, facts: Facts, action: str) -> Iterator[Ask]:
@@ -83,10 +83,14 @@ def creation(call: Call, facts: Facts, action: str) -> Iterator[Ask]:
     context = request_tags(tags)
     yield Ask(action=action, resource=cluster_arn, context=context)
     if tags:
-        made = cluster_arn if kind == "cluster" else arn(call, kind, f"{cluster}/{named(call)}")
+        made = (
+            cluster_arn
+            if kind == "cluster"
+            else arn(call, kind, f"{cluster}/{new_arn_suffix(call)}")
+        )
         yield Ask(action="eks:TagResource", resource=made, context=context)
     yield from roles_passed(call)
-    yield from launched(call, facts)
+    yield from launch_asks(call, facts)
     if service := SERVICE_LINKED.get(call.operation):
         yield from service_linked_role(service, call, facts)
     for encryption in call.params.get("encryptionConfig") or ():
@@ -94,10 +98,10 @@ def creation(call: Call, facts: Facts, action: str) -> Iterator[Ask]:
         for right in ("kms:DescribeKey", "kms:CreateGrant"):
             # kms:GrantIsForAWSResource does not come with it:
             # https://docs.aws.amazon.com/eks/latest/userguide/security-k8s.html
-            yield Ask(action=right, resource=key, context=here(facts, key))
+            yield Ask(action=right, resource=key, context=tag_context(facts, key))
 
 
-def named(call: Call) -> str:
+def new_arn_suffix(call: Call) -> str:
     """The last part of the ARN of what is made; AWS chooses its id."""
     for name in ("nodegroupName", "addonName"):
         if name in call.params:
@@ -124,7 +128,7 @@ def roles_passed(call: Call) -> Iterator[Ask]:
         yield pass_role(pair["roleArn"], PODS)
 
 
-def launched(call: Call, facts: Facts) -> Iterator[Ask]:
+def launch_asks(call: Call, facts: Facts) -> Iterator[Ask]:
     given = call.params.get("launchTemplate")
     if not given:
         return
@@ -134,22 +138,22 @@ def launched(call: Call, facts: Facts) -> Iterator[Ask]:
     yield from launch(call, facts, template, subnets)
 
 
-def existing(call: Call, facts: Facts, action: str) -> str:
+def existing_arn(call: Call, facts: Facts, action: str) -> str:
     cluster = str(call.params.get("clusterName") or call.params.get("name"))
     if call.operation == "DescribeUpdate":
         for field, kind in (("nodegroupName", "nodegroup"), ("addonName", "addon")):
             if field in call.params:
-                return part(call, facts, kind, cluster, call.params[field])
+                return child_arn(call, facts, kind, cluster, call.params[field])
         return arn(call, "cluster", cluster)
     if call.operation in CLUSTER_CALLS:
         return arn(call, "cluster", cluster)
     if call.operation not in PARTS:
         raise LookupError(action)
     kind, field = PARTS[call.operation]
-    return part(call, facts, kind, cluster, call.params[field])
+    return child_arn(call, facts, kind, cluster, call.params[field])
 
 
-def part(call: Call, facts: Facts, kind: str, cluster: str, name: str) -> str:
+def child_arn(call: Call, facts: Facts, kind: str, cluster: str, name: str) -> str:
     """Of what is not there, the id is unknown."""
     found = facts.eks_arn(kind, cluster, name)
     if found:
@@ -161,7 +165,7 @@ def part(call: Call, facts: Facts, kind: str, cluster: str, name: str) -> str:
     return arn(call, kind, f"{cluster}/{name}" + ("" if "identity" in kind else "/gone"))
 
 
-def here(facts: Facts, target: str) -> dict[str, str]:
+def tag_context(facts: Facts, target: str) -> dict[str, str]:
     return resource_tags(facts.tags(target))
 
 

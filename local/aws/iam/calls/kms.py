@@ -35,8 +35,8 @@ def asks(call: Call, facts: Facts) -> Iterator[Ask]:
     if call.operation == "ReEncrypt":
         for side in ("Source", "Destination"):
             ending = {"Source": "From", "Destination": "To"}[side]
-            told = told_with(params.get(f"{side}EncryptionContext"))
-            yield used(call, facts, params[f"{side}KeyId"], f"kms:ReEncrypt{ending}", told)
+            told = encryption_context_keys(params.get(f"{side}EncryptionContext"))
+            yield key_use_ask(call, facts, params[f"{side}KeyId"], f"kms:ReEncrypt{ending}", told)
         return
     if "Alias" in call.operation:
         name = params["AliasName"]
@@ -45,17 +45,17 @@ def asks(call: Call, facts: Facts) -> Iterator[Ask]:
     else:
         targets = [params["KeyId"]]
     for target in dict.fromkeys(filter(None, targets)):
-        told = given | told_with(params.get("EncryptionContext"))
-        yield used(call, facts, target, action, told)
+        told = given | encryption_context_keys(params.get("EncryptionContext"))
+        yield key_use_ask(call, facts, target, action, told)
 
 
-def used(call: Call, facts: Facts, target: str, action: str, told: Context) -> Ask:
+def key_use_ask(call: Call, facts: Facts, target: str, action: str, told: Context) -> Ask:
     key = facts.key_arn(target) or f"arn:aws:kms:{call.region}:{call.account}:key/{target}"
     context = resource_tags(facts.tags(key)) | told | caller(call)
     return Ask(action=action, resource=key, context=context)
 
 
-def told_with(words: Mapping[str, str] | None) -> Context:
+def encryption_context_keys(words: Mapping[str, str] | None) -> Context:
     """An encryption context, as conditions name it."""
     if not words:
         return {}

@@ -9,7 +9,7 @@ from clickhouse_byoc.local.aws.iam.call_reading import Call
 from clickhouse_byoc.local.aws.iam.calls.facts import Facts, pairs, request_tags, resource_tags
 from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
-STARTED = ("instance", "network-interface", "volume")
+LAUNCHED_RESOURCE_TYPES = ("instance", "network-interface", "volume")
 AMAZONS = {"ec2:Owner": "amazon"}
 """EKS chooses its own image where the template names none."""
 
@@ -35,7 +35,7 @@ def launch(call: Call, facts: Facts, template: str, subnets: Iterable[str]) -> I
         yield Ask(action="ec2:RunInstances", resource=f"{ec2}security-group/*", context=tags)
     image = f"arn:aws:ec2:{call.region}::image/*"
     yield Ask(action="ec2:RunInstances", resource=image, context=AMAZONS)
-    for kind in STARTED:
+    for kind in LAUNCHED_RESOURCE_TYPES:
         tags = request_tags(given.get(kind, {}))
         yield Ask(action="ec2:RunInstances", resource=f"{ec2}{kind}/*", context=tags)
         if tags:

@@ -8,7 +8,7 @@ from clickhouse_byoc.local.aws.iam.call_reading import Call
 from clickhouse_byoc.local.aws.iam.calls.facts import Facts
 from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
-NAMED = {
+ARN_PARAMETERS = {
     "AcceptResourceShareInvitation": "resourceShareInvitationArn",
     "DisassociateResourceShare": "resourceShareArn",
 }
@@ -17,8 +17,8 @@ NAMED = {
 
 def asks(call: Call, facts: Facts) -> Iterator[Ask]:
     action = f"ram:{call.operation}"
-    if call.operation in NAMED:
-        yield Ask(action=action, resource=call.params[NAMED[call.operation]])
+    if call.operation in ARN_PARAMETERS:
+        yield Ask(action=action, resource=call.params[ARN_PARAMETERS[call.operation]])
     elif call.operation.startswith(("Get", "List")):
         yield Ask(action=action, resource="*")
     else:

@@ -43,7 +43,7 @@ SAME_NAME = names(
     " PutBucketLogging PutBucketOwnershipControls PutBucketPolicy PutBucketTagging"
     " PutBucketVersioning"
 )
-TAGGING = names("ListTagsForResource TagResource UntagResource")
+TAGGING_OPERATIONS = names("ListTagsForResource TagResource UntagResource")
 """Calls of S3 Control."""
 OBJECT_ACTIONS = {
     "AbortMultipartUpload": "AbortMultipartUpload",
@@ -64,8 +64,8 @@ def asks(call: Call, facts: Facts) -> Iterator[Ask]:
     if call.operation == "ListBuckets":
         yield Ask(action="s3:ListAllMyBuckets", resource="*")
         return
-    if call.operation in TAGGING:
-        yield tagging(call, facts)
+    if call.operation in TAGGING_OPERATIONS:
+        yield tagging_ask(call, facts)
         return
     bucket = call.params["Bucket"]
     arn = f"arn:aws:s3:::{bucket}"
@@ -93,7 +93,7 @@ def asks(call: Call, facts: Facts) -> Iterator[Ask]:
         raise LookupError(f"s3:{call.operation}")
 
 
-def tagging(call: Call, facts: Facts) -> Ask:
+def tagging_ask(call: Call, facts: Facts) -> Ask:
     arn = call.params["ResourceArn"]
     owner = facts.bucket_account(arn.rpartition(":")[2]) or call.account
     return Ask(action=f"s3:{call.operation}", resource=arn, context={"aws:ResourceAccount": owner})

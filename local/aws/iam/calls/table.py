@@ -18,7 +18,7 @@ class UnknownCallError(Exception):
     """A call of which it is not known what it needs: to let it pass would prove nothing."""
 
 
-def unbound(call: Call, facts: Facts) -> Iterator[Ask]:
+def wildcard_asks(call: Call, facts: Facts) -> Iterator[Ask]:
     yield Ask(action=f"{call.service}:{call.operation}", resource="*")
 
 
@@ -52,7 +52,7 @@ READERS: Mapping[str, Reader] = {
     "ram": ram.asks,
     "route53": route53.asks,
     "s3": s3.asks,
-    "servicequotas": unbound,
+    "servicequotas": wildcard_asks,
     "sts": security_tokens,
 }
 GLOBAL = frozenset({"iam", "route53"})
@@ -76,10 +76,12 @@ def asks(call: Call, facts: Facts, caller: Context) -> list[Ask]:
         found = list(reader(call, facts))
     except LookupError as error:
         raise UnknownCallError(f"{call.service}:{call.operation}: {error}") from error
-    return [as_aws_asks(replace(ask, context={**common, **ask.context})) for ask in found]
+    return [
+        without_unsupported_keys(replace(ask, context={**common, **ask.context})) for ask in found
+    ]
 
 
-def as_aws_asks(ask: Ask) -> Ask:
+def without_unsupported_keys(ask: Ask) -> Ask:
     """Without the resource and the condition keys that AWS does not look at for this action: a
     statement that names them does not apply."""
     action = authorization.action(ask.action)

@@ -57,13 +57,13 @@ class VpcEndpointService(Ec2Resource):
                 ServiceId=id_, AddAllowedPrincipals=principals
             )
 
-    def look(self, aws: Aws, id_: str) -> Document:
+    def describe(self, aws: Aws, id_: str) -> Document:
         found = aws.client("ec2").describe_vpc_endpoint_service_configurations(ServiceIds=[id_])
         document: Document = found["ServiceConfigurations"][0]
         return document
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
-        found = self.look(aws, id_)
+        found = self.describe(aws, id_)
         told = {
             "acceptanceRequired": found["AcceptanceRequired"],
             "allowedPrincipals": allowed_principals(aws, id_),
@@ -175,7 +175,7 @@ class PrivateDnsVerification(Ec2Resource):
         )
         return str(inputs["serviceId"])
 
-    def ready(self, aws: Aws, id_: str, known: Props) -> None:
+    def wait_until_ready(self, aws: Aws, id_: str, known: Props) -> None:
         if known.get("waitForVerification"):
             aws.until(lambda: self.state(aws, id_) == "verified", "waiting for the names' record")
 

@@ -82,15 +82,15 @@ class VpcEndpoint(Ec2Resource):
                 ServiceId=service["ServiceDetails"][0]["ServiceId"], VpcEndpointIds=[id_]
             )
 
-    def ready(self, aws: Aws, id_: str, known: Props) -> None:
-        def available() -> bool:
+    def wait_until_ready(self, aws: Aws, id_: str, known: Props) -> None:
+        def is_available() -> bool:
             found = endpoint(aws, id_)
             if found is None or found["State"].lower() in ("failed", "rejected", "expired"):
                 state = found["State"] if found else "deleted"
                 raise PluginError(f"the VPC endpoint {id_} did not come up: it is {state}")
             return found["State"] in READY or found["State"].lower() == "available"
 
-        aws.until(available, "waiting for the VPC endpoint")
+        aws.until(is_available, "waiting for the VPC endpoint")
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
         found = endpoint(aws, id_)
@@ -159,7 +159,7 @@ class VpcEndpoint(Ec2Resource):
             if "NotFound" not in code:
                 raise PluginError(f"{id_}: {code}: {failed['Error']['Message']}")
 
-    def gone(self, aws: Aws, id_: str, known: Props) -> bool:
+    def is_gone(self, aws: Aws, id_: str, known: Props) -> bool:
         found = aws.client("ec2").describe_vpc_endpoints(VpcEndpointIds=[id_])["VpcEndpoints"]
         return not found or found[0]["State"].lower() == "deleted"
 

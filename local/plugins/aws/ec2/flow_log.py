@@ -5,7 +5,7 @@ from typing import ClassVar
 from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.documents import pick, props, request
 from clickhouse_byoc.local.plugins.aws.ec2.base import Ec2Resource, tags_of
-from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.aws.role_delay import retry_until_role_propagates
 from clickhouse_byoc.local.plugins.provider import PluginError, Property, Props, Schema
 
 SOURCES = {
@@ -58,7 +58,7 @@ class FlowLog(Ec2Resource):
             ResourceType=SOURCES[name][0],
             DeliverLogsPermissionArn=inputs.get("iamRoleArn"),
         )
-        made = once_roles_are_known(
+        made = retry_until_role_propagates(
             aws, lambda: ec2.create_flow_logs(**wanted, **self.tag_specifications(inputs))
         )
         for failed in made.get("Unsuccessful", []):

@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.documents import pick, request
 from clickhouse_byoc.local.plugins.aws.ec2.base import Document, Ec2Resource, tags_of
-from clickhouse_byoc.local.plugins.aws.failures import missing_is_fine
+from clickhouse_byoc.local.plugins.aws.failures import ignore_not_found
 from clickhouse_byoc.local.plugins.provider import PluginError, Property, Props, Schema
 
 
@@ -134,7 +134,7 @@ class Eip(Ec2Resource):
         ec2 = aws.client("ec2")
         address = ec2.describe_addresses(AllocationIds=[id_])["Addresses"][0]
         if association := address.get("AssociationId"):
-            with missing_is_fine():
+            with ignore_not_found():
                 ec2.disassociate_address(AssociationId=association)
         ec2.release_address(AllocationId=id_)
 
@@ -175,22 +175,22 @@ class NatGateway(Ec2Resource):
         )
         return str(made["NatGateway"]["NatGatewayId"])
 
-    def look(self, aws: Aws, id_: str) -> Document | None:
+    def describe(self, aws: Aws, id_: str) -> Document | None:
         found = aws.client("ec2").describe_nat_gateways(NatGatewayIds=[id_])["NatGateways"]
         return found[0] if found else None
 
-    def ready(self, aws: Aws, id_: str, known: Props) -> None:
-        def available() -> bool:
-            gateway = self.look(aws, id_) or {"State": "deleted"}
+    def wait_until_ready(self, aws: Aws, id_: str, known: Props) -> None:
+        def is_available() -> bool:
+            gateway = self.describe(aws, id_) or {"State": "deleted"}
             if gateway["State"] in ("failed", "deleted", "deleting"):
                 reason = gateway.get("FailureMessage") or f"it is {gateway['State']}"
                 raise PluginError(f"the NAT gateway {id_} did not come up: {reason}")
             return bool(gateway["State"] == "available")
 
-        aws.until(available, "waiting for the NAT gateway")
+        aws.until(is_available, "waiting for the NAT gateway")
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
-        gateway = self.look(aws, id_)
+        gateway = self.describe(aws, id_)
         if gateway is None or gateway["State"] in ("deleted", "deleting", "failed"):
             return None
         addresses = gateway.get("NatGatewayAddresses", [])
@@ -218,12 +218,12 @@ class NatGateway(Ec2Resource):
         return {name: value for name, value in told.items() if value}
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
-        gateway = self.look(aws, id_)
+        gateway = self.describe(aws, id_)
         if gateway is not None and gateway["State"] not in ("deleted", "deleting"):
             aws.client("ec2").delete_nat_gateway(NatGatewayId=id_)
 
-    def gone(self, aws: Aws, id_: str, known: Props) -> bool:
-        gateway = self.look(aws, id_)
+    def is_gone(self, aws: Aws, id_: str, known: Props) -> bool:
+        gateway = self.describe(aws, id_)
         return gateway is None or gateway["State"] == "deleted"
 
 

@@ -18,7 +18,7 @@ from clickhouse_byoc.local.plugins.aws.ec2.rules import (
     rules_of_block,
     rules_of_permissions,
 )
-from clickhouse_byoc.local.plugins.aws.ec2.security_groups import DIRECTIONS, look
+from clickhouse_byoc.local.plugins.aws.ec2.security_groups import DIRECTIONS, describe_group
 from clickhouse_byoc.local.plugins.provider import (
     PluginError,
     Property,
@@ -65,7 +65,7 @@ class SecurityGroupRule(Ec2Resource):
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
         known = known or from_import_id(id_)
         group, direction = known["securityGroupId"], known["type"]
-        live = rules_of_permissions(look(aws, group).get(DIRECTIONS[direction], []))
+        live = rules_of_permissions(describe_group(aws, group).get(DIRECTIONS[direction], []))
         wanted = self.rules(known)
         found = [r for r in live if any(same_place(r, w) for w in wanted)]
         if not found:
@@ -103,7 +103,7 @@ class SecurityGroupRule(Ec2Resource):
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
         group, direction = known["securityGroupId"], known["type"]
-        live = rules_of_permissions(look(aws, group).get(DIRECTIONS[direction], []))
+        live = rules_of_permissions(describe_group(aws, group).get(DIRECTIONS[direction], []))
         wanted = self.rules(known)
         revoke(aws, group, direction, {r for r in live if any(same_place(r, w) for w in wanted)})
 

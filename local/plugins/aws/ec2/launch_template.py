@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.documents import as_text, props, to_api
 from clickhouse_byoc.local.plugins.aws.ec2.base import Ec2Resource, tags_of
-from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.names import name_properties, unique_name
 from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs
 from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, in_any_order
 
@@ -106,7 +106,7 @@ class LaunchTemplate(Ec2Resource):
     kind = "launch-template"
     properties: ClassVar[Schema] = {
         **DATA,
-        **named(125),
+        **name_properties(125),
         "description": Property(),
         "defaultVersion": Property(computed=True),
         "updateDefaultVersion": Property(write_only=True),

@@ -50,7 +50,7 @@ def acl(aws: Aws, id_: str) -> Document:
     return document
 
 
-def described(aws: Aws, id_: str) -> Props:
+def acl_props(aws: Aws, id_: str) -> Props:
     found = acl(aws, id_)
     owner = found.get("OwnerId") or aws.account
     return {
@@ -160,7 +160,7 @@ class NetworkAcl(Ec2Resource):
         self.change(aws, id_, [n for n in self.elsewhere if n in inputs], inputs, {})
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
-        return described(aws, id_)
+        return acl_props(aws, id_)
 
     def change(
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props
@@ -200,7 +200,7 @@ class DefaultNetworkAcl(Ec2Resource):
         self.change(aws, id_, ("ingress", "egress", "subnetIds"), inputs, {})
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
-        return described(aws, id_) | {"defaultNetworkAclId": id_}
+        return acl_props(aws, id_) | {"defaultNetworkAclId": id_}
 
     def change(
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props

@@ -9,7 +9,7 @@ from typing import Any, ClassVar
 from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.documents import pascal, pick
 from clickhouse_byoc.local.plugins.aws.ec2.base import Document, Ec2Resource, filters, tags_of
-from clickhouse_byoc.local.plugins.aws.failures import missing_is_fine
+from clickhouse_byoc.local.plugins.aws.failures import ignore_not_found
 from clickhouse_byoc.local.plugins.provider import (
     Call,
     Failure,
@@ -49,7 +49,7 @@ def parameters(props: Mapping[str, Any], names: Mapping[str, str]) -> Document:
     return {api: props[name] for name, api in names.items() if props.get(name)}
 
 
-def told(route: Document, names: Mapping[str, str]) -> Props:
+def route_props(route: Document, names: Mapping[str, str]) -> Props:
     found = {name: route[api] for name, api in names.items() if route.get(api)}
     if str(found.get("gatewayId", "")).startswith("vpce-"):
         found["vpcEndpointId"] = found.pop("gatewayId")
@@ -111,7 +111,7 @@ class RouteTable(Ec2Resource):
         return {
             "vpcId": found["VpcId"],
             "routes": [
-                told(route, INLINE_DESTINATIONS | TARGETS)
+                route_props(route, INLINE_DESTINATIONS | TARGETS)
                 for route in found["Routes"]
                 if is_made(route)
             ],
@@ -145,7 +145,7 @@ class RouteTable(Ec2Resource):
         ec2 = aws.client("ec2")
         for association in table(aws, id_).get("Associations", []):
             if not association.get("Main"):
-                with missing_is_fine():
+                with ignore_not_found():
                     ec2.disassociate_route_table(
                         AssociationId=association["RouteTableAssociationId"]
                     )
@@ -191,7 +191,7 @@ class Route(Ec2Resource):
                 return {
                     "id": route_id(table_id, wanted),
                     "routeTableId": table_id,
-                    **told(route, DESTINATIONS | TARGETS),
+                    **route_props(route, DESTINATIONS | TARGETS),
                     "origin": route.get("Origin", "CreateRoute"),
                     "state": route.get("State", "active"),
                     **pick_instance(route),

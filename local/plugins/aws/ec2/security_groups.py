@@ -16,7 +16,7 @@ from clickhouse_byoc.local.plugins.aws.ec2.rules import (
     rules_of_permissions,
     same_rules,
 )
-from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.names import name_properties, unique_name
 from clickhouse_byoc.local.plugins.provider import Property, Props, Schema
 
 DIRECTIONS = {"ingress": "IpPermissions", "egress": "IpPermissionsEgress"}
@@ -25,13 +25,13 @@ RULES = {
 }
 
 
-def look(aws: Aws, id_: str) -> Document:
+def describe_group(aws: Aws, id_: str) -> Document:
     found = aws.client("ec2").describe_security_groups(GroupIds=[id_])["SecurityGroups"]
     document: Document = found[0]
     return document
 
 
-def described(aws: Aws, group: Document) -> Props:
+def group_props(aws: Aws, group: Document) -> Props:
     id_, owner = group["GroupId"], group["OwnerId"]
     return {
         "name": group["GroupName"],
@@ -48,7 +48,7 @@ def described(aws: Aws, group: Document) -> Props:
 
 
 def set_rules(aws: Aws, id_: str, direction: str, wanted: list[Any]) -> None:
-    have = rules_of_permissions(look(aws, id_).get(DIRECTIONS[direction], []))
+    have = rules_of_permissions(describe_group(aws, id_).get(DIRECTIONS[direction], []))
     want = rules_of_blocks(wanted, id_)
     revoke(aws, id_, direction, have - want)
     allow(aws, id_, direction, want - have)
@@ -57,7 +57,7 @@ def set_rules(aws: Aws, id_: str, direction: str, wanted: list[Any]) -> None:
 class SecurityGroup(Ec2Resource):
     kind = "security-group"
     properties: ClassVar[Schema] = {
-        **named(255),
+        **name_properties(255),
         "description": Property(default="Managed by Pulumi", replaces=True),
         "vpcId": Property(computed=True, replaces=True),
         **RULES,
@@ -83,7 +83,7 @@ class SecurityGroup(Ec2Resource):
             set_rules(aws, id_, direction, inputs.get(direction, []))
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
-        return described(aws, look(aws, id_))
+        return group_props(aws, describe_group(aws, id_))
 
     def change(
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props
@@ -131,7 +131,7 @@ class DefaultSecurityGroup(Ec2Resource):
             set_rules(aws, id_, direction, inputs.get(direction, []))
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
-        return described(aws, look(aws, id_))
+        return group_props(aws, describe_group(aws, id_))
 
     def change(
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props

@@ -46,7 +46,7 @@ class Subnet(Ec2Resource):
         made = ec2.create_subnet(**given, **self.tag_specifications(inputs))
         return str(made["Subnet"]["SubnetId"])
 
-    def ready(self, aws: Aws, id_: str, known: Props) -> None:
+    def wait_until_ready(self, aws: Aws, id_: str, known: Props) -> None:
         ec2 = aws.client("ec2")
         aws.until(
             lambda: ec2.describe_subnets(SubnetIds=[id_])["Subnets"][0]["State"] == "available",

@@ -22,7 +22,7 @@ OPTIONS = {
     "securityGroupReferencingSupport": "SecurityGroupReferencingSupport",
 }
 READ_OPTIONS: Schema = {name: Property(read_only=True) for name in OPTIONS}
-USABLE = ("available", "pendingAcceptance")
+USABLE_STATES = ("available", "pendingAcceptance")
 DEAD = ("deleted", "deleting", "failed", "rejected")
 
 
@@ -34,7 +34,7 @@ def attachment(aws: Aws, id_: str) -> Document | None:
     return None if item is None or item["State"] in DEAD else item
 
 
-def told(found: Document) -> Props:
+def attachment_props(found: Document) -> Props:
     options = found.get("Options", {})
     return {
         **{name: options.get(api, "disable") for name, api in OPTIONS.items()},
@@ -74,8 +74,8 @@ class VpcAttachment(Ec2Resource):
         )
         return str(made["TransitGatewayVpcAttachment"]["TransitGatewayAttachmentId"])
 
-    def ready(self, aws: Aws, id_: str, known: Props) -> None:
-        aws.until(lambda: self.state(aws, id_) in USABLE, "waiting for the attachment")
+    def wait_until_ready(self, aws: Aws, id_: str, known: Props) -> None:
+        aws.until(lambda: self.state(aws, id_) in USABLE_STATES, "waiting for the attachment")
 
     def state(self, aws: Aws, id_: str) -> str:
         found = attachment(aws, id_)
@@ -87,7 +87,9 @@ class VpcAttachment(Ec2Resource):
         found = attachment(aws, id_)
         if found is None:
             return None
-        return told(found) | {"arn": aws.arn("ec2", f"transit-gateway-attachment/{id_}")}
+        return attachment_props(found) | {
+            "arn": aws.arn("ec2", f"transit-gateway-attachment/{id_}")
+        }
 
     def change(
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props
@@ -104,7 +106,7 @@ class VpcAttachment(Ec2Resource):
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
         aws.client("ec2").delete_transit_gateway_vpc_attachment(TransitGatewayAttachmentId=id_)
 
-    def gone(self, aws: Aws, id_: str, known: Props) -> bool:
+    def is_gone(self, aws: Aws, id_: str, known: Props) -> bool:
         return attachment(aws, id_) is None
 
 
@@ -137,11 +139,11 @@ class VpcAttachmentAccepter(Ec2Resource):
         found = attachment(aws, id_)
         if found is None or found["State"] == "pendingAcceptance":
             return None
-        return told(found) | {"transitGatewayAttachmentId": id_}
+        return attachment_props(found) | {"transitGatewayAttachmentId": id_}
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
         """The owner throws the attachment out; whoever made it finds it gone."""
         aws.client("ec2").delete_transit_gateway_vpc_attachment(TransitGatewayAttachmentId=id_)
 
-    def gone(self, aws: Aws, id_: str, known: Props) -> bool:
+    def is_gone(self, aws: Aws, id_: str, known: Props) -> bool:
         return attachment(aws, id_) is None

@@ -8,7 +8,7 @@ from typing import ClassVar
 from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.documents import pick, props, request
 from clickhouse_byoc.local.plugins.aws.eks.base import EksResource, without_none
-from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.aws.role_delay import retry_until_role_propagates
 from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, as_json, in_any_order
 
 PAIR = ("clusterName", "principalArn")
@@ -31,11 +31,11 @@ class AccessEntry(EksResource):
         eks = aws.client("eks")
         given = pick(inputs, (*PAIR, "kubernetesGroups", "type", "userName"))
         wanted = request(eks, "create_access_entry", given, tags=inputs.get("tags") or None)
-        once_roles_are_known(aws, lambda: eks.create_access_entry(**wanted))
+        retry_until_role_propagates(aws, lambda: eks.create_access_entry(**wanted))
         return f"{inputs['clusterName']}:{inputs['principalArn']}"
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
-        found = aws.client("eks").describe_access_entry(**at(id_))["accessEntry"]
+        found = aws.client("eks").describe_access_entry(**entry_key(id_))["accessEntry"]
         return {
             **props(found, self.properties),
             "userName": found["username"],
@@ -47,13 +47,13 @@ class AccessEntry(EksResource):
     ) -> None:
         eks = aws.client("eks")
         given = pick(inputs, ("kubernetesGroups", "userName"))
-        eks.update_access_entry(**request(eks, "update_access_entry", given, **at(id_)))
+        eks.update_access_entry(**request(eks, "update_access_entry", given, **entry_key(id_)))
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
-        aws.client("eks").delete_access_entry(**at(id_))
+        aws.client("eks").delete_access_entry(**entry_key(id_))
 
 
-def at(id_: str) -> dict[str, str]:
+def entry_key(id_: str) -> dict[str, str]:
     cluster, _, principal = id_.partition(":")
     return {"clusterName": cluster, "principalArn": principal}
 
@@ -81,7 +81,7 @@ class AccessPolicyAssociation(EksResource):
         eks = aws.client("eks")
         given = pick(inputs, (*PAIR, "policyArn", "accessScope"))
         wanted = request(eks, "associate_access_policy", given)
-        once_roles_are_known(aws, lambda: eks.associate_access_policy(**wanted))
+        retry_until_role_propagates(aws, lambda: eks.associate_access_policy(**wanted))
         return "#".join(inputs[name] for name in (*PAIR, "policyArn"))
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
@@ -129,7 +129,9 @@ class PodIdentityAssociation(EksResource):
             pick(inputs, names),
             tags=inputs.get("tags") or None,
         )
-        made = once_roles_are_known(aws, lambda: eks.create_pod_identity_association(**wanted))
+        made = retry_until_role_propagates(
+            aws, lambda: eks.create_pod_identity_association(**wanted)
+        )
         return str(made["association"]["associationId"])
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:

@@ -11,14 +11,19 @@ from clickhouse_byoc.local.plugins.aws.eks.base import (
     is_active,
     without_none,
 )
-from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.aws.role_delay import retry_until_role_propagates
 from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, as_json, in_any_order
 
 IDENTITY: Schema = {
     "roleArn": Property(required=True),
     "serviceAccount": Property(required=True),
 }
-GIVEN = ("addonVersion", "configurationValues", "podIdentityAssociations", "serviceAccountRoleArn")
+INPUT_PROPERTIES = (
+    "addonVersion",
+    "configurationValues",
+    "podIdentityAssociations",
+    "serviceAccountRoleArn",
+)
 
 
 class Addon(EksResource):
@@ -42,7 +47,7 @@ class Addon(EksResource):
 
     def make(self, aws: Aws, inputs: Props) -> str:
         eks = aws.client("eks")
-        given = pick(inputs, ("clusterName", "addonName", "namespaceConfig", *GIVEN))
+        given = pick(inputs, ("clusterName", "addonName", "namespaceConfig", *INPUT_PROPERTIES))
         wanted = request(
             eks,
             "create_addon",
@@ -50,20 +55,21 @@ class Addon(EksResource):
             tags=inputs.get("tags") or None,
             resolveConflicts=inputs.get("resolveConflictsOnCreate"),
         )
-        once_roles_are_known(aws, lambda: eks.create_addon(**wanted))
+        retry_until_role_propagates(aws, lambda: eks.create_addon(**wanted))
         return f"{inputs['clusterName']}:{inputs['addonName']}"
 
-    def look(self, aws: Aws, id_: str) -> dict[str, Any]:
-        found: dict[str, Any] = aws.client("eks").describe_addon(**at(id_))["addon"]
+    def describe(self, aws: Aws, id_: str) -> dict[str, Any]:
+        found: dict[str, Any] = aws.client("eks").describe_addon(**addon_key(id_))["addon"]
         return found
 
-    def ready(self, aws: Aws, id_: str, known: Props) -> None:
+    def wait_until_ready(self, aws: Aws, id_: str, known: Props) -> None:
         aws.until(
-            lambda: is_active(self.look(aws, id_), f"EKS add-on {id_}"), "waiting for the add-on"
+            lambda: is_active(self.describe(aws, id_), f"EKS add-on {id_}"),
+            "waiting for the add-on",
         )
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
-        found = self.look(aws, id_)
+        found = self.describe(aws, id_)
         return without_none(
             {
                 "clusterName": found["clusterName"],
@@ -93,8 +99,10 @@ class Addon(EksResource):
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props
     ) -> None:
         """AWS takes a role that is left out for one to be removed, so it is always told."""
-        eks, where = aws.client("eks"), at(id_)
-        given = pick(inputs, [n for n in GIVEN if n in changed or n == "serviceAccountRoleArn"])
+        eks, where = aws.client("eks"), addon_key(id_)
+        given = pick(
+            inputs, [n for n in INPUT_PROPERTIES if n in changed or n == "serviceAccountRoleArn"]
+        )
         if "podIdentityAssociations" in changed:
             given["podIdentityAssociations"] = inputs.get("podIdentityAssociations", [])
         wanted = request(
@@ -104,18 +112,18 @@ class Addon(EksResource):
             **where,
             resolveConflicts=inputs.get("resolveConflictsOnUpdate"),
         )
-        done = once_roles_are_known(aws, lambda: eks.update_addon(**wanted))
+        done = retry_until_role_propagates(aws, lambda: eks.update_addon(**wanted))
         finish_update(aws, where["clusterName"], done["update"], addonName=where["addonName"])
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
-        if self.look(aws, id_)["status"] != "DELETING":
-            aws.client("eks").delete_addon(**at(id_), preserve=bool(known.get("preserve")))
+        if self.describe(aws, id_)["status"] != "DELETING":
+            aws.client("eks").delete_addon(**addon_key(id_), preserve=bool(known.get("preserve")))
 
-    def gone(self, aws: Aws, id_: str, known: Props) -> bool:
-        is_active(self.look(aws, id_), f"EKS add-on {id_}")
+    def is_gone(self, aws: Aws, id_: str, known: Props) -> bool:
+        is_active(self.describe(aws, id_), f"EKS add-on {id_}")
         return False
 
 
-def at(id_: str) -> dict[str, str]:
+def addon_key(id_: str) -> dict[str, str]:
     cluster, _, name = id_.partition(":")
     return {"clusterName": cluster, "addonName": name}

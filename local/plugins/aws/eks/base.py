@@ -9,7 +9,7 @@ from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.resource import AwsResource
 from clickhouse_byoc.local.plugins.provider import PluginError, Props
 
-FAILED = ("CREATE_FAILED", "DELETE_FAILED", "FAILED", "DEGRADED", "UPDATE_FAILED")
+FAILED_STATUSES = ("CREATE_FAILED", "DELETE_FAILED", "FAILED", "DEGRADED", "UPDATE_FAILED")
 
 
 class EksResource(AwsResource):
@@ -25,7 +25,7 @@ class EksResource(AwsResource):
 
 def is_active(document: Mapping[str, Any], what: str) -> bool:
     status = document["status"]
-    if status in FAILED:
+    if status in FAILED_STATUSES:
         issues = (document.get("health") or {}).get("issues", [])
         reasons = "; ".join(f"{i.get('code')}: {i.get('message')}" for i in issues)
         raise PluginError(f"{what} is {status}" + (f": {reasons}" if reasons else ""))
@@ -36,14 +36,14 @@ def finish_update(aws: Aws, cluster: str, update: Mapping[str, Any], **part: str
     """Wait until an update is done; `part` names the node group or the add-on."""
     eks = aws.client("eks")
 
-    def done() -> bool:
+    def is_done() -> bool:
         found = eks.describe_update(name=cluster, updateId=update["id"], **part)["update"]
         if found["status"] in ("Failed", "Cancelled"):
             errors = "; ".join(e.get("errorMessage", "") for e in found.get("errors", []))
             raise PluginError(f"the {found['type']} of {cluster} {found['status']}: {errors}")
         return bool(found["status"] == "Successful")
 
-    aws.until(done, f"waiting for the {update['type']}")
+    aws.until(is_done, f"waiting for the {update['type']}")
 
 
 def without_none(told: Props) -> Props:

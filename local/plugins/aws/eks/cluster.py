@@ -12,7 +12,7 @@ from clickhouse_byoc.local.plugins.aws.eks.base import (
     without_none,
 )
 from clickhouse_byoc.local.plugins.aws.names import unique_name
-from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.aws.role_delay import retry_until_role_propagates
 from clickhouse_byoc.local.plugins.provider import AutoName, Property, Props, Schema, in_any_order
 
 LOG_TYPES = ("api", "audit", "authenticator", "controllerManager", "scheduler")
@@ -104,21 +104,21 @@ class Cluster(EksResource):
         if remote := given["remoteNetworkConfig"]:
             given["remoteNetworkConfig"] = {name: [pools] for name, pools in remote.items()}
         wanted = request(eks, "create_cluster", given)
-        once_roles_are_known(aws, lambda: eks.create_cluster(**wanted))
+        retry_until_role_propagates(aws, lambda: eks.create_cluster(**wanted))
         return name
 
-    def ready(self, aws: Aws, id_: str, known: Props) -> None:
+    def wait_until_ready(self, aws: Aws, id_: str, known: Props) -> None:
         aws.until(
-            lambda: is_active(self.look(aws, id_), f"EKS cluster {id_}"),
+            lambda: is_active(self.describe(aws, id_), f"EKS cluster {id_}"),
             "waiting for the EKS cluster",
         )
 
-    def look(self, aws: Aws, id_: str) -> dict[str, Any]:
+    def describe(self, aws: Aws, id_: str) -> dict[str, Any]:
         found: dict[str, Any] = aws.client("eks").describe_cluster(name=id_)["cluster"]
         return found
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
-        found = self.look(aws, id_)
+        found = self.describe(aws, id_)
         on = [g["types"] for g in found["logging"]["clusterLogging"] if g["enabled"]]
         types = sorted(name for group in on for name in group)
         issuer = found.get("identity", {}).get("oidc", {}).get("issuer")
@@ -183,8 +183,8 @@ class Cluster(EksResource):
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
         aws.client("eks").delete_cluster(name=id_)
 
-    def gone(self, aws: Aws, id_: str, known: Props) -> bool:
-        is_active(self.look(aws, id_), f"EKS cluster {id_}")
+    def is_gone(self, aws: Aws, id_: str, known: Props) -> bool:
+        is_active(self.describe(aws, id_), f"EKS cluster {id_}")
         return False
 
 

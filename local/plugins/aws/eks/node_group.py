@@ -12,7 +12,7 @@ from clickhouse_byoc.local.plugins.aws.eks.base import (
     without_none,
 )
 from clickhouse_byoc.local.plugins.aws.names import unique_name
-from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.aws.role_delay import retry_until_role_propagates
 from clickhouse_byoc.local.plugins.provider import AutoName, Property, Props, Schema, in_any_order
 
 FIXED = Property(computed=True, replaces=True)
@@ -76,21 +76,23 @@ class NodeGroup(EksResource):
             "tags": inputs.get("tags"),
         }
         wanted = request(eks, "create_nodegroup", given)
-        once_roles_are_known(aws, lambda: eks.create_nodegroup(**wanted))
+        retry_until_role_propagates(aws, lambda: eks.create_nodegroup(**wanted))
         return f"{cluster}:{name}"
 
-    def look(self, aws: Aws, id_: str) -> dict[str, Any]:
-        found: dict[str, Any] = aws.client("eks").describe_nodegroup(**at(id_))["nodegroup"]
+    def describe(self, aws: Aws, id_: str) -> dict[str, Any]:
+        found: dict[str, Any] = aws.client("eks").describe_nodegroup(**node_group_key(id_))[
+            "nodegroup"
+        ]
         return found
 
-    def ready(self, aws: Aws, id_: str, known: Props) -> None:
+    def wait_until_ready(self, aws: Aws, id_: str, known: Props) -> None:
         aws.until(
-            lambda: is_active(self.look(aws, id_), f"EKS node group {id_}"),
+            lambda: is_active(self.describe(aws, id_), f"EKS node group {id_}"),
             "waiting for the node group",
         )
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
-        found = self.look(aws, id_)
+        found = self.describe(aws, id_)
         told = props(found, {name: self.properties[name] for name in SAME_NAMES})
         groups = found.get("resources", {})
         resources = {
@@ -116,7 +118,7 @@ class NodeGroup(EksResource):
     def change(
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props
     ) -> None:
-        eks, where = aws.client("eks"), at(id_)
+        eks, where = aws.client("eks"), node_group_key(id_)
         cluster, group = where["clusterName"], where["nodegroupName"]
         if {"version", "releaseVersion", "launchTemplate"} & set(changed):
             given = pick(inputs, [n for n in ("version", "releaseVersion") if n in changed])
@@ -136,15 +138,15 @@ class NodeGroup(EksResource):
             finish_update(aws, cluster, done["update"], nodegroupName=group)
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
-        if self.look(aws, id_)["status"] != "DELETING":
-            aws.client("eks").delete_nodegroup(**at(id_))
+        if self.describe(aws, id_)["status"] != "DELETING":
+            aws.client("eks").delete_nodegroup(**node_group_key(id_))
 
-    def gone(self, aws: Aws, id_: str, known: Props) -> bool:
-        is_active(self.look(aws, id_), f"EKS node group {id_}")
+    def is_gone(self, aws: Aws, id_: str, known: Props) -> bool:
+        is_active(self.describe(aws, id_), f"EKS node group {id_}")
         return False
 
 
-def at(id_: str) -> dict[str, str]:
+def node_group_key(id_: str) -> dict[str, str]:
     cluster, _, name = id_.partition(":")
     return {"clusterName": cluster, "nodegroupName": name}
 

@@ -7,15 +7,15 @@ from typing import ClassVar
 
 from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.documents import pick, request
-from clickhouse_byoc.local.plugins.aws.failures import missing_is_fine
+from clickhouse_byoc.local.plugins.aws.failures import ignore_not_found
 from clickhouse_byoc.local.plugins.aws.iam.base import (
     PATH,
     IamResource,
     tags_argument,
     without_none,
 )
-from clickhouse_byoc.local.plugins.aws.names import named, unique_name
-from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.aws.names import name_properties, unique_name
+from clickhouse_byoc.local.plugins.aws.role_delay import retry_until_role_propagates
 from clickhouse_byoc.local.plugins.aws.tags import from_pairs
 from clickhouse_byoc.local.plugins.provider import (
     PluginError,
@@ -30,7 +30,7 @@ class InstanceProfile(IamResource):
     noun = "instance_profile"
     tag_key = "InstanceProfileName"
     properties: ClassVar[Schema] = {
-        **named(128),
+        **name_properties(128),
         "path": PATH,
         "role": Property(),
         "arn": Property(read_only=True),
@@ -48,7 +48,7 @@ class InstanceProfile(IamResource):
     def finish(self, aws: Aws, id_: str, inputs: Props) -> None:
         if role := inputs.get("role"):
             iam = aws.client("iam")
-            once_roles_are_known(
+            retry_until_role_propagates(
                 aws,
                 lambda: iam.add_role_to_instance_profile(InstanceProfileName=id_, RoleName=role),
             )
@@ -79,7 +79,7 @@ class InstanceProfile(IamResource):
         iam = aws.client("iam")
         found = iam.get_instance_profile(InstanceProfileName=id_)["InstanceProfile"]
         for role in found.get("Roles", []):
-            with missing_is_fine():
+            with ignore_not_found():
                 iam.remove_role_from_instance_profile(
                     InstanceProfileName=id_, RoleName=role["RoleName"]
                 )
@@ -199,13 +199,13 @@ class ServiceLinkedRole(IamResource):
         iam = aws.client("iam")
         task = iam.delete_service_linked_role(RoleName=id_.rsplit("/", 1)[-1])["DeletionTaskId"]
 
-        def done() -> bool:
+        def is_done() -> bool:
             status = iam.get_service_linked_role_deletion_status(DeletionTaskId=task)
             if status["Status"] == "FAILED":
                 raise PluginError(f"{id_} could not be deleted: {status.get('Reason')}")
             return bool(status["Status"] == "SUCCEEDED")
 
-        aws.until(done, "waiting until the service-linked role is deleted")
+        aws.until(is_done, "waiting until the service-linked role is deleted")
 
 
 def host(url: str) -> str:

@@ -14,19 +14,19 @@ from clickhouse_byoc.local.plugins.aws.iam.base import (
     text,
     without_none,
 )
-from clickhouse_byoc.local.plugins.aws.iam.role import attached
-from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.iam.role import attached_policies
+from clickhouse_byoc.local.plugins.aws.names import name_properties, unique_name
 from clickhouse_byoc.local.plugins.aws.tags import from_pairs
 from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, as_json
 
-MOST_VERSIONS = 5
+MAX_VERSIONS = 5
 
 
 class Policy(IamResource):
     noun = "policy"
     tag_key = "PolicyArn"
     properties: ClassVar[Schema] = {
-        **named(128),
+        **name_properties(128),
         "policy": Property(required=True, same=as_json),
         "description": Property(replaces=True),
         "path": PATH,
@@ -71,7 +71,7 @@ class Policy(IamResource):
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props
     ) -> None:
         iam = aws.client("iam")
-        self.delete_versions(aws, id_, keep=MOST_VERSIONS - 1)
+        self.delete_versions(aws, id_, keep=MAX_VERSIONS - 1)
         iam.create_policy_version(PolicyArn=id_, PolicyDocument=inputs["policy"], SetAsDefault=True)
 
     def delete_versions(self, aws: Aws, id_: str, *, keep: int) -> None:
@@ -91,7 +91,7 @@ class Policy(IamResource):
 class RolePolicy(IamResource):
     tagged = False
     properties: ClassVar[Schema] = {
-        **named(128),
+        **name_properties(128),
         "role": Property(required=True, replaces=True),
         "policy": Property(required=True, same=as_json),
     }
@@ -133,7 +133,7 @@ class RolePolicyAttachment(IamResource):
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
         role, _, arn = id_.partition("/")
-        return {"role": role, "policyArn": arn} if arn in attached(aws, role) else None
+        return {"role": role, "policyArn": arn} if arn in attached_policies(aws, role) else None
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
         role, _, arn = id_.partition("/")

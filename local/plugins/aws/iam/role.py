@@ -5,7 +5,7 @@ from typing import Any, ClassVar
 
 from clickhouse_byoc.local.plugins.aws.cloud import Aws
 from clickhouse_byoc.local.plugins.aws.documents import pick, request
-from clickhouse_byoc.local.plugins.aws.failures import missing_is_fine
+from clickhouse_byoc.local.plugins.aws.failures import ignore_not_found
 from clickhouse_byoc.local.plugins.aws.iam.base import (
     PATH,
     IamResource,
@@ -13,8 +13,8 @@ from clickhouse_byoc.local.plugins.aws.iam.base import (
     text,
     without_none,
 )
-from clickhouse_byoc.local.plugins.aws.names import named, unique_name
-from clickhouse_byoc.local.plugins.aws.role_delay import once_roles_are_known
+from clickhouse_byoc.local.plugins.aws.names import name_properties, unique_name
+from clickhouse_byoc.local.plugins.aws.role_delay import retry_until_role_propagates
 from clickhouse_byoc.local.plugins.aws.tags import from_pairs
 from clickhouse_byoc.local.plugins.provider import Property, Props, Schema, as_json, in_any_order
 
@@ -25,7 +25,7 @@ class Role(IamResource):
     noun = "role"
     tag_key = "RoleName"
     properties: ClassVar[Schema] = {
-        **named(64),
+        **name_properties(64),
         "assumeRolePolicy": Property(required=True, same=as_json),
         "description": Property(),
         "forceDetachPolicies": Property(default=False, write_only=True),
@@ -51,7 +51,7 @@ class Role(IamResource):
             AssumeRolePolicyDocument=inputs["assumeRolePolicy"],
             **tags_argument(inputs),
         )
-        once_roles_are_known(aws, lambda: iam.create_role(**wanted))
+        retry_until_role_propagates(aws, lambda: iam.create_role(**wanted))
         return name
 
     def finish(self, aws: Aws, id_: str, inputs: Props) -> None:
@@ -74,7 +74,7 @@ class Role(IamResource):
             "tags": from_pairs(role.get("Tags")),
         }
         if not known or "managedPolicyArns" in known:
-            told["managedPolicyArns"] = attached(aws, id_)
+            told["managedPolicyArns"] = attached_policies(aws, id_)
         if not known or "inlinePolicies" in known:
             told["inlinePolicies"] = inline(aws, id_)
         return without_none(told)
@@ -85,7 +85,7 @@ class Role(IamResource):
         iam, at = aws.client("iam"), {"RoleName": id_}
         if "assumeRolePolicy" in changed:
             document = inputs["assumeRolePolicy"]
-            once_roles_are_known(
+            retry_until_role_propagates(
                 aws, lambda: iam.update_assume_role_policy(**at, PolicyDocument=document)
             )
         if {"description", "maxSessionDuration"} & set(changed):
@@ -108,7 +108,7 @@ class Role(IamResource):
         iam = aws.client("iam")
         for profile in iam.list_instance_profiles_for_role(RoleName=id_)["InstanceProfiles"]:
             name = profile["InstanceProfileName"]
-            with missing_is_fine():
+            with ignore_not_found():
                 iam.remove_role_from_instance_profile(InstanceProfileName=name, RoleName=id_)
         force = known.get("forceDetachPolicies")
         if force or "managedPolicyArns" in known:
@@ -118,7 +118,7 @@ class Role(IamResource):
         iam.delete_role(RoleName=id_)
 
 
-def attached(aws: Aws, role: str) -> list[str]:
+def attached_policies(aws: Aws, role: str) -> list[str]:
     pages = aws.client("iam").get_paginator("list_attached_role_policies")
     return [
         policy["PolicyArn"]
@@ -138,7 +138,7 @@ def inline(aws: Aws, role: str) -> list[Props]:
 
 
 def set_attached(aws: Aws, role: str, wanted: list[str]) -> None:
-    iam, have = aws.client("iam"), set(attached(aws, role))
+    iam, have = aws.client("iam"), set(attached_policies(aws, role))
     for arn in have - set(wanted):
         iam.detach_role_policy(RoleName=role, PolicyArn=arn)
     for arn in set(wanted) - have:

@@ -14,7 +14,7 @@ from clickhouse_byoc.local.plugins.aws.lb.base import (
     tags_argument,
     tags_of,
 )
-from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.names import name_properties, unique_name
 from clickhouse_byoc.local.plugins.provider import (
     PluginError,
     Property,
@@ -56,7 +56,7 @@ MAPPING: Schema = {
 
 class LoadBalancer(LbResource):
     properties: ClassVar[Schema] = {
-        **named(32),
+        **name_properties(32),
         **{name: Property(computed=True, same=as_text) for name in ATTRIBUTES},
         "accessLogs": Property(fields=LOGS),
         "enableDeletionProtection": Property(default=False),
@@ -108,22 +108,22 @@ class LoadBalancer(LbResource):
                 LoadBalancerArn=id_, Attributes=wanted
             )
 
-    def look(self, aws: Aws, id_: str) -> dict[str, Any]:
+    def describe(self, aws: Aws, id_: str) -> dict[str, Any]:
         found = aws.client("elbv2").describe_load_balancers(LoadBalancerArns=[id_])
         document: dict[str, Any] = found["LoadBalancers"][0]
         return document
 
-    def ready(self, aws: Aws, id_: str, known: Props) -> None:
-        def active() -> bool:
-            state = self.look(aws, id_)["State"]
+    def wait_until_ready(self, aws: Aws, id_: str, known: Props) -> None:
+        def is_active() -> bool:
+            state = self.describe(aws, id_)["State"]
             if state["Code"] == "failed":
                 raise PluginError(f"the load balancer did not come up: {state.get('Reason')}")
             return state["Code"] in ("active", "active_impaired")
 
-        aws.until(active, "waiting for the load balancer")
+        aws.until(is_active, "waiting for the load balancer")
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
-        found = self.look(aws, id_)
+        found = self.describe(aws, id_)
         attributes = aws.client("elbv2").describe_load_balancer_attributes(LoadBalancerArn=id_)
         zones = found.get("AvailabilityZones", [])
         told = {
@@ -164,8 +164,8 @@ class LoadBalancer(LbResource):
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
         aws.client("elbv2").delete_load_balancer(LoadBalancerArn=id_)
 
-    def gone(self, aws: Aws, id_: str, known: Props) -> bool:
-        self.look(aws, id_)
+    def is_gone(self, aws: Aws, id_: str, known: Props) -> bool:
+        self.describe(aws, id_)
         return False
 
 

@@ -14,7 +14,7 @@ from clickhouse_byoc.local.plugins.aws.lb.base import (
     tags_argument,
     tags_of,
 )
-from clickhouse_byoc.local.plugins.aws.names import named, unique_name
+from clickhouse_byoc.local.plugins.aws.names import name_properties, unique_name
 from clickhouse_byoc.local.plugins.provider import Property, Props, Schema
 
 ATTRIBUTES = {
@@ -43,7 +43,7 @@ STICKINESS: Schema = {"type": Property(required=True), "enabled": Property(defau
 
 class TargetGroup(LbResource):
     properties: ClassVar[Schema] = {
-        **named(32),
+        **name_properties(32),
         **{name: Property(computed=True, same=as_text) for name in ATTRIBUTES},
         "deregistrationDelay": Property(default=300, same=as_text),
         "healthCheck": Property(computed=True, fields=HEALTH_CHECK),

@@ -12,7 +12,7 @@ from clickhouse_byoc.local.plugins.aws.resource import AwsResource
 from clickhouse_byoc.local.plugins.aws.tags import from_pairs, pairs
 from clickhouse_byoc.local.plugins.provider import AutoName, Property, Props, Schema
 
-MOST_KEYS = 1000
+MAX_KEYS = 1000
 HOSTED_ZONES = {
     "eu-central-1": "Z21DNDUVLTQW6Q",
     "eu-north-1": "Z3BAZG2TWCNX0D",
@@ -127,8 +127,8 @@ def empty_bucket(aws: Aws, bucket: str) -> None:
     """Its first page again and again: the emulator loses its place among thousands of versions."""
     s3 = aws.client("s3")
     while found := versions_in(s3.list_object_versions(Bucket=bucket)):
-        for start in range(0, len(found), MOST_KEYS):
-            batch = {"Objects": found[start : start + MOST_KEYS], "Quiet": True}
+        for start in range(0, len(found), MAX_KEYS):
+            batch = {"Objects": found[start : start + MAX_KEYS], "Quiet": True}
             answer = s3.delete_objects(Bucket=bucket, Delete=batch, BypassGovernanceRetention=True)
             if errors := answer.get("Errors"):
                 first = errors[0]

@@ -62,7 +62,7 @@ class BucketLifecycleConfiguration(BucketSetting):
             **({"TransitionDefaultMinimumObjectSize": size} if size else {}),
         )
 
-    def got(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
+    def fetch(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
         found = aws.client("s3").get_bucket_lifecycle_configuration(**at)
         told: Props = {"rules": [read_rule(rule) for rule in found.get("Rules", [])]}
         if size := found.get("TransitionDefaultMinimumObjectSize"):

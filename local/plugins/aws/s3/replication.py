@@ -53,7 +53,7 @@ class BucketReplicationConfig(BucketSetting):
             **at, ReplicationConfiguration={"Role": inputs["role"], "Rules": rules}
         )
 
-    def got(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
+    def fetch(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
         found = aws.client("s3").get_bucket_replication(**at)["ReplicationConfiguration"]
         return {"role": found["Role"], "rules": [read_rule(rule) for rule in found["Rules"]]}
 

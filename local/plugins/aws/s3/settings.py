@@ -22,7 +22,7 @@ class BucketSetting(AwsResource):
     def put(self, aws: Aws, at: dict[str, str], inputs: Props) -> None:
         raise NotImplementedError
 
-    def got(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
+    def fetch(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
         raise NotImplementedError
 
     def clear(self, aws: Aws, at: dict[str, str], known: Props) -> None:
@@ -34,7 +34,7 @@ class BucketSetting(AwsResource):
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
         bucket, _, owner = id_.partition(",")
-        found = self.got(aws, place(bucket, known or {"expectedBucketOwner": owner}), known)
+        found = self.fetch(aws, place(bucket, known or {"expectedBucketOwner": owner}), known)
         return None if found is None else {"id": bucket, "bucket": bucket, **found}
 
     def change(
@@ -77,7 +77,7 @@ class BucketVersioning(BucketSetting):
         mfa = {"MFA": inputs["mfa"]} if inputs.get("mfa") else {}
         aws.client("s3").put_bucket_versioning(**at, VersioningConfiguration=configuration, **mfa)
 
-    def got(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
+    def fetch(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
         found = aws.client("s3").get_bucket_versioning(**at)
         told = {"status": found.get("Status", "Disabled")}
         if "MFADelete" in found:
@@ -117,7 +117,7 @@ class BucketServerSideEncryptionConfiguration(BucketSetting):
             **at, ServerSideEncryptionConfiguration={"Rules": rules}
         )
 
-    def got(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
+    def fetch(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
         found = aws.client("s3").get_bucket_encryption(**at)
         told = props(found["ServerSideEncryptionConfiguration"], self.properties)
         rules = [
@@ -142,7 +142,7 @@ class BucketPublicAccessBlock(BucketSetting):
         wanted = to_api(model, {name: inputs[name] for name in BLOCKS})
         aws.client("s3").put_public_access_block(**at, PublicAccessBlockConfiguration=wanted)
 
-    def got(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
+    def fetch(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
         found = aws.client("s3").get_public_access_block(**at)["PublicAccessBlockConfiguration"]
         return dict.fromkeys(BLOCKS, False) | props(found, self.properties)
 
@@ -161,7 +161,7 @@ class BucketOwnershipControls(BucketSetting):
         rule = {"ObjectOwnership": inputs["rule"]["objectOwnership"]}
         aws.client("s3").put_bucket_ownership_controls(**at, OwnershipControls={"Rules": [rule]})
 
-    def got(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
+    def fetch(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
         found = aws.client("s3").get_bucket_ownership_controls(**at)["OwnershipControls"]
         return {"rule": {"objectOwnership": found["Rules"][0]["ObjectOwnership"]}}
 
@@ -178,7 +178,7 @@ class BucketPolicy(BucketSetting):
     def put(self, aws: Aws, at: dict[str, str], inputs: Props) -> None:
         aws.client("s3").put_bucket_policy(**at, Policy=inputs["policy"])
 
-    def got(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
+    def fetch(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
         return {"policy": aws.client("s3").get_bucket_policy(**at)["Policy"]}
 
     def clear(self, aws: Aws, at: dict[str, str], known: Props) -> None:
@@ -209,7 +209,7 @@ class BucketLogging(BucketSetting):
             **at, BucketLoggingStatus={"LoggingEnabled": to_api(model, wanted)}
         )
 
-    def got(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
+    def fetch(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
         found = aws.client("s3").get_bucket_logging(**at).get("LoggingEnabled")
         return {"targetPrefix": "", **props(found, self.properties)} if found else None
 
@@ -241,7 +241,7 @@ class BucketObjectLockConfiguration(BucketSetting):
             **at, ObjectLockConfiguration=to_api(model, wanted), **token
         )
 
-    def got(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
+    def fetch(self, aws: Aws, at: dict[str, str], known: Props) -> Props | None:
         found = aws.client("s3").get_object_lock_configuration(**at)["ObjectLockConfiguration"]
         told = props(found, self.properties)
         if retention := told.get("rule", {}).get("defaultRetention"):

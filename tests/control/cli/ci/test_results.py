@@ -10,10 +10,10 @@ from clickhouse_byoc.cli.ci.permissions.diff import permission_changes
 from clickhouse_byoc.cli.ci.plans.policy_results import Level, PolicyResult, RuleFacts, known_rules
 from clickhouse_byoc.cli.ci.plans.review import Review, document
 from clickhouse_byoc.cli.ci.plans.saved_plan import Facts, SavedPlan
-from clickhouse_byoc.cli.ci.plans.steps import SEALED, Step
+from clickhouse_byoc.cli.ci.plans.steps import MASKED_VALUE, Step
 from clickhouse_byoc.cli.ci.reports.junit import junit
 from clickhouse_byoc.cli.ci.reports.sarif import sarif
-from clickhouse_byoc.cli.ci.reports.summary import MOST_CHARACTERS, summary
+from clickhouse_byoc.cli.ci.reports.summary import MAX_CHARACTERS, summary
 from clickhouse_byoc.cli.ci.risks.danger import dangers
 from clickhouse_byoc.operations.redaction import MASK
 from tests.control.cli.ci.planned import step
@@ -108,7 +108,7 @@ def test_no_secret_is_shown() -> None:
     secret = step(
         "kubernetes:core/v1:Secret", {"data": {"x": "b2xk"}}, {"data": {"x": "bmV3"}}, name="s"
     )
-    sealed = step(SERVICE, {"spec": {"a": SEALED}}, {"spec": {"a": "x"}}, name="a")
+    sealed = step(SERVICE, {"spec": {"a": MASKED_VALUE}}, {"spec": {"a": "x"}}, name="a")
     named = step(SERVICE, {"spec": {"apiToken": "old"}}, {"spec": {"apiToken": "new"}}, name="b")
     text = summary(
         review(secret, sealed, named, saved=FAILED, failures=("password=hunter2",))
@@ -127,7 +127,7 @@ def test_a_huge_plan_fits_into_a_comment() -> None:
     many = [step(BUCKET, {"bucket": "b" * 200}, name=f"bucket-{n}" * 20) for n in range(900)]
     results = tuple(replace(VIOLATION, message="m" * 3000, rule=f"r{n}") for n in range(900))
     text = summary(review(*many, policies=results))
-    assert len(text) <= MOST_CHARACTERS
+    assert len(text) <= MAX_CHARACTERS
     assert text.count("<details>") == text.count("</details>")
     assert f"| digest | `{'2' * 64}` |" in text
 

@@ -21,9 +21,9 @@ from clickhouse_byoc.cli.ci.plans.saved_plan import (
     check_fresh,
     document,
     load,
-    saved,
+    make_saved_plan,
 )
-from clickhouse_byoc.cli.ci.plans.source import read_source, resolved
+from clickhouse_byoc.cli.ci.plans.source import read_source, resolve_revision
 from clickhouse_byoc.cli.errors import UsageError, exit_code
 from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK
 from clickhouse_byoc.operations.deployments.state_digest import state_digest
@@ -36,7 +36,7 @@ BUCKET = {"urn": "urn:b", "inputs": {"bucket": "b", "key": SECRET}, "modified": 
 @pytest.fixture
 def plan(tmp_path: Path) -> SavedPlan:
     (tmp_path / PLAN).write_text('{"resourcePlans": {}}')
-    made = saved(FACTS, tmp_path / PLAN)
+    made = make_saved_plan(FACTS, tmp_path / PLAN)
     (tmp_path / PREVIEW).write_text(json.dumps(document(made)))
     return made
 
@@ -83,7 +83,7 @@ def test_another_digest_than_the_approved_one_is_refused(plan: SavedPlan, tmp_pa
 
 def test_a_failed_preview_is_refused(tmp_path: Path) -> None:
     with pytest.raises(StaleError, match="no plan to apply"):
-        check_files(saved(FACTS, None), tmp_path, None)
+        check_files(make_saved_plan(FACTS, None), tmp_path, None)
 
 
 BROKEN: dict[str, Any] = {
@@ -193,7 +193,7 @@ def contents(folder: Path) -> dict[Path, bytes]:
 
 def test_a_commit_that_is_not_there_is_bad_usage(clone: Path) -> None:
     with pytest.raises(UsageError, match="no commit 'nowhere'"):
-        resolved(clone, "nowhere")
+        resolve_revision(clone, "nowhere")
 
 
 def test_a_folder_outside_of_git_is_bad_usage(tmp_path: Path) -> None:

@@ -19,13 +19,13 @@ from clickhouse_byoc.operations.verification.checks.certificate import (
 )
 from clickhouse_byoc.operations.verification.checks.clients import Listing, Visit
 from clickhouse_byoc.operations.verification.checks.identity import Attempts, Identity
-from clickhouse_byoc.operations.verification.checks.metrics import Scraped
+from clickhouse_byoc.operations.verification.checks.metrics import ScrapeResult
 from clickhouse_byoc.operations.verification.checks.network import Paths
 from clickhouse_byoc.operations.verification.checks.resize import Load, Resize
 from clickhouse_byoc.operations.verification.checks.sequence import CHECKS
 from clickhouse_byoc.operations.verification.checks.sleep import Sleep
-from clickhouse_byoc.operations.verification.checks.start import Start, hopeless
-from clickhouse_byoc.operations.verification.checks.storage import Stored
+from clickhouse_byoc.operations.verification.checks.start import Start, permanent_failure
+from clickhouse_byoc.operations.verification.checks.storage import StorageResult
 from clickhouse_byoc.operations.verification.plan import Size
 from clickhouse_byoc.operations.verification.results import Status
 from clickhouse_byoc.operations.verification.scratch import Answer
@@ -92,7 +92,7 @@ GOOD = {
     "images": [pod(), pod("controller")],
     "dns": {"a": REFUSED, "b": DROPPED},
     "pod-identity": Identity(cloud=AWS, pod=server(AWS.identity_variable), write=DONE),
-    "object-storage": Stored(written="same", read=("same", "same"), local_parts=0),
+    "object-storage": StorageResult(written="same", read=("same", "same"), local_parts=0),
     "sql-isolation": Attempts(
         lifting=Answer(code=452, text=""), listings=(DENIED, Answer(code=497, text=""))
     ),
@@ -105,7 +105,7 @@ GOOD = {
     "resize": Resize(wanted=LARGER, reached=LARGER, load=LOAD, rows={0: 1000, 1: 1000}),
     "backup": backup(),
     "restore": restore(),
-    "metrics": Scraped(series={"the replicas": 2, "the kubelets": 3}),
+    "metrics": ScrapeResult(series={"the replicas": 2, "the kubelets": 3}),
     "alert": ["Watchdog"],
     "notification": Delivery(receivers=("email", "webhook"), requests={"email": 1, "webhook": 1}),
     "sleep-and-wake": Sleep(before="1", pods_asleep=0, first_answer=DONE, waited_s=3),
@@ -238,7 +238,7 @@ def test_what_could_not_be_seen_is_not_checked(check, seen):
     ],
 )
 def test_only_a_container_that_cannot_start_ends_the_wait(seen, gives_up):
-    assert bool(hopeless([seen], NOW)) is gives_up
+    assert bool(permanent_failure([seen], NOW)) is gives_up
 
 
 def test_a_backup_is_awaited_until_its_first_attempt_has_ended():

@@ -8,9 +8,9 @@ from werkzeug.middleware.shared_data import SharedDataMiddleware
 from werkzeug.utils import redirect
 from werkzeug.wrappers import Request, Response
 
-from clickhouse_byoc.local.gcp.storage.serving import serving
+from clickhouse_byoc.local.gcp.storage.serving import serve_in_threads
 from clickhouse_byoc.server.console.console import STATIC
-from clickhouse_byoc.server.console.rendering import rendered
+from clickhouse_byoc.server.console.rendering import render_template
 from tests.browser import OPTIONS, browser
 
 PATIENCE_MS = 60_000
@@ -35,7 +35,9 @@ def test_a_page_recovers_from_a_failed_refresh(page: Page, status: int, shown: s
     @Request.application
     def fake_console(request: Request) -> Response:
         if request.path == "/":
-            html = rendered("base.html").replace("<body>", "<body>" + next(bodies, "loaded again"))
+            html = render_template("base.html").replace(
+                "<body>", "<body>" + next(bodies, "loaded again")
+            )
             return Response(html, mimetype="text/html")
         if request.path != "/a":
             return Response("Sign in")
@@ -44,7 +46,9 @@ def test_a_page_recovers_from_a_failed_refresh(page: Page, status: int, shown: s
         failures.clear()
         return redirect("/sign-in", 303) if status == 303 else Response("Failed", status)
 
-    with serving(SharedDataMiddleware(fake_console, {"/static": str(STATIC)}), "127.0.0.1") as url:
+    with serve_in_threads(
+        SharedDataMiddleware(fake_console, {"/static": str(STATIC)}), "127.0.0.1"
+    ) as url:
         page.goto(url, wait_until="commit")
         expect(page.locator("body")).to_have_text(shown, timeout=PATIENCE_MS)
         page.goto("about:blank")

@@ -1,7 +1,7 @@
 import pytest
 from starlette.testclient import TestClient
 
-from clickhouse_byoc.server.identity.founding import found_organization
+from clickhouse_byoc.server.identity.founding import bootstrap_organization
 from clickhouse_byoc.server.settings import Mail
 from tests.control.server.conftest import PASSWORD, Api, no_cluster, open_plane
 from tests.control.server.identity.holders import activities, error, new_role, result, role_id
@@ -46,7 +46,7 @@ def test_an_invited_person_joins_with_the_roles_of_the_invitation(api: Api) -> N
 
 def test_a_person_with_an_account_joins_with_its_password(api: Api) -> None:
     with api.plane.database.write() as session:
-        found_organization(
+        bootstrap_organization(
             session, name="Other", email="grace@example.com", person="Grace", password=PASSWORD
         )
     token = token_of(invite(api, "grace@example.com"))

@@ -11,7 +11,7 @@ from botocore.exceptions import ClientError
 
 from clickhouse_byoc.infra.aws.clients import ClientOf
 from clickhouse_byoc.local.aws.eks.versions import addon_versions, cluster_versions
-from clickhouse_byoc.local.aws.iam.calls.table import as_aws_asks
+from clickhouse_byoc.local.aws.iam.calls.table import without_unsupported_keys
 from clickhouse_byoc.local.aws.iam.evaluation import Ask, Policies, Principal, decide
 
 REGION = "us-east-1"
@@ -74,7 +74,9 @@ class Simulator:
                 "EvalActionName": action,
                 "EvalDecision": "allowed"
                 if decide(
-                    as_aws_asks(Ask(action=action, resource=resource, context=context)),
+                    without_unsupported_keys(
+                        Ask(action=action, resource=resource, context=context)
+                    ),
                     self.roles[PolicySourceArn],
                     Principal(kind="AWS", names=frozenset()),
                 ).allowed

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from clickhouse_byoc.local.aws.iam.authorization import action, matching, overlap
-from clickhouse_byoc.local.aws.iam.calls.table import UnknownCallError, as_aws_asks
+from clickhouse_byoc.local.aws.iam.authorization import action, matching_actions, overlap
+from clickhouse_byoc.local.aws.iam.calls.table import UnknownCallError, without_unsupported_keys
 from clickhouse_byoc.local.aws.iam.evaluation import Ask
 
 EC2 = "arn:aws:ec2:eu-central-1:111111111111:"
@@ -22,7 +22,7 @@ def test_an_action_has_types_keys_and_dependent_actions() -> None:
 
 
 def test_a_wildcard_means_every_action_that_fits() -> None:
-    names = {found.name for found in matching("s3:GetBucketP*")}
+    names = {found.name for found in matching_actions("s3:GetBucketP*")}
     assert names == {
         "s3:GetBucketPolicy",
         "s3:GetBucketPolicyStatus",
@@ -32,20 +32,24 @@ def test_a_wildcard_means_every_action_that_fits() -> None:
 
 def test_without_resource_types_only_everything_is_asked_for() -> None:
     table = f"{EC2}transit-gateway-route-table/tgw-rtb-1"
-    seen = as_aws_asks(Ask(action="ec2:GetTransitGatewayRouteTableAssociations", resource=table))
+    seen = without_unsupported_keys(
+        Ask(action="ec2:GetTransitGatewayRouteTableAssociations", resource=table)
+    )
     assert seen.resource == "*"
 
 
 def test_condition_keys_that_an_action_lacks_are_not_in_the_request() -> None:
     tagged = {"aws:RequestTag/team": "data", "aws:ResourceTag/team": "data"} | REGION
-    deleted = as_aws_asks(Ask(action="ec2:DeleteVpc", resource=f"{EC2}vpc/1", context=tagged))
+    deleted = without_unsupported_keys(
+        Ask(action="ec2:DeleteVpc", resource=f"{EC2}vpc/1", context=tagged)
+    )
     assert deleted.context == {"aws:ResourceTag/team": "data"} | REGION
     listed = Ask(
         action="s3:ListBucketMultipartUploads",
         resource="arn:aws:s3:::data",
         context={"s3:prefix": "a"},
     )
-    assert as_aws_asks(listed).context == {}
+    assert without_unsupported_keys(listed).context == {}
 
 
 UNASKED = {
@@ -58,7 +62,7 @@ UNASKED = {
 @pytest.mark.parametrize(("name", "resource"), UNASKED.values(), ids=UNASKED.keys())
 def test_what_aws_never_asks_is_an_error_of_the_local_aws(name: str, resource: str) -> None:
     with pytest.raises(UnknownCallError):
-        as_aws_asks(Ask(action=name, resource=resource))
+        without_unsupported_keys(Ask(action=name, resource=resource))
 
 
 PATTERNS = {

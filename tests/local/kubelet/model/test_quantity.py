@@ -2,7 +2,11 @@ from decimal import Decimal
 
 import pytest
 
-from clickhouse_byoc.local.kubelet.model.quantity import divided, parse_quantity, whole_bytes
+from clickhouse_byoc.local.kubelet.model.quantity import (
+    divide_rounding_up,
+    parse_quantity,
+    whole_bytes,
+)
 
 AMOUNTS = {
     "500m": Decimal("0.5"),
@@ -42,4 +46,4 @@ DIVISIONS = {
 @pytest.mark.parametrize(("given", "shown"), DIVISIONS.items(), ids=map(str, DIVISIONS))
 def test_a_resource_field_is_shown_in_whole_divisors(given, shown):
     amount, divisor = given
-    assert divided(parse_quantity(amount), divisor) == shown
+    assert divide_rounding_up(parse_quantity(amount), divisor) == shown

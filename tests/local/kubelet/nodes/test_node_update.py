@@ -1,7 +1,7 @@
 from dataclasses import replace
 
 from clickhouse_byoc.local.kubelet.nodes.node_spec import (
-    MANAGED,
+    MANAGED_ANNOTATION,
     NodeFacts,
     NodeSpec,
     Taint,
@@ -29,7 +29,7 @@ def test_labels_are_changed_and_own_ones_taken_away():
     wanted = replace(SPEC, labels={"tier": "x"})
     patch = update_patch(wanted, known(others="label"))
     assert patch["metadata"]["labels"] == {"tier": "x", "pool": None}
-    assert "tier" in patch["metadata"]["annotations"][MANAGED]
+    assert "tier" in patch["metadata"]["annotations"][MANAGED_ANNOTATION]
 
 
 def test_a_label_that_was_changed_by_hand_is_put_back():

@@ -13,7 +13,7 @@ def delays(count, run_s=1.0):
         open_at_s = backoff.open_at_s(failed_at_s, LIMITS)
         pauses.append(open_at_s - failed_at_s)
         now_s = open_at_s
-        backoff = backoff.tried(failed_at_s, now_s, LIMITS)
+        backoff = backoff.after_attempt(failed_at_s, now_s, LIMITS)
     return pauses
 
 

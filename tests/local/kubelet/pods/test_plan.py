@@ -2,16 +2,16 @@ from itertools import product
 
 import pytest
 
-from clickhouse_byoc.local.kubelet.pods.plan import Plan, Seen, Stage, decide
+from clickhouse_byoc.local.kubelet.pods.plan import ContainerObservation, Plan, Stage, decide
 from tests.local.kubelet.documents import container, pod
 
 NOW_S = 1000.0
-NEW = Seen()
-RUNS = Seen(stage=Stage.RUNNING, is_started=True)
-STARTS = Seen(stage=Stage.RUNNING)
-DONE = Seen(stage=Stage.EXITED, exit_code=0)
-FAILED = Seen(stage=Stage.EXITED, exit_code=1)
-HELD = Seen(stage=Stage.EXITED, exit_code=1, may_start_at_s=NOW_S + 5)
+NEW = ContainerObservation()
+RUNS = ContainerObservation(stage=Stage.RUNNING, is_started=True)
+STARTS = ContainerObservation(stage=Stage.RUNNING)
+DONE = ContainerObservation(stage=Stage.EXITED, exit_code=0)
+FAILED = ContainerObservation(stage=Stage.EXITED, exit_code=1)
+HELD = ContainerObservation(stage=Stage.EXITED, exit_code=1, may_start_at_s=NOW_S + 5)
 
 POD = pod(
     container("main"),
@@ -63,7 +63,10 @@ CASES = {
         Plan(start=("second",)),
     ),
     "a back-off that ends now has ended": (
-        (ON_FAILURE, {"main": Seen(stage=Stage.EXITED, exit_code=1, may_start_at_s=NOW_S)}),
+        (
+            ON_FAILURE,
+            {"main": ContainerObservation(stage=Stage.EXITED, exit_code=1, may_start_at_s=NOW_S)},
+        ),
         Plan(start=("main",)),
     ),
     "success ends a pod that restarts on failure": (
@@ -76,7 +79,13 @@ CASES = {
         Plan(is_over=True),
     ),
     "unless the container has to start anew": (
-        (NEVER, {"init": DONE, "main": Seen(stage=Stage.EXITED, exit_code=1, must_restart=True)}),
+        (
+            NEVER,
+            {
+                "init": DONE,
+                "main": ContainerObservation(stage=Stage.EXITED, exit_code=1, must_restart=True),
+            },
+        ),
         Plan(start=("main",)),
     ),
 }

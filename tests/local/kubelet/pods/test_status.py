@@ -4,8 +4,8 @@ import pytest
 
 from clickhouse_byoc.local.kubelet.pods.container_state import (
     ContainerView,
-    Ended,
     Running,
+    Terminated,
     Waiting,
 )
 from clickhouse_byoc.local.kubelet.pods.phase import Phase, phase_of
@@ -17,7 +17,7 @@ NOW = "2027-01-15T08:00:00Z"
 CREATING = Waiting(reason="ContainerCreating")
 CRASHING = Waiting(reason="CrashLoopBackOff")
 UP = Running(started_at_s=NOW_S)
-GOOD = Ended(
+GOOD = Terminated(
     exit_code=0, reason="Completed", started_at_s=NOW_S, finished_at_s=NOW_S, container_id="c"
 )
 BAD = replace(GOOD, exit_code=1, reason="Error")

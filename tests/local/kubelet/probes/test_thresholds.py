@@ -1,5 +1,5 @@
 from clickhouse_byoc.local.kubelet.model.action import Probe, RunCommand
-from clickhouse_byoc.local.kubelet.probes.thresholds import ProbeRecord, observed
+from clickhouse_byoc.local.kubelet.probes.thresholds import ProbeRecord, record_result
 
 PROBE = Probe(
     action=RunCommand(command=("true",)),
@@ -15,7 +15,7 @@ PROBE = Probe(
 def verdicts(results, first):
     record, seen = ProbeRecord(verdict=first), []
     for result in results:
-        record = observed(record, result, PROBE)
+        record = record_result(record, result, PROBE)
         seen.append(record.verdict)
     return seen
 

@@ -2,7 +2,7 @@ import json
 
 import pytest
 
-from clickhouse_byoc.local.kubelet.errors import ImageError, ImageOnItsWayError
+from clickhouse_byoc.local.kubelet.errors import ImageError, ImagePendingError
 from clickhouse_byoc.local.kubelet.runtime.images import Image, ImageMap, repository
 from tests.local.kubelet.documents import container, pod
 
@@ -87,7 +87,7 @@ def test_an_image_waits_for_its_program_to_be_built(tmp_path):
     file = tmp_path / "images.json"
     file.write_text(json.dumps({"thanos": {"entrypoint": [str(program)], "delivery": delivery}}))
     images = ImageMap(file)
-    with pytest.raises(ImageOnItsWayError, match=r"^Still built\.$"):
+    with pytest.raises(ImagePendingError, match=r"^Still built\.$"):
         images.program_for(wanting("thanos:1"))
     waiting = images.revision
     failure.write_text("No compiler.")

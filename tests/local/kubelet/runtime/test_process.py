@@ -12,7 +12,7 @@ from clickhouse_byoc.local.kubelet.runtime.bubblewrap import find_bubblewrap
 from clickhouse_byoc.local.kubelet.runtime.container_log import ContainerLog, Rotation
 from clickhouse_byoc.local.kubelet.runtime.execution import (
     CommandTimeoutError,
-    Inside,
+    ExecTarget,
     environment_of,
     run,
 )
@@ -126,7 +126,7 @@ def test_another_process_with_the_number_is_not_mistaken():
 
 def inside_of(process, isolation, working_dir=""):
     env = environment_of(process.inner.pid)
-    return Inside(process=process, isolation=isolation, working_dir=working_dir, env=env)
+    return ExecTarget(process=process, isolation=isolation, working_dir=working_dir, env=env)
 
 
 def test_commands_run_inside_with_the_containers_environment(jail, isolation):

@@ -12,7 +12,11 @@ import pytest
 
 from clickhouse_byoc.local.kubelet.pods.manager import PodManager
 from clickhouse_byoc.local.kubelet.server import volume_metrics
-from clickhouse_byoc.local.kubelet.server.volume_metrics import ClaimedVolume, Fill, VolumeMetrics
+from clickhouse_byoc.local.kubelet.server.volume_metrics import (
+    ClaimedVolume,
+    VolumeMetrics,
+    VolumeUsage,
+)
 from clickhouse_byoc.local.kubelet.volumes.claims import Claims
 from tests.waiting import wait_for
 
@@ -31,17 +35,17 @@ class Walk:
     walks: int = 0
     go: threading.Semaphore = field(default_factory=lambda: threading.Semaphore(0))
 
-    def __call__(self, volumes: object) -> list[Fill]:
+    def __call__(self, volumes: object) -> list[VolumeUsage]:
         del volumes
         self.walks += 1
         self.go.acquire()
-        return [Fill(volume=VOLUME, used_bytes=self.walks)]
+        return [VolumeUsage(volume=VOLUME, used_bytes=self.walks)]
 
 
 @pytest.fixture
 def walk(monkeypatch: pytest.MonkeyPatch) -> Walk:
     made = Walk()
-    monkeypatch.setattr(volume_metrics, "measured", made)
+    monkeypatch.setattr(volume_metrics, "measure_volumes", made)
     return made
 
 

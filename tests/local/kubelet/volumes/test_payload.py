@@ -5,7 +5,7 @@ import pytest
 from clickhouse_byoc.local.kubelet.errors import MountError
 from clickhouse_byoc.local.kubelet.pods.configs import ConfigKind, ConfigRef, Configs
 from clickhouse_byoc.local.kubelet.pods.fields import PodFacts
-from clickhouse_byoc.local.kubelet.volumes.payload import TokenWish, payload_of
+from clickhouse_byoc.local.kubelet.volumes.payload import TokenSpec, payload_of
 from tests.local.kubelet.documents import pod
 
 CONFIGS = Configs(
@@ -18,7 +18,7 @@ FACTS = PodFacts(pod=pod(), pod_ip="127.1.64.1", host_ip="127.1.0.3", node_alloc
 
 
 class FakeTokens:
-    async def token(self, wish: TokenWish) -> str:
+    async def token(self, wish: TokenSpec) -> str:
         return f"token for {wish.audience} and {wish.expires_after_s} s"
 
 

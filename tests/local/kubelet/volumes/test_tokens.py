@@ -2,11 +2,11 @@ import asyncio
 import time
 
 from clickhouse_byoc.local.kubelet.cluster.objects import timestamp
-from clickhouse_byoc.local.kubelet.volumes.payload import TokenWish
+from clickhouse_byoc.local.kubelet.volumes.payload import TokenSpec
 from clickhouse_byoc.local.kubelet.volumes.tokens import PodTokens
 from tests.local.kubelet.documents import pod
 
-WISH = TokenWish(audience="sts", expires_after_s=600)
+WISH = TokenSpec(audience="sts", expires_after_s=600)
 
 
 class FakeApi:

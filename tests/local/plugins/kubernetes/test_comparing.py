@@ -11,7 +11,11 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.local.plugins.kubernetes.comparing import held, importable, with_data
+from clickhouse_byoc.local.plugins.kubernetes.comparing import (
+    importable_inputs,
+    prune_to_shape,
+    with_data,
+)
 from clickhouse_byoc.local.plugins.kubernetes.discovery import ObjectKind
 
 BUILT_IN = ObjectKind(api_version="apps/v1", kind="Deployment")
@@ -45,13 +49,13 @@ def spec(base: dict[str, Any], **changes: Any) -> dict[str, Any]:
 
 
 def test_fields_of_others_and_defaults_are_left_out() -> None:
-    assert held(INPUTS, STORED, BUILT_IN) == INPUTS
+    assert prune_to_shape(INPUTS, STORED, BUILT_IN) == INPUTS
 
 
 def test_changed_and_missing_fields_are_seen_as_they_are() -> None:
     changed = spec(STORED, replicas=5)
     del changed["spec"]["args"]
-    found = held(INPUTS, changed, BUILT_IN)
+    found = prune_to_shape(INPUTS, changed, BUILT_IN)
     assert found["spec"]["replicas"] == 5
     assert "args" not in found["spec"]
 
@@ -62,14 +66,16 @@ ZEROS = {"priority": 0, "paused": False, "empty": {}, "none": []}
 @pytest.mark.parametrize("kind", [CUSTOM, DEFINITION], ids=str)
 def test_a_zero_that_the_server_drops_is_a_change_of_custom_kinds_alone(kind: ObjectKind) -> None:
     """Seen with the genuine plugin: `additionalPrinterColumns: [0]: + priority: 0`, always."""
-    assert held(spec(INPUTS, **ZEROS), STORED, BUILT_IN) == spec(INPUTS, **ZEROS)
-    assert not ZEROS.keys() & held(spec(INPUTS, **ZEROS), STORED, kind)["spec"].keys()
+    assert prune_to_shape(spec(INPUTS, **ZEROS), STORED, BUILT_IN) == spec(INPUTS, **ZEROS)
+    assert not ZEROS.keys() & prune_to_shape(spec(INPUTS, **ZEROS), STORED, kind)["spec"].keys()
 
 
 def test_a_quantity_in_another_form_is_a_change_of_custom_kinds_alone() -> None:
-    assert held(INPUTS, STORED, CUSTOM)["spec"]["containers"][0]["limits"] == {"cpu": "1"}
+    assert prune_to_shape(INPUTS, STORED, CUSTOM)["spec"]["containers"][0]["limits"] == {"cpu": "1"}
     twice = spec(STORED, containers=[{"name": "main", "limits": {"cpu": "2"}}])
-    assert held(INPUTS, twice, BUILT_IN)["spec"]["containers"][0]["limits"] == {"cpu": "2"}
+    assert prune_to_shape(INPUTS, twice, BUILT_IN)["spec"]["containers"][0]["limits"] == {
+        "cpu": "2"
+    }
 
 
 def test_texts_of_a_secret_are_compared_as_data() -> None:
@@ -85,6 +91,6 @@ def test_texts_of_a_secret_are_compared_as_data() -> None:
 
 
 def test_an_import_takes_what_a_program_can_set() -> None:
-    found = importable(STORED)
+    found = importable_inputs(STORED)
     assert "status" not in found
     assert set(found["metadata"]) == {"name", "labels"}

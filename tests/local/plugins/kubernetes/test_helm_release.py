@@ -4,7 +4,7 @@ import pytest
 
 from clickhouse_byoc.local.plugins.kubernetes.helm_chart import CHART
 from clickhouse_byoc.local.plugins.kubernetes.helm_release import TYPE, HelmRelease
-from clickhouse_byoc.local.plugins.kubernetes.provider import connected
+from clickhouse_byoc.local.plugins.kubernetes.provider import connect
 from clickhouse_byoc.local.plugins.provider import Call, InvalidInputsError, PluginError
 
 pytestmark = pytest.mark.cluster
@@ -15,7 +15,7 @@ INPUTS = CHART | {"name": "release", "namespace": "helm", "createNamespace": Tru
 
 @pytest.fixture
 def cluster(kube_api):
-    return connected({"kubeconfig": str(kube_api.kubeconfig)})
+    return connect({"kubeconfig": str(kube_api.kubeconfig)})
 
 
 def test_a_release_is_installed_changed_and_removed(cluster):

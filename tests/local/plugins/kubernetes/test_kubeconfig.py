@@ -104,7 +104,7 @@ def test_exec_credential_is_kept_until_it_expires_or_is_refused(tmp_path: Path) 
     first = lasting.current()
     assert first.header == "Bearer token-1-eu"
     assert lasting.current() is first
-    assert lasting.refused(first)
+    assert lasting.invalidate(first)
     assert lasting.current().header == "Bearer token-2-eu"
     short = Credentials(exec_user(tmp_path, timedelta(seconds=5)))
     assert [short.current().header for _ in range(2)] == ["Bearer token-3-eu", "Bearer token-4-eu"]
@@ -113,7 +113,7 @@ def test_exec_credential_is_kept_until_it_expires_or_is_refused(tmp_path: Path) 
 def test_fixed_token_is_not_asked_for_again() -> None:
     credentials = Credentials(User(token="abc"))
     assert credentials.current().header == "Bearer abc"
-    assert not credentials.refused(credentials.current())
+    assert not credentials.invalidate(credentials.current())
 
 
 def test_missing_exec_command_is_named(tmp_path: Path) -> None:

@@ -216,7 +216,7 @@ def test_wrong_property_or_type_is_refused_by_name(kube: Kube) -> None:
 def test_missing_namespace_or_kind_is_waited_for_and_named(
     kube: Kube, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(objects, "PREREQUISITES_WITHIN", timedelta(seconds=0.3))
+    monkeypatch.setattr(objects, "PREREQUISITES_TIMEOUT", timedelta(seconds=0.3))
     with pytest.raises(ApiError, match='namespaces "not-there" not found'):
         kube.create(CONFIG_MAP, "a", {"metadata": {"name": "a", "namespace": "not-there"}})
     with pytest.raises(UnknownKindError, match=r"no kind Nothing in example\.test/v1"):

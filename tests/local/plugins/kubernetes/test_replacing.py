@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from clickhouse_byoc.local.plugins.kubernetes.discovery import ObjectKind
-from clickhouse_byoc.local.plugins.kubernetes.replacing import delete_first, marked
+from clickhouse_byoc.local.plugins.kubernetes.replacing import delete_first, mark_replacements
 from clickhouse_byoc.local.plugins.provider import Change, Kind
 
 REPLACING = {
@@ -43,7 +43,7 @@ IN_PLACE = {
 def replaces(kind: tuple[str, str], path: tuple[str | int, ...], *mutable: str) -> bool:
     change = Change(path=path, kind=Kind.UPDATE)
     object_kind = ObjectKind(api_version=kind[0], kind=kind[1])
-    return marked(object_kind, [change], frozenset(mutable))[0].replaces
+    return mark_replacements(object_kind, [change], frozenset(mutable))[0].replaces
 
 
 @pytest.mark.parametrize("kind", REPLACING)
