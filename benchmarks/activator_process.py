@@ -30,7 +30,7 @@ async def activator(address: str, replica: str) -> None:
         await asyncio.sleep(0)
 
     keeper = ConnectionHandler(
-        directory, Waker(nobody_wakes, directory, metrics), metrics, limits=Limits(held=1000)
+        directory, Waker(nobody_wakes, directory, metrics), metrics, limits=Limits(max_held=1000)
     )
     directory.ports_changed = Listeners(address, keeper).follow
     asleep = replica == "-"

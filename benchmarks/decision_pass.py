@@ -11,7 +11,11 @@ from datetime import UTC, datetime
 import numpy as np
 
 from clickhouse_byoc.contract.scaling import Policy
-from clickhouse_byoc.controller.autoscaler.window_store import WINDOW_MINUTES, Kind, WindowStore
+from clickhouse_byoc.controller.autoscaler.window_store import (
+    WINDOW_MINUTES,
+    MinuteKind,
+    WindowStore,
+)
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.scaling.vertical import Facts, decide
 
@@ -62,7 +66,7 @@ def prepare_store(services: int) -> tuple[WindowStore, list[Key]]:
         store.cpu[row] = rng.integers(100, 8000, services)
         store.resident_kib[row] = rng.integers(1 << 20, 30 << 20, services)
         store.query_kib[row] = rng.integers(1 << 20, 30 << 20, services)
-        store.kinds[row] = Kind.COMPLETE
+        store.kinds[row] = MinuteKind.COMPLETE
     return store, keys
 
 

@@ -16,10 +16,10 @@ from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.controller.__main__ import build_world, now
-from clickhouse_byoc.controller.clickhouse.paced_databases import PacedDatabases
+from clickhouse_byoc.controller.clickhouse.paced_databases import ThrottledDatabases
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
 from clickhouse_byoc.controller.operator import Operator
-from clickhouse_byoc.controller.running import running
+from clickhouse_byoc.controller.running import run_operator
 from clickhouse_byoc.object_cache.informer import Scope
 from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.telemetry.program import cloud_of_pod
@@ -58,8 +58,10 @@ class CountingKube(CachedKube):
 async def run() -> None:
     kube = CountingKube(Client(KubeConfig.from_env()), scopes(NAMESPACE))
     world = build_world(kube, CollectorRegistry(), cloud_of_pod())
-    world = replace(world, databases=PacedDatabases(MemoryDatabases()), limits=QUICK, recovery=None)
-    async with running(Operator(world), kube):
+    world = replace(
+        world, databases=ThrottledDatabases(MemoryDatabases()), limits=QUICK, recovery=None
+    )
+    async with run_operator(Operator(world), kube):
         while await asyncio.to_thread(sys.stdin.readline):
             print(json.dumps({WRITES: kube.writes}), flush=True)
 

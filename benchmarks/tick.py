@@ -23,9 +23,9 @@ from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
-from clickhouse_byoc.controller.autoscaler.instruments import Instruments
-from clickhouse_byoc.controller.autoscaler.loop import TICK
-from clickhouse_byoc.controller.autoscaler.measured import Measured
+from clickhouse_byoc.controller.autoscaler.instruments import AutoscalerMetrics
+from clickhouse_byoc.controller.autoscaler.loop import TICK_INTERVAL
+from clickhouse_byoc.controller.autoscaler.measured import LoadHistory
 from clickhouse_byoc.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
 from clickhouse_byoc.controller.autoscaler.window_store import KIB, WINDOW_MINUTES
 from clickhouse_byoc.controller.cluster import Key
@@ -164,14 +164,14 @@ class Stage:
         names = [f"s{number:06}" for number in range(self.count)]
         self.cluster = MemoryCluster({name: service(name) for name in names}, self.own)
         self.metrics = MemoryMetrics(self.load, self.own, lambda: self.now.timestamp())
-        self.measured = Measured(self.metrics.client())
+        self.measured = LoadHistory(self.metrics.client())
         kube: Any = self.cluster
         typed: KubeClient = kube
         self.autoscaler = Autoscaler(
             kube=typed,
             namespace=NAMESPACE,
             measured=self.measured,
-            instruments=Instruments(CollectorRegistry()),
+            instruments=AutoscalerMetrics(CollectorRegistry()),
             clock=lambda: self.now,
         )
 
@@ -180,7 +180,7 @@ class Stage:
         before_s, began_s = self.own.spent_s, time.process_time()
         self.autoscaler.tick()
         took_s = time.process_time() - began_s - (self.own.spent_s - before_s)
-        self.now += TICK
+        self.now += TICK_INTERVAL
         return took_s
 
 
@@ -224,7 +224,7 @@ def fill(stage: Stage) -> None:
 
 def report_reaction() -> None:
     """A rise at any second of a minute, until the wanted size is another one."""
-    waits_s = sorted(reaction_s(phase) for phase in range(0, int(TICK.total_seconds()), 3))
+    waits_s = sorted(reaction_s(phase) for phase in range(0, int(TICK_INTERVAL.total_seconds()), 3))
     print(
         f"from a rise of load to another wanted size: median {statistics.median(waits_s):.0f} s,"
         f" longest {waits_s[-1]:.0f} s, of which the rate over {RATE_S} s and two minutes"

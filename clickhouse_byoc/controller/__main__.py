@@ -20,15 +20,15 @@ from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.access_interfaces import AccessTools
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
-from clickhouse_byoc.controller.autoscaler.instruments import Instruments
-from clickhouse_byoc.controller.autoscaler.loop import keep_ticking
-from clickhouse_byoc.controller.autoscaler.measured import Measured
+from clickhouse_byoc.controller.autoscaler.instruments import AutoscalerMetrics
+from clickhouse_byoc.controller.autoscaler.loop import tick_forever
+from clickhouse_byoc.controller.autoscaler.measured import LoadHistory
 from clickhouse_byoc.controller.backup_interfaces import BackupTools
 from clickhouse_byoc.controller.backup_metrics import BackupMetrics
 from clickhouse_byoc.controller.clickhouse.access_users import SqlAccess
 from clickhouse_byoc.controller.clickhouse.backups import SqlBackups
 from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
-from clickhouse_byoc.controller.clickhouse.paced_databases import PacedDatabases
+from clickhouse_byoc.controller.clickhouse.paced_databases import ThrottledDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
@@ -39,16 +39,16 @@ from clickhouse_byoc.controller.kubernetes.backups import KubeBackups
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
-from clickhouse_byoc.controller.kubernetes.lease import Lease, keep_renewing
-from clickhouse_byoc.controller.kubernetes.volume_growth import keep_growing
+from clickhouse_byoc.controller.kubernetes.lease import Lease, renew_forever
+from clickhouse_byoc.controller.kubernetes.volume_growth import expand_forever
 from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
 from clickhouse_byoc.controller.operator import Operator
-from clickhouse_byoc.controller.parallel_queries import SideBySide
+from clickhouse_byoc.controller.parallel_queries import ParallelMap
 from clickhouse_byoc.controller.patch_cleanup import PatchCleanup, keep_cleaning
-from clickhouse_byoc.controller.query_durations import QueryDurations, keep_counting
+from clickhouse_byoc.controller.query_durations import QueryDurations, poll_forever
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
 from clickhouse_byoc.controller.reconcile.service import World
-from clickhouse_byoc.controller.running import running
+from clickhouse_byoc.controller.running import run_operator
 from clickhouse_byoc.telemetry.health_server import serve
 
 RID_LETTERS = "bcdfghjklmnpqrstvwxz0123456789"
@@ -56,20 +56,20 @@ RID_LENGTH = 6
 
 
 def main() -> None:
-    asked = arguments()
-    configure_logs(level=asked.log_level)
-    cloud = find_cloud(asked.cloud)
+    args = parse_arguments()
+    configure_logs(level=args.log_level)
+    cloud = find_cloud(args.cloud)
     registry = CollectorRegistry()
     client = Client(config=KubeConfig.from_env(), http2=False)
-    kube = CachedKube(client, scopes(asked.namespace), now)
+    kube = CachedKube(client, scopes(args.namespace), now)
     lease = Lease(client, os.environ.get("POD_NAME") or socket.gethostname())
-    world = build_world(kube, registry, cloud, tailnet=asked.tailnet)
-    operator = Operator(world, may_act=lambda: lease.held)
-    autoscaler = build_autoscaler(kube, registry, asked)
-    ports = (asked.health_port, asked.metrics_port)
+    world = build_world(kube, registry, cloud, tailnet=args.tailnet)
+    operator = Operator(world, may_act=lambda: lease.is_held)
+    autoscaler = build_autoscaler(kube, registry, args)
+    ports = (args.health_port, args.metrics_port)
     registry.register(WatchMetrics(kube))
     query_durations = QueryDurations(
-        cluster=world.cluster, sql=HttpSql(), namespace=asked.namespace, clock=now, ask=SideBySide()
+        cluster=world.cluster, sql=HttpSql(), namespace=args.namespace, clock=now, ask=ParallelMap()
     )
     registry.register(query_durations)
     controller = Controller(
@@ -78,11 +78,11 @@ def main() -> None:
         autoscaler=autoscaler,
         query_durations=query_durations,
         patch_cleanup=PatchCleanup(
-            cluster=world.cluster, sql=HttpSql(), namespace=asked.namespace, ask=SideBySide()
+            cluster=world.cluster, sql=HttpSql(), namespace=args.namespace, ask=ParallelMap()
         ),
         lease=lease,
     )
-    serve(asked.address, ports, registry, controller.problem)
+    serve(args.address, ports, registry, controller.problem)
     asyncio.run(controller.run_until_stopped())
 
 
@@ -106,43 +106,43 @@ class Controller:
         return None if self.operator.alive else "the reconcile loop has stopped"
 
     async def run_until_stopped(self) -> None:
-        told, taken = asyncio.Event(), asyncio.Event()
+        stop_requested, taken = asyncio.Event(), asyncio.Event()
         for number in (signal.SIGTERM, signal.SIGINT):
-            asyncio.get_running_loop().add_signal_handler(number, told.set)
-        renewing = asyncio.create_task(keep_renewing(self.lease, taken))
+            asyncio.get_running_loop().add_signal_handler(number, stop_requested.set)
+        renewing = asyncio.create_task(renew_forever(self.lease, taken))
         try:
-            await first_of(told, taken)
-            if not told.is_set():
-                await self.act_until(told)
+            await wait_for_first(stop_requested, taken)
+            if not stop_requested.is_set():
+                await self.act_until(stop_requested)
         finally:
             renewing.cancel()
             with suppress(ClusterError):  # otherwise it expires
                 await asyncio.to_thread(self.lease.release)
 
-    async def act_until(self, told: asyncio.Event) -> None:
-        async with running(self.operator, self.kube):
+    async def act_until(self, stop_requested: asyncio.Event) -> None:
+        async with run_operator(self.operator, self.kube):
             self.started = True
             tasks = [
-                asyncio.create_task(keep_ticking(self.autoscaler)),
-                asyncio.create_task(keep_counting(self.query_durations)),
+                asyncio.create_task(tick_forever(self.autoscaler)),
+                asyncio.create_task(poll_forever(self.query_durations)),
                 asyncio.create_task(keep_cleaning(self.patch_cleanup)),
-                asyncio.create_task(keep_growing(self.kube, self.lease)),
+                asyncio.create_task(expand_forever(self.kube, self.lease)),
             ]
             try:
-                await told.wait()
+                await stop_requested.wait()
             finally:
                 for task in tasks:
                     task.cancel()
 
 
-async def first_of(*events: asyncio.Event) -> None:
+async def wait_for_first(*events: asyncio.Event) -> None:
     waits = [asyncio.create_task(event.wait()) for event in events]
     await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
     for wait in waits:
         wait.cancel()
 
 
-def arguments() -> argparse.Namespace:
+def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m control.controller")
     parser.add_argument("--namespace", default=NAMESPACE)
     parser.add_argument("--cloud", default=os.environ.get(VARIABLE, DEFAULT))
@@ -173,8 +173,8 @@ def build_world(
     sql, store = HttpSql(), cloud.backup_store()
     return World(
         cluster=cluster,
-        databases=PacedDatabases(SqlDatabases(sql)),
-        ask=SideBySide(),
+        databases=ThrottledDatabases(SqlDatabases(sql)),
+        ask=ParallelMap(),
         journal=Journal(cluster=cluster, metrics=ControllerMetrics(registry)),
         clock=now,
         new_id=new_rid,
@@ -197,16 +197,16 @@ def build_world(
 
 
 def build_autoscaler(
-    kube: KubeClient, registry: CollectorRegistry, asked: argparse.Namespace
+    kube: KubeClient, registry: CollectorRegistry, args: argparse.Namespace
 ) -> Autoscaler:
-    url = asked.prometheus_url
+    url = args.prometheus_url
     return Autoscaler(
         kube=kube,
-        namespace=asked.namespace,
-        measured=Measured(Prometheus(url)) if url else None,
-        instruments=Instruments(registry),
+        namespace=args.namespace,
+        measured=LoadHistory(Prometheus(url)) if url else None,
+        instruments=AutoscalerMetrics(registry),
         clock=now,
-        most=asked.autoscaling,
+        most=args.autoscaling,
     )
 
 

@@ -35,7 +35,7 @@ class BackupFiles:
     def parts(self) -> set[PartName]:
         return parts_of(self.store.read(self.place, self.keys, f"{self.path}/.backup"))
 
-    def unapplied(self, parts: set[PartName]) -> list[str]:
+    def unapplied_mutations(self, parts: set[PartName]) -> list[str]:
         """The mutations that these parts of the backup have not had, by table."""
         return [unapplied(table) for table in unmutated(self.read(MUTATIONS), parts)]
 

@@ -35,13 +35,13 @@ class BackupObjects(Protocol):
 
     def announce(self, backup: Backup, reason: str, message: str, *, warning: bool) -> None: ...
 
-    def restoring(self, namespace: str) -> Collection[str]:
+    def backups_in_use(self, namespace: str) -> Collection[str]:
         """Backups that a running restore reads."""
         ...
 
     def secret(self, namespace: str, name: str) -> Mapping[str, str]: ...
 
-    def isolated(self, warehouse: Warehouse) -> Sequence[Isolated] | None:
+    def isolated_objects(self, warehouse: Warehouse) -> Sequence[Isolated] | None:
         """The objects that its restore treats separately; None if they are not recorded."""
         ...
 
@@ -59,13 +59,13 @@ class BackupSql(Protocol):
 
     def progress(self, login: Login, peer: Peer, identity: str) -> Progress: ...
 
-    def lagging(
+    def tables_behind(
         self, login: Login, peer: Peer, databases: Sequence[str], age: timedelta
     ) -> tuple[str, ...]:
         """Tables in which the replica may lack rows that are at least this old."""
         ...
 
-    def changing(self, login: Login, peer: Peer, backup: Backup) -> tuple[str, ...]:
+    def tables_being_changed(self, login: Login, peer: Peer, backup: Backup) -> tuple[str, ...]:
         """Tables with mutations or lightweight updates that the backup would not contain."""
         ...
 
@@ -103,13 +103,15 @@ class BackupSql(Protocol):
         """Stops at the first object that the server refuses."""
         ...
 
-    def behind(
+    def replicas_behind(
         self, login: Login, peers: Iterable[Peer], databases: Sequence[str]
     ) -> tuple[str, ...]:
         """Replicas that have not fetched all restored data."""
         ...
 
-    def restoring(self, login: Login, peer: Peer, identity: str) -> tuple[OperationState, str]: ...
+    def restore_state(
+        self, login: Login, peer: Peer, identity: str
+    ) -> tuple[OperationState, str]: ...
 
 
 class RefusedError(ClusterError):

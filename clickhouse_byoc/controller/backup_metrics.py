@@ -46,7 +46,7 @@ class BackupMetrics:
             registry=registry,
         )
 
-    def tell(
+    def update(
         self,
         warehouse: str,
         made_at: datetime | None,

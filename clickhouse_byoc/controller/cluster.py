@@ -113,8 +113,8 @@ class Cluster(Protocol):
         self, deployment: Deployment, warehouse: Warehouse
     ) -> WarehouseObservation: ...
 
-    def freshen_warehouse(self, warehouse: Warehouse) -> bool:
-        """Like `freshen`, for a warehouse and its services."""
+    def refresh_warehouse_cache(self, warehouse: Warehouse) -> bool:
+        """Like `refresh_cache`, for a warehouse and its services."""
         ...
 
     def ensure_credentials(self, warehouse: Warehouse) -> None: ...
@@ -127,7 +127,7 @@ class Cluster(Protocol):
         """The stored keys and their version; both empty before the first key."""
         ...
 
-    def keep_data_keys(self, warehouse: Warehouse, keys: Sequence[DataKey], version: str) -> None:
+    def store_data_keys(self, warehouse: Warehouse, keys: Sequence[DataKey], version: str) -> None:
         """Replaces the keys read with this version, or fails if they have changed since."""
         ...
 
@@ -168,7 +168,7 @@ class Cluster(Protocol):
 
     def observe(self, service: Service) -> Sequence[ReplicaObservation]: ...
 
-    def freshen(self, service: Service) -> bool:
+    def refresh_cache(self, service: Service) -> bool:
         """Ensure that observations are no older than this call; False if the cluster has no
         cache."""
         ...
@@ -235,9 +235,9 @@ class Databases(Protocol):
 
     def evict(self, login: Login, rid: str, survivors: Sequence[Peer]) -> None: ...
 
-    def queued(self, login: Login, peer: Peer) -> QueuedStatements: ...
+    def queued_statements(self, login: Login, peer: Peer) -> QueuedStatements: ...
 
-    def dropped(
+    def dropped_databases(
         self, login: Login, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
     ) -> Sequence[str]:
         """The UUIDs of those that a user dropped on this replica. Fails if that is not known."""
@@ -259,19 +259,21 @@ class Databases(Protocol):
         shared, by name."""
         ...
 
-    def databases_left(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
-        """Objects defined only on this replica, which `carry_databases` would copy."""
+    def databases_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
+        """Objects defined only on this replica, which `copy_databases` would copy."""
         ...
 
-    def carry_databases(self, login: Login, leaver: Peer, taker: Peer) -> None: ...
+    def copy_databases(self, login: Login, leaver: Peer, taker: Peer) -> None: ...
 
-    def logs_left(self, login: Login, leaver: Peer, taker: Peer) -> int:
-        """Number of statements that `carry_logs` needs to copy the system logs."""
+    def log_batches_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> int:
+        """Number of statements that `copy_logs` needs to copy the system logs."""
         ...
 
-    def carry_logs(self, login: Login, leaver: Peer, taker: Peer) -> None: ...
+    def copy_logs(self, login: Login, leaver: Peer, taker: Peer) -> None: ...
 
-    def unaccounted(self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check) -> str:
+    def describe_data_at_risk(
+        self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check
+    ) -> str:
         """What would be lost with this replica, and how to save it; empty if nothing."""
         ...
 

@@ -8,7 +8,7 @@ from typing import Protocol
 from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.warehouses.server.data_keys import DataKey
 
-LOOKED_AT_AFTER = timedelta(minutes=1)
+CHECK_INTERVAL = timedelta(minutes=1)
 
 
 class DataKeyError(ClusterError):
@@ -37,7 +37,7 @@ class KeyProblems:
     def of(self, key: str) -> str:
         now = self.clock()
         looked_at, problem = self.seen.get(key, (None, ""))
-        if looked_at is None or now - looked_at >= LOOKED_AT_AFTER:
+        if looked_at is None or now - looked_at >= CHECK_INTERVAL:
             found = self.look(key)
             problem = problem if found is None else found
             self.seen[key] = (now, problem)

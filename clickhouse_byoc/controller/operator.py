@@ -12,9 +12,9 @@ import structlog
 from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.kubernetes.watching import (
     ALL_ACCESS,
-    PARTS_THAT_MOVE,
-    Item,
-    Watching,
+    WATCHED_CHILD_KINDS,
+    ChangeMapper,
+    WorkItem,
     WorkKind,
 )
 from clickhouse_byoc.controller.reconcile.access import reconcile_access
@@ -26,11 +26,11 @@ from clickhouse_byoc.object_cache.object_store import Change
 
 WORKERS = 12
 """Concurrent passes. Most of their time is spent waiting for the API server or a replica."""
-FIRST_RETRY, LONGEST_RETRY = timedelta(seconds=1), timedelta(seconds=60)
-STEPS_AT_ONCE = 25
+MIN_RETRY_DELAY, MAX_RETRY_DELAY = timedelta(seconds=1), timedelta(seconds=60)
+MAX_CONSECUTIVE_STEPS = 25
 """After this many consecutive steps, other objects come first."""
 
-GATHERED_FOR = timedelta(milliseconds=100)
+DEBOUNCE_DELAY = timedelta(milliseconds=100)
 """Pod events arrive in bursts, so they are collected for one pass."""
 
 log = structlog.get_logger("controller")
@@ -48,14 +48,14 @@ class Operator:
         self.workers = workers
         self.may_act = may_act
         """False while another controller may be active."""
-        self.watching = Watching()
-        self.queue: WorkQueue[Item]
+        self.watching = ChangeMapper()
+        self.queue: WorkQueue[WorkItem]
         self.news: asyncio.Queue[Change]
         self.loop: asyncio.AbstractEventLoop | None = None
         self.threads = ThreadPoolExecutor(workers, thread_name_prefix="pass")
         self.tasks: list[asyncio.Task[None]] = []
-        self.in_a_row: dict[Item, int] = {}
-        self.failures: dict[Item, int] = {}
+        self.in_a_row: dict[WorkItem, int] = {}
+        self.failures: dict[WorkItem, int] = {}
 
     async def start(self) -> None:
         self.queue, self.news = WorkQueue(), asyncio.Queue()
@@ -78,7 +78,7 @@ class Operator:
     def alive(self) -> bool:
         return self.loop is not None and not any(task.done() for task in self.tasks)
 
-    def tell(self, change: Change) -> None:
+    def on_change(self, change: Change) -> None:
         """Called from any thread that receives a change."""
         loop = self.loop
         if loop is not None:
@@ -88,10 +88,10 @@ class Operator:
     async def listen(self) -> None:
         while True:
             change = await self.news.get()
-            delay = GATHERED_FOR if change.kind in PARTS_THAT_MOVE else timedelta(0)
-            await self.add(self.watching.heard(change), delay)
+            delay = DEBOUNCE_DELAY if change.kind in WATCHED_CHILD_KINDS else timedelta(0)
+            await self.add(self.watching.items_for(change), delay)
 
-    async def add(self, items: Iterable[Item], delay: timedelta) -> None:
+    async def add(self, items: Iterable[WorkItem], delay: timedelta) -> None:
         for item in items:
             self.failures.pop(item, None)
             await self.queue.add(item, delay_s=delay.total_seconds())
@@ -108,10 +108,10 @@ class Operator:
             if delay is not None:
                 await self.queue.add(item, delay_s=delay.total_seconds())
 
-    def reconcile(self, item: Item) -> timedelta | None:
+    def reconcile(self, item: WorkItem) -> timedelta | None:
         """One pass. A failure is only logged here, and the pass is retried later."""
         if not self.may_act():
-            return FIRST_RETRY
+            return MIN_RETRY_DELAY
         one_pass = PASSES[item.kind]
         try:
             with self.world.journal.metrics.passes.labels(item.kind.value).time():
@@ -124,15 +124,15 @@ class Operator:
             self.world.journal.metrics.failures.labels(item.kind.value, "Unexpected").inc()
             return self.retry(item)
         self.failures.pop(item, None)
-        return self.paced(item, delay)
+        return self.throttle(item, delay)
 
-    def retry(self, item: Item) -> timedelta:
+    def retry(self, item: WorkItem) -> timedelta:
         failures = self.failures.get(item, 0)
         self.failures[item] = failures + 1
-        doubled: timedelta = FIRST_RETRY * 2 ** min(failures, 10)
-        return min(doubled, LONGEST_RETRY)
+        doubled: timedelta = MIN_RETRY_DELAY * 2 ** min(failures, 10)
+        return min(doubled, MAX_RETRY_DELAY)
 
-    def paced(self, item: Item, delay: timedelta | None) -> timedelta | None:
+    def throttle(self, item: WorkItem, delay: timedelta | None) -> timedelta | None:
         if delay:
             self.in_a_row.pop(item, None)
             return delay
@@ -140,7 +140,7 @@ class Operator:
             self.in_a_row.pop(item, None)
             return None
         self.in_a_row[item] = self.in_a_row.get(item, 0) + 1
-        return FIRST_RETRY if self.in_a_row[item] > STEPS_AT_ONCE else delay
+        return MIN_RETRY_DELAY if self.in_a_row[item] > MAX_CONSECUTIVE_STEPS else delay
 
 
 PASSES: dict[WorkKind, Callable[[Any, World], timedelta | None]] = {

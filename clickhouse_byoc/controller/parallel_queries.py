@@ -7,23 +7,23 @@ from typing import Protocol, TypeVar
 A = TypeVar("A")
 B = TypeVar("B")
 
-AT_A_TIME = 32
+MAX_THREADS = 32
 
 
-class Ask(Protocol):
+class MapFunction(Protocol):
     """Returns the results in the order of the arguments."""
 
     def __call__(self, question: Callable[[A], B], of: Iterable[A], /) -> list[B]: ...
 
 
-def one_by_one(question: Callable[[A], B], of: Iterable[A], /) -> list[B]:
+def map_sequentially(question: Callable[[A], B], of: Iterable[A], /) -> list[B]:
     return [question(one) for one in of]
 
 
-class SideBySide:
+class ParallelMap:
     """One thread pool for all passes. No task in it waits for another."""
 
-    def __init__(self, at_a_time: int = AT_A_TIME) -> None:
+    def __init__(self, at_a_time: int = MAX_THREADS) -> None:
         self.threads = ThreadPoolExecutor(at_a_time, thread_name_prefix="ask")
 
     def __call__(self, question: Callable[[A], B], of: Iterable[A], /) -> list[B]:

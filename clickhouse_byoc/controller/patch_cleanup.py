@@ -15,7 +15,7 @@ from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql
 from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Key, Login, Peer
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
-from clickhouse_byoc.controller.parallel_queries import Ask, one_by_one
+from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.controller.reconcile.keeper_copy import serving_address
 from clickhouse_byoc.warehouses.server import patch_parts
 
@@ -29,7 +29,7 @@ class PatchCleanup:
     cluster: Cluster
     sql: Sql
     namespace: str
-    ask: Ask = one_by_one
+    ask: MapFunction = map_sequentially
 
     def tick(self) -> None:
         by_warehouse: dict[str, list[Service]] = {}

@@ -21,13 +21,13 @@ from prometheus_client.registry import Collector
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql
 from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Key, Login, Peer
-from clickhouse_byoc.controller.parallel_queries import Ask, one_by_one
+from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.warehouses.server.duration_statements import BOUNDS_MS, KINDS, durations
 
-EVERY = timedelta(seconds=60)
-WRITTEN_AFTER = timedelta(seconds=15)
+POLL_INTERVAL = timedelta(seconds=60)
+LOG_FLUSH_DELAY = timedelta(seconds=15)
 """Servers write their log every 7.5 seconds."""
-LONGEST_LOOK_BACK = timedelta(minutes=15)
+MAX_LOOKBACK = timedelta(minutes=15)
 """If a replica does not respond for longer, its queries from that period are not counted."""
 
 log = structlog.get_logger("query durations")
@@ -54,7 +54,7 @@ class Histogram:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Question:
+class PollTarget:
     login: Login
     peer: Peer
     service: ServiceName
@@ -66,7 +66,7 @@ class QueryDurations(Collector):
     sql: Sql
     namespace: str
     clock: Callable[[], datetime]
-    ask: Ask = one_by_one
+    ask: MapFunction = map_sequentially
     histograms: dict[ServiceName, Mapping[str, Histogram]] = field(default_factory=dict)
     counted_until: dict[str, datetime] = field(default_factory=dict)
     """By address of the replica."""
@@ -84,21 +84,23 @@ class QueryDurations(Collector):
         yield family
 
     def tick(self) -> None:
-        until = self.clock() - WRITTEN_AFTER
+        until = self.clock() - LOG_FLUSH_DELAY
         services = self.cluster.services(self.namespace)
-        questions = [each for each in self.questions(services) if self.is_known(each.peer, until)]
+        questions = [
+            each for each in self.poll_targets(services) if self.is_known(each.peer, until)
+        ]
         answers = self.ask(lambda question: self.rows(question, until), questions)
         for question, rows in zip(questions, answers, strict=True):
             for row in rows:
                 self.histograms[question.service][row["kind"]].add(row)
 
-    def questions(self, services: Sequence[Service]) -> list[Question]:
+    def poll_targets(self, services: Sequence[Service]) -> list[PollTarget]:
         """One for each serving replica. Services that are gone are forgotten."""
         by_warehouse: dict[str, list[Service]] = {}
         for service in services:
             by_warehouse.setdefault(service.warehouse, []).append(service)
         found = [
-            Question(login=login, peer=peer, service=(name, peer.service))
+            PollTarget(login=login, peer=peer, service=(name, peer.service))
             for name, siblings in by_warehouse.items()
             if (login := self.login(name)) is not None
             for peer in self.cluster.peers(siblings)
@@ -121,10 +123,10 @@ class QueryDurations(Collector):
         """Counting starts at the second poll: Prometheus needs a sample from before an increase."""
         return self.counted_until.setdefault(peer.address, until) < until
 
-    def rows(self, question: Question, until: datetime) -> Sequence[Row]:
+    def rows(self, question: PollTarget, until: datetime) -> Sequence[Row]:
         """A replica that does not respond is asked about the same period again."""
         address = question.peer.address
-        since = max(self.counted_until[address], until - LONGEST_LOOK_BACK)
+        since = max(self.counted_until[address], until - MAX_LOOKBACK)
         try:
             rows = self.sql.rows(question.login, address, durations(since, until))
         except ClusterError as error:
@@ -134,7 +136,7 @@ class QueryDurations(Collector):
         return rows
 
 
-async def keep_counting(counted: QueryDurations, every: timedelta = EVERY) -> None:
+async def poll_forever(counted: QueryDurations, every: timedelta = POLL_INTERVAL) -> None:
     while True:
         try:
             await asyncio.to_thread(counted.tick)

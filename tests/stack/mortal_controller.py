@@ -23,7 +23,7 @@ from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.controller.__main__ import build_world, now
 from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
-from clickhouse_byoc.controller.clickhouse.paced_databases import PacedDatabases
+from clickhouse_byoc.controller.clickhouse.paced_databases import ThrottledDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
@@ -31,7 +31,7 @@ from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.operator import Operator
 from clickhouse_byoc.controller.reconcile.journal import Journal
 from clickhouse_byoc.controller.reconcile.service import World
-from clickhouse_byoc.controller.running import running
+from clickhouse_byoc.controller.running import run_operator
 from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.telemetry.program import cloud_of_pod
 
@@ -106,7 +106,7 @@ class MortalSql(HttpSql):
 async def run(changes: int, limits: Limits) -> None:
     life = Life(changes)
     kube = MortalKube(Client(config=KubeConfig.from_env(), http2=False), life)
-    async with running(Operator(mortal_world(kube, life, limits)), kube):
+    async with run_operator(Operator(mortal_world(kube, life, limits)), kube):
         await asyncio.Event().wait()
 
 
@@ -118,7 +118,7 @@ def mortal_world(kube: MortalKube, life: Life, limits: Limits) -> World:
     return replace(
         built,
         cluster=cluster,
-        databases=PacedDatabases(SqlDatabases(MortalSql(life=life))),
+        databases=ThrottledDatabases(SqlDatabases(MortalSql(life=life))),
         journal=Journal(cluster=cluster, metrics=built.journal.metrics),
         limits=limits,
     )

@@ -17,8 +17,8 @@ from prometheus_client import CollectorRegistry
 from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.contract.names import API_VERSION, SERVICE_LABEL
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
-from clickhouse_byoc.controller.autoscaler.instruments import Instruments
-from clickhouse_byoc.controller.autoscaler.measured import LAG, Measured
+from clickhouse_byoc.controller.autoscaler.instruments import AutoscalerMetrics
+from clickhouse_byoc.controller.autoscaler.measured import LAG, LoadHistory
 from clickhouse_byoc.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
 from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient
 from clickhouse_byoc.scaling.sizing import GIB
@@ -150,8 +150,8 @@ def create(stack: Checkout, name: str, prometheus_url: str, kube: Client) -> Siz
     sizing.autoscaler = Autoscaler(
         kube=OneService(kube, name),
         namespace=NAMESPACE,
-        measured=Measured(Prometheus(prometheus_url)),
-        instruments=Instruments(CollectorRegistry()),
+        measured=LoadHistory(Prometheus(prometheus_url)),
+        instruments=AutoscalerMetrics(CollectorRegistry()),
         clock=lambda: sizing.now,
     )
     return sizing

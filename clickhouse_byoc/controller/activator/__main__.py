@@ -29,13 +29,13 @@ log = structlog.get_logger("activator")
 
 
 def main() -> None:
-    asked = arguments()
+    asked = parse_arguments()
     configure_logs(level=asked.log_level)
     raise_file_limit()
     asyncio.run(run(asked))
 
 
-def arguments() -> argparse.Namespace:
+def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m control.controller.activator")
     parser.add_argument("--namespace", default=NAMESPACE)
     parser.add_argument("--ingress-namespace", default=os.environ.get("INGRESS_NAMESPACE", ""))
@@ -54,16 +54,16 @@ def arguments() -> argparse.Namespace:
     return parser.parse_args()
 
 
-async def run(asked: argparse.Namespace) -> None:
+async def run(args: argparse.Namespace) -> None:
     registry = CollectorRegistry()
     client = AsyncClient(config=KubeConfig.from_env(), field_manager="clickhouse-byoc-activator")
-    kubernetes = Kubernetes(client, asked.namespace, asked.ingress_namespace)
+    kubernetes = Kubernetes(client, args.namespace, args.ingress_namespace)
     directory = Directory()
-    keeper = connection_handler(kubernetes, directory, registry, tuple(asked.balancer))
-    listeners = Listeners(asked.address, keeper)
+    keeper = connection_handler(kubernetes, directory, registry, tuple(args.balancer))
+    listeners = Listeners(args.address, keeper)
     directory.ports_changed = listeners.follow
-    ports = (asked.health_port, asked.metrics_port)
-    serve(asked.address, ports, registry, lambda: problem(directory))
+    ports = (args.health_port, args.metrics_port)
+    serve(args.address, ports, registry, lambda: readiness_problem(directory))
     following = asyncio.create_task(kubernetes.follow(directory))
     await wait_for_stop(following)
     await close_connections(listeners, keeper)
@@ -84,7 +84,7 @@ def connection_handler(
     return ConnectionHandler(directory, waker, metrics, limits=Limits(), balancers=balancers)
 
 
-def problem(directory: Directory) -> str | None:
+def readiness_problem(directory: Directory) -> str | None:
     if not directory.synced:
         return "the list of services has not been loaded yet"
     return (
@@ -104,18 +104,18 @@ async def wait_for_stop(following: asyncio.Task[None]) -> None:
         following.result()
 
 
-async def close_connections(listeners: Listeners, keeper: ConnectionHandler) -> None:
+async def close_connections(listeners: Listeners, handler: ConnectionHandler) -> None:
     """Close held connections at once, so that clients reconnect. Forwarded connections may
     finish."""
     listeners.close()
     for task in list(listeners.tasks):
         task.cancel()
     await asyncio.gather(*listeners.tasks, return_exceptions=True)
-    log.info("stopping", passing=len(keeper.splices))
-    deadline = asyncio.get_running_loop().time() + keeper.limits.shutdown_grace.total_seconds()
-    while keeper.splices and asyncio.get_running_loop().time() < deadline:
+    log.info("stopping", passing=len(handler.splices))
+    deadline = asyncio.get_running_loop().time() + handler.limits.shutdown_grace.total_seconds()
+    while handler.splices and asyncio.get_running_loop().time() < deadline:
         await asyncio.sleep(0.1)
-    for splice in list(keeper.splices):
+    for splice in list(handler.splices):
         splice.close()
 
 

@@ -13,11 +13,11 @@ class ByteReader:
     at: int = 0
 
     @property
-    def left(self) -> int:
+    def remaining_bytes(self) -> int:
         return len(self.data) - self.at
 
     def take(self, count: int) -> bytes:
-        if count > self.left:
+        if count > self.remaining_bytes:
             raise TooShortError
         self.at += count
         return self.data[self.at - count : self.at]

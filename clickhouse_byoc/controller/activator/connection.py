@@ -12,14 +12,14 @@ import structlog
 
 from clickhouse_byoc.controller.activator.directory import Directory
 from clickhouse_byoc.controller.activator.identification import (
-    Arrival,
+    IdentifiedConnection,
     PendingConnection,
     RejectedError,
     admit,
-    arrive,
+    identify,
 )
 from clickhouse_byoc.controller.activator.limits import Limits
-from clickhouse_byoc.controller.activator.listening_ports import REPLICA_PORTS, Entry, PortKind
+from clickhouse_byoc.controller.activator.listening_ports import REPLICA_PORTS, Listener, PortKind
 from clickhouse_byoc.controller.activator.metrics import Metrics, Outcome
 from clickhouse_byoc.controller.activator.splice import Splice, abort
 from clickhouse_byoc.controller.activator.target import Network, State, Target
@@ -27,7 +27,9 @@ from clickhouse_byoc.controller.activator.waker import Waker
 
 ESTABLISHED = 1
 LINGER_BYTES, LINGER_S = 256 * 1024, 2.0
-ANSWERED = frozenset({Outcome.PROBE, Outcome.TIMED_OUT, Outcome.TOO_MANY, Outcome.STOPPED})
+OUTCOMES_WITH_RESPONSE = frozenset(
+    {Outcome.PROBE, Outcome.TIMED_OUT, Outcome.TOO_MANY, Outcome.STOPPED}
+)
 """For these outcomes, HTTP clients get a response; other connections are just closed."""
 
 log = structlog.get_logger("activator")
@@ -44,8 +46,8 @@ class ConnectionHandler:
     held: int = 0
     splices: set[Splice] = field(default_factory=set)
 
-    async def serve(self, client: socket.socket, entry: Entry, peer: str) -> None:
-        if self.held >= self.limits.held:
+    async def serve(self, client: socket.socket, entry: Listener, peer: str) -> None:
+        if self.held >= self.limits.max_held:
             await self.end(client, entry, Outcome.TOO_MANY)
             return
         self.held += 1
@@ -64,19 +66,21 @@ class ConnectionHandler:
             self.held -= 1
             self.metrics.held.dec()
 
-    async def recognize(self, pending: PendingConnection) -> Arrival:
+    async def recognize(self, pending: PendingConnection) -> IdentifiedConnection:
         try:
-            async with asyncio.timeout(self.limits.first_words.total_seconds()):
-                return await arrive(pending, self.directory, self.balancers)
+            async with asyncio.timeout(self.limits.identify_timeout.total_seconds()):
+                return await identify(pending, self.directory, self.balancers)
         except TimeoutError:
             raise RejectedError(Outcome.SILENT) from None
 
-    async def hold(self, client: socket.socket, entry: Entry, arrival: Arrival) -> socket.socket:
+    async def hold(
+        self, client: socket.socket, entry: Listener, arrival: IdentifiedConnection
+    ) -> socket.socket:
         """Wait until a replica accepts the connection. Clients that disconnect in the meantime wake
         nothing."""
         key, begun = arrival.target.key, time.monotonic()
-        while time.monotonic() - begun < self.limits.hold.total_seconds():
-            if has_left(client):
+        while time.monotonic() - begun < self.limits.hold_timeout.total_seconds():
+            if has_disconnected(client):
                 raise RejectedError(Outcome.CLIENT_LEFT)
             target = self.directory.find(key)
             if target is None or target.state is State.STOPPED:
@@ -89,7 +93,7 @@ class ConnectionHandler:
                     return server
             if target.state is State.ASLEEP:
                 self.waker.wake(target)
-            await self.directory.change(key, self.limits.look)
+            await self.directory.wait_for_change(key, self.limits.check_interval)
         raise RejectedError(Outcome.TIMED_OUT)
 
     async def dial(self, target: Target, kind: PortKind) -> socket.socket | None:
@@ -99,7 +103,7 @@ class ConnectionHandler:
             server = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET)
             server.setblocking(False)
             try:
-                async with asyncio.timeout(self.limits.dial.total_seconds()):
+                async with asyncio.timeout(self.limits.dial_timeout.total_seconds()):
                     await loop.sock_connect(server, (address, REPLICA_PORTS[kind]))
             except (OSError, TimeoutError) as error:
                 server.close()
@@ -131,10 +135,10 @@ class ConnectionHandler:
         self.metrics.passing.dec()
         self.splices.discard(splice)
 
-    async def end(self, client: socket.socket, entry: Entry, outcome: Outcome) -> None:
+    async def end(self, client: socket.socket, entry: Listener, outcome: Outcome) -> None:
         self.count(outcome)
         try:
-            if entry.kind is PortKind.HTTP and outcome in ANSWERED:
+            if entry.kind is PortKind.HTTP and outcome in OUTCOMES_WITH_RESPONSE:
                 async with asyncio.timeout(LINGER_S):
                     await send_unavailable(client, int(self.limits.retry_after.total_seconds()))
         except (OSError, TimeoutError):
@@ -162,7 +166,7 @@ async def send_unavailable(client: socket.socket, retry_after_s: int) -> None:
         read += len(chunk)
 
 
-def has_left(client: socket.socket) -> bool:
+def has_disconnected(client: socket.socket) -> bool:
     """If the client is gone, forwarding its request would run it for nobody, and possibly twice."""
     with contextlib.suppress(OSError):
         state: int = struct.unpack("B", client.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 1))[

@@ -21,13 +21,13 @@ class Directory:
         before = self.targets.get(target.key)
         self.targets[target.key] = target
         if before != target:
-            self._tell(target.key)
+            self._notify(target.key)
         if before is None or before.port != target.port:
             self.ports_changed(self.ports())
 
     def drop(self, key: Key) -> None:
         if self.targets.pop(key, None) is not None:
-            self._tell(key)
+            self._notify(key)
             self.ports_changed(self.ports())
 
     def replace(self, targets: Iterable[Target]) -> None:
@@ -45,15 +45,15 @@ class Directory:
 
     def by_port(self, port: int) -> Target | None:
         """None if two services claim the port, because the wrong one must not be woken."""
-        return only(target for target in self.targets.values() if target.port == port)
+        return single_target(target for target in self.targets.values() if target.port == port)
 
     def by_host(self, host: str) -> Target | None:
-        return only(target for target in self.targets.values() if host in target.hosts)
+        return single_target(target for target in self.targets.values() if host in target.hosts)
 
     def ports(self) -> set[int]:
         return {target.port for target in self.targets.values() if target.port is not None}
 
-    async def change(self, key: Key, within: timedelta) -> None:
+    async def wait_for_change(self, key: Key, within: timedelta) -> None:
         """Returns when the service changes, or after a timeout."""
         event = self._changed.setdefault(key, asyncio.Event())
         try:
@@ -62,12 +62,12 @@ class Directory:
         except TimeoutError:
             return
 
-    def _tell(self, key: Key) -> None:
+    def _notify(self, key: Key) -> None:
         event = self._changed.pop(key, None)
         if event is not None:
             event.set()
 
 
-def only(found: Iterable[Target]) -> Target | None:
+def single_target(found: Iterable[Target]) -> Target | None:
     targets = list(found)
     return targets[0] if len(targets) == 1 else None

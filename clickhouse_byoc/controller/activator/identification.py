@@ -5,11 +5,11 @@ import ipaddress
 import socket
 from dataclasses import dataclass
 
-from clickhouse_byoc.controller.activator.client_hello import Found, read_hello
+from clickhouse_byoc.controller.activator.client_hello import HelloStatus, read_hello
 from clickhouse_byoc.controller.activator.directory import Directory
-from clickhouse_byoc.controller.activator.first_bytes import FirstWords
+from clickhouse_byoc.controller.activator.first_bytes import TrafficKind
 from clickhouse_byoc.controller.activator.limits import Limits
-from clickhouse_byoc.controller.activator.listening_ports import Entry, plain_words
+from clickhouse_byoc.controller.activator.listening_ports import Listener, classify_plaintext
 from clickhouse_byoc.controller.activator.metrics import Outcome
 from clickhouse_byoc.controller.activator.proxy_header import BadProxyHeaderError, read_proxy_header
 from clickhouse_byoc.controller.activator.target import Network, Target
@@ -27,7 +27,7 @@ class RejectedError(Exception):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Arrival:
+class IdentifiedConnection:
     target: Target
     client: str
     """Address to check against the allow-list."""
@@ -43,13 +43,13 @@ class PendingConnection:
     """A connection whose first bytes are being read."""
 
     client: socket.socket
-    entry: Entry
+    entry: Listener
     peer: str
     limits: Limits
     data: bytes = b""
 
-    async def more(self) -> None:
-        room = self.limits.head_bytes - len(self.data)
+    async def read_more(self) -> None:
+        room = self.limits.max_head_bytes - len(self.data)
         if room <= 0:
             raise RejectedError(Outcome.NONSENSE)
         loop = asyncio.get_running_loop()
@@ -62,22 +62,24 @@ class PendingConnection:
         self.data += chunk
 
 
-async def arrive(
+async def identify(
     pending: PendingConnection, directory: Directory, balancers: tuple[Network, ...]
-) -> Arrival:
+) -> IdentifiedConnection:
     """Clients that the service does not allow are rejected before any of their data is read."""
     entry = pending.entry
     vouched = comes_from_ingress(pending, directory) or is_forwarded(pending)
-    if behind(pending.peer, balancers):
-        await unwrap(pending)
+    if is_behind_balancer(pending.peer, balancers):
+        await consume_proxy_header(pending)
     if entry.service_port is not None:
-        target = known(directory.by_port(entry.service_port))
+        target = require_target(directory.by_port(entry.service_port))
         admit(target, pending.peer, vouched=vouched)
         await wait_for_client(pending)
     else:
-        target = known(directory.by_host(await read_host_name(pending)))
+        target = require_target(directory.by_host(await read_host_name(pending)))
         admit(target, pending.peer, vouched=vouched)
-    return Arrival(target=target, client=pending.peer, vouched=vouched, head=pending.data)
+    return IdentifiedConnection(
+        target=target, client=pending.peer, vouched=vouched, head=pending.data
+    )
 
 
 def comes_from_ingress(pending: PendingConnection, directory: Directory) -> bool:
@@ -92,11 +94,11 @@ def is_forwarded(pending: PendingConnection) -> bool:
     return pending.client.getsockname()[0] in LOCALHOST
 
 
-def behind(peer: str, balancers: tuple[Network, ...]) -> bool:
+def is_behind_balancer(peer: str, balancers: tuple[Network, ...]) -> bool:
     return any(ipaddress.ip_address(peer) in network for network in balancers)
 
 
-def known(target: Target | None) -> Target:
+def require_target(target: Target | None) -> Target:
     if target is None:
         raise RejectedError(Outcome.UNKNOWN_NAME)
     return target
@@ -107,10 +109,10 @@ def admit(target: Target, client: str, *, vouched: bool) -> None:
         raise RejectedError(Outcome.NOT_ALLOWED)
 
 
-async def unwrap(pending: PendingConnection) -> None:
+async def consume_proxy_header(pending: PendingConnection) -> None:
     """Read the client address from the load balancer's PROXY header."""
     while True:
-        await pending.more()
+        await pending.read_more()
         try:
             header = read_proxy_header(pending.data)
         except BadProxyHeaderError:
@@ -126,21 +128,21 @@ async def unwrap(pending: PendingConnection) -> None:
 async def wait_for_client(pending: PendingConnection) -> None:
     while True:
         if pending.data:
-            words = plain_words(pending.entry.kind, pending.data)
-            if words is FirstWords.CLIENT:
+            words = classify_plaintext(pending.entry.kind, pending.data)
+            if words is TrafficKind.CLIENT:
                 return
-            if words is not FirstWords.NOT_ALL_YET:
-                is_probe = words is FirstWords.PROBE
+            if words is not TrafficKind.NOT_ALL_YET:
+                is_probe = words is TrafficKind.PROBE
                 raise RejectedError(Outcome.PROBE if is_probe else Outcome.NONSENSE)
-        await pending.more()
+        await pending.read_more()
 
 
 async def read_host_name(pending: PendingConnection) -> str:
     while True:
         if pending.data:
             hello = read_hello(pending.data)
-            if hello.found is Found.NOT_TLS:
+            if hello.found is HelloStatus.NOT_TLS:
                 raise RejectedError(Outcome.NONSENSE)
-            if hello.found is Found.NAME:
+            if hello.found is HelloStatus.NAME:
                 return hello.name
-        await pending.more()
+        await pending.read_more()

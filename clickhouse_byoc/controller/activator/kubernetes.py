@@ -15,10 +15,15 @@ from clickhouse_byoc.contract.names import WAKE
 from clickhouse_byoc.controller.activator.directory import Directory
 from clickhouse_byoc.controller.activator.target import target_from
 from clickhouse_byoc.controller.cluster import Key
-from clickhouse_byoc.controller.kubernetes.client import RESOURCES, SERVICE, resource, translated
+from clickhouse_byoc.controller.kubernetes.client import (
+    RESOURCES,
+    SERVICE,
+    resource,
+    translate_errors,
+)
 
-AGAIN = timedelta(seconds=1)
-WATCH_S = 240
+RETRY_DELAY = timedelta(seconds=1)
+WATCH_TIMEOUT_S = 240
 ENDPOINT_SLICE = resource("discovery.k8s.io", "v1", "EndpointSlice", "endpointslices")
 SERVICE_NAME = "kubernetes.io/service-name"
 INGRESS_SERVICES = ["ingress-public", "ingress-private"]
@@ -35,7 +40,7 @@ class Kubernetes:
 
     async def wake(self, key: Key, sleep: str) -> None:
         change = {"metadata": {"annotations": {WAKE: sleep}}}
-        with translated(f"wake service {key}"):
+        with translate_errors(f"wake service {key}"):
             await self.client.patch(
                 RESOURCES[SERVICE],
                 key.name,
@@ -61,7 +66,7 @@ class Kubernetes:
             resource,
             namespace=self.namespace,
             resource_version=listed.resourceVersion,
-            server_timeout=WATCH_S,
+            server_timeout=WATCH_TIMEOUT_S,
         )
         async for event, document in watched:
             target = target_from(document)
@@ -83,7 +88,7 @@ class Kubernetes:
             namespace=self.ingress_namespace,
             labels={SERVICE_NAME: INGRESS_SERVICES},
             resource_version=listed.resourceVersion,
-            server_timeout=WATCH_S,
+            server_timeout=WATCH_TIMEOUT_S,
         )
         async for event, document in watched:
             name = document["metadata"]["name"]
@@ -100,7 +105,7 @@ async def retry_forever(
             await follow_once(directory)
         except (ApiError, httpx.HTTPError) as error:
             log.warning("watch failed", what=what, why=str(error) or type(error).__name__)
-            await asyncio.sleep(AGAIN.total_seconds())
+            await asyncio.sleep(RETRY_DELAY.total_seconds())
 
 
 def addresses(endpoint_slice: Mapping[str, Any]) -> frozenset[str]:

@@ -6,17 +6,17 @@ from datetime import timedelta
 
 @dataclass(frozen=True, kw_only=True)
 class Limits:
-    hold: timedelta = timedelta(seconds=300)
+    hold_timeout: timedelta = timedelta(seconds=300)
     """Maximum wait for a replica. Waking normally takes two to three minutes in a cloud."""
-    held: int = 1000
+    max_held: int = 1000
     """Maximum number of waiting connections, including those not identified yet."""
-    head_bytes: int = 64 * 1024
+    max_head_bytes: int = 64 * 1024
     """Maximum data read from a connection before a replica accepts it. The client keeps the
     rest."""
-    first_words: timedelta = timedelta(seconds=10)
+    identify_timeout: timedelta = timedelta(seconds=10)
     """Time within which a connection must be identified; otherwise it is closed."""
-    dial: timedelta = timedelta(seconds=5)
-    look: timedelta = timedelta(seconds=1)
+    dial_timeout: timedelta = timedelta(seconds=5)
+    check_interval: timedelta = timedelta(seconds=1)
     """Interval at which to check whether held clients are still connected."""
     retry_after: timedelta = timedelta(seconds=10)
     """Retry-After for HTTP clients that could not be served."""

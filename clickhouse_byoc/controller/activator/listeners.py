@@ -7,10 +7,10 @@ import socket
 import structlog
 
 from clickhouse_byoc.controller.activator.connection import ConnectionHandler
-from clickhouse_byoc.controller.activator.listening_ports import Entry, entries
+from clickhouse_byoc.controller.activator.listening_ports import Listener, listeners_by_port
 
 BACKLOG = 1024
-ACCEPTS_IN_A_ROW = 64
+MAX_ACCEPTS_PER_TURN = 64
 
 log = structlog.get_logger("activator")
 
@@ -31,7 +31,7 @@ class Listeners:
         """Listen on exactly the ports to which services are routed."""
         if self._closing:
             return
-        wanted = entries(service_ports)
+        wanted = listeners_by_port(service_ports)
         for port in self.ports - set(wanted):
             self._close(port)
         for port in set(wanted) - self.ports:
@@ -42,7 +42,7 @@ class Listeners:
         for port in self.ports:
             self._close(port)
 
-    def _listen(self, port: int, entry: Entry) -> None:
+    def _listen(self, port: int, entry: Listener) -> None:
         family = socket.AF_INET6 if ":" in self.address else socket.AF_INET
         try:
             server = socket.create_server((self.address, port), family=family, backlog=BACKLOG)
@@ -58,8 +58,8 @@ class Listeners:
         asyncio.get_running_loop().remove_reader(server)
         server.close()
 
-    def _accept(self, server: socket.socket, entry: Entry) -> None:
-        for _ in range(ACCEPTS_IN_A_ROW):
+    def _accept(self, server: socket.socket, entry: Listener) -> None:
+        for _ in range(MAX_ACCEPTS_PER_TURN):
             try:
                 client, peer = server.accept()
             except (BlockingIOError, InterruptedError, ConnectionAbortedError):
@@ -72,7 +72,7 @@ class Listeners:
             self.tasks.add(task)
             task.add_done_callback(self.tasks.discard)
 
-    async def _serve(self, client: socket.socket, entry: Entry, peer: str) -> None:
+    async def _serve(self, client: socket.socket, entry: Listener, peer: str) -> None:
         try:
             await self.connection_handler.serve(client, entry, peer)
         except Exception:

@@ -4,7 +4,11 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from clickhouse_byoc.contract.ports import HTTP_PORT, HTTPS_PORT, NATIVE_TLS_PORT, TCP_PORT
-from clickhouse_byoc.controller.activator.first_bytes import FirstWords, http_words, native_words
+from clickhouse_byoc.controller.activator.first_bytes import (
+    TrafficKind,
+    classify_http,
+    classify_native,
+)
 from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_OFFSETS
 
 
@@ -16,7 +20,7 @@ class PortKind(StrEnum):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Entry:
+class Listener:
     kind: PortKind
     service_port: int | None = None
     """Port that identifies the service; None if the host name does."""
@@ -29,20 +33,20 @@ REPLICA_PORTS = {
     PortKind.NATIVE_TLS: NATIVE_TLS_PORT,
 }
 TLS_ENTRIES = {
-    HTTPS_PORT: Entry(kind=PortKind.HTTPS),
-    NATIVE_TLS_PORT: Entry(kind=PortKind.NATIVE_TLS),
+    HTTPS_PORT: Listener(kind=PortKind.HTTPS),
+    NATIVE_TLS_PORT: Listener(kind=PortKind.NATIVE_TLS),
 }
 
 
-def entries(service_ports: set[int]) -> dict[int, Entry]:
+def listeners_by_port(service_ports: set[int]) -> dict[int, Listener]:
     """Ports to listen on."""
     plain = {
-        port + offset: Entry(kind=kind, service_port=port)
+        port + offset: Listener(kind=kind, service_port=port)
         for port in service_ports
         for kind, offset in zip((PortKind.HTTP, PortKind.NATIVE), ACTIVATOR_OFFSETS, strict=True)
     }
     return TLS_ENTRIES | plain
 
 
-def plain_words(kind: PortKind, data: bytes) -> FirstWords:
-    return http_words(data) if kind is PortKind.HTTP else native_words(data)
+def classify_plaintext(kind: PortKind, data: bytes) -> TrafficKind:
+    return classify_http(data) if kind is PortKind.HTTP else classify_native(data)

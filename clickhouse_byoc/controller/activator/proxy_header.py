@@ -8,7 +8,7 @@ from clickhouse_byoc.controller.activator.byte_reader import ByteReader, TooShor
 SIGNATURE = b"\r\n\r\n\x00\r\nQUIT\n"
 VERSION, LOCAL, PROXY = 2, 0, 1
 STREAM_V4, STREAM_V6 = 0x11, 0x21
-LONGEST = 1024
+MAX_HEADER_BYTES = 1024
 """Enough for addresses and extensions; the protocol would allow 64 KiB."""
 
 
@@ -31,7 +31,7 @@ def read_proxy_header(data: bytes) -> ProxyHeader | None:
     try:
         reader.take(len(SIGNATURE))
         version_and_command, family, length = (reader.number(size) for size in (1, 1, 2))
-        if version_and_command >> 4 != VERSION or length > LONGEST:
+        if version_and_command >> 4 != VERSION or length > MAX_HEADER_BYTES:
             raise BadProxyHeaderError
         body = ByteReader(reader.take(length))
     except TooShortError:

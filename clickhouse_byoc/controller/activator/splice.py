@@ -10,9 +10,9 @@ import socket
 import struct
 from collections.abc import Callable
 
-ONE_TURN_BYTES = 1 << 20
+MAX_BYTES_PER_TURN = 1 << 20
 WIDE_PIPE_BYTES = 1 << 20
-FIRST_PIPE_BYTES = 1 << 16
+INITIAL_PIPE_BYTES = 1 << 16
 F_SETPIPE_SZ = 1031
 ABORT = struct.pack("ii", 1, 0)
 
@@ -46,7 +46,7 @@ class OneWay:
 
     def _read(self) -> None:
         try:
-            moved = os.splice(self._source.fileno(), self._in, ONE_TURN_BYTES)
+            moved = os.splice(self._source.fileno(), self._in, MAX_BYTES_PER_TURN)
         except BlockingIOError:
             return
         except OSError:
@@ -56,7 +56,7 @@ class OneWay:
             self._at_end = True
             self._loop.remove_reader(self._source)
         self._held += moved
-        if moved >= FIRST_PIPE_BYTES and not self._is_wide:
+        if moved >= INITIAL_PIPE_BYTES and not self._is_wide:
             self._widen()
         self._drain()
 
@@ -107,8 +107,8 @@ class Splice:
         self._on_end = on_end
         self._open = 2
         self._ways = (
-            OneWay(client, server, self._one_ended),
-            OneWay(server, client, self._one_ended),
+            OneWay(client, server, self._on_direction_end),
+            OneWay(server, client, self._on_direction_end),
         )
         for way in self._ways:
             way.start()
@@ -119,7 +119,7 @@ class Splice:
         for one in self._sockets:
             one.close()
 
-    def _one_ended(self, failed: bool) -> None:
+    def _on_direction_end(self, failed: bool) -> None:
         self._open -= 1
         if failed:
             abort(*self._sockets)

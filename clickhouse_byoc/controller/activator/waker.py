@@ -11,16 +11,16 @@ from clickhouse_byoc.controller.activator.metrics import Metrics
 from clickhouse_byoc.controller.activator.target import State, Target
 from clickhouse_byoc.controller.cluster import ClusterError, Key
 
-FIRST_RETRY, LONGEST_RETRY = timedelta(milliseconds=200), timedelta(seconds=5)
+MIN_RETRY_DELAY, MAX_RETRY_DELAY = timedelta(milliseconds=200), timedelta(seconds=5)
 
-Call = Callable[[Key, str], Awaitable[None]]
+WakeCall = Callable[[Key, str], Awaitable[None]]
 """Writes a wake request to the Service object."""
 
 log = structlog.get_logger("activator")
 
 
 class Waker:
-    def __init__(self, call: Call, directory: Directory, metrics: Metrics) -> None:
+    def __init__(self, call: WakeCall, directory: Directory, metrics: Metrics) -> None:
         self._call = call
         self._directory = directory
         self._metrics = metrics
@@ -33,10 +33,10 @@ class Waker:
             return
         for old in [old for old in self._calls if old[0] == target.key]:
             self._calls.pop(old).cancel()
-        self._calls[sleep] = asyncio.create_task(self._insist(target))
+        self._calls[sleep] = asyncio.create_task(self._retry_until_awake(target))
 
-    async def _insist(self, target: Target) -> None:
-        wait = FIRST_RETRY
+    async def _retry_until_awake(self, target: Target) -> None:
+        wait = MIN_RETRY_DELAY
         while self._still_sleeps(target):
             try:
                 await self._call(target.key, target.sleep)
@@ -44,7 +44,7 @@ class Waker:
                 self._metrics.failed_calls.inc()
                 log.warning("cannot wake service", object=str(target.key), why=str(error))
                 await asyncio.sleep(wait.total_seconds())
-                wait = min(wait * 2, LONGEST_RETRY)
+                wait = min(wait * 2, MAX_RETRY_DELAY)
                 continue
             self._metrics.calls.inc()
             log.info("wake requested", object=str(target.key), sleep=target.sleep)

@@ -17,19 +17,19 @@ from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.autoscaler.crashes import crashes_by_service
 from clickhouse_byoc.controller.autoscaler.decision import (
     SCHEDULE_BEGAN,
-    Crashed,
-    Ruling,
+    OomKill,
     ServiceWindows,
-    rule_on,
+    SizingDecision,
+    decide_size,
 )
-from clickhouse_byoc.controller.autoscaler.instruments import Instruments
-from clickhouse_byoc.controller.autoscaler.measured import Measured, Windows
-from clickhouse_byoc.controller.autoscaler.service_size import Subject, subject_from
+from clickhouse_byoc.controller.autoscaler.instruments import AutoscalerMetrics
+from clickhouse_byoc.controller.autoscaler.measured import LoadHistory, Windows
+from clickhouse_byoc.controller.autoscaler.service_size import ServiceSizing, sizing_from
 from clickhouse_byoc.controller.autoscaler.status import (
+    describe_decision,
     hourly_status,
-    is_news,
+    needs_update,
     recommendation_status,
-    sentence,
 )
 from clickhouse_byoc.controller.cluster import ClusterError, Key
 from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient, KubeConflictError
@@ -47,25 +47,25 @@ EVENTS: Mapping[By, str] = {
     By.METRICS: "SizeByMetrics",
     By.PERSON: "SizeByHand",
 }
-BY_SIZE = (vertical.LONG_WINDOW, vertical.SHORT_WINDOW)
-BY_COUNT = (horizontal.CALM_WINDOW, horizontal.CADENCE)
-ATTEMPTS = 5
+VERTICAL_WINDOWS = (vertical.LONG_WINDOW, vertical.SHORT_WINDOW)
+HORIZONTAL_WINDOWS = (horizontal.CALM_WINDOW, horizontal.CADENCE)
+MAX_ATTEMPTS = 5
 """Attempts per tick for a service that others are changing at the same time."""
 
 
 @dataclass(frozen=True, kw_only=True)
-class Known:
+class FleetWindows:
     """Windows of all services in this tick; None if Prometheus is unavailable."""
 
     windows: Mapping[Any, Windows] | None
 
-    def of(self, subject: Subject) -> ServiceWindows:
+    def of(self, subject: ServiceSizing) -> ServiceWindows:
         if self.windows is None or not subject.needs_metrics:
             return ServiceWindows()
         if subject.settings.horizontal is not None:
-            calm, recent = (self.windows[length].of(subject.key) for length in BY_COUNT)
+            calm, recent = (self.windows[length].of(subject.key) for length in HORIZONTAL_WINDOWS)
             return ServiceWindows(calm=calm, recent=recent)
-        long, short = (self.windows[length].of(subject.key) for length in BY_SIZE)
+        long, short = (self.windows[length].of(subject.key) for length in VERTICAL_WINDOWS)
         return ServiceWindows(long=long, short=short)
 
 
@@ -73,9 +73,9 @@ class Known:
 class Autoscaler:
     kube: KubeClient
     namespace: str
-    measured: Measured | None
+    measured: LoadHistory | None
     """None if the deployment has no Prometheus. Only bounds and schedules apply then."""
-    instruments: Instruments
+    instruments: AutoscalerMetrics
     clock: Callable[[], datetime]
     most: Mode = Mode.APPLY
     """Highest mode that the installation allows."""
@@ -84,39 +84,44 @@ class Autoscaler:
         started_s = time.perf_counter()
         now = self.clock()
         documents = self.kube.list(SERVICE, self.namespace, {})
-        subjects = [subject_from(document, self.most) for document in documents]
+        subjects = [sizing_from(document, self.most) for document in documents]
         known = self.read(subjects, now)
         concerned = [subject for subject in subjects if subject.needs_evaluation]
         crashed = crashes_by_service(self.kube, self.namespace) if concerned else {}
         for subject in concerned:
-            self.one(subject, known, crashed.get(subject.service.name), now)
+            self.evaluate_service(subject, known, crashed.get(subject.service.name), now)
         for subject in subjects:
             if not subject.needs_evaluation and subject.reported.status.get("recommendation"):
                 self.forget(subject)
-        self.instruments.ticked(len(concerned), time.perf_counter() - started_s, now)
+        self.instruments.record_tick(len(concerned), time.perf_counter() - started_s, now)
 
-    def read(self, subjects: list[Subject], now: datetime) -> Known:
+    def read(self, subjects: list[ServiceSizing], now: datetime) -> FleetWindows:
         """Without Prometheus there is no data, so metrics change nothing."""
-        wanted = {each.key: each.joining for each in subjects if each.needs_metrics}
+        wanted = {each.key: each.joining_replicas for each in subjects if each.needs_metrics}
         if self.measured is None or not wanted:
-            return Known(windows=None)
+            return FleetWindows(windows=None)
         try:
             self.measured.refresh(wanted, now)
         except MetricsError as error:
             self.instruments.metrics_away.inc()
             log.warning("Prometheus is not available", error=str(error))
-            return Known(windows=None)
-        return Known(
-            windows={length: self.measured.windows(length, now) for length in (*BY_SIZE, *BY_COUNT)}
+            return FleetWindows(windows=None)
+        return FleetWindows(
+            windows={
+                length: self.measured.windows(length, now)
+                for length in (*VERTICAL_WINDOWS, *HORIZONTAL_WINDOWS)
+            }
         )
 
-    def one(self, subject: Subject, known: Known, crashed: Crashed | None, now: datetime) -> None:
+    def evaluate_service(
+        self, subject: ServiceSizing, known: FleetWindows, crashed: OomKill | None, now: datetime
+    ) -> None:
         """A service that cannot be updated does not block the others."""
         try:
-            for _ in range(ATTEMPTS):
-                ruling = rule_on(subject, known.of(subject), crashed, now)
+            for _ in range(MAX_ATTEMPTS):
+                ruling = decide_size(subject, known.of(subject), crashed, now)
                 if self.act(subject, ruling, now):
-                    self.instruments.ruled(subject, ruling)
+                    self.instruments.record_decision(subject, ruling)
                     return
                 fresh = self.reread(subject)
                 if fresh is None:
@@ -132,11 +137,11 @@ class Autoscaler:
             self.instruments.failures.labels("unexpected").inc()
             log.exception("unexpected error in autoscaling decision", service=str(subject.key))
 
-    def reread(self, subject: Subject) -> Subject | None:
+    def reread(self, subject: ServiceSizing) -> ServiceSizing | None:
         """Keeps the previously seen state, to detect changes by users. None if there is nothing to
         do."""
         found = self.kube.find(SERVICE, subject.key.namespace, subject.key.name)
-        fresh = subject_from(found, self.most) if found else None
+        fresh = sizing_from(found, self.most) if found else None
         if fresh is None or not fresh.needs_evaluation:
             return None
         if fresh.memory.seen_units is not None:
@@ -145,7 +150,7 @@ class Autoscaler:
         seen = replace(fresh.memory, seen_units=before.units, seen_replicas=before.replicas)
         return replace(fresh, memory=seen)
 
-    def act(self, subject: Subject, ruling: Ruling, now: datetime) -> bool:
+    def act(self, subject: ServiceSizing, ruling: SizingDecision, now: datetime) -> bool:
         """Returns whether the object was still unchanged.
 
         The target of a schedule rule is recorded before it is applied. All other changes are marked
@@ -165,7 +170,7 @@ class Autoscaler:
             self.remember(subject, ruling, now)
         return True
 
-    def write(self, subject: Subject, change: TargetChange, now: datetime) -> bool:
+    def write(self, subject: ServiceSizing, change: TargetChange, now: datetime) -> bool:
         """Writes the same fields that users edit. A concurrent edit by a user takes precedence."""
         service = subject.service
         found = self.kube.find(SERVICE, service.namespace, service.name)
@@ -194,34 +199,34 @@ class Autoscaler:
         return True
 
     def announce(
-        self, subject: Subject, ruling: Ruling, change: TargetChange, now: datetime
+        self, subject: ServiceSizing, ruling: SizingDecision, change: TargetChange, now: datetime
     ) -> None:
-        message = sentence(ruling)
+        message = describe_decision(ruling)
         log.info("resized", service=str(subject.key), reason=ruling.reason, message=message)
         self.instruments.changes.labels(change.by.value, ruling.reason).inc()
         with suppress(ClusterError):
             event = event_document(subject.service, EVENTS[change.by], message, now, warning=False)
             self.kube.create(event)
 
-    def remember(self, subject: Subject, ruling: Ruling, now: datetime) -> None:
+    def remember(self, subject: ServiceSizing, ruling: SizingDecision, now: datetime) -> None:
         before = subject.reported.status
         told = before.get("recommendation") or {}
         after = recommendation_status(subject, ruling, now)
         memory = memory_status(ruling.memory)
         kept = dict(before.get("scaling") or {}) | {"checkedAt": memory["checkedAt"]}
-        if not is_news(told, after, now) and not changed(kept, memory):
+        if not needs_update(told, after, now) and not changed(kept, memory):
             return
         service = subject.service
-        told_now = after | hourly_status(self.hourly(subject.key, now))
+        told_now = after | hourly_status(self.hourly_peaks(subject.key, now))
         status = {"recommendation": told_now, "scaling": memory}
         self.kube.patch_status(SERVICE, service.namespace, service.name, status)
 
-    def hourly(self, key: Key, now: datetime) -> list[tuple[int, int]]:
+    def hourly_peaks(self, key: Key, now: datetime) -> list[tuple[int, int]]:
         if self.measured is None or key not in self.measured.store.columns:
             return []
-        return self.measured.hourly(key, now)
+        return self.measured.hourly_peaks(key, now)
 
-    def forget(self, subject: Subject) -> None:
+    def forget(self, subject: ServiceSizing) -> None:
         service = subject.service
         gone = {"recommendation": None, "scaling": None}
         with suppress(ClusterError):

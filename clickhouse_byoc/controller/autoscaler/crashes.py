@@ -9,16 +9,16 @@ from lightkube.utils.quantity import parse_quantity
 
 from clickhouse_byoc.contract.names import APP_LABEL, SERVICE_LABEL
 from clickhouse_byoc.contract.objects import moment_from
-from clickhouse_byoc.controller.autoscaler.decision import Crashed
+from clickhouse_byoc.controller.autoscaler.decision import OomKill
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 
 SERVERS = {APP_LABEL: "clickhouse-server"}
 
 
-def crashes_by_service(kube: KubeClient, namespace: str) -> dict[str, Crashed]:
+def crashes_by_service(kube: KubeClient, namespace: str) -> dict[str, OomKill]:
     """The worst kill among the current pods of each service. The kernel kills at the container's
     limit."""
-    worst: dict[str, Crashed] = {}
+    worst: dict[str, OomKill] = {}
     for pod in kube.list("Pod", namespace, SERVERS):
         service = (pod["metadata"].get("labels") or {}).get(SERVICE_LABEL, "")
         for crash in crashes_of(pod):
@@ -28,7 +28,7 @@ def crashes_by_service(kube: KubeClient, namespace: str) -> dict[str, Crashed]:
     return worst
 
 
-def crashes_of(pod: Mapping[str, Any]) -> Iterator[Crashed]:
+def crashes_of(pod: Mapping[str, Any]) -> Iterator[OomKill]:
     limits = {
         container["name"]: ((container.get("resources") or {}).get("limits") or {}).get("memory")
         for container in pod["spec"]["containers"]
@@ -38,4 +38,4 @@ def crashes_of(pod: Mapping[str, Any]) -> Iterator[Crashed]:
             ended = state.get("terminated") or {}
             limit = parse_quantity(limits.get(status["name"]))
             if ended.get("reason") == "OOMKilled" and ended.get("finishedAt") and limit:
-                yield Crashed(resident_bytes=int(limit), at=moment_from(ended["finishedAt"]))
+                yield OomKill(resident_bytes=int(limit), at=moment_from(ended["finishedAt"]))

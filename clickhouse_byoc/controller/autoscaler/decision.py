@@ -6,12 +6,12 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.scaling import Policy
-from clickhouse_byoc.controller.autoscaler.service_size import Subject
+from clickhouse_byoc.controller.autoscaler.service_size import ServiceSizing
 from clickhouse_byoc.scaling import horizontal, vertical
 from clickhouse_byoc.scaling.precedence import By, Memory, TargetChange, follow_schedule, notice
 from clickhouse_byoc.scaling.sizing import MemorySpread, WindowSummary
 
-NOTHING = WindowSummary(
+EMPTY_WINDOW = WindowSummary(
     cpu_peak_millicores=0,
     resident_peak_bytes=0,
     query_peak_bytes=0,
@@ -34,7 +34,7 @@ class ServiceWindows:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Crashed:
+class OomKill:
     """The last out-of-memory kill of a container that Kubernetes reports."""
 
     resident_bytes: int
@@ -42,7 +42,7 @@ class Crashed:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Ruling:
+class SizingDecision:
     memory: Memory
     reason: str
     units: int
@@ -54,9 +54,9 @@ class Ruling:
     window: WindowSummary | None = None
 
 
-def rule_on(
-    subject: Subject, seen: ServiceWindows, crashed: Crashed | None, now: datetime
-) -> Ruling:
+def decide_size(
+    subject: ServiceSizing, seen: ServiceWindows, crashed: OomKill | None, now: datetime
+) -> SizingDecision:
     """A schedule rule that starts now, otherwise bounds and metrics. Recent manual changes take
     precedence over both."""
     present = subject.present
@@ -65,7 +65,7 @@ def rule_on(
     memory, change = follow_schedule(memory, present, now)
     if change is not None:
         ended = held_before is not None and memory.rule_ends is None and now >= held_before
-        return Ruling(
+        return SizingDecision(
             memory=memory,
             reason=SCHEDULE_ENDED if ended else SCHEDULE_BEGAN,
             units=change.units or present.units,
@@ -73,14 +73,16 @@ def rule_on(
             change=change,
         )
     if subject.settings.horizontal is not None:
-        return by_count(subject, memory, seen, now)
-    return by_size(subject, memory, seen, now)
+        return decide_horizontal(subject, memory, seen, now)
+    return decide_vertical(subject, memory, seen, now)
 
 
-def by_size(subject: Subject, memory: Memory, seen: ServiceWindows, now: datetime) -> Ruling:
+def decide_vertical(
+    subject: ServiceSizing, memory: Memory, seen: ServiceWindows, now: datetime
+) -> SizingDecision:
     service, held = subject.service, memory.held.at(now)
-    long = crash_in(seen.long, memory, now, vertical.LONG_WINDOW)
-    short = crash_in(seen.short, memory, now, vertical.SHORT_WINDOW)
+    long = window_with_crash(seen.long, memory, now, vertical.LONG_WINDOW)
+    short = window_with_crash(seen.short, memory, now, vertical.SHORT_WINDOW)
     decision = vertical.decide(
         vertical.Facts(
             units=subject.actual_units,
@@ -107,7 +109,7 @@ def by_size(subject: Subject, memory: Memory, seen: ServiceWindows, now: datetim
         change = TargetChange(by=By.BOUNDS, units=service.size.units)
     elif decision.apply and decision.units != service.size.units:
         change = TargetChange(by=By.BOUNDS if bounds else By.METRICS, units=decision.units)
-    return Ruling(
+    return SizingDecision(
         memory=memory,
         reason=decision.reason.value,
         units=decision.units,
@@ -119,7 +121,9 @@ def by_size(subject: Subject, memory: Memory, seen: ServiceWindows, now: datetim
     )
 
 
-def by_count(subject: Subject, memory: Memory, seen: ServiceWindows, now: datetime) -> Ruling:
+def decide_horizontal(
+    subject: ServiceSizing, memory: Memory, seen: ServiceWindows, now: datetime
+) -> SizingDecision:
     service, wanted, held = subject.service, subject.settings.horizontal, memory.held.at(now)
     assert wanted is not None
     last = max(filter(None, (memory.last_horizontal, subject.changed_at)), default=None)
@@ -144,7 +148,7 @@ def by_count(subject: Subject, memory: Memory, seen: ServiceWindows, now: dateti
     elif decision.apply and decision.replicas != service.replicas:
         change = TargetChange(by=By.METRICS, replicas=decision.replicas)
         memory = replace(memory, last_horizontal=now)
-    return Ruling(
+    return SizingDecision(
         memory=memory,
         reason=decision.reason.value,
         units=service.size.units,
@@ -155,7 +159,7 @@ def by_count(subject: Subject, memory: Memory, seen: ServiceWindows, now: dateti
     )
 
 
-def with_crash(memory: Memory, crashed: Crashed | None, now: datetime) -> Memory:
+def with_crash(memory: Memory, crashed: OomKill | None, now: datetime) -> Memory:
     """Keeps the worst crash in the long window, and drops older ones."""
     if memory.crash_at is not None and now - memory.crash_at >= vertical.LONG_WINDOW:
         memory = replace(memory, crash_bytes=0, crash_at=None)
@@ -166,11 +170,11 @@ def with_crash(memory: Memory, crashed: Crashed | None, now: datetime) -> Memory
     return replace(memory, crash_bytes=crashed.resident_bytes, crash_at=crashed.at)
 
 
-def crash_in(
+def window_with_crash(
     window: WindowSummary | None, memory: Memory, now: datetime, length: timedelta
 ) -> WindowSummary | None:
     """The window, including the crash recorded in the object, which is known without metrics."""
     if memory.crash_at is None or now - memory.crash_at >= length:
         return window
-    known = window or replace(NOTHING, minutes=int(length.total_seconds()) // 60)
+    known = window or replace(EMPTY_WINDOW, minutes=int(length.total_seconds()) // 60)
     return replace(known, pod_oom_bytes=max(known.pod_oom_bytes, memory.crash_bytes))

@@ -6,11 +6,11 @@ from datetime import datetime
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
-from clickhouse_byoc.controller.autoscaler.decision import Ruling
-from clickhouse_byoc.controller.autoscaler.service_size import Subject
+from clickhouse_byoc.controller.autoscaler.decision import SizingDecision
+from clickhouse_byoc.controller.autoscaler.service_size import ServiceSizing
 
 
-class Instruments:
+class AutoscalerMetrics:
     def __init__(self, registry: CollectorRegistry) -> None:
         self.decisions = Counter(
             "byoc_autoscaler_decisions_total",
@@ -53,11 +53,11 @@ class Instruments:
             registry=registry,
         )
 
-    def ruled(self, subject: Subject, ruling: Ruling) -> None:
+    def record_decision(self, subject: ServiceSizing, ruling: SizingDecision) -> None:
         self.decisions.labels(ruling.reason).inc()
         self.recommended.labels(subject.service.name).set(ruling.units)
 
-    def ticked(self, services: int, took_s: float, now: datetime) -> None:
+    def record_tick(self, services: int, took_s: float, now: datetime) -> None:
         self.services.set(services)
         self.tick_seconds.observe(took_s)
         self.last_tick.set(now.timestamp())

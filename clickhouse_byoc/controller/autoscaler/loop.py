@@ -10,12 +10,12 @@ import structlog
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
 from clickhouse_byoc.controller.cluster import ClusterError
 
-TICK = timedelta(seconds=60)
+TICK_INTERVAL = timedelta(seconds=60)
 
 log = structlog.get_logger("autoscaler")
 
 
-async def keep_ticking(autoscaler: Autoscaler, every: timedelta = TICK) -> None:
+async def tick_forever(autoscaler: Autoscaler, every: timedelta = TICK_INTERVAL) -> None:
     """A failed tick is only logged here. The next one does not depend on it."""
     while True:
         try:

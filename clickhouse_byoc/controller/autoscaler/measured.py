@@ -13,11 +13,11 @@ from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.controller.autoscaler.samples import (
     INFO,
     STEP_S,
-    YOUNG_MINUTES,
+    WARMUP_MINUTES,
     Crash,
-    Found,
     Replica,
     Runs,
+    SeriesBatch,
     crashes_of,
     fetch,
     minute_of,
@@ -28,11 +28,11 @@ from clickhouse_byoc.scaling.sizing import WindowSummary
 
 LAG = timedelta(seconds=15)
 """Prometheus evaluates the rules of a minute slightly after it ends."""
-AGAIN_MINUTES = 2
+REREAD_MINUTES = 2
 """The latest minutes are read again, because samples may arrive late."""
-SERVICES_AT_ONCE = 200
-REPLICAS_EACH = 4
-POINTS_AT_ONCE = 200_000
+MAX_SERVICES_PER_QUERY = 200
+ASSUMED_REPLICAS_PER_SERVICE = 4
+MAX_POINTS_PER_QUERY = 200_000
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -51,12 +51,12 @@ class Windows:
             return found
         return replace(
             found,
-            pod_oom_bytes=worst(crash for crash in crashes if crash.killed),
-            query_oom_bytes=worst(crash for crash in crashes if not crash.killed),
+            pod_oom_bytes=max_resident_bytes(crash for crash in crashes if crash.killed),
+            query_oom_bytes=max_resident_bytes(crash for crash in crashes if not crash.killed),
         )
 
 
-class Measured:
+class LoadHistory:
     def __init__(self, prometheus: Prometheus, store: WindowStore | None = None) -> None:
         self.prometheus = prometheus
         self.store = store or WindowStore()
@@ -73,8 +73,8 @@ class Measured:
         self.new &= joining.keys()
         self.store.advance(newest)
         self.forget(joining, newest)
-        oldest = newest - WINDOW_MINUTES - YOUNG_MINUTES
-        again = oldest if self.filled_to is None else self.filled_to + 1 - AGAIN_MINUTES
+        oldest = newest - WINDOW_MINUTES - WARMUP_MINUTES
+        again = oldest if self.filled_to is None else self.filled_to + 1 - REREAD_MINUTES
         known = [key for key in joining if key not in self.new]
         for batch in batches(known):
             self.fill(batch, max(oldest, again), newest, joining)
@@ -88,7 +88,7 @@ class Measured:
     ) -> None:
         namespace = batch[0].namespace
         names = [key.name for key in batch]
-        at_once = max(1, POINTS_AT_ONCE // (REPLICAS_EACH * len(batch)))
+        at_once = max(1, MAX_POINTS_PER_QUERY // (ASSUMED_REPLICAS_PER_SERVICE * len(batch)))
         for start in range(first, last + 1, at_once):
             end = min(start + at_once - 1, last)
             found = fetch(self.prometheus, namespace, names, start, end)
@@ -98,7 +98,7 @@ class Measured:
         self,
         namespace: str,
         names: Sequence[str],
-        found: Found,
+        found: SeriesBatch,
         minutes: range,
         joining: Mapping[Key, Set[str]],
     ) -> None:
@@ -109,7 +109,9 @@ class Measured:
         for name in names:
             key = Key(namespace, name)
             # Replicas that are joining now were not joining in the past.
-            away = {(name, rid) for rid in joining[key]} if len(minutes) <= YOUNG_MINUTES else set()
+            away = (
+                {(name, rid) for rid in joining[key]} if len(minutes) <= WARMUP_MINUTES else set()
+            )
             for minute in minutes:
                 told = minute_of(found, self.runs, by_service[name], minute, away)
                 self.store.put(key, minute, told)
@@ -143,8 +145,8 @@ class Measured:
             },
         )
 
-    def hourly(self, key: Key, now: datetime) -> list[tuple[int, int]]:
-        return self.store.hourly(key, now_minute=minute_at(now - LAG))
+    def hourly_peaks(self, key: Key, now: datetime) -> list[tuple[int, int]]:
+        return self.store.hourly_peaks(key, now_minute=minute_at(now - LAG))
 
 
 def batches(keys: Iterable[Key]) -> Iterator[list[Key]]:
@@ -153,11 +155,11 @@ def batches(keys: Iterable[Key]) -> Iterator[list[Key]]:
     for key in sorted(keys):
         by_namespace.setdefault(key.namespace, []).append(key)
     for found in by_namespace.values():
-        for start in range(0, len(found), SERVICES_AT_ONCE):
-            yield found[start : start + SERVICES_AT_ONCE]
+        for start in range(0, len(found), MAX_SERVICES_PER_QUERY):
+            yield found[start : start + MAX_SERVICES_PER_QUERY]
 
 
-def worst(crashes: Iterable[Crash]) -> int:
+def max_resident_bytes(crashes: Iterable[Crash]) -> int:
     return max((crash.resident_bytes for crash in crashes), default=0)
 
 

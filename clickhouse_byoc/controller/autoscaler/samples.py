@@ -8,12 +8,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 
 from clickhouse_byoc.common.prometheus import Prometheus, Series
-from clickhouse_byoc.controller.autoscaler.window_store import Kind, Minute
+from clickhouse_byoc.controller.autoscaler.window_store import Minute, MinuteKind
 
 STEP_S = 60
-YOUNG_MINUTES = 5
+WARMUP_MINUTES = 5
 """Ignore the first minutes of a replica, because starting is not load. We chose this value."""
-BROKEN_AFTER_MINUTES = 2
+MAX_GAP_MINUTES = 2
 """A replica that was away for longer counts as newly started."""
 
 INFO = "byoc:replica_info"
@@ -32,7 +32,7 @@ Values = Mapping[int, float]
 
 
 @dataclass(frozen=True, kw_only=True)
-class Found:
+class SeriesBatch:
     """Data for one batch of services, by series and replica."""
 
     series: Mapping[str, Mapping[Replica, Values]]
@@ -65,7 +65,7 @@ class Runs:
             last = self.last.get(replica)
             if last is not None and minute <= last:
                 continue
-            if last is None or minute - last > BROKEN_AFTER_MINUTES:
+            if last is None or minute - last > MAX_GAP_MINUTES:
                 self.starts.setdefault(replica, []).append(minute)
             self.last[replica] = minute
 
@@ -74,7 +74,7 @@ class Runs:
         runs."""
         starts = self.starts.get(replica, [])
         at = bisect_right(starts, minute) - 1
-        return at < 0 or minute - starts[at] < YOUNG_MINUTES
+        return at < 0 or minute - starts[at] < WARMUP_MINUTES
 
     def forget_before(self, minute: int) -> None:
         for replica in [each for each, last in self.last.items() if last < minute]:
@@ -85,21 +85,24 @@ class Runs:
 
 def fetch(
     prometheus: Prometheus, namespace: str, services: Sequence[str], first: int, last: int
-) -> Found:
+) -> SeriesBatch:
     """All data about these services for the minutes first..last."""
     names = (INFO, CPU, RESIDENT, QUERY, LIMIT, KILLS, REFUSALS)
     chosen = f'{{namespace="{namespace}",service=~"{"|".join(services)}"}}'
-    return Found(
+    return SeriesBatch(
         series={
-            name: by_replica(asked(prometheus, f"{name}{chosen}", first, last)) for name in names
+            name: by_replica(query_minutes(prometheus, f"{name}{chosen}", first, last))
+            for name in names
         },
         alive={
-            minute for one in asked(prometheus, ALIVE, first, last) for minute in values_of(one)
+            minute
+            for one in query_minutes(prometheus, ALIVE, first, last)
+            for minute in values_of(one)
         },
     )
 
 
-def asked(prometheus: Prometheus, selector: str, first: int, last: int) -> Iterator[Series]:
+def query_minutes(prometheus: Prometheus, selector: str, first: int, last: int) -> Iterator[Series]:
     """Only returns samples from that minute. Otherwise, Prometheus repeats the last one for five
     minutes."""
     return prometheus.range(
@@ -131,32 +134,32 @@ def values_of(series: Series) -> dict[int, float]:
 
 
 def minute_of(
-    found: Found, runs: Runs, replicas: Sequence[Replica], minute: int, joining: Set[Replica]
+    found: SeriesBatch, runs: Runs, replicas: Sequence[Replica], minute: int, joining: Set[Replica]
 ) -> Minute:
     """The maximum over all serving or draining replicas; only complete if all of them are known."""
     there = [each for each in replicas if minute in found.of(INFO, each)]
     if not there:
-        return Minute(kind=Kind.NOT_RUNNING if minute in found.alive else Kind.UNKNOWN)
+        return Minute(kind=MinuteKind.NOT_RUNNING if minute in found.alive else MinuteKind.UNKNOWN)
     counted = [each for each in there if each not in joining and not runs.is_young(each, minute)]
     values = {
         name: [found.of(name, each).get(minute) for each in counted]
         for name in (CPU, RESIDENT, QUERY)
     }
     complete = bool(counted) and all(None not in known for known in values.values())
-    cpu, resident, query = (largest(values[name]) for name in (CPU, RESIDENT, QUERY))
+    cpu, resident, query = (max_known(values[name]) for name in (CPU, RESIDENT, QUERY))
     return Minute(
         cpu_millicores=None if cpu is None else round(cpu * 1000),
         resident_bytes=None if resident is None else int(resident),
         query_bytes=None if query is None else int(query),
-        kind=Kind.COMPLETE if complete else Kind.UNKNOWN,
+        kind=MinuteKind.COMPLETE if complete else MinuteKind.UNKNOWN,
     )
 
 
-def largest(values: Iterable[float | None]) -> float | None:
+def max_known(values: Iterable[float | None]) -> float | None:
     return max((value for value in values if value is not None), default=None)
 
 
-def crashes_of(found: Found, replica: Replica) -> Iterator[Crash]:
+def crashes_of(found: SeriesBatch, replica: Replica) -> Iterator[Crash]:
     """With the memory at that time: the limit if the replica was killed, otherwise the usage."""
     held = found.of(RESIDENT, replica)
     for name, killed in ((KILLS, True), (REFUSALS, False)):

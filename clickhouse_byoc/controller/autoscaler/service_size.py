@@ -11,7 +11,7 @@ from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.scaling import Mode
-from clickhouse_byoc.controller.clickhouse.activity import in_flight
+from clickhouse_byoc.controller.clickhouse.activity import is_in_flight
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.scaling.precedence import Memory, Present
 from clickhouse_byoc.scaling.steps import State
@@ -28,7 +28,7 @@ RUNNING = (Phase.RUNNING, Phase.SCALING, Phase.DEGRADED)
 
 
 @dataclass(frozen=True, kw_only=True)
-class Subject:
+class ServiceSizing:
     document: Mapping[str, Any]
     service: Service
     reported: Reported
@@ -63,7 +63,7 @@ class Subject:
     def operation_in_flight(self) -> bool:
         """Also true if an operation is needed but has not started."""
         op = self.reported.op
-        if in_flight(op):
+        if is_in_flight(op):
             return True
         failed = op is not None and op.state is State.FAILED
         return self.actual_units != self.service.size.units and not failed
@@ -97,7 +97,7 @@ class Subject:
         return max(sizes, default=self.service.size.units)
 
     @property
-    def joining(self) -> frozenset[str]:
+    def joining_replicas(self) -> frozenset[str]:
         """Replicas that have never served. Their resource use is not load."""
         return frozenset(
             each["rid"]
@@ -129,13 +129,13 @@ class Subject:
         )
 
 
-def subject_from(document: Mapping[str, Any], most: Mode) -> Subject:
+def sizing_from(document: Mapping[str, Any], max_replicas: Mode) -> ServiceSizing:
     status = document.get("status") or {}
-    return Subject(
+    return ServiceSizing(
         document=document,
         service=service_from(document),
         reported=reported_from(status),
-        settings=scaling_settings_from(document["spec"], most),
+        settings=scaling_settings_from(document["spec"], max_replicas),
         memory=memory_from(status),
         mark=mark_from(document["metadata"].get("annotations") or {}),
     )

@@ -8,12 +8,16 @@ from typing import Any
 
 from clickhouse_byoc.contract.model import Size
 from clickhouse_byoc.contract.objects import moment_from, moment_text
-from clickhouse_byoc.controller.autoscaler.decision import SCHEDULE_BEGAN, SCHEDULE_ENDED, Ruling
-from clickhouse_byoc.controller.autoscaler.service_size import Subject
+from clickhouse_byoc.controller.autoscaler.decision import (
+    SCHEDULE_BEGAN,
+    SCHEDULE_ENDED,
+    SizingDecision,
+)
+from clickhouse_byoc.controller.autoscaler.service_size import ServiceSizing
 from clickhouse_byoc.scaling import horizontal, vertical
 from clickhouse_byoc.scaling.sizing import Driver
 
-FIGURES_LAST = timedelta(minutes=15)
+FIGURES_MAX_AGE = timedelta(minutes=15)
 """Figures change every minute, but the object is not updated for them more often than this."""
 MIB = 1024**2
 VOLATILE = ("at", "figures", "hourlyCpuMillicores", "hourlyMemoryMib")
@@ -50,7 +54,7 @@ DRIVERS: Mapping[Driver, str] = {
 }
 
 
-def sentence(ruling: Ruling) -> str:
+def describe_decision(ruling: SizingDecision) -> str:
     made = ruling.vertical.recommendation if ruling.vertical else None
     return SENTENCES[ruling.reason].format(
         size=Size(units=ruling.units),
@@ -60,12 +64,14 @@ def sentence(ruling: Ruling) -> str:
     )
 
 
-def recommendation_status(subject: Subject, ruling: Ruling, now: datetime) -> dict[str, Any]:
+def recommendation_status(
+    subject: ServiceSizing, ruling: SizingDecision, now: datetime
+) -> dict[str, Any]:
     return {
         "units": ruling.units,
         "replicas": ruling.replicas if subject.settings.horizontal else None,
         "reason": ruling.reason,
-        "message": sentence(ruling),
+        "message": describe_decision(ruling),
         "mode": subject.settings.mode.value,
         "advisoryUnits": ruling.advisory_units,
         "at": moment_text(now),
@@ -81,7 +87,7 @@ def hourly_status(hourly: Sequence[tuple[int, int]]) -> dict[str, Any]:
     }
 
 
-def figures(ruling: Ruling) -> dict[str, Any] | None:
+def figures(ruling: SizingDecision) -> dict[str, Any] | None:
     window = ruling.window
     if window is None:
         return None
@@ -103,14 +109,14 @@ def figures(ruling: Ruling) -> dict[str, Any] | None:
     }
 
 
-def is_news(before: Mapping[str, Any], after: Mapping[str, Any], now: datetime) -> bool:
+def needs_update(before: Mapping[str, Any], after: Mapping[str, Any], now: datetime) -> bool:
     """Whether to write the status: the recommendation has changed, or the figures are outdated."""
-    if not before or steady(before) != steady(after):
+    if not before or stable_fields(before) != stable_fields(after):
         return True
-    return now - moment_from(before["at"]) >= FIGURES_LAST
+    return now - moment_from(before["at"]) >= FIGURES_MAX_AGE
 
 
-def steady(recommendation: Mapping[str, Any]) -> dict[str, Any]:
+def stable_fields(recommendation: Mapping[str, Any]) -> dict[str, Any]:
     return {
         name: value
         for name, value in recommendation.items()

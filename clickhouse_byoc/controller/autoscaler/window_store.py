@@ -17,19 +17,19 @@ from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.scaling.sizing import MemorySpread, WindowSummary
 
 WINDOW_MINUTES = 30 * 60
-LEAST_EXPECTED_MINUTES = 3 * 60
+MIN_EXPECTED_MINUTES = 3 * 60
 """Minimum number of expected minutes, however long a service slept. Less data proves nothing. We
 chose this value."""
 GAP = -1
 KIB, KIB_IN_MIB = 1024, 1024
-HOUR = 60
-FIRST_COLUMNS = 64
+MINUTES_PER_HOUR = 60
+INITIAL_COLUMNS = 64
 
 Ints = NDArray[np.int32]
 Longs = NDArray[np.int64]
 
 
-class Kind(IntEnum):
+class MinuteKind(IntEnum):
     """Kind of a minute of a service. A gap is unknown, not zero."""
 
     UNKNOWN = 0
@@ -44,11 +44,11 @@ class Minute:
     cpu_millicores: int | None = None
     resident_bytes: int | None = None
     query_bytes: int | None = None
-    kind: Kind = Kind.UNKNOWN
+    kind: MinuteKind = MinuteKind.UNKNOWN
 
 
 @dataclass(frozen=True, kw_only=True)
-class Reduced:
+class WindowColumns:
     """One window over all services, by column."""
 
     cpu: Ints
@@ -62,7 +62,7 @@ class Reduced:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Part:
+class PartialAggregate:
     """Aggregate over some minutes of all services. Consecutive parts can be merged."""
 
     cpu: Ints
@@ -107,7 +107,7 @@ class Summaries(Mapping[Key, WindowSummary]):
 
 
 class WindowStore:
-    def __init__(self, *, minutes: int = WINDOW_MINUTES, columns: int = FIRST_COLUMNS) -> None:
+    def __init__(self, *, minutes: int = WINDOW_MINUTES, columns: int = INITIAL_COLUMNS) -> None:
         self.minutes = minutes
         self.newest: int | None = None
         """Minutes since 1970 of the latest row."""
@@ -117,7 +117,7 @@ class WindowStore:
             np.full((minutes, columns), GAP, dtype=np.int32) for _ in range(3)
         )
         self.kinds = np.zeros((minutes, columns), dtype=np.int8)
-        self.hours: dict[int, Part] = {}
+        self.hours: dict[int, PartialAggregate] = {}
         """Aggregates of full hours by their first minute, until data in them changes."""
 
     def keep(self, services: Iterable[Key]) -> list[Key]:
@@ -137,7 +137,7 @@ class WindowStore:
     def next_column(self) -> int:
         column, room = len(self.columns), self.cpu.shape[1]
         if column >= room:
-            wider = ((0, 0), (0, max(room, FIRST_COLUMNS)))
+            wider = ((0, 0), (0, max(room, INITIAL_COLUMNS)))
             self.cpu, self.resident_kib, self.query_kib = (
                 np.pad(array, wider, constant_values=GAP)
                 for array in (self.cpu, self.resident_kib, self.query_kib)
@@ -148,7 +148,7 @@ class WindowStore:
     def clear(self, rows: slice | int, column: slice | int) -> None:
         for array in (self.cpu, self.resident_kib, self.query_kib):
             array[rows, column] = GAP
-        self.kinds[rows, column] = Kind.UNKNOWN
+        self.kinds[rows, column] = MinuteKind.UNKNOWN
 
     def advance(self, minute: int) -> None:
         """Make `minute` the latest. The minutes skipped are gaps until they are filled."""
@@ -169,7 +169,7 @@ class WindowStore:
             return
         if self.hours:
             # The hour that contains the minute, and the one that starts right after it.
-            self.hours.pop(minute - minute % HOUR, None)
+            self.hours.pop(minute - minute % MINUTES_PER_HOUR, None)
             self.hours.pop(minute + 1, None)
         row, column = minute % self.minutes, self.columns[key]
         self.cpu[row, column] = GAP if values.cpu_millicores is None else values.cpu_millicores
@@ -182,11 +182,11 @@ class WindowStore:
         self.advance(minute)
         row = minute % self.minutes
         self.cpu[row], self.resident_kib[row] = cpu, resident_kib
-        self.query_kib[row], self.kinds[row] = 0, Kind.COMPLETE
+        self.query_kib[row], self.kinds[row] = 0, MinuteKind.COMPLETE
 
     def summaries(self, minutes: int, *, now_minute: int) -> Summaries:
         """The window (now - minutes, now] of every service."""
-        reduced = self.reduced(minutes, now_minute)
+        reduced = self.reduce_window(minutes, now_minute)
         return Summaries(
             columns=dict(self.columns),
             minutes=minutes,
@@ -205,28 +205,30 @@ class WindowStore:
             ],
         )
 
-    def reduced(self, minutes: int, now_minute: int) -> Reduced:
+    def reduce_window(self, minutes: int, now_minute: int) -> WindowColumns:
         """Full hours are aggregated once and cached; the ends of the window are computed each
         time."""
         newest = now_minute if self.newest is None else min(self.newest, now_minute)
         oldest = max(now_minute - minutes, newest - self.minutes) + 1
-        parts: list[Part] = []
+        parts: list[PartialAggregate] = []
         at = oldest
         while at <= newest:
-            next_hour = (at // HOUR + 1) * HOUR
-            whole = at % HOUR == 0 and at > oldest and next_hour <= newest
+            next_hour = (at // MINUTES_PER_HOUR + 1) * MINUTES_PER_HOUR
+            whole = at % MINUTES_PER_HOUR == 0 and at > oldest and next_hour <= newest
             end = min(next_hour, newest + 1)
-            parts.append(self.whole_hour(at) if whole else self.part(at, end, follows=at > oldest))
+            parts.append(
+                self.hour_aggregate(at) if whole else self.part(at, end, follows=at > oldest)
+            )
             at = end
-        return merged(parts, self.cpu.shape[1], minutes)
+        return merge_aggregates(parts, self.cpu.shape[1], minutes)
 
-    def whole_hour(self, first: int) -> Part:
+    def hour_aggregate(self, first: int) -> PartialAggregate:
         """Includes the pair formed with the minute before it."""
         if first not in self.hours:
-            self.hours[first] = self.part(first, first + HOUR, follows=True)
+            self.hours[first] = self.part(first, first + MINUTES_PER_HOUR, follows=True)
         return self.hours[first]
 
-    def part(self, first: int, end: int, *, follows: bool) -> Part:
+    def part(self, first: int, end: int, *, follows: bool) -> PartialAggregate:
         """Aggregate of the minutes from `first` up to, but not including, `end`."""
         rows = np.arange(first - follows, end, dtype=np.intp) % self.minutes
         paired = self.cpu[rows]
@@ -238,15 +240,15 @@ class WindowStore:
         rows = rows[int(follows) :]
         resident, kinds = self.resident_kib[rows], self.kinds[rows]
         mib = np.where(resident > 0, resident, 0) // KIB_IN_MIB
-        return Part(
+        return PartialAggregate(
             cpu=cpu,
             resident_kib=resident.max(axis=0),
             query_kib=self.query_kib[rows].max(axis=0),
             count=(resident != GAP).sum(axis=0),
             total_mib=mib.sum(axis=0, dtype=np.int64),
             squares_mib=(mib.astype(np.int64) ** 2).sum(axis=0),
-            samples=(kinds == Kind.COMPLETE).sum(axis=0),
-            asleep=(kinds == Kind.NOT_RUNNING).sum(axis=0),
+            samples=(kinds == MinuteKind.COMPLETE).sum(axis=0),
+            asleep=(kinds == MinuteKind.NOT_RUNNING).sum(axis=0),
         )
 
     def rows(self, minutes: int, now_minute: int) -> NDArray[np.intp]:
@@ -256,7 +258,7 @@ class WindowStore:
         oldest = max(now_minute - minutes, held_since) + 1
         return np.arange(oldest, newest + 1, dtype=np.intp) % self.minutes
 
-    def hourly(self, key: Key, *, now_minute: int, hours: int = 30) -> list[tuple[int, int]]:
+    def hourly_peaks(self, key: Key, *, now_minute: int, hours: int = 30) -> list[tuple[int, int]]:
         """Hourly peaks of CPU in millicores and memory in MiB; GAP if unknown."""
         column, peaks = self.columns[key], []
         for hour in range(hours, 0, -1):
@@ -267,7 +269,9 @@ class WindowStore:
         return peaks
 
 
-def merged(parts: Sequence[Part], columns: int, minutes: int) -> Reduced:
+def merge_aggregates(
+    parts: Sequence[PartialAggregate], columns: int, minutes: int
+) -> WindowColumns:
     peaks = [np.full(columns, GAP, dtype=np.int32) for _ in range(3)]
     sums = [np.zeros(columns, dtype=np.int64) for _ in range(5)]
     for part in parts:
@@ -277,7 +281,7 @@ def merged(parts: Sequence[Part], columns: int, minutes: int) -> Reduced:
         for total, one in zip(sums, added, strict=True):
             total += one
     *kept, asleep = sums
-    return Reduced(
+    return WindowColumns(
         cpu=peaks[0],
         resident_kib=peaks[1],
         query_kib=peaks[2],
@@ -285,7 +289,7 @@ def merged(parts: Sequence[Part], columns: int, minutes: int) -> Reduced:
         total_mib=kept[1],
         squares_mib=kept[2],
         samples=kept[3],
-        expected=np.maximum(minutes - asleep, min(minutes, LEAST_EXPECTED_MINUTES)),
+        expected=np.maximum(minutes - asleep, min(minutes, MIN_EXPECTED_MINUTES)),
     )
 
 

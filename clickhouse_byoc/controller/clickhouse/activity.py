@@ -17,13 +17,13 @@ from clickhouse_byoc.warehouses.lifecycle.status import Reported
 from clickhouse_byoc.warehouses.server import idle_statements
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
 
-WATCHED = (Phase.RUNNING, Phase.QUIESCING, Phase.STOPPING)
-SETTLED = (State.DONE, State.FAILED)
+WATCHED_PHASES = (Phase.RUNNING, Phase.QUIESCING, Phase.STOPPING)
+FINAL_STATES = (State.DONE, State.FAILED)
 NEVER = timedelta(0)
 
 
 @dataclass(frozen=True, kw_only=True)
-class Watcher:
+class IdleChecker:
     """Decides whether a service may sleep, and queries its replicas only if the answer matters."""
 
     databases: Databases
@@ -67,7 +67,7 @@ class Watcher:
         own = self.own_activity(memory, replicas)
         alone = self.needs_live_peer
         reason = stays_awake(own, self.now, primary_sleeps_alone=alone)
-        if reason is not Awake.UNKNOWN or self.reported.phase not in WATCHED:
+        if reason is not Awake.UNKNOWN or self.reported.phase not in WATCHED_PHASES:
             return reason, False
         within = max(self.window, self.woken_for(memory))
         asked = [self.ask(replica, addresses, within) for replica in replicas]
@@ -96,7 +96,7 @@ class Watcher:
             idling_enabled=service.idle.enabled,
             idle_after=service.idle.after,
             last_start_took=self.reported.last_start,
-            operation_in_flight=in_flight(op),
+            operation_in_flight=is_in_flight(op),
             backup_running=any(probe.backups for probe in probes),
             held_connections=int(memory.called(service.requests)),
             running_queries=sum(probe.user_queries + probe.sub_queries for probe in probes),
@@ -135,8 +135,8 @@ class Watcher:
         )
 
 
-def in_flight(op: Operation | None) -> bool:
-    return op is not None and op.state not in SETTLED
+def is_in_flight(op: Operation | None) -> bool:
+    return op is not None and op.state not in FINAL_STATES
 
 
 def replica_activity(sql: Sql, login: Login, peer: Peer, within: timedelta) -> ReplicaActivity:

@@ -19,16 +19,16 @@ from clickhouse_byoc.warehouses.backups.restore import OperationState
 from clickhouse_byoc.warehouses.backups.table_statistics import PartName, figures
 from clickhouse_byoc.warehouses.server import statements
 
-MOST_PARTS = 100_000
+MAX_PARTS = 100_000
 """Above this number, parts are not listed individually, and backups have no table statistics."""
-LONGEST_ERROR = 500
+MAX_ERROR_CHARS = 500
 LONG_STATEMENTS = {"max_query_size": 64 * 1024**2}
 
-OF_BACKUP = {
+BACKUP_STATES = {
     "CREATING_BACKUP": OnReplica.WRITING,
     "BACKUP_CREATED": OnReplica.CREATED,
 }
-OF_RESTORE = {"RESTORING": OperationState.RUNNING, "RESTORED": OperationState.DONE}
+RESTORE_STATES = {"RESTORING": OperationState.RUNNING, "RESTORED": OperationState.DONE}
 STATEMENTS = {
     RestoreStage.STRUCTURE: backup_statements.restore_structure,
     RestoreStage.DATA: backup_statements.restore_data,
@@ -62,7 +62,7 @@ class SqlBackups:
             return Progress(state=OnReplica.UNKNOWN)
         row = rows[0]
         return Progress(
-            state=OF_BACKUP.get(row["status"], OnReplica.FAILED),
+            state=BACKUP_STATES.get(row["status"], OnReplica.FAILED),
             error=first_line(row["error"]) or row["status"],
             files_written=row["written"],
             files=row["files"],
@@ -70,7 +70,7 @@ class SqlBackups:
             total_bytes=row["total"],
         )
 
-    def lagging(
+    def tables_behind(
         self, login: Login, peer: Peer, databases: Sequence[str], age: timedelta
     ) -> tuple[str, ...]:
         if not databases:
@@ -78,7 +78,7 @@ class SqlBackups:
         asked = backup_statements.lagging(databases, int(age.total_seconds()))
         return tuple(row["name"] for row in self.sql.rows(login, peer.address, asked))
 
-    def changing(self, login: Login, peer: Peer, backup: Backup) -> tuple[str, ...]:
+    def tables_being_changed(self, login: Login, peer: Peer, backup: Backup) -> tuple[str, ...]:
         names = backup.all_databases
         asked = completeness.changing(names)
         if backup.sent:
@@ -120,7 +120,7 @@ class SqlBackups:
         if not databases:
             return []
         counted = self.sql.rows(login, peer.address, backup_statements.count_parts(databases))
-        if counted[0]["parts"] > MOST_PARTS:
+        if counted[0]["parts"] > MAX_PARTS:
             return None
         asked = backup_statements.parts(databases, active_only=wanted is None)
         return figures(self.sql.rows(login, peer.address, asked), wanted)
@@ -131,13 +131,13 @@ class SqlBackups:
             for name, identity in databases.items():
                 path = statements.keeper_path(name)
                 statement = statements.create_database(name, identity, path)
-                with refusals(f"could not create database {name}"):
+                with translate_rejections(f"could not create database {name}"):
                     self.sql.run(login, peer.address, statement)
 
     def hold(self, login: Login, peers: Iterable[Peer], *, held: bool) -> None:
         statement = backup_statements.HOLD if held else backup_statements.LET_GO
         for peer in peers:
-            with refusals(f"replica {peer.rid} refused {statement}"):
+            with translate_rejections(f"replica {peer.rid} refused {statement}"):
                 self.sql.run(login, peer.address, statement)
 
     def create_rewritten(self, login: Login, peer: Peer, isolated: Sequence[Isolated]) -> None:
@@ -156,7 +156,7 @@ class SqlBackups:
         try:
             self.sql.run(login, peer.address, statement, LONG_STATEMENTS)
         except RejectedError as error:
-            if self.restoring(login, peer, restore.id)[0] is not OperationState.UNKNOWN:
+            if self.restore_state(login, peer, restore.id)[0] is not OperationState.UNKNOWN:
                 raise  # it may be running, and the next pass finds out
             raise RefusedError(first_line(str(error))) from error
 
@@ -186,7 +186,7 @@ class SqlBackups:
             why = first_line(inactive_objects.without_secrets(str(error), change.definition))
             raise RefusedError(f"could not create {change.definition.name}: {why}") from None
 
-    def behind(
+    def replicas_behind(
         self, login: Login, peers: Iterable[Peer], databases: Sequence[str]
     ) -> tuple[str, ...]:
         asked = backup_statements.replication(databases)
@@ -200,19 +200,19 @@ class SqlBackups:
             )
         )
 
-    def restoring(self, login: Login, peer: Peer, identity: str) -> tuple[OperationState, str]:
+    def restore_state(self, login: Login, peer: Peer, identity: str) -> tuple[OperationState, str]:
         try:
             rows = self.sql.rows(login, peer.address, backup_statements.operation(identity))
         except SqlError as error:
             return OperationState.SILENT, str(error)
         if not rows:
             return OperationState.UNKNOWN, ""
-        state = OF_RESTORE.get(rows[0]["status"], OperationState.FAILED)
+        state = RESTORE_STATES.get(rows[0]["status"], OperationState.FAILED)
         return state, first_line(rows[0]["error"])
 
 
 @contextmanager
-def refusals(doing: str) -> Iterator[None]:
+def translate_rejections(doing: str) -> Iterator[None]:
     try:
         yield
     except RejectedError as error:
@@ -231,4 +231,4 @@ def place_of(name: str, place: Place | None) -> Place:
 
 def first_line(error: str) -> str:
     """Without the stack trace."""
-    return error.partition(", Stack trace")[0].partition("\n")[0][:LONGEST_ERROR]
+    return error.partition(", Stack trace")[0].partition("\n")[0][:MAX_ERROR_CHARS]

@@ -13,7 +13,7 @@ from clickhouse_byoc.warehouses.server import statements
 from clickhouse_byoc.warehouses.server.sharing_plan import HIDDEN
 from clickhouse_byoc.warehouses.server.sharing_statements import replicated, settings_for
 
-OF_TABLES = ("Atomic", "Ordinary", "Memory", "Lazy")
+TABLE_DATABASE_ENGINES = ("Atomic", "Ordinary", "Memory", "Lazy")
 """Database engines whose tables belong to ClickHouse itself. Others show external tables."""
 
 
@@ -28,12 +28,12 @@ Definitions = Mapping[str, Definition]
 
 
 @dataclass(frozen=True, kw_only=True)
-class DatabaseCarrier:
+class DatabaseCopier:
     sql: Sql
 
-    def left(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
+    def objects_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
         """Raises SqlError for objects that cannot be copied."""
-        found = self.missing(login, leaver, taker)
+        found = self.missing_definitions(login, leaver, taker)
         closed = sorted(name for name, one in found.items() if HIDDEN in one.statement)
         if closed:
             raise SqlError(
@@ -43,10 +43,10 @@ class DatabaseCarrier:
             )
         return sorted(found)
 
-    def carry(self, login: Login, leaver: Peer, taker: Peer) -> None:
+    def copy(self, login: Login, leaver: Peer, taker: Peer) -> None:
         """Objects may depend on each other, so failures are retried. Raises the first error if a
         whole round makes no progress."""
-        left = list(self.missing(login, leaver, taker).values())
+        left = list(self.missing_definitions(login, leaver, taker).values())
         while left:
             failed: dict[Definition, SqlError] = {}
             for one in left:
@@ -58,7 +58,7 @@ class DatabaseCarrier:
                 raise next(iter(failed.values()))
             left = list(failed)
 
-    def missing(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
+    def missing_definitions(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
         return {
             **self.databases(login, leaver, taker),
             **self.objects(login, leaver, taker),
@@ -69,7 +69,9 @@ class DatabaseCarrier:
         there = {row["name"] for row in self.rows(login, taker, statements.DATABASE_ENGINES)}
         return {
             row["name"]: Definition(
-                statement=shared(row) if row["engine"] in OF_TABLES else external(row)
+                statement=create_shared_statement(row)
+                if row["engine"] in TABLE_DATABASE_ENGINES
+                else create_external_statement(row)
             )
             for row in self.rows(login, leaver, statements.DATABASE_ENGINES)
             if row["engine"] != "Replicated"
@@ -79,8 +81,8 @@ class DatabaseCarrier:
 
     def objects(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
         """Raises SqlError if the other replica has a different object with the same name."""
-        here = self.defined(self.rows(login, leaver, statements.LOCAL_OBJECTS))
-        there = self.defined(self.rows(login, taker, statements.OBJECTS)) if here else {}
+        here = self.definitions_from(self.rows(login, leaver, statements.LOCAL_OBJECTS))
+        there = self.definitions_from(self.rows(login, taker, statements.OBJECTS)) if here else {}
         if other := sorted(name for name in here if there.get(name, here[name]) != here[name]):
             raise SqlError(
                 f"{', '.join(other)}: replica {taker.rid} has another definition; rename or drop"
@@ -89,7 +91,7 @@ class DatabaseCarrier:
         return {name: one for name, one in here.items() if name not in there}
 
     @staticmethod
-    def defined(rows: Sequence[Row]) -> Definitions:
+    def definitions_from(rows: Sequence[Row]) -> Definitions:
         return {
             row["name"]: Definition(
                 statement=replicated(row["definition"]),
@@ -114,11 +116,11 @@ class DatabaseCarrier:
         return self.sql.rows(login, peer.address, statement)
 
 
-def shared(row: Row) -> str:
+def create_shared_statement(row: Row) -> str:
     identity = str(uuid.uuid4())
     return statements.create_database(row["name"], identity, statements.keeper_path(identity))
 
 
-def external(row: Row) -> str:
+def create_external_statement(row: Row) -> str:
     name = statements.identifier(row["name"])
     return f"CREATE DATABASE IF NOT EXISTS {name} ENGINE = {row['engine_full']}"

@@ -16,7 +16,7 @@ class DatabaseFollower:
     sql: Sql
     login: Login
 
-    def queued(self, peer: Peer) -> QueuedStatements:
+    def queued_statements(self, peer: Peer) -> QueuedStatements:
         rows = self.rows(peer, change_statements.queued_for(peer.rid))
         created = {}
         for row in rows:
@@ -24,7 +24,7 @@ class DatabaseFollower:
                 created[found[0]] = (found[1], datetime.fromtimestamp(row["at"], UTC))
         return QueuedStatements(pending=any(row["pending"] for row in rows), created=created)
 
-    def dropped(
+    def dropped_databases(
         self, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
     ) -> list[str]:
         """The UUIDs that a user dropped on this replica. Raises SqlError if that is not known yet.

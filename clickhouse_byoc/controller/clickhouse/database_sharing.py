@@ -34,7 +34,7 @@ from clickhouse_byoc.warehouses.server.sharing_plan import (
     PartSeen,
 )
 
-BRIEFLY = {"receive_timeout": 10}
+SHORT_TIMEOUT_SETTINGS = {"receive_timeout": 10}
 """Seconds to wait for the tables. The statement outlives a client that gives up, by default for 5
 minutes, and blocks reads of `system.databases.engine_full` on that replica."""
 
@@ -59,7 +59,7 @@ class DatabaseSharing:
 
     def share(self) -> None:
         """Raises NotShareableError if nothing was changed, or if it cannot continue."""
-        originals, shared = self.look()
+        originals, shared = self.find_originals()
         if not originals:
             return
         begun = any(one.name != self.name for one in originals)
@@ -75,7 +75,7 @@ class DatabaseSharing:
             tables = self.check(aside, shared, begun=begun)
             self.define(tables, shared)
         except NotShareableError:
-            if not begun or not self.look()[1]:
+            if not begun or not self.find_originals()[1]:
                 for one in aside:
                     self.rename(one, self.name)
             raise
@@ -84,9 +84,9 @@ class DatabaseSharing:
             if any(table.rows for table in copies) or copies[0].path:
                 self.move_rows(copies, tables)
         for one in aside:
-            self.drop_emptied(one)
+            self.drop_original(one)
 
-    def look(self) -> tuple[list[Original], tuple[Peer, Row] | None]:
+    def find_originals(self) -> tuple[list[Original], tuple[Peer, Row] | None]:
         """The originals, and the replicated database with this name if a replica has one."""
         originals, shared = [], None
         for peer in self.peers:
@@ -168,7 +168,7 @@ class DatabaseSharing:
             with suppress(SqlError):  # a replica without the database gets it later
                 self.run(other, statement)
                 await_tables(self.sql, self.login, other, [self.name])
-        self.run(peer, statements.sync_database(self.name), BRIEFLY)
+        self.run(peer, statements.sync_database(self.name), SHORT_TIMEOUT_SETTINGS)
         there = {table.name for table in self.tables(peer, self.name)}
         new = {t.name: t for t in tables if t.name not in there and not t.name.startswith(".")}
         try:
@@ -234,14 +234,16 @@ class DatabaseSharing:
         for table in (*twins, marked):
             with suppress(SqlError):  # it fetches them later
                 fetch = sharing_statements.fetch_parts(self.name, target)
-                self.run(self.peer_of(table), fetch, BRIEFLY)
+                self.run(self.peer_of(table), fetch, SHORT_TIMEOUT_SETTINGS)
             statement = sharing_statements.drop_table(table.database, table.stored_as)
             self.run(self.peer_of(table), statement, statements.UNCHECKED_DROP)
 
     def check_complete(self, source: LocalTable, copies: Sequence[LocalTable]) -> None:
         place = (source.database, source.stored_as)
         if source.path:
-            self.run(self.peer_of(source), sharing_statements.fetch_parts(*place), BRIEFLY)
+            self.run(
+                self.peer_of(source), sharing_statements.fetch_parts(*place), SHORT_TIMEOUT_SETTINGS
+            )
         held = [part.name for part in self.parts(source) if part.active]
         for table in (table for table in copies if table is not source):
             if uncovered((part.name for part in self.parts(table) if part.active), held):
@@ -255,7 +257,7 @@ class DatabaseSharing:
             self.run(peer, statement, statements.DESPITE_VIEWS)
         return replace(table, stored_as=marked)
 
-    def drop_emptied(self, original: Original) -> None:
+    def drop_original(self, original: Original) -> None:
         self.check_rows(original)
         there = {table.name for table in self.tables(self.peers[0], self.name)}
         for table in self.tables(original.peer, original.name):
@@ -335,4 +337,4 @@ def await_tables(sql: Sql, login: Login, peer: Peer, names: Iterable[str]) -> No
     """Briefly. A slow replica creates them later, and the probe shows when it is done."""
     with suppress(SqlError):
         for name in names:
-            sql.run(login, peer.address, statements.sync_database(name), BRIEFLY)
+            sql.run(login, peer.address, statements.sync_database(name), SHORT_TIMEOUT_SETTINGS)

@@ -11,7 +11,7 @@ from clickhouse_byoc.controller.clickhouse.activity import (
     resume_replica,
 )
 from clickhouse_byoc.controller.clickhouse.copy_progress import replica_contents, replica_work
-from clickhouse_byoc.controller.clickhouse.database_copying import DatabaseCarrier
+from clickhouse_byoc.controller.clickhouse.database_copying import DatabaseCopier
 from clickhouse_byoc.controller.clickhouse.database_following import DatabaseFollower
 from clickhouse_byoc.controller.clickhouse.database_sharing import (
     DatabaseSharing,
@@ -20,7 +20,7 @@ from clickhouse_byoc.controller.clickhouse.database_sharing import (
 )
 from clickhouse_byoc.controller.clickhouse.replica_inventory import ReplicaInventory
 from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql, SqlError
-from clickhouse_byoc.controller.clickhouse.system_log_copying import LogCarrier
+from clickhouse_byoc.controller.clickhouse.system_log_copying import LogCopier
 from clickhouse_byoc.controller.cluster import Login, Peer, Refusal, ReplicaActivity
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Names, QueuedStatements
@@ -30,16 +30,16 @@ from clickhouse_byoc.warehouses.server.inventory import Check, describe
 from clickhouse_byoc.warehouses.server.sharing_plan import NotShareableError, NotYetError
 from clickhouse_byoc.warehouses.server.statements import DEFAULT_DATABASE, is_for_broken_tables
 
-CALM = timedelta(seconds=5)
+QUIET_PERIOD = timedelta(seconds=5)
 """A database is shared once its schema has not changed for this long."""
 
 
 class SqlDatabases:
-    def __init__(self, sql: Sql, calm: timedelta = CALM) -> None:
+    def __init__(self, sql: Sql, calm: timedelta = QUIET_PERIOD) -> None:
         self.sql = sql
         self.calm = calm
-        self.carrier = LogCarrier(sql=sql)
-        self.databases = DatabaseCarrier(sql=sql)
+        self.carrier = LogCopier(sql=sql)
+        self.databases = DatabaseCopier(sql=sql)
 
     def forget(self, peer: Peer) -> None:
         """There is no cache to clear."""
@@ -99,7 +99,7 @@ class SqlDatabases:
         self.remove_default_database(login, peer, own.get(DEFAULT_DATABASE))
         self.sql.run(login, peer.address, statements.create_default(warehouse))
         has = self.names(login, peer)
-        for row in self.replicated(login, others):
+        for row in self.replicated_databases(login, others):
             name = (catalog or Catalog()).name_of(row["uuid"], row["name"])
             path = statements.path_of(row["engine_full"])
             if name is None or name.endswith(IN_TRANSIT) or not path:
@@ -121,7 +121,7 @@ class SqlDatabases:
             )
         self.sql.run(login, peer.address, statements.drop_database(DEFAULT_DATABASE))
 
-    def replicated(self, login: Login, others: Sequence[Peer]) -> list[Row]:
+    def replicated_databases(self, login: Login, others: Sequence[Peer]) -> list[Row]:
         """Databases that any other replica has, without duplicates."""
         found: dict[str, Row] = {}
         for other in others:
@@ -139,7 +139,9 @@ class SqlDatabases:
         Views, queues and other replicas write to a replica without any client. They find tables by
         name, so each database is renamed before its last check.
         """
-        if check is not None and (found := self.unaccounted(login, peer, survivors, check)):
+        if check is not None and (
+            found := self.describe_data_at_risk(login, peer, survivors, check)
+        ):
             raise SqlError(f"replica {peer.rid} stays: {found}")
         self.drop_broken_tables(login, peer)
         replica = ReplicaInventory(sql=self.sql, login=login, peer=peer)
@@ -181,13 +183,15 @@ class SqlDatabases:
             statement = statements.drop_database_replica(row["name"], rid)
             self.sql.run(login, survivor.address, statement)
 
-    def queued(self, login: Login, peer: Peer) -> QueuedStatements:
-        return DatabaseFollower(sql=self.sql, login=login).queued(peer)
+    def queued_statements(self, login: Login, peer: Peer) -> QueuedStatements:
+        return DatabaseFollower(sql=self.sql, login=login).queued_statements(peer)
 
-    def dropped(
+    def dropped_databases(
         self, login: Login, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
     ) -> Sequence[str]:
-        return DatabaseFollower(sql=self.sql, login=login).dropped(peer, vanished, since, others)
+        return DatabaseFollower(sql=self.sql, login=login).dropped_databases(
+            peer, vanished, since, others
+        )
 
     def follow(self, login: Login, peer: Peer, changes: DatabaseChanges) -> None:
         DatabaseFollower(sql=self.sql, login=login).follow(peer, changes)
@@ -218,19 +222,21 @@ class SqlDatabases:
                 refused[name] = Refusal(why=str(error))
         return refused
 
-    def databases_left(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
-        return self.databases.left(login, leaver, taker)
+    def databases_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
+        return self.databases.objects_to_copy(login, leaver, taker)
 
-    def carry_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
-        self.databases.carry(login, leaver, taker)
+    def copy_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
+        self.databases.copy(login, leaver, taker)
 
-    def logs_left(self, login: Login, leaver: Peer, taker: Peer) -> int:
-        return len(self.carrier.load(login, leaver, taker).spans)
+    def log_batches_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> int:
+        return len(self.carrier.pending_rows(login, leaver, taker).spans)
 
-    def carry_logs(self, login: Login, leaver: Peer, taker: Peer) -> None:
-        self.carrier.carry(login, leaver, taker)
+    def copy_logs(self, login: Login, leaver: Peer, taker: Peer) -> None:
+        self.carrier.copy(login, leaver, taker)
 
-    def unaccounted(self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check) -> str:
+    def describe_data_at_risk(
+        self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check
+    ) -> str:
         replica = ReplicaInventory(sql=self.sql, login=login, peer=peer)
         try:
             found = replica.findings(check, survivors)

@@ -24,44 +24,44 @@ from clickhouse_byoc.warehouses.server.inventory import Check
 
 Seconds = Callable[[], float]
 
-PROBE_COUNTS = timedelta(seconds=1)
+PROBE_TTL = timedelta(seconds=1)
 """Shorter than the time that a draining replica needs to settle, so that bursts of passes share one
 response."""
-NAMES_COUNT = timedelta(seconds=30)
+NAMES_TTL = timedelta(seconds=30)
 """Servers replicate databases themselves. This check finds replicas that missed one."""
-SLOW = timedelta(seconds=2)
-LEFT_ALONE = timedelta(seconds=15)
+SLOW_FAILURE_THRESHOLD = timedelta(seconds=2)
+BACKOFF = timedelta(seconds=15)
 """After a timeout, a replica is not queried for this long, so that others are not delayed."""
 
 
 @dataclass(frozen=True, kw_only=True)
-class Answer:
+class CachedResult:
     at_s: float
     value: Any
 
 
-class PacedDatabases:
+class ThrottledDatabases:
     """Writing to a replica clears its cached state."""
 
     def __init__(self, inner: Databases, seconds: Seconds = time.monotonic) -> None:
         self.inner = inner
         self.seconds = seconds
         self.lock = threading.Lock()
-        self.probes: dict[str, Answer] = {}
-        self.known_names: dict[str, Answer] = {}
+        self.probes: dict[str, CachedResult] = {}
+        self.known_names: dict[str, CachedResult] = {}
         self.silent_until_s: dict[str, float] = {}
 
     def probe(self, login: Login, warehouse: Warehouse, peer: Peer) -> Probe | None:
-        known = self.known(self.probes, peer, PROBE_COUNTS)
+        known = self.cached_result(self.probes, peer, PROBE_TTL)
         if known is not None:
             found: Probe | None = known.value
             return found
-        if self.is_left_alone(peer):
+        if self.is_backed_off(peer):
             return None
         begun_s = self.seconds()
         probe = self.inner.probe(login, warehouse, peer)
         if probe is None:
-            self.failed(peer, begun_s)
+            self.record_failure(peer, begun_s)
         else:
             self.keep(self.probes, peer, probe, begun_s)
         return probe
@@ -75,28 +75,28 @@ class PacedDatabases:
         return self.inner.work(login, peer, now, previous, overdue_after)
 
     def names(self, login: Login, peer: Peer) -> Names:
-        known = self.known(self.known_names, peer, NAMES_COUNT)
+        known = self.cached_result(self.known_names, peer, NAMES_TTL)
         if known is not None:
             found: Names = known.value
             return found
-        if self.is_left_alone(peer):
+        if self.is_backed_off(peer):
             raise ClusterError(f"replica {peer.rid} did not respond recently")
         begun_s = self.seconds()
         try:
             names = self.inner.names(login, peer)
         except ClusterError:
-            self.failed(peer, begun_s)
+            self.record_failure(peer, begun_s)
             raise
         self.keep(self.known_names, peer, names, begun_s)
         return names
 
     def activity(self, login: Login, peer: Peer, within: timedelta) -> ReplicaActivity | None:
-        if self.is_left_alone(peer):
+        if self.is_backed_off(peer):
             return None
         begun_s = self.seconds()
         activity = self.inner.activity(login, peer, within)
         if activity is None:
-            self.failed(peer, begun_s)
+            self.record_failure(peer, begun_s)
         return activity
 
     def join(
@@ -107,13 +107,13 @@ class PacedDatabases:
         others: Sequence[Peer],
         catalog: Catalog | None = None,
     ) -> None:
-        with self.changing(peer, *others):
+        with self.invalidate_after(peer, *others):
             self.inner.join(login, warehouse, peer, others, catalog)
 
     def leave(
         self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None
     ) -> None:
-        with self.changing(peer):
+        with self.invalidate_after(peer):
             self.inner.leave(login, peer, survivors, check)
 
     def drop_broken_tables(self, login: Login, peer: Peer) -> None:
@@ -123,16 +123,16 @@ class PacedDatabases:
     def evict(self, login: Login, rid: str, survivors: Sequence[Peer]) -> None:
         self.inner.evict(login, rid, survivors)
 
-    def queued(self, login: Login, peer: Peer) -> QueuedStatements:
-        return self.inner.queued(login, peer)
+    def queued_statements(self, login: Login, peer: Peer) -> QueuedStatements:
+        return self.inner.queued_statements(login, peer)
 
-    def dropped(
+    def dropped_databases(
         self, login: Login, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
     ) -> Sequence[str]:
-        return self.inner.dropped(login, peer, vanished, since, others)
+        return self.inner.dropped_databases(login, peer, vanished, since, others)
 
     def follow(self, login: Login, peer: Peer, changes: DatabaseChanges) -> None:
-        with self.changing(peer):
+        with self.invalidate_after(peer):
             self.inner.follow(login, peer, changes)
 
     def share(
@@ -143,24 +143,26 @@ class PacedDatabases:
         names: Sequence[str],
         catalog: Catalog,
     ) -> Mapping[str, Refusal]:
-        with self.changing(peer, *others):
+        with self.invalidate_after(peer, *others):
             return self.inner.share(login, peer, others, names, catalog)
 
-    def databases_left(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
-        return self.inner.databases_left(login, leaver, taker)
+    def databases_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
+        return self.inner.databases_to_copy(login, leaver, taker)
 
-    def carry_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
-        self.inner.carry_databases(login, leaver, taker)
+    def copy_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
+        self.inner.copy_databases(login, leaver, taker)
         self.forget(taker)
 
-    def logs_left(self, login: Login, leaver: Peer, taker: Peer) -> int:
-        return self.inner.logs_left(login, leaver, taker)
+    def log_batches_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> int:
+        return self.inner.log_batches_to_copy(login, leaver, taker)
 
-    def carry_logs(self, login: Login, leaver: Peer, taker: Peer) -> None:
-        self.inner.carry_logs(login, leaver, taker)
+    def copy_logs(self, login: Login, leaver: Peer, taker: Peer) -> None:
+        self.inner.copy_logs(login, leaver, taker)
 
-    def unaccounted(self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check) -> str:
-        return self.inner.unaccounted(login, peer, survivors, check)
+    def describe_data_at_risk(
+        self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check
+    ) -> str:
+        return self.inner.describe_data_at_risk(login, peer, survivors, check)
 
     def missing_collections(self, login: Login, peer: Peer, source: Peer) -> str:
         return self.inner.missing_collections(login, peer, source)
@@ -176,51 +178,55 @@ class PacedDatabases:
     # Memory
 
     @contextmanager
-    def changing(self, *peers: Peer) -> Iterator[None]:
+    def invalidate_after(self, *peers: Peer) -> Iterator[None]:
         try:
             yield
         finally:
             for peer in peers:
                 self.forget(peer)
 
-    def known(self, answers: dict[str, Answer], peer: Peer, counts: timedelta) -> Answer | None:
+    def cached_result(
+        self, answers: dict[str, CachedResult], peer: Peer, counts: timedelta
+    ) -> CachedResult | None:
         with self.lock:
-            answer = answers.get(place_of(peer))
+            answer = answers.get(cache_key(peer))
         fresh = answer is not None and self.seconds() - answer.at_s < counts.total_seconds()
         return answer if fresh else None
 
-    def keep(self, answers: dict[str, Answer], peer: Peer, value: Any, begun_s: float) -> None:
+    def keep(
+        self, answers: dict[str, CachedResult], peer: Peer, value: Any, begun_s: float
+    ) -> None:
         with self.lock:
-            self.silent_until_s.pop(place_of(peer), None)
-            answers[place_of(peer)] = Answer(at_s=begun_s, value=value)
-            if len(answers) > MOST_REMEMBERED:
+            self.silent_until_s.pop(cache_key(peer), None)
+            answers[cache_key(peer)] = CachedResult(at_s=begun_s, value=value)
+            if len(answers) > MAX_CACHE_ENTRIES:
                 del answers[next(iter(answers))]
 
     def forget(self, peer: Peer) -> None:
         with self.lock:
-            self.probes.pop(place_of(peer), None)
-            self.known_names.pop(place_of(peer), None)
+            self.probes.pop(cache_key(peer), None)
+            self.known_names.pop(cache_key(peer), None)
 
-    def failed(self, peer: Peer, begun_s: float) -> None:
+    def record_failure(self, peer: Peer, begun_s: float) -> None:
         """Only timeouts count, because a refused connection does not delay anything."""
         now_s = self.seconds()
         self.forget(peer)
-        if now_s - begun_s >= SLOW.total_seconds():
+        if now_s - begun_s >= SLOW_FAILURE_THRESHOLD.total_seconds():
             with self.lock:
-                self.silent_until_s[place_of(peer)] = now_s + LEFT_ALONE.total_seconds()
+                self.silent_until_s[cache_key(peer)] = now_s + BACKOFF.total_seconds()
 
-    def is_left_alone(self, peer: Peer) -> bool:
+    def is_backed_off(self, peer: Peer) -> bool:
         with self.lock:
-            until_s = self.silent_until_s.get(place_of(peer))
+            until_s = self.silent_until_s.get(cache_key(peer))
             if until_s is None or self.seconds() < until_s:
                 return until_s is not None
-            del self.silent_until_s[place_of(peer)]
+            del self.silent_until_s[cache_key(peer)]
             return False
 
 
-MOST_REMEMBERED = 20_000
+MAX_CACHE_ENTRIES = 20_000
 
 
-def place_of(peer: Peer) -> str:
+def cache_key(peer: Peer) -> str:
     """A recreated pod has another address, so it has no cached state."""
     return f"{peer.rid}@{peer.address}"

@@ -11,7 +11,7 @@ from clickhouse_byoc.warehouses.server import inventory, inventory_statements
 from clickhouse_byoc.warehouses.server.inventory import Check, Finding, Stored, TableSeen, qualified
 from clickhouse_byoc.warehouses.server.statements import identifier
 
-NOBODY = Finding(what="its data", way_out="no other replica is serving")
+NO_SURVIVOR = Finding(what="its data", way_out="no other replica is serving")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -25,34 +25,34 @@ class ReplicaInventory:
     def findings(self, check: Check, survivors: Sequence[Peer]) -> list[Finding]:
         match check:
             case Check.DETACHED:
-                return self.detached(survivors)
+                return self.detached_data(survivors)
             case Check.MEMORY:
-                return list(self.in_memory())
+                return list(self.data_in_memory())
             case Check.AWAITED:
-                return self.awaited(survivors)
+                return self.unfetched_parts(survivors)
             case Check.OWN_WRITES:
-                return [*self.unreplicated(), *self.awaited(survivors)]
+                return [*self.unreplicated_data(), *self.unfetched_parts(survivors)]
             case Check.EVERYTHING:
                 return [
-                    *self.detached(self.same_service(survivors)),
-                    *self.unreplicated(),
+                    *self.detached_data(self.same_service(survivors)),
+                    *self.unreplicated_data(),
                     *self.files(),
-                    *self.on_best(survivors, self.missing_collections),
-                    *self.on_best(survivors, self.missing_databases),
-                    *self.on_best(survivors, self.missing_parts),
+                    *self.fewest_findings(survivors, self.missing_collections),
+                    *self.fewest_findings(survivors, self.missing_databases),
+                    *self.fewest_findings(survivors, self.missing_parts),
                 ]
 
     def late_writes(self, check: Check, survivors: Sequence[Peer], database: str) -> list[Finding]:
         """The part of `findings` that can change without a client, for one database."""
         if check is not Check.EVERYTHING:
-            return self.awaited(survivors)
+            return self.unfetched_parts(survivors)
 
-        def missing(other: ReplicaInventory) -> list[Finding]:
+        def missing_in_database(other: ReplicaInventory) -> list[Finding]:
             return [one for one in self.missing_parts(other) if one.database == database]
 
-        return self.on_best(survivors, missing)
+        return self.fewest_findings(survivors, missing_in_database)
 
-    def in_memory(self) -> Iterator[Finding]:
+    def data_in_memory(self) -> Iterator[Finding]:
         """A server writes buffers and asynchronous inserts when it stops, if their table exists."""
         self.flush_inserts()
         rows = self.rows(inventory_statements.TABLES)
@@ -66,7 +66,7 @@ class ReplicaInventory:
             if row["engine"] in ("Memory", "Buffer") or row["transient"]
         )
 
-    def unreplicated(self) -> Iterator[Finding]:
+    def unreplicated_data(self) -> Iterator[Finding]:
         self.flush_inserts()
         yield from self.waiting_rows()
         yield from inventory.local_rows(self.tables())
@@ -94,13 +94,13 @@ class ReplicaInventory:
     def tables(self, database: str | None = None) -> list[TableSeen]:
         """Buffers come first, because they write to other tables."""
 
-        def listed() -> list[Row]:
+        def list_tables() -> list[Row]:
             rows = self.rows(inventory_statements.TABLES)
             return [row for row in rows if database in (None, row["database"])]
 
-        rows = listed()
+        rows = list_tables()
         buffers = [self.table(row) for row in rows if row["engine"] == "Buffer"]
-        others = [row for row in (listed() if buffers else rows) if row["engine"] != "Buffer"]
+        others = [row for row in (list_tables() if buffers else rows) if row["engine"] != "Buffer"]
         return [*buffers, *map(self.table, others)]
 
     def table(self, row: Row) -> TableSeen:
@@ -125,7 +125,7 @@ class ReplicaInventory:
                 return False
         return None
 
-    def detached(self, holders: Sequence[Peer]) -> list[Finding]:
+    def detached_data(self, holders: Sequence[Peer]) -> list[Finding]:
         """Detached data is safe if a replica that clients reach has the same."""
         parts, tables = self.detached_parts(), self.detached_tables()
         if not parts and not tables:
@@ -156,7 +156,7 @@ class ReplicaInventory:
         ]
 
     def detached_tables(self) -> list[Stored]:
-        return self.stored(inventory_statements.DETACHED_TABLES)
+        return self.stored_items(inventory_statements.DETACHED_TABLES)
 
     def files(self) -> Iterator[Finding]:
         if self.rows(inventory_statements.HAS_QUERY_LOG):
@@ -166,22 +166,24 @@ class ReplicaInventory:
             way_out = "read it with file(), then delete it with kubectl exec"
             yield Finding(what=f"file {row['path']}", way_out=way_out)
 
-    def on_best(
+    def fewest_findings(
         self, survivors: Sequence[Peer], compare: Callable[["ReplicaInventory"], list[Finding]]
     ) -> list[Finding]:
         """Empty if one of them has everything."""
-        found = [NOBODY]
+        found = [NO_SURVIVOR]
         for survivor in survivors:
             try:
                 found = compare(self.of(survivor))
             except SqlError as error:
-                found = [Finding(what=NOBODY.what, way_out=str(error))]
+                found = [Finding(what=NO_SURVIVOR.what, way_out=str(error))]
             if not found:
                 break
         return found
 
     def missing_parts(self, other: "ReplicaInventory") -> list[Finding]:
-        here, there = (one.stored(inventory_statements.REPLICATED_PARTS) for one in (self, other))
+        here, there = (
+            one.stored_items(inventory_statements.REPLICATED_PARTS) for one in (self, other)
+        )
         return list(inventory.missing_parts(here, there, other.peer.rid))
 
     def missing_databases(self, other: "ReplicaInventory") -> list[Finding]:
@@ -213,7 +215,7 @@ class ReplicaInventory:
             for name in sorted(here - there)
         ]
 
-    def awaited(self, survivors: Sequence[Peer]) -> list[Finding]:
+    def unfetched_parts(self, survivors: Sequence[Peer]) -> list[Finding]:
         """Parts that this replica wrote, if every replica that responds still waits for some."""
         names: list[str] = []
         for other in map(self.of, survivors):
@@ -228,7 +230,7 @@ class ReplicaInventory:
     def engines(self) -> dict[str, str]:
         return {row["name"]: row["engine"] for row in self.rows(inventory_statements.DATABASES)}
 
-    def stored(self, statement: str) -> list[Stored]:
+    def stored_items(self, statement: str) -> list[Stored]:
         return [
             Stored(
                 database=row["database"],

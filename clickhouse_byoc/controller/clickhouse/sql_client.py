@@ -12,8 +12,8 @@ from clickhouse_byoc.contract.ports import HTTP_PORT
 from clickhouse_byoc.controller.cluster import ClusterError, Login
 
 Row = dict[str, Any]
-QUICKLY, PATIENTLY = timedelta(seconds=5), timedelta(seconds=60)
-LONGEST_ERROR = 500
+QUERY_TIMEOUT, STATEMENT_TIMEOUT = timedelta(seconds=5), timedelta(seconds=60)
+MAX_ERROR_CHARS = 500
 
 
 class SqlError(ClusterError):
@@ -46,7 +46,7 @@ class HttpSql:
             "output_format_json_quote_64bit_integers": 0,
             "default_format": "JSONEachRow",
         }
-        text = self.send(login, address, statement, plain, QUICKLY)
+        text = self.send(login, address, statement, plain, QUERY_TIMEOUT)
         return [json.loads(line) for line in text.splitlines() if line]
 
     def run(
@@ -56,7 +56,7 @@ class HttpSql:
         statement: str,
         settings: Mapping[str, str | int] | None = None,
     ) -> None:
-        self.send(login, address, statement, settings or {}, PATIENTLY)
+        self.send(login, address, statement, settings or {}, STATEMENT_TIMEOUT)
 
     def send(
         self,
@@ -64,11 +64,9 @@ class HttpSql:
         address: str,
         statement: str,
         settings: Mapping[str, str | int],
-        patience: timedelta,
+        timeout: timedelta,
     ) -> str:
-        connection = http.client.HTTPConnection(
-            address, self.port, timeout=patience.total_seconds()
-        )
+        connection = http.client.HTTPConnection(address, self.port, timeout=timeout.total_seconds())
         headers = {"X-ClickHouse-User": login.user, "X-ClickHouse-Key": login.password}
         try:
             connection.request("POST", f"/?{urlencode(settings)}", statement.encode(), headers)
@@ -80,6 +78,6 @@ class HttpSql:
             connection.close()
         if response.status != http.client.OK:
             raise RejectedError(
-                f"{address}:{self.port} rejected the statement: {text.strip()[:LONGEST_ERROR]}"
+                f"{address}:{self.port} rejected the statement: {text.strip()[:MAX_ERROR_CHARS]}"
             )
         return text

@@ -8,13 +8,13 @@ from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.warehouses.server import log_statements
 from clickhouse_byoc.warehouses.server.log_statements import Columns, Hour, Span
 
-ROWS_AT_ONCE = 500_000
-STATEMENTS_AT_ONCE = 20
-NEEDED = {"hostname", "event_date"}
+MAX_ROWS_PER_BATCH = 500_000
+MAX_STATEMENTS_PER_BATCH = 20
+REQUIRED_COLUMNS = {"hostname", "event_date"}
 
 
 @dataclass(frozen=True, kw_only=True)
-class Load:
+class PendingRows:
     """Rows that still have to be copied."""
 
     host: str
@@ -23,27 +23,27 @@ class Load:
 
 
 @dataclass(frozen=True, kw_only=True)
-class LogCarrier:
+class LogCopier:
     sql: Sql
 
-    def load(self, login: Login, leaver: Peer, taker: Peer) -> Load:
+    def pending_rows(self, login: Login, leaver: Peer, taker: Peer) -> PendingRows:
         """Compares row counts for each hour and host, to find those for which the target has fewer
         rows."""
         about = self.sql.rows(login, leaver.address, log_statements.SELF)[0]
         born = int(about["born"])
         theirs = self.columns(login, leaver)
         ours = self.columns(login, taker)
-        leaving = self.holdings(login, leaver, theirs, born)
-        held = self.holdings(login, taker, ours, born)
-        spans = log_statements.missing_spans(leaving, held, born, ROWS_AT_ONCE)
-        return Load(host=about["host"], columns=theirs, spans=spans)
+        leaving = self.row_counts(login, leaver, theirs, born)
+        held = self.row_counts(login, taker, ours, born)
+        spans = log_statements.missing_spans(leaving, held, born, MAX_ROWS_PER_BATCH)
+        return PendingRows(host=about["host"], columns=theirs, spans=spans)
 
-    def carry(self, login: Login, leaver: Peer, taker: Peer) -> None:
+    def copy(self, login: Login, leaver: Peer, taker: Peer) -> None:
         """Copies one batch; the next check finds what remains."""
-        load = self.load(login, leaver, taker)
+        load = self.pending_rows(login, leaver, taker)
         wanted = {span.table for span in load.spans}
-        ours = self.tables_made(login, leaver, taker, wanted)
-        for span in load.spans[:STATEMENTS_AT_ONCE]:
+        ours = self.ensure_tables(login, leaver, taker, wanted)
+        for span in load.spans[:MAX_STATEMENTS_PER_BATCH]:
             both = [name for name in load.columns[span.table] if name in ours[span.table]]
             statement = log_statements.copy(span, both, load.host)
             # A statement that timed out on our side may still run. Its ID prevents a second one.
@@ -51,7 +51,7 @@ class LogCarrier:
             settings = log_statements.REMOTE_SETTINGS | named
             self.sql.run(login, taker.address, statement, settings)
 
-    def tables_made(self, login: Login, leaver: Peer, taker: Peer, wanted: set[str]) -> Columns:
+    def ensure_tables(self, login: Login, leaver: Peer, taker: Peer, wanted: set[str]) -> Columns:
         """A server creates a log table with its first row, or on SYSTEM FLUSH LOGS."""
         ours = self.columns(login, taker)
         if wanted <= set(ours):
@@ -66,9 +66,11 @@ class LogCarrier:
 
     def columns(self, login: Login, peer: Peer) -> Columns:
         rows = self.sql.rows(login, peer.address, log_statements.COLUMNS)
-        return {row["table"]: row["names"] for row in rows if set(row["names"]) >= NEEDED}
+        return {row["table"]: row["names"] for row in rows if set(row["names"]) >= REQUIRED_COLUMNS}
 
-    def holdings(self, login: Login, peer: Peer, columns: Columns, born: int) -> Mapping[Hour, int]:
+    def row_counts(
+        self, login: Login, peer: Peer, columns: Columns, born: int
+    ) -> Mapping[Hour, int]:
         if not columns:
             return {}
         rows = self.sql.rows(login, peer.address, log_statements.holdings(columns, born))

@@ -44,7 +44,7 @@ class KeeperDefinitions:
     def write(self, address: str, nodes: Nodes) -> None:
         """Also creates the marker."""
         with keeper_session(address) as keeper:
-            for path in sorted(nodes, key=written_first):
+            for path in sorted(nodes, key=write_order):
                 keeper.put(path, nodes[path])
             keeper.create(MARKER, b"")
 
@@ -53,7 +53,7 @@ class KeeperDefinitions:
             keeper.delete_children(ROOT)
 
 
-def written_first(path: str) -> tuple[bool, str]:
+def write_order(path: str) -> tuple[bool, str]:
     """Servers read an entity as soon as it is in `uuid`; the other folders index the names."""
     return path.startswith(f"{ACCESS}/uuid/"), path
 

@@ -17,7 +17,7 @@ ALL_PERMISSIONS, PERSISTENT, ANY_VERSION = 31, 0, -1
 NO_WATCH = b"\0"
 STAT = struct.Struct(">32xi20xi")
 """Version and number of children."""
-REQUESTS_AT_ONCE = 100
+MAX_PIPELINED_REQUESTS = 100
 
 
 class KeeperError(ClusterError):
@@ -42,8 +42,8 @@ class KeeperSession:
 
     def get_all(self, paths: Sequence[str]) -> list[Znode | None]:
         found: list[Znode | None] = []
-        for start in range(0, len(paths), REQUESTS_AT_ONCE):
-            batch = paths[start : start + REQUESTS_AT_ONCE]
+        for start in range(0, len(paths), MAX_PIPELINED_REQUESTS):
+            batch = paths[start : start + MAX_PIPELINED_REQUESTS]
             for path in batch:
                 self.send(GET, text(path) + NO_WATCH)
             answers = [self.answer(path, NO_NODE) for path in batch]

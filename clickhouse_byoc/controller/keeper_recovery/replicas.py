@@ -25,7 +25,7 @@ from clickhouse_byoc.warehouses.keeper.part_plan import PartPlan, Piece
 from clickhouse_byoc.warehouses.server.statements import drop_database
 
 SYNTAX_ERROR = 62
-ONE_PASS = timedelta(seconds=10)
+MAX_PASS_DURATION = timedelta(seconds=10)
 """No further table is begun after this time, so that the progress is reported."""
 
 
@@ -76,7 +76,7 @@ def stop_views_and_queues(work: Workspace, peer: Peer) -> None:
 
 def recover_tables(work: Workspace) -> str:
     """A table that has to wait does not hold up the others."""
-    until_s = time.monotonic() + ONE_PASS.total_seconds()
+    until_s = time.monotonic() + MAX_PASS_DURATION.total_seconds()
     tables, leaders, finished = find_tables(work), work.load("leaders"), work.load("finished")
     plans, steps = work.load("plans"), work.load("steps")
     problem, begun = "", work.load("begun")

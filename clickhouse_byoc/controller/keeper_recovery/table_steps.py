@@ -20,7 +20,7 @@ Settings = dict[str, str | int]
 VERSIONS_AHEAD = 500
 """A restored replica takes its version from its parts, so that of an outdated one can be the
 higher. Keeper raises the version of a node only by one at a time."""
-DROPS_AT_ONCE = 100
+MAX_DROPS_PER_STATEMENT = 100
 NO_DROP_LIMIT: Settings = {"max_table_size_to_drop": 0, "max_partition_size_to_drop": 0}
 ROW_BY_ROW: Settings = {
     "max_threads": 1,
@@ -138,7 +138,7 @@ class TableRecovery:
 
     def attach_pieces(self) -> None:
         """A part leaves `detached`, and a copy its table, so nothing is attached twice."""
-        waiting = self.detached(self.leader)
+        waiting = self.detached_parts(self.leader)
         for piece in self.plan.pieces:
             if piece.source:
                 twin = self.twin(piece.position)
@@ -148,7 +148,9 @@ class TableRecovery:
                 self.forget_checksums()
                 self.run(sql.attach_part(self.leader.table, name))
         own = {name for piece in self.plan.pieces if not piece.source for name in piece.parts}
-        if left := own & {name.removeprefix("attaching_") for name in self.detached(self.leader)}:
+        if left := own & {
+            name.removeprefix("attaching_") for name in self.detached_parts(self.leader)
+        }:
             raise SqlError(f"part {min(left)} was not attached")
 
     def forget_checksums(self) -> None:
@@ -167,9 +169,14 @@ class TableRecovery:
                     self.work.run(replica.peer, sql.drop_detached(replica.table, names))
 
     def leftovers(self, replica: TableReplica, planned: set[str]) -> Iterator[list[str]]:
-        names = sorted(n for n in self.detached(replica) if n.removeprefix("ignored_") in planned)
-        return (names[at : at + DROPS_AT_ONCE] for at in range(0, len(names), DROPS_AT_ONCE))
+        names = sorted(
+            n for n in self.detached_parts(replica) if n.removeprefix("ignored_") in planned
+        )
+        return (
+            names[at : at + MAX_DROPS_PER_STATEMENT]
+            for at in range(0, len(names), MAX_DROPS_PER_STATEMENT)
+        )
 
-    def detached(self, replica: TableReplica) -> set[str]:
+    def detached_parts(self, replica: TableReplica) -> set[str]:
         statement = sql.detached_parts(replica.database, replica.name)
         return set(self.work.names(replica.peer, statement))

@@ -16,7 +16,7 @@ from clickhouse_byoc.warehouses.keeper.part_plan import (
 )
 from clickhouse_byoc.warehouses.server.statements import BROKEN_SUFFIXES
 
-PARTS_AT_ONCE = 200
+MAX_PARTS_PER_QUERY = 200
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -87,7 +87,7 @@ def plan_table(work: Workspace, replicas: Replicas, leaders: Mapping[str, str]) 
     deleted = {
         name
         for rid, each in replicas.items()
-        for name in once_held(work, each, absent_from(holdings[rid], newest))
+        for name in formerly_held_parts(work, each, absent_from(holdings[rid], newest))
     }
     return plan_parts(holdings, writers, deleted)
 
@@ -104,10 +104,12 @@ def read_holding(work: Workspace, replica: TableReplica, current: TableReplica) 
     )
 
 
-def once_held(work: Workspace, replica: TableReplica, names: list[str]) -> list[str]:
+def formerly_held_parts(work: Workspace, replica: TableReplica, names: list[str]) -> list[str]:
     """A replica that sleeps still has the partitions that were dropped or expired meanwhile."""
     if not names or not work.rows(replica.peer, sql.HAS_PART_LOG):
         return []
-    batches = (names[at : at + PARTS_AT_ONCE] for at in range(0, len(names), PARTS_AT_ONCE))
+    batches = (
+        names[at : at + MAX_PARTS_PER_QUERY] for at in range(0, len(names), MAX_PARTS_PER_QUERY)
+    )
     statements = (sql.once_held(replica.uuid, batch, work.logs_since) for batch in batches)
     return [name for statement in statements for name in work.names(replica.peer, statement)]

@@ -13,18 +13,18 @@ from clickhouse_byoc.controller.kubernetes.replica_documents import waits_for_no
 SCALE_UP = ("Nominated", "TriggeredScaleUp")
 """Pod events from Karpenter, and from the cluster autoscaler of any cloud."""
 
-ASKED_ABOUT_AFTER = timedelta(minutes=2)
+MIN_PENDING_AGE = timedelta(minutes=2)
 """Far below the time limit that a new node extends, so earlier checks are not needed."""
 
-QUERY_AGAIN_AFTER = timedelta(seconds=15)
+QUERY_INTERVAL = timedelta(seconds=15)
 """The API server reads all events of the namespace for a response, so passes share it."""
 
-USABLE_DURING_QUERY = timedelta(minutes=2)
+MAX_RESULT_AGE = timedelta(minutes=2)
 """For this long, passes use the last answer instead of waiting for a slow query of another pass."""
 
 
 @dataclass(frozen=True, kw_only=True)
-class Answer:
+class QueryResult:
     at: datetime
     names: frozenset[str] = frozenset()
     error: str | None = None
@@ -41,36 +41,36 @@ class AwaitedNodes:
         self.kube = kube
         self.clock = clock
         self.lock = threading.Lock()
-        self.answers: dict[str, Answer] = {}
+        self.answers: dict[str, QueryResult] = {}
         """The last one of each namespace."""
 
     def of(self, namespace: str, pods: Sequence[ReadOnlyDocument]) -> frozenset[str]:
         """Names of matching pods in `pods`. Queries nothing unless one of them has been pending for
         long."""
-        long_ago = self.clock() - ASKED_ABOUT_AFTER
+        long_ago = self.clock() - MIN_PENDING_AGE
         waiting = frozenset(
             pod["metadata"]["name"]
             for pod in pods
             if waits_for_node(pod) and moment_from(pod["metadata"]["creationTimestamp"]) <= long_ago
         )
-        return waiting & self.awaited(namespace) if waiting else waiting
+        return waiting & self.pods_awaiting_nodes(namespace) if waiting else waiting
 
-    def awaited(self, namespace: str) -> frozenset[str]:
-        last = self.recent(namespace, USABLE_DURING_QUERY)
+    def pods_awaiting_nodes(self, namespace: str) -> frozenset[str]:
+        last = self.recent_result(namespace, MAX_RESULT_AGE)
         if last is not None and self.lock.locked():
             return last.pods()
         with self.lock:
-            answer = self.recent(namespace, QUERY_AGAIN_AFTER) or self.query(namespace)
+            answer = self.recent_result(namespace, QUERY_INTERVAL) or self.query(namespace)
             self.answers[namespace] = answer
         return answer.pods()
 
-    def recent(self, namespace: str, age: timedelta) -> Answer | None:
+    def recent_result(self, namespace: str, age: timedelta) -> QueryResult | None:
         last = self.answers.get(namespace)
         return last if last is not None and self.clock() - last.at < age else None
 
-    def query(self, namespace: str) -> Answer:
+    def query(self, namespace: str) -> QueryResult:
         try:
-            names = frozenset(self.kube.told_of("Pod", namespace, SCALE_UP))
+            names = frozenset(self.kube.names_with_events("Pod", namespace, SCALE_UP))
         except KubeError as error:
-            return Answer(at=self.clock(), error=str(error))
-        return Answer(at=self.clock(), names=names)
+            return QueryResult(at=self.clock(), error=str(error))
+        return QueryResult(at=self.clock(), names=names)

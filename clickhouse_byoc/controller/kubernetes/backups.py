@@ -28,8 +28,8 @@ from clickhouse_byoc.warehouses.backups.isolation_record import (
 from clickhouse_byoc.warehouses.lifecycle.idle_state import BACKUP_CALL
 from clickhouse_byoc.warehouses.lifecycle.status import changed
 
-UNDER_WAY = (RestorePhase.CHOSEN, RestorePhase.RESTORING)
-LARGEST_SECRET = 1024**2
+ACTIVE_RESTORE_PHASES = (RestorePhase.CHOSEN, RestorePhase.RESTORING)
+MAX_SECRET_BYTES = 1024**2
 
 
 class KubeBackups:
@@ -77,11 +77,11 @@ class KubeBackups:
         document = event_document(backup, reason, message, self.clock(), warning=warning)
         self.kube.create(document)
 
-    def restoring(self, namespace: str) -> Collection[str]:
+    def backups_in_use(self, namespace: str) -> Collection[str]:
         found = set()
         for document in self.kube.list(WAREHOUSE, namespace, {}):
             restore = (document.get("status") or {}).get("restore") or {}
-            if restore.get("phase") in UNDER_WAY and restore.get("backup"):
+            if restore.get("phase") in ACTIVE_RESTORE_PHASES and restore.get("backup"):
                 found.add(restore["backup"])
         return found
 
@@ -94,12 +94,12 @@ class KubeBackups:
         data = found.get("data") or {}
         return {key: base64.b64decode(value).decode() for key, value in data.items()}
 
-    def isolated(self, warehouse: Warehouse) -> Sequence[Isolated] | None:
+    def isolated_objects(self, warehouse: Warehouse) -> Sequence[Isolated] | None:
         found = self.kube.find("Secret", warehouse.namespace, secret_name(warehouse))
         return isolated_in(found["data"]) if found else None
 
     def record_isolated(self, warehouse: Warehouse, isolated: Sequence[Isolated]) -> None:
         secret = isolation_secret(warehouse, isolated)
-        if len(base64.b64decode(secret["data"][KEY])) > LARGEST_SECRET:
+        if len(base64.b64decode(secret["data"][KEY])) > MAX_SECRET_BYTES:
             raise RefusedError(f"the definitions of {len(isolated)} objects do not fit in a Secret")
         self.kube.create(secret)

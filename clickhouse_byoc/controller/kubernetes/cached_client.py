@@ -10,7 +10,7 @@ from lightkube.config import client_adapter
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import FACTS, SYSTEM_NAMESPACE, WAREHOUSE_LABEL
-from clickhouse_byoc.controller.kubernetes.cached_fields import KEPT, whole
+from clickhouse_byoc.controller.kubernetes.cached_fields import TRIM_BY_KIND, keep_all
 from clickhouse_byoc.controller.kubernetes.client import (
     ACCESS_POLICY,
     ACCESS_REQUEST,
@@ -27,10 +27,10 @@ from clickhouse_byoc.controller.kubernetes.client import (
 from clickhouse_byoc.object_cache.informer import SILENT_FOR, Informer, Scope, Tell
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 
-OF_DATA = (WAREHOUSE, SERVICE, BACKUP)
-OF_ACCESS = (ACCESS_REQUEST, ACCESS_POLICY)
-OWN = (*OF_DATA, *OF_ACCESS)
-PARTS = (
+DATA_KINDS = (WAREHOUSE, SERVICE, BACKUP)
+ACCESS_KINDS = (ACCESS_REQUEST, ACCESS_POLICY)
+OWN_KINDS = (*DATA_KINDS, *ACCESS_KINDS)
+CHILD_KINDS = (
     "StatefulSet",
     "Pod",
     "ConfigMap",
@@ -39,19 +39,19 @@ PARTS = (
     "PodDisruptionBudget",
     "NetworkPolicy",
 )
-SECRETS_ARE_READ_AFTER = timedelta(seconds=60)
+SECRET_TTL = timedelta(seconds=60)
 """Listing Secrets is not permitted, so each is read by name, and again after this time."""
 
-TRUSTED_FOR = SILENT_FOR + timedelta(seconds=30)
+MAX_STALENESS = SILENT_FOR + timedelta(seconds=30)
 """Longer than it takes to detect and replace a dead connection."""
 
 
 def scopes(namespace: str) -> tuple[Scope, ...]:
     """Everything that passes read, except Secrets."""
     return (
-        *(Scope(kind=kind, namespace=namespace) for kind in OF_DATA),
-        *(Scope(kind=kind, namespace=SYSTEM_NAMESPACE) for kind in OF_ACCESS),
-        *(Scope(kind=kind, namespace=namespace, labels=WAREHOUSE_LABEL) for kind in PARTS),
+        *(Scope(kind=kind, namespace=namespace) for kind in DATA_KINDS),
+        *(Scope(kind=kind, namespace=SYSTEM_NAMESPACE) for kind in ACCESS_KINDS),
+        *(Scope(kind=kind, namespace=namespace, labels=WAREHOUSE_LABEL) for kind in CHILD_KINDS),
         Scope(kind="ConfigMap", namespace=SYSTEM_NAMESPACE, name=FACTS),
     )
 
@@ -73,15 +73,17 @@ class CachedKube(KubeClient):
 
     def informer(self, scope: Scope) -> Informer:
         place = (scope.kind, scope.namespace)
-        store = ObjectStore(kind=scope.kind, keep=KEPT.get(scope.kind, whole))
+        store = ObjectStore(kind=scope.kind, keep=TRIM_BY_KIND.get(scope.kind, keep_all))
         self.stores[place] = store
         if scope.name:
             self.named[place] = frozenset({scope.name})
-        return Informer(scope, store, self.http, url_of(scope.kind, scope.namespace), self.tell)
+        return Informer(
+            scope, store, self.http, url_of(scope.kind, scope.namespace), self.call_listeners
+        )
 
-    def listen(self, tell: Tell) -> None:
+    def listen(self, listener: Tell) -> None:
         """Registers a callback for all changes, except echoes of our own writes to parts."""
-        self.listeners.append(tell)
+        self.listeners.append(listener)
 
     def start(self) -> None:
         for informer in self.watched.values():
@@ -90,10 +92,12 @@ class CachedKube(KubeClient):
     def wait_until_synced(self, within: timedelta) -> bool:
         """Whether everything has been listed once. Earlier passes would miss objects."""
         deadline_s = time.monotonic() + within.total_seconds()
-        return all(self.synced(informer, deadline_s) for informer in self.watched.values())
+        return all(
+            self.wait_for_informer(informer, deadline_s) for informer in self.watched.values()
+        )
 
     @staticmethod
-    def synced(informer: Informer, deadline_s: float) -> bool:
+    def wait_for_informer(informer: Informer, deadline_s: float) -> bool:
         while not informer.synced.wait(0.05):
             if time.monotonic() > deadline_s or informer.stopping.is_set():
                 return False
@@ -113,16 +117,16 @@ class CachedKube(KubeClient):
         """Whether every watch thread is running. A lost connection does not require a restart."""
         return all(informer.thread.is_alive() for informer in self.watched.values())
 
-    def everything(self) -> list[Change]:
+    def initial_changes(self) -> list[Change]:
         """All objects of our kinds, as if they had just been added."""
         return [
             Change(kind=kind, event="ADDED", document=document)
             for (kind, _), store in self.stores.items()
-            if kind in OWN
+            if kind in OWN_KINDS
             for document in store.select({})
         ]
 
-    def tell(self, change: Change) -> None:
+    def call_listeners(self, change: Change) -> None:
         for tell in self.listeners:
             tell(change)
 
@@ -132,7 +136,7 @@ class CachedKube(KubeClient):
         store = self.store_of(kind, namespace, name)
         if store is None:
             return super().find(kind, namespace, name)
-        return self.trusted((kind, namespace), store).get(name)
+        return self.require_fresh((kind, namespace), store).get(name)
 
     def read(self, kind: str, namespace: str, name: str) -> Document | None:
         return super().find(kind, namespace, name)
@@ -142,46 +146,46 @@ class CachedKube(KubeClient):
         store = None if place in self.named else self.stores.get(place)
         if store is None:
             return super().list(kind, namespace, labels)
-        return self.trusted(place, store).select(labels)
+        return self.require_fresh(place, store).select(labels)
 
-    def freshen(self, kind: str, namespace: str, labels: Mapping[str, str]) -> bool:
+    def refresh_cache(self, kind: str, namespace: str, labels: Mapping[str, str]) -> bool:
         store = self.stores[kind, namespace]
-        present = [typed(kind, document) for document in super().list(kind, namespace, labels)]
+        present = [with_kind(kind, document) for document in super().list(kind, namespace, labels)]
         for change in (store.wrote(document) for document in present):
             self.notify(change)
         names = {document["metadata"]["name"] for document in present}
         for document in store.select(labels):
             name = document["metadata"]["name"]
             if name not in names:
-                self.freshen_one(kind, namespace, name)
+                self.refresh_object(kind, namespace, name)
         return True
 
-    def freshen_one(self, kind: str, namespace: str, name: str) -> None:
+    def refresh_object(self, kind: str, namespace: str, name: str) -> None:
         self.notify(self.reread(kind, namespace, name))
 
     def secret(self, namespace: str, name: str) -> Document | None:
         read_at, document = self.secrets.get((namespace, name), (None, None))
         now = self.clock()
-        if document is None or read_at is None or now - read_at > SECRETS_ARE_READ_AFTER:
+        if document is None or read_at is None or now - read_at > SECRET_TTL:
             document = super().find("Secret", namespace, name)
             self.secrets[namespace, name] = (now, document)
         return document
 
     def apply(self, document: Document) -> Document:
-        return self.kept(kind_of(document), super().apply(document))
+        return self.cache_written(kind_of(document), super().apply(document))
 
     def create(self, document: Document) -> Document:
-        return self.kept(kind_of(document), super().create(document))
+        return self.cache_written(kind_of(document), super().create(document))
 
     def patch(self, kind: str, namespace: str, name: str, change: Document) -> Document:
         try:
-            return self.kept(kind, super().patch(kind, namespace, name, change))
+            return self.cache_written(kind, super().patch(kind, namespace, name, change))
         except KubeConflictError:
             self.notify_own(self.reread(kind, namespace, name))
             raise
 
     def patch_status(self, kind: str, namespace: str, name: str, status: Document) -> Document:
-        return self.kept(kind, super().patch_status(kind, namespace, name, status))
+        return self.cache_written(kind, super().patch_status(kind, namespace, name, status))
 
     def delete(self, kind: str, namespace: str, name: str) -> None:
         super().delete(kind, namespace, name)
@@ -196,7 +200,7 @@ class CachedKube(KubeClient):
         left = super().find(kind, namespace, name)
         return store.removed(name) if left is None else store.wrote(left)
 
-    def kept(self, kind: str, written: Document) -> Document:
+    def cache_written(self, kind: str, written: Document) -> Document:
         meta = written["metadata"]
         if kind == "Secret":
             self.secrets.pop((meta["namespace"], meta["name"]), None)
@@ -208,28 +212,28 @@ class CachedKube(KubeClient):
     def notify_own(self, change: Change | None) -> None:
         """Status updates of one service matter to others. Changes to parts are known to the pass
         that wrote them."""
-        if change is not None and change.kind in OWN:
-            self.tell(change)
+        if change is not None and change.kind in OWN_KINDS:
+            self.call_listeners(change)
 
     def notify(self, change: Change | None) -> None:
         if change is not None:
-            self.tell(change)
+            self.call_listeners(change)
 
     def store_of(self, kind: str, namespace: str, name: str) -> ObjectStore | None:
         names = self.named.get((kind, namespace))
         return self.stores.get((kind, namespace)) if names is None or name in names else None
 
-    def trusted(self, place: tuple[str, str], store: ObjectStore) -> ObjectStore:
+    def require_fresh(self, place: tuple[str, str], store: ObjectStore) -> ObjectStore:
         """Refuses to use a cache without recent updates, because the cluster may have changed."""
         silent = self.watched[place].silent_for
-        if silent > TRUSTED_FOR:
+        if silent > MAX_STALENESS:
             kind, namespace = place
             seconds = int(silent.total_seconds())
             raise KubeError(f"no update for {kind} in {namespace} for {seconds} s")
         return store
 
 
-def typed(kind: str, document: Document) -> Document:
+def with_kind(kind: str, document: Document) -> Document:
     """Items in a list do not contain their own kind."""
     group, version, _ = KINDS[kind]
     api_version = f"{group}/{version}" if group else version

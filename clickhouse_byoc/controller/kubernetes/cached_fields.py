@@ -7,66 +7,66 @@ from typing import Any
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import REPLICA_LABEL
 
-SHARED_TEXT = 64
+MAX_INTERNED_CHARS = 64
 """Strings up to this length are stored once, however many objects contain them."""
 
 
-def slim(value: Any) -> Any:
+def intern_strings(value: Any) -> Any:
     if isinstance(value, Mapping):
-        return {sys.intern(str(name)): slim(inner) for name, inner in value.items()}
+        return {sys.intern(str(name)): intern_strings(inner) for name, inner in value.items()}
     if isinstance(value, list):
-        return [slim(inner) for inner in value]
-    if isinstance(value, str) and len(value) <= SHARED_TEXT:
+        return [intern_strings(inner) for inner in value]
+    if isinstance(value, str) and len(value) <= MAX_INTERNED_CHARS:
         return sys.intern(value)
     return value
 
 
-def whole(document: Document) -> Document:
+def keep_all(document: Document) -> Document:
     meta = {n: v for n, v in document["metadata"].items() if n != "managedFields"}
-    kept: Document = slim({**document, "metadata": meta})
+    kept: Document = intern_strings({**document, "metadata": meta})
     return kept
 
 
-def only(document: Document, *fields: str) -> Document:
+def keep_fields(document: Document, *fields: str) -> Document:
     named = ("apiVersion", "kind", "metadata", *fields)
-    return whole({name: document[name] for name in named if name in document})
+    return keep_all({name: document[name] for name in named if name in document})
 
 
-def pod(document: Document) -> Document:
-    kept = only(document, "status")
+def trim_pod(document: Document) -> Document:
+    kept = keep_fields(document, "status")
     spec = document.get("spec") or {}
     containers = [
         {name: container[name] for name in ("name", "resources") if name in container}
         for container in spec.get("containers") or ()
     ]
-    kept["spec"] = slim({"nodeName": spec.get("nodeName"), "containers": containers})
+    kept["spec"] = intern_strings({"nodeName": spec.get("nodeName"), "containers": containers})
     return kept
 
 
-def stateful_set(document: Document) -> Document:
+def trim_stateful_set(document: Document) -> Document:
     """StatefulSets of replicas only change in the fields that are kept. Those of Keeper are
     compared as a whole."""
-    if not of_replica(document):
-        return whole(document)
-    return only(document) | {"spec": {"replicas": document["spec"].get("replicas")}}
+    if not belongs_to_replica(document):
+        return keep_all(document)
+    return keep_fields(document) | {"spec": {"replicas": document["spec"].get("replicas")}}
 
 
-def config_map(document: Document) -> Document:
-    return only(document) if of_replica(document) else whole(document)
+def trim_config_map(document: Document) -> Document:
+    return keep_fields(document) if belongs_to_replica(document) else keep_all(document)
 
 
-def volume_claim(document: Document) -> Document:
-    return only(document)
+def trim_volume_claim(document: Document) -> Document:
+    return keep_fields(document)
 
 
-def of_replica(document: Document) -> bool:
+def belongs_to_replica(document: Document) -> bool:
     return REPLICA_LABEL in (document["metadata"].get("labels") or {})
 
 
-KEPT: Mapping[str, Callable[[Document], Document]] = {
-    "Pod": pod,
-    "StatefulSet": stateful_set,
-    "ConfigMap": config_map,
-    "PersistentVolumeClaim": volume_claim,
+TRIM_BY_KIND: Mapping[str, Callable[[Document], Document]] = {
+    "Pod": trim_pod,
+    "StatefulSet": trim_stateful_set,
+    "ConfigMap": trim_config_map,
+    "PersistentVolumeClaim": trim_volume_claim,
 }
 """Other kinds are kept as a whole."""

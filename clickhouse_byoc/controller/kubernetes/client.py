@@ -64,7 +64,7 @@ def url_of(kind: str, namespace: str) -> str:
     return f"{root}/namespaces/{namespace}/{plural}"
 
 
-PAGE = 100
+PAGE_SIZE = 100
 RESOURCES: Mapping[str, Resource] = {
     kind: resource(group, version, kind.rpartition("/")[2], plural)
     for kind, (group, version, plural) in KINDS.items()
@@ -79,7 +79,7 @@ class KubeClient:
 
     def find(self, kind: str, namespace: str, name: str) -> Document | None:
         try:
-            with translated(f"read {kind} {namespace}/{name}"):
+            with translate_errors(f"read {kind} {namespace}/{name}"):
                 return dict(self.client.get(RESOURCES[kind], name, namespace=namespace))
         except KubeNotFoundError:
             return None
@@ -89,18 +89,18 @@ class KubeClient:
         return self.find(kind, namespace, name)
 
     def list(self, kind: str, namespace: str, labels: Mapping[str, str]) -> list[Document]:
-        with translated(f"list {kind} in {namespace}"):
+        with translate_errors(f"list {kind} in {namespace}"):
             found = self.client.list(RESOURCES[kind], namespace=namespace, labels=dict(labels))
             return [dict(item) for item in found]
 
     def stream(self, kind: str, namespace: str) -> Iterator[Document]:
         """Reads page by page, so memory does not grow with the number of objects."""
-        with translated(f"list {kind} in {namespace}"):
+        with translate_errors(f"list {kind} in {namespace}"):
             yield from map(
-                dict, self.client.list(RESOURCES[kind], namespace=namespace, chunk_size=PAGE)
+                dict, self.client.list(RESOURCES[kind], namespace=namespace, chunk_size=PAGE_SIZE)
             )
 
-    def told_of(self, kind: str, namespace: str, reasons: Sequence[str]) -> set[str]:
+    def names_with_events(self, kind: str, namespace: str, reasons: Sequence[str]) -> set[str]:
         """Names of objects that have a stored event with one of these reasons."""
         return {
             dict(event)["involvedObject"]["name"]
@@ -109,17 +109,17 @@ class KubeClient:
         }
 
     def events(self, namespace: str, fields: Mapping[str, str]) -> Sequence[Document]:
-        with translated(f"list events in {namespace}"):
+        with translate_errors(f"list events in {namespace}"):
             found = self.client.list(RESOURCES["Event"], namespace=namespace, fields=dict(fields))
             return [dict(event) for event in found]
 
-    def freshen(self, kind: str, namespace: str, labels: Mapping[str, str]) -> bool:
+    def refresh_cache(self, kind: str, namespace: str, labels: Mapping[str, str]) -> bool:
         """Ensure that later reads of these are no older than this call; False if there is no
         cache."""
         return False
 
-    def freshen_one(self, kind: str, namespace: str, name: str) -> None:
-        """Like `freshen`, for one object."""
+    def refresh_object(self, kind: str, namespace: str, name: str) -> None:
+        """Like `refresh_cache`, for one object."""
 
     # Each write returns the resulting object.
 
@@ -127,25 +127,25 @@ class KubeClient:
         """Server-side apply: we own exactly the fields in the document."""
         meta = document["metadata"]
         made = RESOURCES[kind_of(document)].from_dict(document)
-        with translated(f"apply {document['kind']} {meta['namespace']}/{meta['name']}"):
+        with translate_errors(f"apply {document['kind']} {meta['namespace']}/{meta['name']}"):
             return dict(self.client.apply(made, field_manager=MANAGER, force=True))
 
     def create(self, document: Document) -> Document:
         meta = document["metadata"]
         made = RESOURCES[kind_of(document)].from_dict(document)
         what = meta.get("name") or meta.get("generateName")
-        with translated(f"create {document['kind']} {meta['namespace']}/{what}"):
+        with translate_errors(f"create {document['kind']} {meta['namespace']}/{what}"):
             return dict(self.client.create(made, field_manager=MANAGER))
 
     def patch(self, kind: str, namespace: str, name: str, change: Document) -> Document:
-        with translated(f"update {kind} {namespace}/{name}"):
+        with translate_errors(f"update {kind} {namespace}/{name}"):
             changed = self.client.patch(
                 RESOURCES[kind], name, change, namespace=namespace, patch_type=PatchType.MERGE
             )
             return dict(changed)
 
     def patch_status(self, kind: str, namespace: str, name: str, status: Document) -> Document:
-        with translated(f"update the status of {kind} {namespace}/{name}"):
+        with translate_errors(f"update the status of {kind} {namespace}/{name}"):
             changed = self.client.patch(
                 RESOURCES[kind].Status,
                 name,
@@ -157,7 +157,7 @@ class KubeClient:
 
     def delete(self, kind: str, namespace: str, name: str) -> None:
         try:
-            with translated(f"delete {kind} {namespace}/{name}"):
+            with translate_errors(f"delete {kind} {namespace}/{name}"):
                 self.client.delete(
                     RESOURCES[kind], name, namespace=namespace, cascade=CascadeType.BACKGROUND
                 )
@@ -171,7 +171,7 @@ class KubeClient:
         seconds = int(lifetime.total_seconds())
         spec = TokenRequestSpec(expirationSeconds=seconds)
         asked = ServiceAccountToken(metadata=ObjectMeta(), spec=spec)
-        with translated(f"request a token for {namespace}/{account}"):
+        with translate_errors(f"request a token for {namespace}/{account}"):
             status: Any = self.client.create(asked, account, namespace=namespace).status
         return status.token, status.expirationTimestamp
 
@@ -180,7 +180,7 @@ class KubeClient:
         found = self.find(kind_of(document), meta["namespace"], meta["name"])
         return found is not None and "deletionTimestamp" not in found["metadata"]
 
-    def differing(self, documents: Sequence[Document]) -> Iterator[Document]:
+    def outdated_documents(self, documents: Sequence[Document]) -> Iterator[Document]:
         """Documents that are missing in the cluster or differ from it."""
         for document in documents:
             meta = document["metadata"]
@@ -197,18 +197,18 @@ class KubeConflictError(KubeError):
     """The object was changed by someone else since it was read."""
 
 
-REFUSALS: Mapping[int, type[KubeError]] = {
+ERRORS_BY_STATUS: Mapping[int, type[KubeError]] = {
     NOT_FOUND: KubeNotFoundError,
     CONFLICT: KubeConflictError,
 }
 
 
 @contextmanager
-def translated(doing: str) -> Iterator[None]:
+def translate_errors(doing: str) -> Iterator[None]:
     try:
         yield
     except ApiError as error:
-        kind = REFUSALS.get(error.status.code or 0, KubeError)
+        kind = ERRORS_BY_STATUS.get(error.status.code or 0, KubeError)
         raise kind(f"could not {doing}: {error.status.message}") from error
     except httpx.HTTPError as error:
         raise KubeError(f"could not {doing}: {error or type(error).__name__}") from error

@@ -37,7 +37,7 @@ from clickhouse_byoc.controller.kubernetes.client import (
 from clickhouse_byoc.controller.kubernetes.database_catalog import read_catalog, record_changes
 from clickhouse_byoc.controller.kubernetes.earlier_replicas import record_requests
 from clickhouse_byoc.controller.kubernetes.events import event_document
-from clickhouse_byoc.controller.kubernetes.keeper_documents import is_rolling, members_seen
+from clickhouse_byoc.controller.kubernetes.keeper_documents import is_rolling, members_from
 from clickhouse_byoc.controller.kubernetes.operator_login import operator_login
 from clickhouse_byoc.controller.kubernetes.parsed_objects import ParsedObjects
 from clickhouse_byoc.controller.kubernetes.replica_documents import pod_phase, replicas_from
@@ -58,7 +58,7 @@ from clickhouse_byoc.warehouses.manifests.service import service_manifests
 from clickhouse_byoc.warehouses.server.credentials import credentials_manifest
 from clickhouse_byoc.warehouses.server.data_keys import WRAPPED_FILE, DataKey, keyring_from
 
-PARTS_OF_REPLICAS = ("StatefulSet", "ConfigMap", "PersistentVolumeClaim")
+REPLICA_KINDS = ("StatefulSet", "ConfigMap", "PersistentVolumeClaim")
 """Other kinds that belong to a replica. Its pod is listed separately, because it is also read for
 others."""
 
@@ -78,7 +78,7 @@ class KubernetesCluster:
         self.clock = clock
         self.server_cloud = server_cloud
         self.cloud = cloud
-        self.understood = ParsedObjects(service_from)
+        self.parse_service = ParsedObjects(service_from)
         self.awaited_nodes = AwaitedNodes(kube, clock)
         self.passwords = ServerPasswords(kube=kube, clock=clock)
         self.settings = ReplicaSettings(kube=kube, clock=clock)
@@ -103,7 +103,7 @@ class KubernetesCluster:
         return (service_from(found), reported_from(found.get("status") or {})) if found else None
 
     def services(self, namespace: str) -> Sequence[Service]:
-        return [self.understood(found) for found in self.kube.list(SERVICE, namespace, {})]
+        return [self.parse_service(found) for found in self.kube.list(SERVICE, namespace, {})]
 
     def report(self, subject: Service | Warehouse, status: Mapping[str, Any]) -> None:
         self.kube.patch_status(kind_of(subject), subject.namespace, subject.name, dict(status))
@@ -155,21 +155,21 @@ class KubernetesCluster:
         claims = self.kube.list("PersistentVolumeClaim", namespace, selector)
         documents = keeper_manifests(deployment, warehouse)
         return WarehouseObservation(
-            members=members_seen(name, pods, claims),
+            members=members_from(name, pods, claims),
             rolling=is_rolling(self.kube.find("StatefulSet", namespace, name)),
             has_credentials=self.login(warehouse) is not None,
             passwords_differ=self.passwords.differ(warehouse),
-            objects_differ=any(True for _ in self.kube.differing(documents)),
+            objects_differ=any(True for _ in self.kube.outdated_documents(documents)),
             objects_left=any(self.kube.exists(document) for document in documents),
             pods_left=bool(pods),
         )
 
-    def freshen_warehouse(self, warehouse: Warehouse) -> bool:
+    def refresh_warehouse_cache(self, warehouse: Warehouse) -> bool:
         namespace = warehouse.namespace
-        self.kube.freshen_one(WAREHOUSE, namespace, warehouse.name)
+        self.kube.refresh_object(WAREHOUSE, namespace, warehouse.name)
         for kind in ("Pod", "PersistentVolumeClaim"):
-            self.kube.freshen(kind, namespace, keeper_selector(warehouse))
-        return self.kube.freshen(SERVICE, namespace, {})
+            self.kube.refresh_cache(kind, namespace, keeper_selector(warehouse))
+        return self.kube.refresh_cache(SERVICE, namespace, {})
 
     def ensure_credentials(self, warehouse: Warehouse) -> None:
         self.kube.create(credentials_manifest(warehouse))
@@ -189,7 +189,7 @@ class KubernetesCluster:
             raise ClusterError(f"Secret {warehouse.namespace}/{name}: {error}") from error
         return keys, found["metadata"]["resourceVersion"]
 
-    def keep_data_keys(self, warehouse: Warehouse, keys: Sequence[DataKey], version: str) -> None:
+    def store_data_keys(self, warehouse: Warehouse, keys: Sequence[DataKey], version: str) -> None:
         if not version:
             self.kube.create(keyring_manifest(warehouse, keys))
             return
@@ -207,7 +207,7 @@ class KubernetesCluster:
         return found["spec"]["replicas"] if found else None
 
     def ensure_keeper(self, deployment: Deployment, warehouse: Warehouse) -> None:
-        for document in self.kube.differing(keeper_manifests(deployment, warehouse)):
+        for document in self.kube.outdated_documents(keeper_manifests(deployment, warehouse)):
             self.kube.apply(document)
 
     def delete_keeper_volume(self, warehouse: Warehouse, number: int) -> None:
@@ -227,10 +227,10 @@ class KubernetesCluster:
                 self.kube.delete("Secret", namespace, keyring_name(warehouse))
 
     def service_objects_differ(self, service: Service) -> bool:
-        return any(True for _ in self.kube.differing(service_manifests(service)))
+        return any(True for _ in self.kube.outdated_documents(service_manifests(service)))
 
     def ensure_service_objects(self, service: Service) -> None:
-        for document in self.kube.differing(service_manifests(service)):
+        for document in self.kube.outdated_documents(service_manifests(service)):
             self.kube.apply(document)
 
     def settings_differ(
@@ -250,21 +250,21 @@ class KubernetesCluster:
 
     def observe(self, service: Service) -> Sequence[ReplicaObservation]:
         labels = service_selector(service)
-        kinds = ("Pod", *PARTS_OF_REPLICAS)
+        kinds = ("Pod", *REPLICA_KINDS)
         found = {kind: self.kube.list(kind, service.namespace, labels) for kind in kinds}
         return replicas_from(found, self.awaited_nodes.of(service.namespace, found["Pod"]))
 
-    def freshen(self, service: Service) -> bool:
+    def refresh_cache(self, service: Service) -> bool:
         namespace, siblings = service.namespace, self.services(service.namespace)
         of_warehouse = {WAREHOUSE_LABEL: service.warehouse}
-        if not self.kube.freshen("Pod", namespace, of_warehouse):
+        if not self.kube.refresh_cache("Pod", namespace, of_warehouse):
             return False
-        for kind in PARTS_OF_REPLICAS:
-            self.kube.freshen(kind, namespace, service_selector(service))
-        self.kube.freshen_one(WAREHOUSE, namespace, service.warehouse)
+        for kind in REPLICA_KINDS:
+            self.kube.refresh_cache(kind, namespace, service_selector(service))
+        self.kube.refresh_object(WAREHOUSE, namespace, service.warehouse)
         for sibling in siblings:
             if sibling.warehouse == service.warehouse:
-                self.kube.freshen_one(SERVICE, namespace, sibling.name)
+                self.kube.refresh_object(SERVICE, namespace, sibling.name)
         return True
 
     def peers(self, services: Sequence[Service]) -> Sequence[Peer]:

@@ -24,9 +24,9 @@ UNKNOWN = "unknown"
 """Equal to no request, so the replica is replaced without waiting for the window."""
 
 
-def unrecorded(kube: KubeClient, service: Service) -> list[str]:
+def replicas_without_request(kube: KubeClient, service: Service) -> list[str]:
     found = kube.list("StatefulSet", service.namespace, service_selector(service))
-    return [each["metadata"]["name"] for each in found if REQUEST not in notes_of(each)]
+    return [each["metadata"]["name"] for each in found if REQUEST not in annotations_of(each)]
 
 
 def record_requests(
@@ -37,7 +37,7 @@ def record_requests(
     status: Mapping[str, Any],
 ) -> None:
     """`status` must still be the one that the earlier release wrote."""
-    for name in unrecorded(kube, service):
+    for name in replicas_without_request(kube, service):
         main = kube.read("StatefulSet", service.namespace, name)
         files = kube.read("ConfigMap", service.namespace, name)
         if main is None or files is None:
@@ -63,9 +63,9 @@ def outdate_fixed_passwords(kube: KubeClient, warehouse: Warehouse) -> None:
     """A new password reaches replicas of release f553752 only by replacing them."""
     change = {"metadata": {"annotations": {REQUEST: UNKNOWN}}}
     for each in kube.list("StatefulSet", warehouse.namespace, {WAREHOUSE_LABEL: warehouse.name}):
-        if FIXED_PASSWORDS in notes_of(each):
+        if FIXED_PASSWORDS in annotations_of(each):
             kube.patch("StatefulSet", warehouse.namespace, each["metadata"]["name"], change)
 
 
-def notes_of(document: Document) -> Mapping[str, str]:
+def annotations_of(document: Document) -> Mapping[str, str]:
     return document["metadata"].get("annotations") or {}

@@ -8,7 +8,7 @@ from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import API_VERSION, MANAGER
 from clickhouse_byoc.contract.objects import moment_text
 
-LONGEST_MESSAGE = 1000
+MAX_MESSAGE_CHARS = 1000
 
 
 def event_document(
@@ -32,7 +32,7 @@ def event_document(
         },
         "type": "Warning" if warning else "Normal",
         "reason": reason,
-        "message": message[:LONGEST_MESSAGE],
+        "message": message[:MAX_MESSAGE_CHARS],
         "source": {"component": MANAGER},
         "firstTimestamp": moment_text(now),
         "lastTimestamp": moment_text(now),

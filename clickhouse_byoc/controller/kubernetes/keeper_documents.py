@@ -9,26 +9,26 @@ from clickhouse_byoc.warehouses.keeper.manifests import EMPTY_VOLUME
 from clickhouse_byoc.warehouses.keeper.members import MemberSeen
 
 
-def members_seen(
+def members_from(
     name: str, pods: Iterable[ReadOnlyDocument], claims: Iterable[ReadOnlyDocument]
 ) -> dict[int, MemberSeen]:
     """By member number; `name` is the name of the StatefulSet."""
-    by_pod = numbered(f"{name}-", pods)
-    by_claim = numbered(f"data-{name}-", claims)
+    by_pod = by_ordinal(f"{name}-", pods)
+    by_claim = by_ordinal(f"data-{name}-", claims)
     return {
-        number: member_seen(by_pod.get(number), by_claim.get(number))
+        number: member_from(by_pod.get(number), by_claim.get(number))
         for number in sorted({*by_pod, *by_claim})
     }
 
 
-def member_seen(pod: ReadOnlyDocument | None, claim: ReadOnlyDocument | None) -> MemberSeen:
+def member_from(pod: ReadOnlyDocument | None, claim: ReadOnlyDocument | None) -> MemberSeen:
     ready = pod_phase(pod) is PodPhase.READY
     return MemberSeen(
         runs=pod is not None and is_running(pod),
         ready=ready,
         has_pod=pod is not None,
         address=(pod or {}).get("status", {}).get("podIP", ""),
-        lost=pod is not None and not ready and guard_ended(pod) == EMPTY_VOLUME,
+        lost=pod is not None and not ready and guard_exit_code(pod) == EMPTY_VOLUME,
         has_volume=claim is not None,
         volume_ending=claim is not None and is_terminating(claim),
     )
@@ -41,7 +41,7 @@ def is_running(pod: ReadOnlyDocument) -> bool:
     return status.get("phase") == "Running" and all("running" in state for state in states)
 
 
-def guard_ended(pod: ReadOnlyDocument) -> int | None:
+def guard_exit_code(pod: ReadOnlyDocument) -> int | None:
     """Last exit code of the volume guard."""
     for status in pod.get("status", {}).get("initContainerStatuses") or ():
         for moment in ("state", "lastState"):
@@ -52,7 +52,7 @@ def guard_ended(pod: ReadOnlyDocument) -> int | None:
     return None
 
 
-def numbered(prefix: str, documents: Iterable[ReadOnlyDocument]) -> dict[int, ReadOnlyDocument]:
+def by_ordinal(prefix: str, documents: Iterable[ReadOnlyDocument]) -> dict[int, ReadOnlyDocument]:
     named = {document["metadata"]["name"]: document for document in documents}
     return {
         int(name.removeprefix(prefix)): document

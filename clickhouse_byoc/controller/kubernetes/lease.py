@@ -21,22 +21,22 @@ from clickhouse_byoc.controller.kubernetes.client import (
     KubeConflictError,
     KubeNotFoundError,
     resource,
-    translated,
+    translate_errors,
 )
 
 NAME = "controller"
 LEASE = resource("coordination.k8s.io", "v1", "Lease", "leases")
 
-FREE_AFTER = timedelta(seconds=30)
+LEASE_DURATION = timedelta(seconds=30)
 """A holder that stops renewing loses the lease after this time, by the clock of the waiting
 controller."""
 
-ACTS_FOR = timedelta(seconds=20)
+RENEW_DEADLINE = timedelta(seconds=20)
 """Time after a renewal in which new passes may start. The remaining time lets them finish before
 another controller acts."""
 
-RENEWED_EVERY = timedelta(seconds=5)
-TRIED_EVERY = timedelta(seconds=1)
+RENEW_INTERVAL = timedelta(seconds=5)
+RETRY_INTERVAL = timedelta(seconds=1)
 
 log = structlog.get_logger("lease")
 
@@ -55,25 +55,25 @@ class Lease:
         """The last version written by others, and when it was first seen here."""
 
     @property
-    def held(self) -> bool:
+    def is_held(self) -> bool:
         if self.renewed_s is None:
             return False
-        return self.clock() - self.renewed_s < ACTS_FOR.total_seconds()
+        return self.clock() - self.renewed_s < RENEW_DEADLINE.total_seconds()
 
     def attempt(self) -> bool:
         """Acquire or renew the lease; False while another controller holds it."""
         started_s = self.clock()
         try:
-            with translated("acquire the controller's lease"):
-                taken = self._written()
+            with translate_errors("acquire the controller's lease"):
+                taken = self._try_write()
         except KubeConflictError:
             taken = False
         self.renewed_s = started_s if taken else None
         return taken
 
-    def _written(self) -> bool:
+    def _try_write(self) -> bool:
         try:
-            with translated("read the controller's lease"):
+            with translate_errors("read the controller's lease"):
                 found = dict(self.client.get(LEASE, NAME, namespace=SYSTEM_NAMESPACE))
         except KubeNotFoundError:
             self.client.create(self._document({}, {"namespace": SYSTEM_NAMESPACE, "name": NAME}))
@@ -90,7 +90,7 @@ class Lease:
         version, now_s = str(metadata["resourceVersion"]), self.clock()
         if self.seen is None or self.seen[0] != version:
             self.seen = (version, now_s)
-        return now_s - self.seen[1] >= FREE_AFTER.total_seconds()
+        return now_s - self.seen[1] >= LEASE_DURATION.total_seconds()
 
     def _document(self, before: dict[str, Any], metadata: dict[str, Any]) -> Any:
         now = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
@@ -98,7 +98,7 @@ class Lease:
         changes = int(before.get("leaseTransitions") or 0)
         spec = {
             "holderIdentity": self.holder,
-            "leaseDurationSeconds": int(FREE_AFTER.total_seconds()),
+            "leaseDurationSeconds": int(LEASE_DURATION.total_seconds()),
             "acquireTime": before.get("acquireTime") if ours else now,
             "renewTime": now,
             "leaseTransitions": changes if ours or not before else changes + 1,
@@ -111,11 +111,11 @@ class Lease:
             return
         self.renewed_s = None
         change = {"spec": {"holderIdentity": ""}}
-        with translated("release the controller's lease"):
+        with translate_errors("release the controller's lease"):
             self.client.patch(LEASE, NAME, change, namespace=SYSTEM_NAMESPACE)
 
 
-async def keep_renewing(lease: Lease, taken: asyncio.Event) -> None:
+async def renew_forever(lease: Lease, taken: asyncio.Event) -> None:
     """Runs until cancelled; `taken` is set when the lease is acquired for the first time."""
     while True:
         try:
@@ -126,4 +126,4 @@ async def keep_renewing(lease: Lease, taken: asyncio.Event) -> None:
         if held and not taken.is_set():
             log.info("lease acquired", holder=lease.holder)
             taken.set()
-        await asyncio.sleep((RENEWED_EVERY if held else TRIED_EVERY).total_seconds())
+        await asyncio.sleep((RENEW_INTERVAL if held else RETRY_INTERVAL).total_seconds())

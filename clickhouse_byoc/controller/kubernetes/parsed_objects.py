@@ -7,7 +7,7 @@ from clickhouse_byoc.contract.documents import Document
 
 T = TypeVar("T")
 
-MOST_REMEMBERED = 20_000
+MAX_CACHE_ENTRIES = 20_000
 
 
 class ParsedObjects(Generic[T]):
@@ -26,7 +26,7 @@ class ParsedObjects(Generic[T]):
         known = self.known.get(uid)
         if known is not None and known[0] is document:
             return known[1]
-        if len(self.known) >= MOST_REMEMBERED:
+        if len(self.known) >= MAX_CACHE_ENTRIES:
             self.known.clear()
         made = self.understand(document)
         self.known[uid] = (document, made)

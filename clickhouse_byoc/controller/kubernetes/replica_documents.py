@@ -30,14 +30,14 @@ from clickhouse_byoc.controller.kubernetes.progress_note import progress_from
 from clickhouse_byoc.scaling.replicas import NotShared, PodPhase, Recorded, ReplicaSeen, Trouble
 from clickhouse_byoc.warehouses.manifests.replica import SETTINGS_DIGEST, full_request
 
-Found = Mapping[str, Iterable[ReadOnlyDocument]]
+DocumentsByKind = Mapping[str, Iterable[ReadOnlyDocument]]
 
-CRASHES = 3
+CRASH_LOOP_RESTARTS = 3
 IMAGE_WAITS = ("ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull")
 
 
 def replicas_from(
-    found: Found, awaiting_nodes: frozenset[str] = frozenset()
+    found: DocumentsByKind, awaiting_nodes: frozenset[str] = frozenset()
 ) -> list[ReplicaObservation]:
     """`found` contains the documents of a service by kind; partly deleted replicas lack some.
     `awaiting_nodes` contains the names of pods for which a node is being added."""
@@ -203,15 +203,15 @@ def container_trouble(status: ReadOnlyDocument) -> tuple[Trouble | None, str]:
         return Trouble.IMAGE_PULL, detail
     if ended.get("reason") == "OOMKilled":
         return Trouble.TOO_SMALL, "the server ran out of memory while starting"
-    if status.get("restartCount", 0) >= CRASHES:
+    if status.get("restartCount", 0) >= CRASH_LOOP_RESTARTS:
         code = ended.get("exitCode", "unknown")
-        said = said_last(ended)
+        said = last_message_line(ended)
         text = f"exited {status['restartCount']} times, most recently with code {code}"
         return Trouble.CRASHING, f"{text}: {said}" if said else text
-    return None, (said_last(ended) if ended.get("exitCode") else "") or detail
+    return None, (last_message_line(ended) if ended.get("exitCode") else "") or detail
 
 
-def said_last(ended: ReadOnlyDocument) -> str:
+def last_message_line(ended: ReadOnlyDocument) -> str:
     """Last line of the termination message of a container."""
     lines = str(ended.get("message") or "").strip().splitlines()
     return lines[-1] if lines else ""

@@ -29,16 +29,16 @@ class ReplicaSettings:
     clock: Callable[[], datetime]
 
     def differ(self, deployment: Deployment, warehouse: Warehouse, service: Service) -> bool:
-        return bool(self.outdated(deployment, warehouse, service))
+        return bool(self.outdated_config_maps(deployment, warehouse, service))
 
     def ensure(self, deployment: Deployment, warehouse: Warehouse, service: Service) -> None:
-        for found in self.outdated(deployment, warehouse, service):
+        for found in self.outdated_config_maps(deployment, warehouse, service):
             rid = found["metadata"]["labels"][REPLICA_LABEL]
             self.kube.apply(config_map(deployment, warehouse, service, rid))
             pods = service_selector(service) | {REPLICA_LABEL: rid}
             update_mounted_files(self.kube, service.namespace, pods, self.clock())
 
-    def outdated(
+    def outdated_config_maps(
         self, deployment: Deployment, warehouse: Warehouse, service: Service
     ) -> list[Document]:
         """Replicas with another definition are being replaced, and keep their settings."""

@@ -32,11 +32,11 @@ class ServerPasswords:
     clock: Callable[[], datetime]
 
     def differ(self, warehouse: Warehouse) -> bool:
-        wanted = self.wanted(warehouse)
+        wanted = self.desired_secret(warehouse)
         return wanted is not None and wanted["data"] != self.data(warehouse)
 
     def ensure(self, warehouse: Warehouse) -> None:
-        wanted = self.wanted(warehouse)
+        wanted = self.desired_secret(warehouse)
         if wanted is None:
             return
         before, after = recorded_in(self.data(warehouse)), recorded_in(wanted["data"])
@@ -46,12 +46,12 @@ class ServerPasswords:
         pods = {WAREHOUSE_LABEL: warehouse.name, APP_LABEL: SERVER_APP}
         update_mounted_files(self.kube, warehouse.namespace, pods, self.clock())
 
-    def wanted(self, warehouse: Warehouse) -> Manifest | None:
+    def desired_secret(self, warehouse: Warehouse) -> Manifest | None:
         """None if there are no credentials, or if the warehouse is being deleted."""
         found = self.secret(warehouse, warehouse.secret_name)
         if not found.get("data") or warehouse.deleting:
             return None
-        credentials = {key: decoded(value) for key, value in found["data"].items()}
+        credentials = {key: decode_base64(value) for key, value in found["data"].items()}
         overlap = overlap_from(found["metadata"].get("annotations") or {})
         data = self.data(warehouse)
         try:
@@ -68,5 +68,5 @@ class ServerPasswords:
         return self.kube.find("Secret", warehouse.namespace, name) or {}
 
 
-def decoded(value: str) -> str:
+def decode_base64(value: str) -> str:
     return base64.b64decode(value).decode(errors="replace")

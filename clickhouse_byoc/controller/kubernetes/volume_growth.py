@@ -23,25 +23,25 @@ from clickhouse_byoc.telemetry.hourly_usage import quantity
 
 NAMESPACES = ("byoc-monitoring",)
 PART_OF = {"app.kubernetes.io/part-of": "clickhouse-byoc"}
-WANTED = f"volume.{GROUP}/"
+SIZE_ANNOTATION_PREFIX = f"volume.{GROUP}/"
 """Prefix of the annotation with the size of a volume, followed by the name of its claim
 template."""
 
-LOOKED_AT_EVERY = timedelta(seconds=30)
+CHECK_INTERVAL = timedelta(seconds=30)
 
 log = structlog.get_logger("volumes")
 
 
 @dataclass(frozen=True, kw_only=True)
-class Growth:
+class Expansion:
     claim: str
     before: str
     after: str
 
 
-def growths(
+def pending_expansions(
     sets: Iterable[Mapping[str, Any]], claims: Iterable[Mapping[str, Any]]
-) -> Iterator[Growth]:
+) -> Iterator[Expansion]:
     """Claims smaller than their StatefulSet wants. Claims never shrink."""
     wanted = dict(wanted_sizes(sets))
     for claim in claims:
@@ -49,7 +49,7 @@ def growths(
         after = wanted.get(name.rpartition("-")[0])
         before = claim["spec"]["resources"]["requests"]["storage"]
         if after is not None and quantity(before) < quantity(after):
-            yield Growth(claim=name, before=before, after=after)
+            yield Expansion(claim=name, before=before, after=after)
 
 
 def wanted_sizes(sets: Iterable[Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
@@ -57,15 +57,15 @@ def wanted_sizes(sets: Iterable[Mapping[str, Any]]) -> Iterator[tuple[str, str]]
     for each in sets:
         metadata = each["metadata"]
         for name, size in (metadata.get("annotations") or {}).items():
-            if name.startswith(WANTED):
-                yield f"{name.removeprefix(WANTED)}-{metadata['name']}", size
+            if name.startswith(SIZE_ANNOTATION_PREFIX):
+                yield f"{name.removeprefix(SIZE_ANNOTATION_PREFIX)}-{metadata['name']}", size
 
 
-def grow(kube: KubeClient) -> None:
+def expand_volumes(kube: KubeClient) -> None:
     for namespace in NAMESPACES:
         sets = kube.list("StatefulSet", namespace, PART_OF)
         claims = kube.list("PersistentVolumeClaim", namespace, {}) if sets else []
-        for growth in growths(sets, claims):
+        for growth in pending_expansions(sets, claims):
             change = {"spec": {"resources": {"requests": {"storage": growth.after}}}}
             kube.patch("PersistentVolumeClaim", namespace, growth.claim, change)
             log.info(
@@ -73,13 +73,13 @@ def grow(kube: KubeClient) -> None:
             )
 
 
-async def keep_growing(kube: KubeClient, lease: Lease) -> None:
+async def expand_forever(kube: KubeClient, lease: Lease) -> None:
     while True:
         try:
-            if lease.held:
-                await asyncio.to_thread(grow, kube)
+            if lease.is_held:
+                await asyncio.to_thread(expand_volumes, kube)
         except ClusterError as error:
             log.warning("cannot check volumes", error=str(error))
         except Exception:
             log.exception("unexpected error while checking volumes")
-        await asyncio.sleep(LOOKED_AT_EVERY.total_seconds())
+        await asyncio.sleep(CHECK_INTERVAL.total_seconds())

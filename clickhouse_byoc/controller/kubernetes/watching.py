@@ -23,7 +23,7 @@ from clickhouse_byoc.controller.kubernetes.client import (
 )
 from clickhouse_byoc.object_cache.object_store import Change
 
-PARTS_THAT_MOVE = ("StatefulSet", "Pod")
+WATCHED_CHILD_KINDS = ("StatefulSet", "Pod")
 """Only we change the other kinds, so they are checked in the next pass."""
 
 
@@ -37,87 +37,87 @@ class WorkKind(StrEnum):
 
 
 @dataclass(frozen=True, order=True)
-class Item:
+class WorkItem:
     kind: WorkKind
     key: Key
 
 
-ALL_ACCESS = Item(WorkKind.ACCESS, Key(SYSTEM_NAMESPACE, "access"))
+ALL_ACCESS = WorkItem(WorkKind.ACCESS, Key(SYSTEM_NAMESPACE, "access"))
 
 
 @dataclass
-class Watching:
+class ChangeMapper:
     """Remembers enough of each object to distinguish real changes from echoes of our own writes."""
 
     services: dict[Key, tuple[str, object, object]] = field(default_factory=dict)
     warehouses: dict[Key, object] = field(default_factory=dict)
     backups: dict[Key, object] = field(default_factory=dict)
 
-    def heard(self, change: Change) -> set[Item]:
+    def items_for(self, change: Change) -> set[WorkItem]:
         if change.kind == SERVICE:
-            return self.service_changed(change.event, change.document)
+            return self.items_for_service(change.event, change.document)
         if change.kind == WAREHOUSE:
-            return self.warehouse_changed(change.event, change.document)
+            return self.items_for_warehouse(change.event, change.document)
         if change.kind == BACKUP:
-            return self.backup_changed(change.event, change.document)
+            return self.items_for_backup(change.event, change.document)
         if change.kind in (ACCESS_REQUEST, ACCESS_POLICY):
             return {ALL_ACCESS}
-        return part_changed(change.document) if change.kind in PARTS_THAT_MOVE else set()
+        return items_for_child(change.document) if change.kind in WATCHED_CHILD_KINDS else set()
 
-    def service_changed(self, event: str | None, document: ReadOnlyDocument) -> set[Item]:
+    def items_for_service(self, event: str | None, document: ReadOnlyDocument) -> set[WorkItem]:
         key, warehouse = key_of(document), document["spec"]["warehouse"]
         before = self.services.get(key)
         if event == "DELETED":
             self.services.pop(key, None)
-            return self.everything_of(key.namespace, warehouse)
-        own, shared = essence(document), public_face(document)
+            return self.all_items_of(key.namespace, warehouse)
+        own, shared = user_fields(document), shared_fields(document)
         self.services[key] = (warehouse, own, shared)
         if before is None or before[2] != shared:
-            return self.everything_of(key.namespace, warehouse)
-        return set() if before[1] == own else {Item(WorkKind.SERVICE, key)}
+            return self.all_items_of(key.namespace, warehouse)
+        return set() if before[1] == own else {WorkItem(WorkKind.SERVICE, key)}
 
-    def warehouse_changed(self, event: str | None, document: ReadOnlyDocument) -> set[Item]:
+    def items_for_warehouse(self, event: str | None, document: ReadOnlyDocument) -> set[WorkItem]:
         key = key_of(document)
         if event == "DELETED":
             self.warehouses.pop(key, None)
-            return self.everything_of(key.namespace, key.name)
-        now = (essence(document), public_face(document), images(document))
+            return self.all_items_of(key.namespace, key.name)
+        now = (user_fields(document), shared_fields(document), images(document))
         if self.warehouses.get(key) == now:
             return set()
         self.warehouses[key] = now
-        return self.everything_of(key.namespace, key.name)
+        return self.all_items_of(key.namespace, key.name)
 
-    def backup_changed(self, event: str | None, document: ReadOnlyDocument) -> set[Item]:
+    def items_for_backup(self, event: str | None, document: ReadOnlyDocument) -> set[WorkItem]:
         key = key_of(document)
-        now = (essence(document), (document.get("status") or {}).get("phase"))
+        now = (user_fields(document), (document.get("status") or {}).get("phase"))
         if event == "DELETED":
             self.backups.pop(key, None)
         elif self.backups.get(key) == now:
             return set()
         else:
             self.backups[key] = now
-        return {Item(WorkKind.BACKUPS, Key(key.namespace, document["spec"]["warehouse"]))}
+        return {WorkItem(WorkKind.BACKUPS, Key(key.namespace, document["spec"]["warehouse"]))}
 
-    def everything_of(self, namespace: str, warehouse: str) -> set[Item]:
+    def all_items_of(self, namespace: str, warehouse: str) -> set[WorkItem]:
         services = {
-            Item(WorkKind.SERVICE, key)
+            WorkItem(WorkKind.SERVICE, key)
             for key, (name, _, _) in self.services.items()
             if key.namespace == namespace and name == warehouse
         }
         key = Key(namespace, warehouse)
-        return services | {Item(WorkKind.WAREHOUSE, key), Item(WorkKind.BACKUPS, key)}
+        return services | {WorkItem(WorkKind.WAREHOUSE, key), WorkItem(WorkKind.BACKUPS, key)}
 
 
-def part_changed(document: ReadOnlyDocument) -> set[Item]:
+def items_for_child(document: ReadOnlyDocument) -> set[WorkItem]:
     """For a StatefulSet or pod of ours: the service of a replica, or the warehouse of a Keeper
     member."""
     meta = document["metadata"]
     labels = meta.get("labels") or {}
     warehouse, service = labels.get(WAREHOUSE_LABEL), labels.get(SERVICE_LABEL)
     if service:
-        return {Item(WorkKind.SERVICE, Key(meta["namespace"], service))}
+        return {WorkItem(WorkKind.SERVICE, Key(meta["namespace"], service))}
     if warehouse:
-        return {Item(WorkKind.WAREHOUSE, Key(meta["namespace"], warehouse))}
+        return {WorkItem(WorkKind.WAREHOUSE, Key(meta["namespace"], warehouse))}
     return set()
 
 
@@ -125,7 +125,7 @@ def key_of(document: ReadOnlyDocument) -> Key:
     return Key(document["metadata"]["namespace"], document["metadata"]["name"])
 
 
-def essence(document: ReadOnlyDocument) -> object:
+def user_fields(document: ReadOnlyDocument) -> object:
     """Fields that users and Kubernetes change, but we do not."""
     meta = document["metadata"]
     asked = meta.get("annotations") or {}
@@ -145,7 +145,7 @@ def images(document: ReadOnlyDocument) -> object:
     return (document.get("status") or {}).get("image")
 
 
-def public_face(document: ReadOnlyDocument) -> object:
+def shared_fields(document: ReadOnlyDocument) -> object:
     """Fields that matter to the other objects of a warehouse."""
     meta, status = document["metadata"], document.get("status") or {}
     keeper = status.get("keeper") or {}

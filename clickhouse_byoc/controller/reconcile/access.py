@@ -24,7 +24,7 @@ from clickhouse_byoc.controller.cluster import ClusterError, Key, Login, Peer
 from clickhouse_byoc.controller.reconcile.service import World
 from clickhouse_byoc.scaling.replicas import PodPhase
 
-SOON = timedelta(seconds=5)
+RETRY_DELAY = timedelta(seconds=5)
 
 log = structlog.get_logger("controller")
 
@@ -56,14 +56,14 @@ def reconcile_access(key: Key, world: World) -> timedelta | None:
         ruling = rulings[request.name]
         state = ruling.state
         if state.phase in OPEN:
-            state = opened(request, state, world, now)
+            state = try_open_session(request, state, world, now)
         elif request.uid in open_still:
             continue  # it is over only when nobody can use it
         objects.report(request, state, log_of(request, ruling, state, now))
         states.append(state)
     settled = not open_still and all(state.phase is not Phase.APPROVED for state in states)
     delay = look_again(states, now)
-    return delay if settled else min(SOON, delay or SOON)
+    return delay if settled else min(RETRY_DELAY, delay or RETRY_DELAY)
 
 
 def close_others(wanted: Set[str], world: World) -> Set[str]:
@@ -96,18 +96,18 @@ def close(session: Session, world: World) -> None:
     log.info("access closed", session=session.name)
 
 
-def opened(request: AccessRequest, state: State, world: World, now: datetime) -> State:
+def try_open_session(request: AccessRequest, state: State, world: World, now: datetime) -> State:
     """Unchanged, but with a message, if something prevents it for now."""
     try:
         if state.phase is Phase.ACTIVE:
-            return checked(request, state, world, now)
-        return begun(request, state, world)
+            return maintain_session(request, state, world, now)
+        return open_session(request, state, world)
     except ClusterError as error:
         log.warning("cannot open access", request=request.name, error=str(error))
         return replace(state, message=str(error))
 
 
-def begun(request: AccessRequest, state: State, world: World) -> State:
+def open_session(request: AccessRequest, state: State, world: World) -> State:
     """The requester can read the credentials only after everything else has succeeded."""
     objects = world.access.objects
     database = database_for(request, world)
@@ -124,12 +124,12 @@ def begun(request: AccessRequest, state: State, world: World) -> State:
     return replace(state, phase=Phase.ACTIVE, message="", credentials_until=until)
 
 
-def checked(request: AccessRequest, state: State, world: World, now: datetime) -> State:
+def maintain_session(request: AccessRequest, state: State, world: World, now: datetime) -> State:
     """Renews the token in time, and ends access to a database that has become too open."""
     database = database_for(request, world)
     if database is not None:
         user = world.access.objects.login(request)
-        if (problem := too_open(user, database, world)) is not None:
+        if (problem := exposure_problem(user, database, world)) is not None:
             return over(state, Phase.ENDED, AccessReason.TOO_OPEN, now, problem)
     if has_roles(request) and state.expires_at and needs_credentials(state, now):
         until = world.access.objects.renew_token(request, state.expires_at)
@@ -180,11 +180,11 @@ def admit_to_database(
         raise AccessError(f"no replica of warehouse {name} is running; a query wakes its services")
     tables = tables_for(request.scopes)
     world.access.sql.admit(database.login, database.peers[0], user, state.expires_at, tables)
-    if (problem := too_open(user, database, world)) is not None:
+    if (problem := exposure_problem(user, database, world)) is not None:
         raise AccessError(problem)
 
 
-def too_open(user: Login, database: Database, world: World) -> str | None:
+def exposure_problem(user: Login, database: Database, world: World) -> str | None:
     """Replicas keep the setting with which they were created until others replace them."""
     for peer in database.running:
         if world.access.sql.sees_query_texts(user, peer):

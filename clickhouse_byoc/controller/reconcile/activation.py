@@ -42,7 +42,7 @@ def activate(warehouse: Warehouse, world: World) -> None:
     cluster, tools = world.cluster, world.backups
     if warehouse.restore_from is not None and warehouse.restore_from.drill:
         raise RefusedError("the warehouse of a drill is never activated")
-    isolated = tools.objects.isolated(warehouse)
+    isolated = tools.objects.isolated_objects(warehouse)
     if isolated is None:
         raise RefusedError("the Secret with the definitions was deleted: restore the backup again")
     services = cluster.services(warehouse.namespace)

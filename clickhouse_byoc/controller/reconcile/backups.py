@@ -40,10 +40,10 @@ from clickhouse_byoc.warehouses.backups.table_statistics import PartName
 from clickhouse_byoc.warehouses.lifecycle.idle_state import IdleMemory
 from clickhouse_byoc.warehouses.lifecycle.status import Reported, changed
 
-QUIET = (BackupAction.FOLLOW, BackupAction.WAIT, BackupAction.GUARD, BackupAction.WAKE)
-PATIENT = (BackupAction.CANCEL, BackupAction.WAKE)
+QUIET_ACTIONS = (BackupAction.FOLLOW, BackupAction.WAIT, BackupAction.GUARD, BackupAction.WAKE)
+DELAYED_RECHECK_ACTIONS = (BackupAction.CANCEL, BackupAction.WAKE)
 """Actions that others carry out asynchronously."""
-BAD = (
+WARNING_REASONS = (
     BackupReason.DATABASES_MISSING,
     BackupReason.GAVE_UP,
     BackupReason.STATEMENT_FAILED,
@@ -90,10 +90,10 @@ def reconcile_backups(key: Key, world: World) -> timedelta | None:
     for backup in noted(view.seen, now):
         tools.objects.report(backup)
     step = decide_backups(view.seen, now)
-    take(step, view, key, tools)
+    take_step(step, view, key, tools)
     apply_patches(step, view, tools, now)
     report_backups(view, key, world, now)
-    if step.acts and step.action not in PATIENT:
+    if step.acts and step.action not in DELAYED_RECHECK_ACTIONS:
         return NOW
     return step.look_again
 
@@ -122,9 +122,9 @@ def observe_backups(
         made_at=there.created_at if there else None,
         place=backup_place(cluster.deployment(), there) if there else None,
         backups=backups,
-        serving=serving(primary, world) if there and login else (),
-        sleeping=sleeping(primary, siblings, world),
-        restoring=world.backups.objects.restoring(key.namespace),
+        serving=serving_replicas(primary, world) if there and login else (),
+        sleeping=sleep_state(primary, siblings, world),
+        restoring=world.backups.objects.backups_in_use(key.namespace),
         limits=world.backups.limits,
     )
     progress = progress_of(running(seen), observed, login, world.backups, world.clock())
@@ -133,18 +133,20 @@ def observe_backups(
         warehouse=there,
         reported=reported,
         login=login,
-        addresses={rid: one.address for rid, one in observed.items() if answers(one)},
+        addresses={rid: one.address for rid, one in observed.items() if is_reachable(one)},
         peers=cluster.peers(siblings) if there else (),
     )
 
 
-def serving(primary: Service | None, world: World) -> tuple[str, ...]:
+def serving_replicas(primary: Service | None, world: World) -> tuple[str, ...]:
     if primary is None or primary.deleting:
         return ()
     return tuple(sorted(peer.rid for peer in world.cluster.peers([primary])))
 
 
-def sleeping(primary: Service | None, siblings: Sequence[Service], world: World) -> Sleeping | None:
+def sleep_state(
+    primary: Service | None, siblings: Sequence[Service], world: World
+) -> Sleeping | None:
     """According to its object; not if it was stopped manually."""
     if primary is None or primary.deleting or primary.desired is Desired.STOPPED:
         return None
@@ -160,7 +162,7 @@ def sleeping(primary: Service | None, siblings: Sequence[Service], world: World)
     )
 
 
-def answers(one: ReplicaObservation) -> bool:
+def is_reachable(one: ReplicaObservation) -> bool:
     return one.seen.pod is PodPhase.READY and bool(one.address)
 
 
@@ -176,22 +178,24 @@ def progress_of(
     one = observed.get(backup.rid)
     if one is None:
         return Progress(state=OnReplica.GONE)
-    if login is None or not answers(one):
+    if login is None or not is_reachable(one):
         return Progress(state=OnReplica.SILENT)
     peer = Peer(rid=backup.rid, service="", address=one.address)
     progress = tools.sql.progress(login, peer, backup.id)
     if progress.state in (OnReplica.WRITING, OnReplica.CREATED) and not backup.files:
         # The server counts files once it has chosen the parts. Later changes do not affect them.
-        changing = tools.sql.changing(login, peer, replace(backup, sent=True))
+        changing = tools.sql.tables_being_changed(login, peer, replace(backup, sent=True))
         return replace(progress, changing=changing)
     if progress.state is not OnReplica.UNKNOWN or backup.sent:
         return progress
     age = now - (backup.started_at or now)
-    lagging = tools.sql.lagging(login, peer, backup.databases, age)
-    return replace(progress, lagging=lagging, changing=tools.sql.changing(login, peer, backup))
+    lagging = tools.sql.tables_behind(login, peer, backup.databases, age)
+    return replace(
+        progress, lagging=lagging, changing=tools.sql.tables_being_changed(login, peer, backup)
+    )
 
 
-def take(step: BackupStep, view: BackupsPass, key: Key, tools: BackupTools) -> None:
+def take_step(step: BackupStep, view: BackupsPass, key: Key, tools: BackupTools) -> None:
     backup = step.backup
     if step.action is BackupAction.SCHEDULE and step.due is not None:
         log.info("backup due", warehouse=str(key), due=moment_text(step.due))
@@ -208,7 +212,7 @@ def take(step: BackupStep, view: BackupsPass, key: Key, tools: BackupTools) -> N
         case BackupAction.FOLLOW:
             tools.objects.report(backup)
         case BackupAction.FINISH:
-            backup = verified(backup, view, tools)
+            backup = verify_backup(backup, view, tools)
             tools.objects.report(backup)
             step = replace(step, reason=backup.reason, message=backup.message)
             tools.metrics.attempts.labels(backup.warehouse, "done").inc()
@@ -240,13 +244,13 @@ def apply_patches(step: BackupStep, view: BackupsPass, tools: BackupTools, now: 
 
 
 def announce(step: BackupStep, backup: Backup, tools: BackupTools) -> None:
-    if step.action in QUIET:
+    if step.action in QUIET_ACTIONS:
         return
     message = step.message or describe(backup)
     facts = {"backup": f"{backup.namespace}/{backup.name}", "action": step.action.value}
     log.info("backup", reason=step.reason.value, message=message, **facts)
     try:
-        warning = step.reason in BAD
+        warning = step.reason in WARNING_REASONS
         tools.objects.announce(backup, step.reason.value, message, warning=warning)
     except ClusterError as error:
         log.warning("cannot write event", error=str(error), **facts)
@@ -295,7 +299,7 @@ def send(backup: Backup, view: BackupsPass, tools: BackupTools) -> None:
     tools.objects.report(backup)
 
 
-def verified(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
+def verify_backup(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
     """With its table statistics, and incomplete if it holds parts from before a mutation."""
     if backup.place is None:
         return backup
@@ -303,17 +307,19 @@ def verified(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
         keys = keys_of(tools, backup.namespace, backup.place)
         files = BackupFiles(store=tools.store, place=backup.place, keys=keys, path=backup.path)
         parts = files.parts()
-        backup = backup.lacking(files.unapplied(parts))
+        backup = backup.lacking(files.unapplied_mutations(parts))
     except ClusterError as error:
         return backup.lacking([f"any unfinished mutations, which could not be checked: {error}"])
     try:
-        return counted(backup, parts, view, tools)
+        return with_statistics(backup, parts, view, tools)
     except ClusterError as error:
         log.warning("no table statistics for backup", backup=backup.name, error=str(error))
         return backup
 
 
-def counted(backup: Backup, parts: set[PartName], view: BackupsPass, tools: BackupTools) -> Backup:
+def with_statistics(
+    backup: Backup, parts: set[PartName], view: BackupsPass, tools: BackupTools
+) -> Backup:
     """A backup is valid without table statistics, but then a restore cannot be verified."""
     login, peer = view.peer(backup.rid)
     tables = tools.sql.figures(login, peer, backup.all_databases, parts)
@@ -342,7 +348,7 @@ def report_backups(view: BackupsPass, key: Key, world: World, now: datetime) -> 
     made_at = seen.made_at if plan and seen.place else None
     whole_at = now if is_covered(seen) else None
     period = plan.period if plan else None
-    world.backups.metrics.tell(key.name, made_at, period, seen.backups, whole_at)
+    world.backups.metrics.update(key.name, made_at, period, seen.backups, whole_at)
     if warehouse is None or view.reported is None:
         return
     status = summary(seen, now)
@@ -357,7 +363,7 @@ def summary(seen: BackupsSeen, now: datetime) -> dict[str, Any]:
     newest = done[-1] if done else None
     scheduled = seen.plan is not None and seen.made_at is not None and seen.place is not None
     due = next_due(seen.plan, seen.made_at, seen.backups, now) if scheduled else None  # type: ignore[arg-type]
-    failing = latest is not None and latest.reason in BAD
+    failing = latest is not None and latest.reason in WARNING_REASONS
     return {
         "count": len(done),
         "newest": newest.name if newest else None,

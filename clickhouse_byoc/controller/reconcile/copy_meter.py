@@ -20,7 +20,7 @@ from clickhouse_byoc.scaling.time_limits import Limits
 
 
 @dataclass(frozen=True, kw_only=True)
-class Meter:
+class CopyMeter:
     databases: Databases
     login: Login
     limits: Limits

@@ -10,7 +10,7 @@ from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Key
 from clickhouse_byoc.scaling.steps import Action, Operation, Reason, Step
 
 QUIET_ACTIONS = frozenset({Action.WAIT, Action.NOTE_PROGRESS, Action.NOTE_DATABASES})
-TROUBLES = frozenset(
+WARNING_REASONS = frozenset(
     {
         Reason.KEEPER_LOST,
         Reason.KEEPER_DATA_LOST,
@@ -69,25 +69,25 @@ class Journal:
         kind = type(subject).__name__
         if step.action not in QUIET_ACTIONS:
             self.metrics.steps.labels(kind, step.action.value, step.reason.value).inc()
-            log.info("step", **described(subject, step, op))
-            self.announce(subject, step.reason.value, sentence(step), warning=is_bad(step))
-        elif step.reason in TROUBLES:
-            self.once(subject, step.reason.value, step.message or step.reason.value)
+            log.info("step", **log_fields(subject, step, op))
+            self.announce(subject, step.reason.value, describe_step(step), warning=is_warning(step))
+        elif step.reason in WARNING_REASONS:
+            self.report_once(subject, step.reason.value, step.message or step.reason.value)
         else:
-            self.last_reported.pop(who(subject), None)
+            self.last_reported.pop(subject_key(subject), None)
 
-    def once(self, subject: Service | Warehouse, reason: str, message: str) -> None:
+    def report_once(self, subject: Service | Warehouse, reason: str, message: str) -> None:
         """Report a lasting problem once, when it starts."""
-        if self.last_reported.get(who(subject)) == reason:
+        if self.last_reported.get(subject_key(subject)) == reason:
             return
-        self.last_reported[who(subject)] = reason
-        log.warning("trouble", object=str(who(subject)), reason=reason, message=message)
+        self.last_reported[subject_key(subject)] = reason
+        log.warning("trouble", object=str(subject_key(subject)), reason=reason, message=message)
         self.announce(subject, reason, message, warning=True)
 
-    def failed(self, subject: Service | Warehouse, error: ClusterError) -> None:
+    def report_failure(self, subject: Service | Warehouse, error: ClusterError) -> None:
         kind = type(subject).__name__
         self.metrics.failures.labels(kind, type(error).__name__).inc()
-        self.once(subject, type(error).__name__, str(error))
+        self.report_once(subject, type(error).__name__, str(error))
 
     def announce(
         self, subject: Service | Warehouse, reason: str, message: str, *, warning: bool
@@ -95,18 +95,18 @@ class Journal:
         try:
             self.cluster.announce(subject, reason, message, warning=warning)
         except ClusterError as error:
-            log.warning("cannot write event", object=str(who(subject)), error=str(error))
+            log.warning("cannot write event", object=str(subject_key(subject)), error=str(error))
 
 
-def who(subject: Service | Warehouse) -> tuple[str, str, str]:
+def subject_key(subject: Service | Warehouse) -> tuple[str, str, str]:
     return (type(subject).__name__, subject.namespace, subject.name)
 
 
-def is_bad(step: Step) -> bool:
+def is_warning(step: Step) -> bool:
     return step.action in (Action.ABORT, Action.SEND_BACK)
 
 
-def sentence(step: Step) -> str:
+def describe_step(step: Step) -> str:
     what = step.action.value
     if step.count:
         what += f" {step.count}"
@@ -115,7 +115,7 @@ def sentence(step: Step) -> str:
     return f"{what}: {step.message or step.reason.value}"
 
 
-def described(subject: Service | Warehouse, step: Step, op: Operation | None) -> dict[str, object]:
+def log_fields(subject: Service | Warehouse, step: Step, op: Operation | None) -> dict[str, object]:
     return {
         "object": str(Key(subject.namespace, subject.name)),
         "kind": type(subject).__name__,

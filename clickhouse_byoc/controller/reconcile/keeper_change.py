@@ -17,7 +17,7 @@ from clickhouse_byoc.warehouses.keeper.members import (
     next_member_step,
 )
 
-LOOK_SOON, LOOK_AGAIN = timedelta(seconds=2), timedelta(seconds=60)
+SHORT_RECHECK, LONG_RECHECK = timedelta(seconds=2), timedelta(seconds=60)
 
 
 def with_members(warehouse: Warehouse, cluster: Cluster) -> Warehouse:
@@ -46,19 +46,19 @@ def member_step(warehouse: Warehouse, observed: WarehouseObservation, world: Wor
         members=observed.members,
         rolling=observed.rolling,
     )
-    if changes(seen):
-        seen = replace(seen, members=asked(observed.members, world))
+    if needs_reports(seen):
+        seen = replace(seen, members=with_reports(observed.members, world))
     return next_member_step(seen)
 
 
-def changes(seen: EnsembleSeen) -> bool:
+def needs_reports(seen: EnsembleSeen) -> bool:
     """Whether the next step depends on reports from the members."""
     ensemble = seen.ensemble
     as_wanted = ensemble.settled and len(ensemble.members) == seen.wanted
     return ensemble.founded and (not as_wanted or bool(seen.lost))
 
 
-def asked(members: Mapping[int, MemberSeen], world: World) -> dict[int, MemberSeen]:
+def with_reports(members: Mapping[int, MemberSeen], world: World) -> dict[int, MemberSeen]:
     addresses = {n: member.address for n, member in members.items() if member.address}
     answers = world.ask(world.keepers.of, addresses.values())
     reports = dict(zip(addresses, answers, strict=True))
@@ -76,5 +76,5 @@ def step_from(decided: MemberStep, warehouse: Warehouse) -> Step:
         reason=decided.reason,
         state=State.DONE,
         message=decided.message,
-        look_again=LOOK_AGAIN if decided.reason is Reason.STEADY else LOOK_SOON,
+        look_again=LONG_RECHECK if decided.reason is Reason.STEADY else SHORT_RECHECK,
     )

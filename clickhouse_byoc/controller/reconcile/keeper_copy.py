@@ -13,7 +13,7 @@ from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
 from clickhouse_byoc.warehouses.keeper.recovery import KeeperData
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
-COPY_EVERY = timedelta(seconds=15)
+COPY_INTERVAL = timedelta(seconds=15)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -48,12 +48,12 @@ def check_keeper(
             copy = DefinitionsCopy(nodes=nodes, changed_at=now)
             tools.copies.store(warehouse, copy)
     except ClusterError as error:
-        return KeeperCheck(data=data, copied=copied("CopyFailed", str(error)))
+        return KeeperCheck(data=data, copied=copy_condition("CopyFailed", str(error)))
     changed = f"last changed at {moment_text(copy.changed_at)}" if copy else ""
-    return KeeperCheck(data=data, copied=copied("Copied", changed))
+    return KeeperCheck(data=data, copied=copy_condition("Copied", changed))
 
 
-def copied(reason: str, message: str) -> Condition:
+def copy_condition(reason: str, message: str) -> Condition:
     return Condition(type="KeeperCopied", holds=reason == "Copied", reason=reason, message=message)
 
 

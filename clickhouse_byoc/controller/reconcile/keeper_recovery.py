@@ -108,7 +108,7 @@ class RecoveryPass:
             case RecoveryPhase.STOPPING:
                 return self.stop_servers(recovery)
             case RecoveryPhase.FOUNDING:
-                return self.found_keeper(recovery)
+                return self.bootstrap_keeper(recovery)
             case RecoveryPhase.RESTORING:
                 return self.restore_tables(recovery)
             case _:
@@ -128,7 +128,7 @@ class RecoveryPass:
             return replace(recovery, message=waiting)
         return replace(recovery, phase=RecoveryPhase.FOUNDING, message="")
 
-    def found_keeper(self, recovery: Recovery) -> Recovery:
+    def bootstrap_keeper(self, recovery: Recovery) -> Recovery:
         """Users and row policies come last: they would hide rows from our own queries."""
         ensemble = self.warehouse.ensemble
         if self.observed.objects_differ or not ensemble.settled:
@@ -215,7 +215,7 @@ class RecoveryPass:
         """Of all services, whether they run, sleep or are stopped."""
         cluster = self.world.cluster
         for service in self.services:
-            cluster.freshen(service)
+            cluster.refresh_cache(service)
         return [
             Replica(
                 service=service,

@@ -12,7 +12,7 @@ from clickhouse_byoc.contract.ports import METRICS_PORT
 from clickhouse_byoc.warehouses.keeper.members import KeeperReport, KeeperRole
 
 PREFIX = "ClickHouseAsyncMetrics_Keeper"
-PATIENCE = timedelta(seconds=2)
+TIMEOUT = timedelta(seconds=2)
 
 
 class KeeperReports(Protocol):
@@ -26,9 +26,7 @@ class HttpKeeperReports:
     port: int = METRICS_PORT
 
     def of(self, address: str) -> KeeperReport | None:
-        connection = http.client.HTTPConnection(
-            address, self.port, timeout=PATIENCE.total_seconds()
-        )
+        connection = http.client.HTTPConnection(address, self.port, timeout=TIMEOUT.total_seconds())
         try:
             with closing(connection):
                 connection.request("GET", "/metrics")
@@ -36,10 +34,10 @@ class HttpKeeperReports:
                 text = response.read().decode(errors="replace")
         except (OSError, http.client.HTTPException):
             return None
-        return report_from(figures(text)) if response.status == http.HTTPStatus.OK else None
+        return report_from(parse_metrics(text)) if response.status == http.HTTPStatus.OK else None
 
 
-def figures(text: str) -> dict[str, float]:
+def parse_metrics(text: str) -> dict[str, float]:
     """Keeper metrics, by name without the prefix."""
     rows = (line.split() for line in text.splitlines() if line.startswith(PREFIX))
     return {row[0].removeprefix(PREFIX): float(row[1]) for row in rows if len(row) >= 2}

@@ -12,8 +12,8 @@ from clickhouse_byoc.controller.cluster import (
     Peer,
     ReplicaObservation,
 )
-from clickhouse_byoc.controller.parallel_queries import Ask
-from clickhouse_byoc.controller.reconcile.replica_steps import check_for, taker_of
+from clickhouse_byoc.controller.parallel_queries import MapFunction
+from clickhouse_byoc.controller.reconcile.replica_steps import check_for, copy_target
 from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Comparison, Names
 from clickhouse_byoc.scaling.replicas import DatabasePlan, ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.selection import able_to_wait, keepers
@@ -27,7 +27,7 @@ class ReplicaReports:
     """Adds the replicas' own reports to the state from Kubernetes."""
 
     databases: Databases
-    ask: Ask
+    ask: MapFunction
     service: Service
     warehouse: Warehouse | None
     login: Login | None
@@ -38,7 +38,7 @@ class ReplicaReports:
     def replicas(
         self, observed: Sequence[ReplicaObservation], survivors: Sequence[Peer]
     ) -> list[ReplicaSeen]:
-        draining = [self.peer(one) for one in observed if one.seen.draining and responds(one)]
+        draining = [self.peer(one) for one in observed if one.seen.draining and is_reachable(one)]
         reference = self.reference([*survivors, *draining])
         return [self.replica(one, survivors, reference) for one in observed]
 
@@ -52,7 +52,7 @@ class ReplicaReports:
         peers = {one.seen.rid: self.peer(one) for one in observed}
         successors = [peers[r.rid] for r in keepers(seen) if r.probe is not None]
         for old in (each for each in able_to_wait(seen) if not each.abandoned):
-            found = self.databases.unaccounted(
+            found = self.databases.describe_data_at_risk(
                 self.login, peers[old.rid], successors, Check.DETACHED
             )
             if found:
@@ -86,10 +86,10 @@ class ReplicaReports:
     ) -> ReplicaSeen:
         seen, peer = one.seen, self.peer(one)
         others = [survivor for survivor in survivors if survivor.rid != seen.rid]
-        if responds(one) and self.login and self.warehouse:
+        if is_reachable(one) and self.login and self.warehouse:
             probe = self.databases.probe(self.login, self.warehouse, peer)
             seen = self.with_plan(replace(seen, probe=probe), peer, others, reference)
-        return self.proven(seen, peer, others)
+        return self.with_data_check(seen, peer, others)
 
     def with_plan(
         self, seen: ReplicaSeen, peer: Peer, others: Sequence[Peer], reference: Names
@@ -130,14 +130,16 @@ class ReplicaReports:
         complete = comparison.reference.keys() <= comparison.has.keys()
         if complete and not (comparison.unrecorded or comparison.due()):
             return DatabasePlan(notices=tuple(notices))
-        comparison = replace(comparison, queued=self.databases.queued(login, peer))
+        comparison = replace(comparison, queued=self.databases.queued_statements(login, peer))
         self.databases.forget(peer)  # it may have run the last of them since the probe
         if comparison.queued.pending or self.databases.names(login, peer) != comparison.has:
             return DatabasePlan(waits_for="running statements that change databases")
         made: dict[str, str | None] = dict(comparison.renamed())
         vanished, record = comparison.vanished(), seen.databases_recorded
         if vanished and record is not None and seen.probe.joined:
-            made |= dict.fromkeys(self.databases.dropped(login, peer, vanished, record.at, others))
+            made |= dict.fromkeys(
+                self.databases.dropped_databases(login, peer, vanished, record.at, others)
+            )
         due = {} if made else comparison.due()
         return DatabasePlan(
             made=tuple(made.items()),
@@ -146,7 +148,7 @@ class ReplicaReports:
             notices=() if made or due else tuple(notices),
         )
 
-    def proven(self, seen: ReplicaSeen, peer: Peer, others: Sequence[Peer]) -> ReplicaSeen:
+    def with_data_check(self, seen: ReplicaSeen, peer: Peer, others: Sequence[Peer]) -> ReplicaSeen:
         """Verify the data only if the removal of a replica depends on it."""
         check = check_for(seen, self.service, data_stays=self.data_stays)
         parting = seen.draining and seen.severed and seen.probe is not None
@@ -157,7 +159,7 @@ class ReplicaReports:
         if check is Check.EVERYTHING and seen.probe and seen.probe.broken_tables_in:
             why = "; ".join(broken_tables(name) for name in seen.probe.broken_tables_in)
             return replace(seen, survivors_hold_all=False, detail=why)
-        if found := self.databases.unaccounted(self.login, peer, others, check):
+        if found := self.databases.describe_data_at_risk(self.login, peer, others, check):
             return replace(seen, survivors_hold_all=False, detail=found)
         if check is not Check.EVERYTHING:
             return seen
@@ -167,13 +169,13 @@ class ReplicaReports:
         self, seen: ReplicaSeen, peer: Peer, survivors: Sequence[Peer]
     ) -> ReplicaSeen:
         """Adds the objects that users defined only on this replica."""
-        taker = taker_of(seen.rid, survivors)
+        taker = copy_target(seen.rid, survivors)
         if taker is None or self.login is None:
             return replace(
                 seen, survivors_hold_all=False, detail="no other replica can take over from it"
             )
         try:
-            left = self.databases.databases_left(self.login, peer, taker)
+            left = self.databases.databases_to_copy(self.login, peer, taker)
         except ClusterError as error:
             return replace(seen, survivors_hold_all=False, detail=str(error))
         seen = replace(seen, databases_left=tuple(left))
@@ -183,17 +185,17 @@ class ReplicaReports:
         """Adds the amount of its system logs that no other replica has yet."""
         if self.warehouse is None or not self.warehouse.carry_logs or self.login is None:
             return seen
-        taker = taker_of(seen.rid, survivors)
+        taker = copy_target(seen.rid, survivors)
         if taker is None:
             return replace(
                 seen, survivors_hold_all=False, detail="no other replica can take its system logs"
             )
         try:
-            left = self.databases.logs_left(self.login, peer, taker)
+            left = self.databases.log_batches_to_copy(self.login, peer, taker)
         except ClusterError as error:
             return replace(seen, survivors_hold_all=False, detail=str(error))
         return replace(seen, logs_left=left)
 
 
-def responds(one: ReplicaObservation) -> bool:
+def is_reachable(one: ReplicaObservation) -> bool:
     return one.seen.pod is PodPhase.READY and bool(one.address)

@@ -11,7 +11,7 @@ from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.objects import moment_text
 from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Databases, Login, Peer
 from clickhouse_byoc.controller.kubernetes.progress_note import progress_text
-from clickhouse_byoc.controller.reconcile.copy_meter import Meter
+from clickhouse_byoc.controller.reconcile.copy_meter import CopyMeter
 from clickhouse_byoc.scaling.database_catalog import Catalog
 from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.steps import Action, Step
@@ -22,7 +22,7 @@ IdSource = Callable[[], str]
 
 
 @dataclass(frozen=True, kw_only=True)
-class Stage:
+class StepContext:
     """Everything that the actions of one pass need."""
 
     cluster: Cluster
@@ -52,15 +52,15 @@ class Stage:
     def others(self, rid: str) -> list[Peer]:
         return [peer for peer in self.survivors if peer.rid != rid]
 
-    def beside(self, rid: str, test: Callable[[ReplicaSeen], bool]) -> list[Peer]:
+    def survivors_and_siblings(self, rid: str, test: Callable[[ReplicaSeen], bool]) -> list[Peer]:
         """The other survivors, and those of its own service that respond and pass the test."""
         listed = {rid, *(peer.rid for peer in self.survivors)}
         own = [r for r in self.replicas.values() if r.probe and r.rid not in listed and test(r)]
         return [*self.others(rid), *(self.peer(replica.rid) for replica in own)]
 
 
-def take(step: Step, stage: Stage) -> None:
-    cluster, service = stage.cluster, stage.service
+def take_step(step: Step, context: StepContext) -> None:
+    cluster, service = context.cluster, context.service
     match step.action:
         case Action.WAIT | Action.ABORT:
             return
@@ -70,189 +70,202 @@ def take(step: Step, stage: Stage) -> None:
             cluster.set_finalizer(service, present=False)
         case Action.ENSURE_OBJECTS:
             cluster.ensure_service_objects(service)
-            if stage.warehouse is not None:
-                cluster.ensure_settings(stage.deployment, stage.warehouse, service)
+            if context.warehouse is not None:
+                cluster.ensure_settings(context.deployment, context.warehouse, service)
         case Action.MAKE:
-            make(step.count, stage)
+            create_replicas(step.count, context)
         case Action.NOTE_PROGRESS:
-            note_progress(step.rids, stage)
+            note_progress(step.rids, context)
         case _:
             for rid in step.rids:
-                ON_ONE[step.action](stage, rid)
+                REPLICA_ACTIONS[step.action](context, rid)
 
 
-def make(count: int, stage: Stage) -> None:
-    taken = set(stage.replicas)
+def create_replicas(count: int, context: StepContext) -> None:
+    taken = set(context.replicas)
     for _ in range(count):
-        rid = next_free(stage.new_id, taken)
+        rid = next_free_id(context.new_id, taken)
         taken.add(rid)
-        stage.cluster.ensure_replica(stage.deployment, warehouse_of(stage), stage.service, rid)
+        context.cluster.ensure_replica(
+            context.deployment, warehouse_of(context), context.service, rid
+        )
 
 
-def next_free(new_id: IdSource, taken: set[str]) -> str:
+def next_free_id(new_id: IdSource, taken: set[str]) -> str:
     while (rid := new_id()) in taken:
         continue
     return rid
 
 
-def warehouse_of(stage: Stage) -> Warehouse:
-    if stage.warehouse is None:
-        raise ClusterError(f"warehouse {stage.service.warehouse} does not exist")
-    return stage.warehouse
+def warehouse_of(context: StepContext) -> Warehouse:
+    if context.warehouse is None:
+        raise ClusterError(f"warehouse {context.service.warehouse} does not exist")
+    return context.warehouse
 
 
-def login_of(stage: Stage) -> Login:
-    if stage.login is None:
-        raise ClusterError(f"the passwords of warehouse {stage.service.warehouse} do not exist")
-    return stage.login
+def login_of(context: StepContext) -> Login:
+    if context.login is None:
+        raise ClusterError(f"the passwords of warehouse {context.service.warehouse} do not exist")
+    return context.login
 
 
-def start(stage: Stage, rid: str) -> None:
-    service = stage.service
-    if service.deleting and service.tls is not None and stage.warehouse is not None:
+def start(context: StepContext, rid: str) -> None:
+    service = context.service
+    if service.deleting and service.tls is not None and context.warehouse is not None:
         going = service.without_tls_if_deleted
-        stage.cluster.ensure_replica(stage.deployment, stage.warehouse, going, rid)
-    stage.cluster.start(service, rid)
+        context.cluster.ensure_replica(context.deployment, context.warehouse, going, rid)
+    context.cluster.start(service, rid)
 
 
-def join(stage: Stage, rid: str) -> None:
-    sources = stage.beside(rid, lambda r: r.draining)
-    login, warehouse = login_of(stage), warehouse_of(stage)
-    stage.databases.join(login, warehouse, stage.peer(rid), sources, stage.catalog)
+def join(context: StepContext, rid: str) -> None:
+    sources = context.survivors_and_siblings(rid, lambda r: r.draining)
+    login, warehouse = login_of(context), warehouse_of(context)
+    context.databases.join(login, warehouse, context.peer(rid), sources, context.catalog)
 
 
-def note_progress(rids: Sequence[str], stage: Stage) -> None:
-    meter = Meter(
-        databases=stage.databases, login=login_of(stage), limits=stage.limits, now=stage.now
+def note_progress(rids: Sequence[str], context: StepContext) -> None:
+    meter = CopyMeter(
+        databases=context.databases, login=login_of(context), limits=context.limits, now=context.now
     )
-    source = meter.source(stage.survivors)
+    source = meter.source(context.survivors)
     for rid in rids:
-        progress = meter.progress(stage.replicas[rid], stage.peer(rid), source)
-        stage.cluster.note(stage.service, rid, {names.PROGRESS: progress_text(progress)})
+        progress = meter.progress(context.replicas[rid], context.peer(rid), source)
+        context.cluster.note(context.service, rid, {names.PROGRESS: progress_text(progress)})
 
 
-def serve(stage: Stage, rid: str) -> None:
+def serve(context: StepContext, rid: str) -> None:
     """Record the admission first, so that a replica that had clients is never treated as new."""
-    moment = moment_text(stage.now)
+    moment = moment_text(context.now)
     notes: dict[str, str | None] = {names.SERVED_AT: moment, names.PROGRESS: None}
-    if stage.replicas[rid].admitted_at is None:
+    if context.replicas[rid].admitted_at is None:
         notes[names.ADMITTED_AT] = moment
-    notes |= known_databases(stage, rid)
-    stage.cluster.note(stage.service, rid, notes)
-    stage.cluster.set_serving(stage.service, rid, serving=True)
+    notes |= known_databases(context, rid)
+    context.cluster.note(context.service, rid, notes)
+    context.cluster.set_serving(context.service, rid, serving=True)
 
 
-def known_databases(stage: Stage, rid: str) -> dict[str, str]:
-    probe = stage.replicas[rid].probe
+def known_databases(context: StepContext, rid: str) -> dict[str, str]:
+    probe = context.replicas[rid].probe
     if probe is None:
         return {}
-    recorded = {"at": moment_text(stage.now), "revision": stage.catalog.revision}
+    recorded = {"at": moment_text(context.now), "revision": context.catalog.revision}
     return {
         names.DATABASES: json.dumps(dict(probe.databases)),
         names.DATABASES_RECORDED: json.dumps(recorded),
     }
 
 
-def unserve(stage: Stage, rid: str) -> None:
-    stage.cluster.set_serving(stage.service, rid, serving=False)
+def unserve(context: StepContext, rid: str) -> None:
+    context.cluster.set_serving(context.service, rid, serving=False)
 
 
-def send_back(stage: Stage, rid: str) -> None:
-    stage.cluster.set_serving(stage.service, rid, serving=False)
-    failures = stage.replicas[rid].soak_failures + 1
+def send_back(context: StepContext, rid: str) -> None:
+    context.cluster.set_serving(context.service, rid, serving=False)
+    failures = context.replicas[rid].soak_failures + 1
     notes: dict[str, str | None] = {
         names.SERVED_AT: None,
         names.SOAK_FAILURES: str(failures),
-        names.SENT_BACK_AT: moment_text(stage.now),
+        names.SENT_BACK_AT: moment_text(context.now),
     }
-    stage.cluster.note(stage.service, rid, notes)
+    context.cluster.note(context.service, rid, notes)
 
 
-def drain(stage: Stage, rid: str) -> None:
-    stage.cluster.note(stage.service, rid, {names.DRAINING_SINCE: moment_text(stage.now)})
-    stage.cluster.set_serving(stage.service, rid, serving=False)
+def drain(context: StepContext, rid: str) -> None:
+    context.cluster.note(context.service, rid, {names.DRAINING_SINCE: moment_text(context.now)})
+    context.cluster.set_serving(context.service, rid, serving=False)
 
 
-def undrain(stage: Stage, rid: str) -> None:
-    notes = {names.DRAINING_SINCE: None, names.SERVED_AT: moment_text(stage.now)}
-    stage.cluster.note(stage.service, rid, notes)
-    stage.cluster.set_serving(stage.service, rid, serving=True)
+def undrain(context: StepContext, rid: str) -> None:
+    notes = {names.DRAINING_SINCE: None, names.SERVED_AT: moment_text(context.now)}
+    context.cluster.note(context.service, rid, notes)
+    context.cluster.set_serving(context.service, rid, serving=True)
 
 
-def condemn(stage: Stage, rid: str) -> None:
-    stage.cluster.note(stage.service, rid, {names.REMOVING_SINCE: moment_text(stage.now)})
-    stage.cluster.set_serving(stage.service, rid, serving=False)
+def condemn(context: StepContext, rid: str) -> None:
+    context.cluster.note(context.service, rid, {names.REMOVING_SINCE: moment_text(context.now)})
+    context.cluster.set_serving(context.service, rid, serving=False)
 
 
-def note_databases(stage: Stage, rid: str) -> None:
-    stage.cluster.note(stage.service, rid, known_databases(stage, rid))
+def note_databases(context: StepContext, rid: str) -> None:
+    context.cluster.note(context.service, rid, known_databases(context, rid))
 
 
-def share_databases(stage: Stage, rid: str) -> None:
+def share_databases(context: StepContext, rid: str) -> None:
     """Databases that cannot be shared are recorded, and tried again later."""
-    probe = stage.replicas[rid].probe
+    probe = context.replicas[rid].probe
     if probe is None:
         return
-    others = stage.beside(rid, lambda r: not r.removing and r.pod is PodPhase.READY)
-    refused = stage.databases.share(
-        login_of(stage), stage.peer(rid), others, probe.local_databases, stage.catalog
+    others = context.survivors_and_siblings(
+        rid, lambda r: not r.removing and r.pod is PodPhase.READY
+    )
+    refused = context.databases.share(
+        login_of(context), context.peer(rid), others, probe.local_databases, context.catalog
     )
     note = {
         "databases": sorted(refused),
         "why": "; ".join(f"{name}: {refused[name].why}" for name in sorted(refused)),
         "passing": any(refusal.passing for refusal in refused.values()),
-        "triedAt": moment_text(stage.now),
+        "triedAt": moment_text(context.now),
     }
-    if refused or stage.replicas[rid].not_shared:
+    if refused or context.replicas[rid].not_shared:
         text = json.dumps(note) if refused else None
-        stage.cluster.note(stage.service, rid, {names.NOT_SHARED: text})
+        context.cluster.note(context.service, rid, {names.NOT_SHARED: text})
 
 
-def record_database_changes(stage: Stage, rid: str) -> None:
+def record_database_changes(context: StepContext, rid: str) -> None:
     """Other services would follow in their next pass. A dropped database is removed there at once,
     so that it accepts no more rows."""
-    login, made = login_of(stage), stage.replicas[rid].database_plan.made
-    stage.cluster.record_changes(warehouse_of(stage), made)
+    login, made = login_of(context), context.replicas[rid].database_plan.made
+    context.cluster.record_changes(warehouse_of(context), made)
     drops = tuple((uuid, name) for uuid, name in made if name is None)
-    for peer in stage.others(rid) if drops else ():
+    for peer in context.others(rid) if drops else ():
         with suppress(ClusterError):
-            if peer.rid not in stage.replicas and not stage.databases.queued(login, peer).pending:
-                stage.databases.follow(login, peer, drops)
+            if (
+                peer.rid not in context.replicas
+                and not context.databases.queued_statements(login, peer).pending
+            ):
+                context.databases.follow(login, peer, drops)
 
 
-def follow_catalog(stage: Stage, rid: str) -> None:
-    stage.databases.follow(login_of(stage), stage.peer(rid), stage.replicas[rid].database_plan.due)
+def follow_catalog(context: StepContext, rid: str) -> None:
+    context.databases.follow(
+        login_of(context), context.peer(rid), context.replicas[rid].database_plan.due
+    )
 
 
-def drop_broken_tables(stage: Stage, rid: str) -> None:
-    stage.databases.drop_broken_tables(login_of(stage), stage.peer(rid))
+def drop_broken_tables(context: StepContext, rid: str) -> None:
+    context.databases.drop_broken_tables(login_of(context), context.peer(rid))
 
 
-def carry_databases(stage: Stage, rid: str) -> None:
-    stage.databases.carry_databases(login_of(stage), stage.peer(rid), taker_from(stage, rid))
+def copy_databases(context: StepContext, rid: str) -> None:
+    context.databases.copy_databases(
+        login_of(context), context.peer(rid), require_copy_target(context, rid)
+    )
 
 
-def carry_logs(stage: Stage, rid: str) -> None:
-    stage.databases.carry_logs(login_of(stage), stage.peer(rid), taker_from(stage, rid))
+def copy_logs(context: StepContext, rid: str) -> None:
+    context.databases.copy_logs(
+        login_of(context), context.peer(rid), require_copy_target(context, rid)
+    )
 
 
-def taker_from(stage: Stage, rid: str) -> Peer:
-    taker = taker_of(rid, stage.survivors)
+def require_copy_target(context: StepContext, rid: str) -> Peer:
+    taker = copy_target(rid, context.survivors)
     if taker is None:
         raise ClusterError(f"no other replica with write access can take over from {rid}")
     return taker
 
 
-def taker_of(rid: str, survivors: Sequence[Peer]) -> Peer | None:
+def copy_target(rid: str, survivors: Sequence[Peer]) -> Peer | None:
     """Always the same replica: one of its own service if possible, and one that can insert."""
     able = [peer for peer in survivors if peer.rid != rid and not peer.read_only]
     own = [peer for peer in able if peer.service == survivors[0].service]
     return min(own or able, key=lambda peer: peer.rid, default=None)
 
 
-def leave(stage: Stage, rid: str) -> None:
-    check = check_for(stage.replicas[rid], stage.service, data_stays=stage.must_evict)
-    stage.databases.leave(login_of(stage), stage.peer(rid), stage.others(rid), check)
+def leave(context: StepContext, rid: str) -> None:
+    check = check_for(context.replicas[rid], context.service, data_stays=context.must_evict)
+    context.databases.leave(login_of(context), context.peer(rid), context.others(rid), check)
 
 
 def check_for(replica: ReplicaSeen, service: Service, *, data_stays: bool) -> Check | None:
@@ -266,34 +279,36 @@ def check_for(replica: ReplicaSeen, service: Service, *, data_stays: bool) -> Ch
     return Check.EVERYTHING if replica.removing or replica.severed else Check.MEMORY
 
 
-def stop(stage: Stage, rid: str) -> None:
+def stop(context: StepContext, rid: str) -> None:
     """A restarted server resumes merges automatically."""
-    stage.cluster.stop(stage.service, rid)
-    if stage.replicas[rid].quieted:
-        stage.cluster.note(stage.service, rid, {names.QUIETED_AT: None})
+    context.cluster.stop(context.service, rid)
+    if context.replicas[rid].quieted:
+        context.cluster.note(context.service, rid, {names.QUIETED_AT: None})
 
 
-def quiesce(stage: Stage, rid: str) -> None:
+def quiesce(context: StepContext, rid: str) -> None:
     """Record this first, so that merges are always resumed later."""
-    stage.cluster.note(stage.service, rid, {names.QUIETED_AT: moment_text(stage.now)})
-    stage.databases.quiesce(login_of(stage), stage.peer(rid))
+    context.cluster.note(context.service, rid, {names.QUIETED_AT: moment_text(context.now)})
+    context.databases.quiesce(login_of(context), context.peer(rid))
 
 
-def resume(stage: Stage, rid: str) -> None:
-    stage.databases.resume(login_of(stage), stage.peer(rid))
-    stage.cluster.note(stage.service, rid, {names.QUIETED_AT: None})
+def resume(context: StepContext, rid: str) -> None:
+    context.databases.resume(login_of(context), context.peer(rid))
+    context.cluster.note(context.service, rid, {names.QUIETED_AT: None})
 
 
-def delete(stage: Stage, rid: str) -> None:
+def delete(context: StepContext, rid: str) -> None:
     """A replica that was never condemned has lost its objects to someone else. Nothing has verified
     its volume, so that stays."""
-    unverified = stage.must_evict and stage.replicas[rid].removing_since is None
-    if stage.must_evict and stage.login is not None:
-        stage.databases.evict(stage.login, rid, stage.survivors)
-    stage.cluster.delete_replica(stage.service, rid, keep_volume=stage.keep_volumes or unverified)
+    unverified = context.must_evict and context.replicas[rid].removing_since is None
+    if context.must_evict and context.login is not None:
+        context.databases.evict(context.login, rid, context.survivors)
+    context.cluster.delete_replica(
+        context.service, rid, keep_volume=context.keep_volumes or unverified
+    )
 
 
-ON_ONE: dict[Action, Callable[[Stage, str], None]] = {
+REPLICA_ACTIONS: dict[Action, Callable[[StepContext, str], None]] = {
     Action.START: start,
     Action.JOIN: join,
     Action.SERVE: serve,
@@ -308,8 +323,8 @@ ON_ONE: dict[Action, Callable[[Stage, str], None]] = {
     Action.DROP_DATABASES: follow_catalog,
     Action.RENAME_DATABASES: follow_catalog,
     Action.DROP_BROKEN_TABLES: drop_broken_tables,
-    Action.CARRY_DATABASES: carry_databases,
-    Action.CARRY_LOGS: carry_logs,
+    Action.CARRY_DATABASES: copy_databases,
+    Action.CARRY_LOGS: copy_logs,
     Action.LEAVE: leave,
     Action.STOP: stop,
     Action.QUIESCE: quiesce,

@@ -42,7 +42,7 @@ from clickhouse_byoc.warehouses.lifecycle.status import changed
 from clickhouse_byoc.warehouses.server.statements import database_uuid
 
 log = structlog.get_logger("controller")
-REPORTED = (
+REPORTED_ACTIONS = (
     RestoreAction.CHOOSE,
     RestoreAction.BEGIN,
     RestoreAction.RETRY,
@@ -67,14 +67,14 @@ def reconcile_restore(warehouse: Warehouse, world: World) -> timedelta:
     view = observe_restore(warehouse, world)
     step = next_restore_step(view.seen, now)
     try:
-        result = take(step, view, warehouse, world)
+        result = take_step(step, view, warehouse, world)
     except (RefusedError, StoreError) as error:
         if step.action is not RestoreAction.SEND:
             raise
         step = failed(view.seen, RestoreReason.STATEMENT_FAILED, str(error), now)
-        result = take(step, view, warehouse, world)
+        result = take_step(step, view, warehouse, world)
     report(warehouse, result, world)
-    if step.action in REPORTED:
+    if step.action in REPORTED_ACTIONS:
         report_restore(warehouse, result, world)
     return NOW if step.acts else step.look_again
 
@@ -94,11 +94,11 @@ def observe_restore(warehouse: Warehouse, world: World) -> RestoreView:
         seen=RestoreSeen(
             restore=restore,
             candidate=choose(asked, backups) if asked else Restore(),
-            serving=settled(primary, world),
+            serving=settled_replicas(primary, world),
             operation=state,
             error=error,
             identity=warehouse.uid,
-            behind=behind(restore, everywhere, login, world),
+            behind=replicas_behind(restore, everywhere, login, world),
         ),
         backups=backups,
         login=login,
@@ -107,7 +107,7 @@ def observe_restore(warehouse: Warehouse, world: World) -> RestoreView:
     )
 
 
-def behind(
+def replicas_behind(
     restore: Restore, everywhere: Sequence[Peer], login: Login | None, world: World
 ) -> tuple[str, ...]:
     """Users read from every replica, so a restore is only finished when all serving ones have the
@@ -115,10 +115,10 @@ def behind(
     looks = restore.stage is RestoreStage.COMPARE and not restore.ended
     if not looks or login is None or not restore.databases:
         return ()
-    return world.backups.sql.behind(login, everywhere, restore.databases)
+    return world.backups.sql.replicas_behind(login, everywhere, restore.databases)
 
 
-def settled(primary: Service | None, world: World) -> tuple[str, ...]:
+def settled_replicas(primary: Service | None, world: World) -> tuple[str, ...]:
     """The primary's replicas once all of them serve, so that each gets the databases at once."""
     if primary is None:
         return ()
@@ -152,10 +152,10 @@ def operation(
         if restore.rid in known:
             return OperationState.SILENT, ""
         return OperationState.LOST, ""
-    return world.backups.sql.restoring(login, peer, restore.id)
+    return world.backups.sql.restore_state(login, peer, restore.id)
 
 
-def take(step: RestoreStep, view: RestoreView, warehouse: Warehouse, world: World) -> Restore:
+def take_step(step: RestoreStep, view: RestoreView, warehouse: Warehouse, world: World) -> Restore:
     """Returns the state to record afterwards."""
     tools = world.backups
     match step.action:
@@ -167,7 +167,7 @@ def take(step: RestoreStep, view: RestoreView, warehouse: Warehouse, world: Worl
         case RestoreAction.SEND:
             return send(step.restore, view, warehouse, world)
         case RestoreAction.COMPARE:
-            return compared(step.restore, view, warehouse, world)
+            return compare_with_backup(step.restore, view, warehouse, world)
         case RestoreAction.FAIL:
             resume_merges(view, tools)
     return step.restore
@@ -187,15 +187,15 @@ def with_databases(restore: Restore, warehouse: Warehouse, tools: BackupTools) -
 
 
 def send(restore: Restore, view: RestoreView, warehouse: Warehouse, world: World) -> Restore:
-    login, peer = able(view)
+    login, peer = require_connection(view)
     tools = world.backups
-    isolated = find_isolated(restore, warehouse, tools)
+    isolated = find_isolated_objects(restore, warehouse, tools)
     if restore.stage is RestoreStage.STRUCTURE:
         identities = {name: database_uuid(warehouse, name) for name in restore.databases}
         tools.sql.prepare(login, view.everywhere, identities)
         # Backups of earlier releases and of other clusters have no record of their mutations.
         files = files_of(restore, warehouse, tools)
-        restore = with_findings(restore, isolated, files.unapplied(files.parts()))
+        restore = with_findings(restore, isolated, files.unapplied_mutations(files.parts()))
         # Must be on record even if the controller stops after sending.
         report(warehouse, replace(restore, sent=False), world)
     else:
@@ -206,9 +206,11 @@ def send(restore: Restore, view: RestoreView, warehouse: Warehouse, world: World
     return restore
 
 
-def find_isolated(restore: Restore, warehouse: Warehouse, tools: BackupTools) -> Sequence[Isolated]:
+def find_isolated_objects(
+    restore: Restore, warehouse: Warehouse, tools: BackupTools
+) -> Sequence[Isolated]:
     """Reads the backup once, before anything of it is created."""
-    isolated = tools.objects.isolated(warehouse)
+    isolated = tools.objects.isolated_objects(warehouse)
     if isolated is not None:
         return isolated
     isolated = isolate(files_of(restore, warehouse, tools).definitions())
@@ -240,8 +242,10 @@ def with_findings(restore: Restore, isolated: Sequence[Isolated], unapplied: lis
     )
 
 
-def compared(restore: Restore, view: RestoreView, warehouse: Warehouse, world: World) -> Restore:
-    login, peer = able(view)
+def compare_with_backup(
+    restore: Restore, view: RestoreView, warehouse: Warehouse, world: World
+) -> Restore:
+    login, peer = require_connection(view)
     tools = world.backups
     names = (*restore.databases, *restore.local_databases)
     source = next((b for b in view.backups if b.name == restore.backup), None)
@@ -268,13 +272,13 @@ def compared(restore: Restore, view: RestoreView, warehouse: Warehouse, world: W
 
 def resume_merges(view: RestoreView, tools: BackupTools) -> None:
     try:
-        login, _ = able(view)
+        login, _ = require_connection(view)
         tools.sql.hold(login, view.everywhere, held=False)
     except ClusterError as error:
         log.warning("merges stay paused until the replicas restart", error=str(error))
 
 
-def able(view: RestoreView) -> tuple[Login, Peer]:
+def require_connection(view: RestoreView) -> tuple[Login, Peer]:
     if view.login is None or view.peer is None:
         raise ClusterError("the restoring replica is not available")
     return view.login, view.peer

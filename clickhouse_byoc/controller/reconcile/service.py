@@ -9,7 +9,7 @@ from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, serve
 from clickhouse_byoc.contract.pod_range import includes_all_pods
 from clickhouse_byoc.controller.access_interfaces import AccessTools
 from clickhouse_byoc.controller.backup_interfaces import BackupTools
-from clickhouse_byoc.controller.clickhouse.activity import Watcher
+from clickhouse_byoc.controller.clickhouse.activity import IdleChecker
 from clickhouse_byoc.controller.cluster import (
     Cluster,
     ClusterError,
@@ -20,11 +20,11 @@ from clickhouse_byoc.controller.cluster import (
 )
 from clickhouse_byoc.controller.data_keys import DataKeys
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
-from clickhouse_byoc.controller.parallel_queries import Ask, one_by_one
+from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.controller.reconcile.journal import Journal
 from clickhouse_byoc.controller.reconcile.keeper_reports import HttpKeeperReports, KeeperReports
 from clickhouse_byoc.controller.reconcile.replica_reports import ReplicaReports
-from clickhouse_byoc.controller.reconcile.replica_steps import IdSource, Stage, take
+from clickhouse_byoc.controller.reconcile.replica_steps import IdSource, StepContext, take_step
 from clickhouse_byoc.scaling.database_catalog import Catalog
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.steps import Action, WantedReplicas
@@ -53,7 +53,7 @@ from clickhouse_byoc.warehouses.manifests.replica import full_request, settings_
 from clickhouse_byoc.warehouses.manifests.request import digest_of, requested
 
 NOW = timedelta(0)
-TAKING_AWAY = frozenset(
+DESTRUCTIVE_ACTIONS = frozenset(
     {
         Action.ABORT,
         Action.SEND_BACK,
@@ -85,7 +85,7 @@ class World:
     recovery: RecoveryTools | None = None
     """None where no Keeper runs."""
     limits: Limits = field(default_factory=Limits)
-    ask: Ask = one_by_one
+    ask: MapFunction = map_sequentially
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -109,19 +109,19 @@ def reconcile_service(key: Key, world: World) -> timedelta | None:
     service, reported = found
     now = world.clock()
     try:
-        view, decision = considered(service, reported, world, now)
-        if decision.step.action in TAKING_AWAY and freshened(view, world):
+        view, decision = observe_and_decide(service, reported, world, now)
+        if decision.step.action in DESTRUCTIVE_ACTIONS and refresh_cache(view, world):
             found = world.cluster.service(key)
             if found is None:
                 return None
             reported, now = found[1], world.clock()
-            view, decision = considered(*found, world, now)
+            view, decision = observe_and_decide(*found, world, now)
         report(view, decision, reported, world, now)
         withdraw_rejected_stop(view.seen, world.cluster)
         world.journal.step(service, decision.step, decision.op)
-        take(decision.step, stage_of(view, world, now))
+        take_step(decision.step, step_context(view, world, now))
     except ClusterError as error:
-        world.journal.failed(service, error)
+        world.journal.report_failure(service, error)
         raise
     return NOW if decision.step.acts else decision.step.look_again
 
@@ -135,7 +135,7 @@ def withdraw_rejected_stop(seen: ServiceSeen, cluster: Cluster) -> None:
         cluster.announce(seen.service, verdict.refusal.value, message, warning=True)
 
 
-def considered(
+def observe_and_decide(
     service: Service, reported: Reported, world: World, now: datetime
 ) -> tuple[ServicePass, Decision]:
     view = observe_service(service, reported, world, now)
@@ -143,7 +143,7 @@ def considered(
     return view, replace(decision, phase=phase_during_restore(decision.phase, view.seen.warehouse))
 
 
-def freshened(view: ServicePass, world: World) -> bool:
+def refresh_cache(view: ServicePass, world: World) -> bool:
     """Whether the cached state was refreshed, so that the decision should be repeated."""
     service = view.seen.service
     own = [
@@ -152,7 +152,7 @@ def freshened(view: ServicePass, world: World) -> bool:
     ]
     for peer in [*own, *view.survivors]:
         world.databases.forget(peer)
-    return world.cluster.freshen(service)
+    return world.cluster.refresh_cache(service)
 
 
 def observe_service(
@@ -183,9 +183,11 @@ def observe_service(
     )
     replicas = reports.replicas(observed, survivors)
     memory = noticed(reported.idle, service.requests, now)
-    service = fronted(in_deployment(service, deployment), neighbours, memory, reported, replicas)
+    service = with_client_route(
+        with_deployment_addresses(service, deployment), neighbours, memory, reported, replicas
+    )
     secondaries = tuple(sorted(s.name for s in siblings if s.name != service.name))
-    watcher = Watcher(
+    watcher = IdleChecker(
         databases=world.databases,
         login=login,
         service=service,
@@ -202,7 +204,7 @@ def observe_service(
         primary_serves=any(peer.service in primaries for peer in survivors),
     )
     existing = ObservedReplicas(
-        wanted=wanted(deployment, warehouse, service),
+        wanted=desired_replicas(deployment, warehouse, service),
         replicas=tuple(replicas),
         op=reported.op,
         limits=world.limits,
@@ -221,7 +223,7 @@ def observe_service(
             objects_differ=objects_differ(cluster, deployment, warehouse, service),
             coordination_ready=login is not None
             and keeper_has_majority(found)
-            and servers_known(found),
+            and is_server_config_known(found),
             previous=reported.phase,
             rest=rest,
         ),
@@ -244,7 +246,7 @@ def objects_differ(
     return warehouse is not None and cluster.settings_differ(deployment, warehouse, service)
 
 
-def in_deployment(service: Service, deployment: Deployment) -> Service:
+def with_deployment_addresses(service: Service, deployment: Deployment) -> Service:
     """Adds what follows from the deployment's host names and addresses."""
     general = host_name(deployment.host_pattern, service.name)
     own = deployment.hosts.get(f"{service.namespace}/{service.full_name}")
@@ -252,7 +254,7 @@ def in_deployment(service: Service, deployment: Deployment) -> Service:
     return replace(service, outer_host=own or general, admits_all_pods=all_pods)
 
 
-def fronted(
+def with_client_route(
     service: Service,
     neighbours: Sequence[Service],
     memory: IdleMemory,
@@ -266,7 +268,9 @@ def fronted(
     return replace(ported, front=front)
 
 
-def wanted(deployment: Deployment, warehouse: Warehouse | None, service: Service) -> WantedReplicas:
+def desired_replicas(
+    deployment: Deployment, warehouse: Warehouse | None, service: Service
+) -> WantedReplicas:
     if warehouse is None:
         return WantedReplicas(replicas=service.replicas, spec_hash="", units=service.size.units)
     made_of = (deployment, warehouse, service.without_tls_if_deleted)
@@ -278,7 +282,7 @@ def wanted(deployment: Deployment, warehouse: Warehouse | None, service: Service
     )
 
 
-def servers_known(found: tuple[Warehouse, Reported] | None) -> bool:
+def is_server_config_known(found: tuple[Warehouse, Reported] | None) -> bool:
     """The configuration of the servers depends on the restore source and on the encryption."""
     return found is not None and found[0].source_known and found[0].has_keys
 
@@ -327,7 +331,7 @@ def report(
         pods=view.pods,
         phase=decision.phase,
         op=decision.op,
-        idle=remembered(seen, decision, now),
+        idle=next_idle_state(seen, decision, now),
         conditions=with_restore(conditions, seen.warehouse),
         before=reported.status,
         now=now,
@@ -336,7 +340,7 @@ def report(
         world.cluster.report(service, status)
 
 
-def remembered(seen: ServiceSeen, decision: Decision, now: datetime) -> IdleMemory:
+def next_idle_state(seen: ServiceSeen, decision: Decision, now: datetime) -> IdleMemory:
     memory = seen.rest.memory
     if decision.asleep is None:
         return memory
@@ -349,9 +353,9 @@ def first_refusal(*verdicts: Verdict) -> Verdict:
     return next((verdict for verdict in verdicts if not verdict.accepted), verdicts[0])
 
 
-def stage_of(view: ServicePass, world: World, now: datetime) -> Stage:
+def step_context(view: ServicePass, world: World, now: datetime) -> StepContext:
     seen = view.seen
-    return Stage(
+    return StepContext(
         cluster=world.cluster,
         databases=world.databases,
         deployment=view.deployment,

@@ -9,14 +9,14 @@ from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.restore import RestorePhase
 from clickhouse_byoc.controller.cluster import ClusterError, Key, WarehouseObservation
 from clickhouse_byoc.controller.reconcile.keeper_change import (
-    LOOK_AGAIN,
-    LOOK_SOON,
+    LONG_RECHECK,
+    SHORT_RECHECK,
     images_during_change,
     member_step,
     step_from,
     with_members,
 )
-from clickhouse_byoc.controller.reconcile.keeper_copy import COPY_EVERY, check_keeper
+from clickhouse_byoc.controller.reconcile.keeper_copy import COPY_INTERVAL, check_keeper
 from clickhouse_byoc.controller.reconcile.keeper_recovery import RecoveryPass, wants_recovery
 from clickhouse_byoc.controller.reconcile.scratch_data import erase_scratch_data
 from clickhouse_byoc.controller.reconcile.service import NOW, World
@@ -25,7 +25,7 @@ from clickhouse_byoc.controller.reconcile.warehouse_keys import (
     encrypted_condition,
     encryption_status,
     ensure_keys,
-    look_at_keys,
+    observe_keys,
 )
 from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
 from clickhouse_byoc.warehouses.backups.restore_conditions import activation_conditions
@@ -40,11 +40,11 @@ from clickhouse_byoc.warehouses.lifecycle.status import (
 from clickhouse_byoc.warehouses.server.storage_profiles import missing_engine
 from clickhouse_byoc.warehouses.versions import next_images, upgrade_condition
 
-NEVER_READY = (None, "Pending", "Creating")
-SERVING = ("Ready", "Scaling")
+PHASES_BEFORE_READY = (None, "Pending", "Creating")
+SERVING_PHASES = ("Ready", "Scaling")
 NOT_READY = Reason.KEEPER_NOT_READY
 REFUSALS = frozenset({Reason.NO_TDE_KEY, Reason.NO_ENGINE})
-CAREFUL = frozenset({Action.RECORD_MEMBERS, Action.DELETE_VOLUME})
+DESTRUCTIVE_ACTIONS = frozenset({Action.RECORD_MEMBERS, Action.DELETE_VOLUME})
 """Require fresh state instead of the cache."""
 
 
@@ -55,8 +55,8 @@ def reconcile_warehouse(key: Key, world: World) -> timedelta | None:
     warehouse, reported = found
     try:
         view = observe_warehouse(warehouse, world)
-        careful = view.step.action in CAREFUL or wants_recovery(warehouse)
-        if careful and world.cluster.freshen_warehouse(warehouse):
+        careful = view.step.action in DESTRUCTIVE_ACTIONS or wants_recovery(warehouse)
+        if careful and world.cluster.refresh_warehouse_cache(warehouse):
             found = world.cluster.warehouse(key)
             if found is None:
                 return None
@@ -65,9 +65,9 @@ def reconcile_warehouse(key: Key, world: World) -> timedelta | None:
         view = with_keeper_data(view, world)
         report(view, reported, world)
         world.journal.step(warehouse, view.step, None)
-        take(view, world)
+        take_step(view, world)
     except ClusterError as error:
-        world.journal.failed(warehouse, error)
+        world.journal.report_failure(warehouse, error)
         raise
     return NOW if view.step.acts else view.step.look_again
 
@@ -87,14 +87,14 @@ class WarehousePass:
     copied: Condition | None = None
 
     @property
-    def recorded(self) -> Warehouse:
+    def warehouse_to_record(self) -> Warehouse:
         """With the members that are going to be recorded."""
         if self.step.action is Action.RECORD_MEMBERS:
             return replace(self.warehouse, recorded=self.members.ensemble)
         return self.warehouse
 
     @property
-    def ready(self) -> list[int]:
+    def ready_members(self) -> list[int]:
         return [number for number, member in self.observed.members.items() if member.ready]
 
 
@@ -108,7 +108,7 @@ def observe_warehouse(recorded: Warehouse, world: World) -> WarehousePass:
     services = [s for s in everyone if s.warehouse == recorded.name]
     observed = cluster.observe_warehouse(deployment, warehouse)
     members = member_step(warehouse, observed, world)
-    keyring = look_at_keys(warehouse, deployment, cluster, world.data_keys)
+    keyring = observe_keys(warehouse, deployment, cluster, world.data_keys)
     return WarehousePass(
         warehouse=warehouse,
         deployment=deployment,
@@ -117,7 +117,7 @@ def observe_warehouse(recorded: Warehouse, world: World) -> WarehousePass:
         current=upgrade_condition(upgrade, deployment, warehouse, now),
         members=members,
         keyring=keyring,
-        step=refusal(deployment, warehouse)
+        step=refusal_step(deployment, warehouse)
         or next_warehouse_step(warehouse, observed, members, services, keyring),
     )
 
@@ -139,7 +139,7 @@ def with_keeper_data(view: WarehousePass, world: World) -> WarehousePass:
     if warehouse.keeper_trouble and not step.acts:
         step = step_of(Action.WAIT, Reason.KEEPER_DATA_LOST, warehouse.keeper_trouble)
     if tools is not None:
-        soon = LOOK_SOON if warehouse.recovering else COPY_EVERY
+        soon = SHORT_RECHECK if warehouse.recovering else COPY_INTERVAL
         step = replace(step, look_again=min(step.look_again, soon))
     return replace(view, warehouse=warehouse, step=step, copied=check.copied)
 
@@ -149,11 +149,11 @@ def current_warehouse(key: Key, world: World) -> tuple[Warehouse, Reported] | No
     found = world.cluster.warehouse(key)
     if found is None or not found[0].deleting:
         return found
-    world.cluster.freshen_warehouse(found[0])
+    world.cluster.refresh_warehouse_cache(found[0])
     return world.cluster.warehouse(key)
 
 
-def refusal(deployment: Deployment, warehouse: Warehouse) -> Step | None:
+def refusal_step(deployment: Deployment, warehouse: Warehouse) -> Step | None:
     """Only checked for a new warehouse, before anything is created."""
     if warehouse.deleting or warehouse.finalizing:
         return None
@@ -169,10 +169,10 @@ def next_warehouse_step(
     keyring: Keyring | None,
 ) -> Step:
     if warehouse.deleting:
-        return deletion(warehouse, observed, services)
+        return deletion_step(warehouse, observed, services)
     if not warehouse.finalizing:
         return step_of(Action.ADD_FINALIZER, Reason.NOT_GUARDED)
-    if keyring is not None and (keyring.refused or keyring.action is not Action.WAIT):
+    if keyring is not None and (keyring.is_refused or keyring.action is not Action.WAIT):
         return step_of(keyring.action, keyring.reason, keyring.decision.message)
     if not observed.has_credentials:
         return step_of(Action.MAKE, Reason.WAREHOUSE_NOT_READY, "passwords of the warehouse")
@@ -193,19 +193,21 @@ def next_warehouse_step(
 
 def has_majority(warehouse: Warehouse, observed: WarehouseObservation) -> bool:
     counted = warehouse.ensemble.counted
-    return 2 * ready_among(counted, observed) > len(counted)
+    return 2 * count_ready(counted, observed) > len(counted)
 
 
 def readiness_message(warehouse: Warehouse, observed: WarehouseObservation) -> str:
     counted = warehouse.ensemble.counted
-    return f"{ready_among(counted, observed)} of {len(counted)} Keeper members are ready"
+    return f"{count_ready(counted, observed)} of {len(counted)} Keeper members are ready"
 
 
-def ready_among(numbers: Collection[int], observed: WarehouseObservation) -> int:
+def count_ready(numbers: Collection[int], observed: WarehouseObservation) -> int:
     return sum(observed.members[n].ready for n in numbers if n in observed.members)
 
 
-def deletion(warehouse: Warehouse, observed: WarehouseObservation, services: list[Service]) -> Step:
+def deletion_step(
+    warehouse: Warehouse, observed: WarehouseObservation, services: list[Service]
+) -> Step:
     if not warehouse.finalizing:
         return step_of(Action.WAIT, Reason.ALL_GONE)
     if services:
@@ -220,11 +222,11 @@ def deletion(warehouse: Warehouse, observed: WarehouseObservation, services: lis
 
 def step_of(action: Action, reason: Reason, message: str = "") -> Step:
     return Step(
-        action=action, reason=reason, state=State.DONE, message=message, look_again=LOOK_AGAIN
+        action=action, reason=reason, state=State.DONE, message=message, look_again=LONG_RECHECK
     )
 
 
-def take(view: WarehousePass, world: World) -> None:
+def take_step(view: WarehousePass, world: World) -> None:
     cluster, warehouse = world.cluster, view.warehouse
     match view.step.action:
         case Action.ADD_FINALIZER:
@@ -247,12 +249,12 @@ def take(view: WarehousePass, world: World) -> None:
 
 def report(view: WarehousePass, reported: Reported, world: World) -> None:
     """Records changes of the members before any objects are created for them."""
-    before, warehouse, current = reported.status, view.recorded, view.current
+    before, warehouse, current = reported.status, view.warehouse_to_record, view.current
     phase = phase_of(view, before.get("phase"))
     status = warehouse_status(
         warehouse=warehouse,
         phase=phase,
-        keeper_ready=view.ready,
+        keeper_ready=view.ready_members,
         keeper_founded=is_founded(view, reported),
         services=len(view.services),
         conditions=[
@@ -268,13 +270,13 @@ def report(view: WarehousePass, reported: Reported, world: World) -> None:
     own = {name: before.get(name) for name in status}
     if changed(own, status):
         world.cluster.report(warehouse, status)
-    if turned(before, current):
+    if upgrade_wait_changed(before, current):
         world.journal.announce(
             warehouse, current.reason, current.message or warehouse.images.server, warning=False
         )
 
 
-def turned(before: Mapping[str, Any], current: Condition) -> bool:
+def upgrade_wait_changed(before: Mapping[str, Any], current: Condition) -> bool:
     """Whether an upgrade starts to wait, or stops waiting and starts."""
     told = {c["type"]: c["status"] == "True" for c in before.get("conditions") or ()}
     return told.get(current.type, True) is not current.holds
@@ -291,9 +293,9 @@ def phase_of(view: WarehousePass, before: str | None) -> str:
     if has_majority(warehouse, view.observed) and reason is not Reason.MEMBER_LOST:
         if is_resized(view):
             return "Scaling"
-        if before in SERVING and reason is Reason.OBJECTS_DIFFER:
+        if before in SERVING_PHASES and reason is Reason.OBJECTS_DIFFER:
             return before
-    return "Creating" if before in NEVER_READY else "Degraded"
+    return "Creating" if before in PHASES_BEFORE_READY else "Degraded"
 
 
 def is_founded(view: WarehousePass, reported: Reported) -> bool:
@@ -311,11 +313,11 @@ def is_resized(view: WarehousePass) -> bool:
 
 def conditions_of(view: WarehousePass, phase: str) -> list[Condition]:
     step, observed, warehouse = view.step, view.observed, view.warehouse
-    ready = phase in SERVING
+    ready = phase in SERVING_PHASES
     resized = is_resized(view)
     return [
-        accepted(step),
-        keeper_ready(warehouse, observed),
+        accepted_condition(step),
+        keeper_condition(warehouse, observed),
         Condition(
             type="KeeperSized",
             holds=not resized,
@@ -328,11 +330,11 @@ def conditions_of(view: WarehousePass, phase: str) -> list[Condition]:
             reason=phase if ready else step.reason.value,
             message=step.message,
         ),
-        *restored(warehouse),
+        *restored_condition(warehouse),
     ]
 
 
-def keeper_ready(warehouse: Warehouse, observed: WarehouseObservation) -> Condition:
+def keeper_condition(warehouse: Warehouse, observed: WarehouseObservation) -> Condition:
     trouble, majority = warehouse.keeper_trouble, has_majority(warehouse, observed)
     reason = "Majority" if majority else NOT_READY.value
     return Condition(
@@ -343,7 +345,7 @@ def keeper_ready(warehouse: Warehouse, observed: WarehouseObservation) -> Condit
     )
 
 
-def accepted(step: Step) -> Condition:
+def accepted_condition(step: Step) -> Condition:
     if step.reason in REFUSALS:
         return Condition(
             type="Accepted", holds=False, reason=step.reason.value, message=step.message
@@ -351,7 +353,7 @@ def accepted(step: Step) -> Condition:
     return Condition(type="Accepted", holds=True, reason="Accepted")
 
 
-def restored(warehouse: Warehouse) -> list[Condition]:
+def restored_condition(warehouse: Warehouse) -> list[Condition]:
     restore = warehouse.restore
     if warehouse.restore_from is None or restore is None:
         return []

@@ -34,7 +34,7 @@ class Keyring:
     """Version of the Secret that was read; empty if there is none."""
 
     @property
-    def refused(self) -> bool:
+    def is_refused(self) -> bool:
         """Create nothing for a warehouse whose encryption cannot be set up."""
         return self.decision.trouble is KeyTrouble.NO_TDE_KEY
 
@@ -48,7 +48,7 @@ class Keyring:
         return Reason.DATA_KEYS_DIFFER if trouble is None else REASONS[trouble]
 
 
-def look_at_keys(
+def observe_keys(
     warehouse: Warehouse, deployment: Deployment, cluster: Cluster, data_keys: DataKeys
 ) -> Keyring | None:
     """None if the warehouse is not encrypted, or is being deleted."""
@@ -77,11 +77,11 @@ def ensure_keys(
     data_keys: DataKeys,
 ) -> None:
     """Existing keys are always kept: either one is added, or the same ones are re-encrypted."""
-    wrapped = reencrypted(keyring, context_of(deployment, warehouse), data_keys)
-    cluster.keep_data_keys(warehouse, wrapped, keyring.version)
+    wrapped = rewrap_keys(keyring, context_of(deployment, warehouse), data_keys)
+    cluster.store_data_keys(warehouse, wrapped, keyring.version)
 
 
-def reencrypted(
+def rewrap_keys(
     keyring: Keyring, context: dict[str, str], data_keys: DataKeys
 ) -> tuple[DataKey, ...]:
     keys, arn = keyring.seen.keys, keyring.seen.kms_key_arn

@@ -22,7 +22,7 @@ from clickhouse_byoc.contract.access_scopes import Scope
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import ACCESS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.controller.cluster import Key, Login, Peer
-from clickhouse_byoc.controller.kubernetes.cached_client import OF_ACCESS, CachedKube
+from clickhouse_byoc.controller.kubernetes.cached_client import ACCESS_KINDS, CachedKube
 from clickhouse_byoc.controller.kubernetes.client import KubeError
 from clickhouse_byoc.controller.reconcile.access import reconcile_access
 from clickhouse_byoc.errors import OperationError
@@ -107,7 +107,7 @@ def controller(cluster: Cluster, kube_api: KubeApi) -> Iterator[Controller]:
     for user in document.users.values():
         user.token, user.client_cert, user.client_cert_data = token, None, None
     client = Client(config=document, http2=False)
-    watched = [Watched(kind=kind, namespace=SYSTEM_NAMESPACE) for kind in OF_ACCESS]
+    watched = [Watched(kind=kind, namespace=SYSTEM_NAMESPACE) for kind in ACCESS_KINDS]
     made = Controller(kube=CachedKube(client, watched, lambda: made.clock()))
     for http in (client._client._client, made.kube.http):
         http.event_hooks["request"].append(made.note)

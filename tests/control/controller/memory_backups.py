@@ -125,12 +125,12 @@ class MemoryBackupSql:
             return Progress(state=OnReplica.FAILED, error=self.failed[identity])
         return Progress(state=OnReplica.CREATED, files=2, size_bytes=4, total_bytes=4)
 
-    def lagging(
+    def tables_behind(
         self, login: Login, peer: Peer, databases: Sequence[str], age: object
     ) -> tuple[str, ...]:
         return self.lagging_tables
 
-    def changing(self, login: Login, peer: Peer, backup: Backup) -> tuple[str, ...]:
+    def tables_being_changed(self, login: Login, peer: Peer, backup: Backup) -> tuple[str, ...]:
         return self.changing_tables
 
     def apply_patches(self, login: Login, peer: Peer, backup: Backup, age: object) -> None: ...
@@ -170,14 +170,14 @@ class MemoryBackupSql:
             raise RefusedError(self.refusal)
         self.activated += [each.definition.name for each in isolated]
 
-    def behind(
+    def replicas_behind(
         self, login: Login, peers: Iterable[Peer], databases: Sequence[str]
     ) -> tuple[str, ...]:
         """Each look finds one more replica with all of it."""
         self.fetching -= 1
         return tuple(peer.rid for peer in peers)[: max(self.fetching, 0)]
 
-    def restoring(self, login: Login, peer: Peer, identity: str) -> tuple[OperationState, str]:
+    def restore_state(self, login: Login, peer: Peer, identity: str) -> tuple[OperationState, str]:
         left = self.operations.get((peer.address, identity))
         if left is None:
             return OperationState.UNKNOWN, ""

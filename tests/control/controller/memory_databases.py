@@ -124,11 +124,11 @@ class MemoryDatabases:
         held = [self.parts.get(other.rid, set()) for other in others]
         self.parts.setdefault(peer.rid, set()).update(*held)
 
-    def queued(self, login: Login, peer: Peer) -> QueuedStatements:
+    def queued_statements(self, login: Login, peer: Peer) -> QueuedStatements:
         self.answer()
         return self.queued_for.get(peer.rid, QueuedStatements())
 
-    def dropped(
+    def dropped_databases(
         self, login: Login, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
     ) -> Sequence[str]:
         self.answer()
@@ -160,19 +160,19 @@ class MemoryDatabases:
                     self.hold(one.rid, mine | {f"{name}-of-{peer.rid}": name})
         return refused
 
-    def databases_left(self, login: Login, leaver: Peer, taker: Peer) -> list[str]:
+    def databases_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> list[str]:
         self.answer()
         return self.local.get(leaver.rid, [])
 
-    def carry_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
+    def copy_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
         self.answer()
         self.local[taker.rid] = self.local.pop(leaver.rid)
 
-    def logs_left(self, login: Login, leaver: Peer, taker: Peer) -> int:
+    def log_batches_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> int:
         self.answer()
         return self.logs.get(leaver.rid, 0)
 
-    def carry_logs(self, login: Login, leaver: Peer, taker: Peer) -> None:
+    def copy_logs(self, login: Login, leaver: Peer, taker: Peer) -> None:
         self.answer()
         self.logs[leaver.rid] -= 1
         self.carried.append((leaver.rid, taker.rid))
@@ -181,7 +181,9 @@ class MemoryDatabases:
         self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None
     ) -> None:
         self.change()
-        if check is not None and (found := self.unaccounted(login, peer, survivors, check)):
+        if check is not None and (
+            found := self.describe_data_at_risk(login, peer, survivors, check)
+        ):
             raise SqlError(found)
         self.joined.pop(peer.rid, None)
         self.parts.pop(peer.rid, None)
@@ -196,7 +198,9 @@ class MemoryDatabases:
             raise SqlError("none serves")
         self.registered.discard(rid)
 
-    def unaccounted(self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check) -> str:
+    def describe_data_at_risk(
+        self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check
+    ) -> str:
         if self.down and check is not Check.AWAITED:
             return "503 Slow Down"
         mine = self.parts.get(peer.rid, set())

@@ -50,7 +50,7 @@ class MemoryKube(KubeClient):
     def stream(self, kind, namespace):
         return iter(self.list(kind, namespace, {}))
 
-    def told_of(self, kind: str, namespace: str, reasons: Sequence[str]) -> set[str]:
+    def names_with_events(self, kind: str, namespace: str, reasons: Sequence[str]) -> set[str]:
         """By others, about pods."""
         return {name for name, told in self.told.items() if kind == "Pod" and told & set(reasons)}
 

@@ -11,8 +11,8 @@ from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.contract.objects import moment_text
 from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
-from clickhouse_byoc.controller.autoscaler.instruments import Instruments
-from clickhouse_byoc.controller.autoscaler.measured import Measured
+from clickhouse_byoc.controller.autoscaler.instruments import AutoscalerMetrics
+from clickhouse_byoc.controller.autoscaler.measured import LoadHistory
 from clickhouse_byoc.warehouses.lifecycle.scaling_state import SCALED
 from tests.control.controller.memory_kube import Died, MemoryKube
 from tests.control.controller.memory_prometheus import MemoryPrometheus
@@ -44,8 +44,8 @@ class Scene:
         self.autoscaler = Autoscaler(
             kube=self.kube,
             namespace="clickhouse",
-            measured=Measured(self.prometheus.client()),
-            instruments=Instruments(self.registry),
+            measured=LoadHistory(self.prometheus.client()),
+            instruments=AutoscalerMetrics(self.registry),
             clock=lambda: self.kube.now,
             most=self.most,
         )

@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from clickhouse_byoc.controller.kubernetes.awaited_nodes import QUERY_AGAIN_AFTER, AwaitedNodes
+from clickhouse_byoc.controller.kubernetes.awaited_nodes import QUERY_INTERVAL, AwaitedNodes
 from clickhouse_byoc.controller.kubernetes.client import KubeError
 
 PENDING = {
@@ -23,7 +23,7 @@ class FakeEvents:
         self.responsive.set()
         self.nodes = AwaitedNodes(self, lambda: self.now)
 
-    def told_of(self, *_):
+    def names_with_events(self, *_):
         self.queries += 1
         self.asked.set()
         self.responsive.wait()
@@ -60,13 +60,13 @@ def test_passes_share_a_failed_query_and_retry_it_later(events):
         with pytest.raises(KubeError, match="timed out"):
             events.awaited()
     assert events.queries == 1
-    events.error, events.now = None, events.now + QUERY_AGAIN_AFTER
+    events.error, events.now = None, events.now + QUERY_INTERVAL
     assert events.awaited() == {"a-0"}
 
 
 def test_a_pass_uses_the_last_answer_while_another_waits_for_the_next(events, workers):
     events.awaited()
-    events.now += QUERY_AGAIN_AFTER
+    events.now += QUERY_INTERVAL
     start_slow_query(events, workers)
     assert workers.submit(events.awaited).result(10) == {"a-0"}
 

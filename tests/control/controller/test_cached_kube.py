@@ -11,7 +11,7 @@ from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
 from clickhouse_byoc.controller.__main__ import now
-from clickhouse_byoc.controller.kubernetes.cached_client import TRUSTED_FOR, CachedKube, scopes
+from clickhouse_byoc.controller.kubernetes.cached_client import MAX_STALENESS, CachedKube, scopes
 from clickhouse_byoc.controller.kubernetes.client import KubeClient, KubeConflictError, KubeError
 from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
 from clickhouse_byoc.object_cache.informer import hang_up
@@ -130,7 +130,7 @@ def test_a_fresh_look_sees_what_the_watch_has_yet_to_tell(
     kube.delete(*place, "cache-g")
     told: list[Change] = []
     cached.listen(told.append)
-    assert cached.freshen(*place, OF_LAKE)
+    assert cached.refresh_cache(*place, OF_LAKE)
     assert [document["data"] for document in cached.list(*place, OF_LAKE)] == [{"x": "2"}]
     events = {(c.event, c.document["metadata"]["name"]) for c in told if c.kind == "ConfigMap"}
     assert events >= {("MODIFIED", "cache-f"), ("DELETED", "cache-g")}
@@ -138,7 +138,7 @@ def test_a_fresh_look_sees_what_the_watch_has_yet_to_tell(
 
 def test_who_has_heard_nothing_for_long_is_not_answered(cached: CachedKube) -> None:
     informer = cached.watched["ConfigMap", "clickhouse"]
-    late_s = (TRUSTED_FOR + timedelta(seconds=1)).total_seconds()
+    late_s = (MAX_STALENESS + timedelta(seconds=1)).total_seconds()
     informer.seconds = lambda: informer.heard_at_s + late_s
     with pytest.raises(KubeError, match="no update for ConfigMap in clickhouse for 181 s"):
         cached.find("ConfigMap", "clickhouse", "any")

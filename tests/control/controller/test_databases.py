@@ -102,19 +102,21 @@ def test_proof_needs_one_survivor_with_every_part(sql: MemorySql, databases: Sql
     databases.join(LOGIN, LAKE, C, [A])
     sql.replicas[B.address].parts = {"t": ["all_1_1_0", "all_2_2_0"]}
     sql.replicas[A.address].parts = {"t": ["all_1_1_0"]}
-    found = databases.unaccounted(LOGIN, B, [A], Check.EVERYTHING)
+    found = databases.describe_data_at_risk(LOGIN, B, [A], Check.EVERYTHING)
     assert found.startswith("only it has parts of default.t: all_2_2_0 (replica a has not fetched")
     sql.replicas[C.address].parts = {"t": ["all_0_5_1"]}
-    assert databases.unaccounted(LOGIN, B, [A, C], Check.EVERYTHING) == ""
+    assert databases.describe_data_at_risk(LOGIN, B, [A, C], Check.EVERYTHING) == ""
 
 
 def test_there_is_no_proof_for_what_cannot_be_asked(
     sql: MemorySql, databases: SqlDatabases
 ) -> None:
-    assert "no other replica is serving" in databases.unaccounted(LOGIN, B, [], Check.EVERYTHING)
+    assert "no other replica is serving" in databases.describe_data_at_risk(
+        LOGIN, B, [], Check.EVERYTHING
+    )
     sql.replicas[A.address].answers = False
-    assert "does not respond" in databases.unaccounted(LOGIN, B, [A], Check.EVERYTHING)
-    assert "cannot be checked" in databases.unaccounted(LOGIN, A, [B], Check.EVERYTHING)
+    assert "does not respond" in databases.describe_data_at_risk(LOGIN, B, [A], Check.EVERYTHING)
+    assert "cannot be checked" in databases.describe_data_at_risk(LOGIN, A, [B], Check.EVERYTHING)
 
 
 def test_what_is_not_recognized_keeps_the_replica(sql: MemorySql, databases: SqlDatabases) -> None:
@@ -131,4 +133,6 @@ def test_a_database_that_no_other_replica_has_keeps_it(
     for peer in (A, B):
         sql.replicas[peer.address].engines["sales"] = "Replicated('/db/sales')"
         sql.replicas[peer.address].uuids["sales"] = f"sales-of-{peer.rid}"
-    assert "only it has database sales" in databases.unaccounted(LOGIN, B, [A], Check.EVERYTHING)
+    assert "only it has database sales" in databases.describe_data_at_risk(
+        LOGIN, B, [A], Check.EVERYTHING
+    )

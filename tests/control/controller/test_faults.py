@@ -254,7 +254,7 @@ def test_events_are_asked_for_only_where_a_node_is_long_awaited(
         return set()
 
     nodes_lack(lake, lake.serving("main"), set())
-    monkeypatch.setattr(lake.kube, "told_of", told_of)
+    monkeypatch.setattr(lake.kube, "names_with_events", told_of)
     lake.edit("main", **BIGGER)
     for _ in range(4):
         lake.one_round()
@@ -336,7 +336,7 @@ def test_a_controller_that_dies_again_and_again(
 
 
 @pytest.mark.parametrize("times", [0, 1])
-@pytest.mark.parametrize("call", ["join", "carry_databases", "carry_logs", "leave", "evict"])
+@pytest.mark.parametrize("call", ["join", "copy_databases", "copy_logs", "leave", "evict"])
 def test_a_controller_that_dies_after_a_statement(
     lake: Stage, writers: SteadyWriters, call: str, times: int
 ) -> None:

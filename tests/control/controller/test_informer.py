@@ -8,7 +8,7 @@ from datetime import timedelta
 import httpx
 import pytest
 
-from clickhouse_byoc.controller.kubernetes.cached_fields import whole
+from clickhouse_byoc.controller.kubernetes.cached_fields import keep_all
 from clickhouse_byoc.object_cache import informer as informers
 from clickhouse_byoc.object_cache.informer import LONGEST_PAUSE, Informer, Scope, pause_after
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
@@ -23,7 +23,7 @@ class World:
         self.now_s = 0.0
         http = httpx.Client(transport=self.server, base_url="https://kube")
         scope = Scope(kind="Pod", namespace="n", labels="ours")
-        self.store = ObjectStore(kind="Pod", keep=whole)
+        self.store = ObjectStore(kind="Pod", keep=keep_all)
         self.informer = Informer(
             scope, self.store, http, "/pods", self.told.append, lambda: self.now_s
         )

@@ -30,6 +30,6 @@ def test_the_pods_about_which_events_of_some_reasons_are_kept(kube: KubeClient) 
     ):
         kube.create(event(name, pod, reason))
     told = ("TriggeredScaleUp", "Nominated")
-    assert kube.told_of("Pod", "default", told) == {"one", "two"}
-    assert kube.told_of("StatefulSet", "default", told) == set()
-    assert kube.told_of("Pod", "default", ("Pulled",)) == set()
+    assert kube.names_with_events("Pod", "default", told) == {"one", "two"}
+    assert kube.names_with_events("StatefulSet", "default", told) == set()
+    assert kube.names_with_events("Pod", "default", ("Pulled",)) == set()

@@ -13,7 +13,13 @@ from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Namespace
 
 from clickhouse_byoc.contract.names import SYSTEM_NAMESPACE
-from clickhouse_byoc.controller.kubernetes.lease import ACTS_FOR, FREE_AFTER, LEASE, NAME, Lease
+from clickhouse_byoc.controller.kubernetes.lease import (
+    LEASE,
+    LEASE_DURATION,
+    NAME,
+    RENEW_DEADLINE,
+    Lease,
+)
 from tests.kube_api import KubeApi
 
 pytestmark = pytest.mark.cluster
@@ -48,14 +54,14 @@ def test_the_second_waits_until_the_first_renews_no_more(client: Client, clock: 
     first, second = Lease(client, "pod-a", clock), Lease(client, "pod-b", clock)
     assert first.attempt()
     assert not second.attempt()
-    clock.now_s += FREE_AFTER.total_seconds() - 1
+    clock.now_s += LEASE_DURATION.total_seconds() - 1
     assert not second.attempt()
-    assert not first.held, "it stops before another may begin"
+    assert not first.is_held, "it stops before another may begin"
     clock.now_s += 1
     assert second.attempt()
     assert not first.attempt()
-    assert second.held
-    assert not first.held
+    assert second.is_held
+    assert not first.is_held
 
 
 def test_a_renewed_lease_is_never_free(client: Client, clock: Clock) -> None:
@@ -63,7 +69,7 @@ def test_a_renewed_lease_is_never_free(client: Client, clock: Clock) -> None:
     for _ in range(4):
         assert first.attempt()
         assert not second.attempt()
-        clock.now_s += ACTS_FOR.total_seconds()
+        clock.now_s += RENEW_DEADLINE.total_seconds()
 
 
 def test_a_released_lease_and_that_of_the_same_pod_are_taken_at_once(
@@ -73,7 +79,7 @@ def test_a_released_lease_and_that_of_the_same_pod_are_taken_at_once(
     assert first.attempt()
     assert Lease(client, "pod-a", clock).attempt(), "its container started again"
     first.release()
-    assert not first.held
+    assert not first.is_held
     second = Lease(client, "pod-b", clock)
     assert second.attempt()
     found = client.get(LEASE, NAME, namespace=SYSTEM_NAMESPACE)

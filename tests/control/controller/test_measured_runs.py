@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
-from clickhouse_byoc.controller.autoscaler.measured import LAG, Measured
+from clickhouse_byoc.controller.autoscaler.measured import LAG, LoadHistory
 from clickhouse_byoc.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.scaling.sizing import GIB
@@ -37,7 +37,7 @@ def prometheus(tmp_path: Path) -> Iterator[Prometheus]:
 
 
 def test_windows_are_filled_and_gaps_are_not(prometheus: Prometheus) -> None:
-    measured = Measured(prometheus)
+    measured = LoadHistory(prometheus)
     now = END + LAG
     measured.refresh({KEY: frozenset()}, now)
     window = measured.windows(timedelta(hours=1), now).of(KEY)

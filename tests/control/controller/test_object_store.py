@@ -3,7 +3,12 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
-from clickhouse_byoc.controller.kubernetes.cached_fields import config_map, pod, stateful_set, whole
+from clickhouse_byoc.controller.kubernetes.cached_fields import (
+    keep_all,
+    trim_config_map,
+    trim_pod,
+    trim_stateful_set,
+)
 from clickhouse_byoc.object_cache import object_store
 from clickhouse_byoc.object_cache.object_store import ObjectStore
 
@@ -14,7 +19,7 @@ def document(name: str, version: int, uid: str = "", **labels: str) -> dict[str,
 
 
 def store(*documents: dict[str, Any]) -> ObjectStore:
-    made = ObjectStore(kind="Pod", keep=whole)
+    made = ObjectStore(kind="Pod", keep=keep_all)
     for one in documents:
         made.heard("ADDED", one)
     return made
@@ -101,12 +106,12 @@ def test_objects_are_found_by_their_labels_also_after_these_changed() -> None:
 def test_little_is_remembered_of_what_is_many() -> None:
     labels = {REPLICA_LABEL: "r1"}
     made = document("a", 1, **labels) | {"data": {"config.xml": "x" * 9000}}
-    assert set(config_map(made)) == {"metadata"}
-    assert "managedFields" not in config_map(made)["metadata"]
+    assert set(trim_config_map(made)) == {"metadata"}
+    assert "managedFields" not in trim_config_map(made)["metadata"]
     keeper = document("keeper", 1) | {"data": {"keeper.xml": "x"}}
-    assert config_map(keeper)["data"] == {"keeper.xml": "x"}
+    assert trim_config_map(keeper)["data"] == {"keeper.xml": "x"}
     replica = document("a", 1, **labels) | {"spec": {"replicas": 0, "template": {"spec": {}}}}
-    assert stateful_set(replica)["spec"] == {"replicas": 0}
+    assert trim_stateful_set(replica)["spec"] == {"replicas": 0}
     running = document("p", 1) | {"spec": {"nodeName": "n1", "containers": []}, "status": {"a": 1}}
-    assert pod(running)["spec"] == {"nodeName": "n1", "containers": []}
-    assert pod(running)["status"] == {"a": 1}
+    assert trim_pod(running)["spec"] == {"nodeName": "n1", "containers": []}
+    assert trim_pod(running)["status"] == {"a": 1}

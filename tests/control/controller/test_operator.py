@@ -23,7 +23,7 @@ from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.operator import Operator
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
 from clickhouse_byoc.controller.reconcile.service import World
-from clickhouse_byoc.controller.running import running
+from clickhouse_byoc.controller.running import run_operator
 from clickhouse_byoc.scaling.time_limits import Limits
 from tests.control.controller.memory_access import access_tools
 from tests.control.controller.memory_backups import MemoryBackupSql, MemoryStore
@@ -49,7 +49,7 @@ def controller(client: Client, databases: MemoryDatabases) -> Iterator[Operator]
     loop, stop = asyncio.new_event_loop(), asyncio.Event()
 
     async def run() -> None:
-        async with running(operator, kube):
+        async with run_operator(operator, kube):
             await stop.wait()
 
     thread = threading.Thread(target=lambda: loop.run_until_complete(run()))

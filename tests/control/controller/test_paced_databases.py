@@ -3,7 +3,7 @@ from dataclasses import dataclass, field
 import pytest
 
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.controller.clickhouse.paced_databases import PacedDatabases
+from clickhouse_byoc.controller.clickhouse.paced_databases import ThrottledDatabases
 from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
 from clickhouse_byoc.scaling.replicas import Probe
 from tests.control.controller.memory_databases import MemoryDatabases
@@ -44,11 +44,11 @@ def inner() -> Counting:
 
 
 @pytest.fixture
-def paced(inner: Counting) -> PacedDatabases:
-    return PacedDatabases(inner, seconds=lambda: inner.clock_s)
+def paced(inner: Counting) -> ThrottledDatabases:
+    return ThrottledDatabases(inner, seconds=lambda: inner.clock_s)
 
 
-def test_a_burst_of_passes_asks_once(inner: Counting, paced: PacedDatabases) -> None:
+def test_a_burst_of_passes_asks_once(inner: Counting, paced: ThrottledDatabases) -> None:
     for _ in range(5):
         assert paced.probe(LOGIN, LAKE, PEER) is not None
     assert inner.asked == 1
@@ -57,13 +57,13 @@ def test_a_burst_of_passes_asks_once(inner: Counting, paced: PacedDatabases) -> 
     assert inner.asked == 2
 
 
-def test_another_pod_is_asked(inner: Counting, paced: PacedDatabases) -> None:
+def test_another_pod_is_asked(inner: Counting, paced: ThrottledDatabases) -> None:
     paced.probe(LOGIN, LAKE, PEER)
     paced.probe(LOGIN, LAKE, Peer(rid="r1", service="main", address="10.0.0.2"))
     assert inner.asked == 2
 
 
-def test_joining_makes_the_answer_void(inner: Counting, paced: PacedDatabases) -> None:
+def test_joining_makes_the_answer_void(inner: Counting, paced: ThrottledDatabases) -> None:
     before = paced.probe(LOGIN, LAKE, PEER)
     assert before is not None
     assert not before.joined
@@ -73,7 +73,7 @@ def test_joining_makes_the_answer_void(inner: Counting, paced: PacedDatabases) -
     assert after.joined
 
 
-def test_what_is_to_be_forgotten_is_asked_anew(inner: Counting, paced: PacedDatabases) -> None:
+def test_what_is_to_be_forgotten_is_asked_anew(inner: Counting, paced: ThrottledDatabases) -> None:
     for _ in range(2):
         paced.probe(LOGIN, LAKE, PEER)
         paced.names(LOGIN, PEER)
@@ -82,7 +82,7 @@ def test_what_is_to_be_forgotten_is_asked_anew(inner: Counting, paced: PacedData
 
 
 def test_a_replica_that_hangs_is_left_alone_for_a_while(
-    inner: Counting, paced: PacedDatabases
+    inner: Counting, paced: ThrottledDatabases
 ) -> None:
     inner.hangs = True
     assert paced.probe(LOGIN, LAKE, PEER) is None
@@ -95,14 +95,18 @@ def test_a_replica_that_hangs_is_left_alone_for_a_while(
     assert paced.probe(LOGIN, LAKE, PEER) is not None
 
 
-def test_one_that_refuses_is_asked_again_at_once(inner: Counting, paced: PacedDatabases) -> None:
+def test_one_that_refuses_is_asked_again_at_once(
+    inner: Counting, paced: ThrottledDatabases
+) -> None:
     inner.refuses = True
     assert paced.probe(LOGIN, LAKE, PEER) is None
     inner.refuses = False
     assert paced.probe(LOGIN, LAKE, PEER) is not None
 
 
-def test_names_of_databases_count_for_half_a_minute(inner: Counting, paced: PacedDatabases) -> None:
+def test_names_of_databases_count_for_half_a_minute(
+    inner: Counting, paced: ThrottledDatabases
+) -> None:
     for _ in range(3):
         assert paced.names(LOGIN, PEER) == {"u": "default"}
     assert inner.asked == 1

@@ -17,5 +17,5 @@ def test_a_stream_reads_all_objects_page_by_page(kube, monkeypatch):
                 "metadata": {"name": name, "namespace": "default"},
             }
         )
-    monkeypatch.setattr(client, "PAGE", 2)
+    monkeypatch.setattr(client, "PAGE_SIZE", 2)
     assert {each["metadata"]["name"] for each in kube.stream("ConfigMap", "default")} >= names

@@ -10,7 +10,7 @@ from prometheus_client import CollectorRegistry, generate_latest
 
 from clickhouse_byoc.controller.clickhouse.sql_client import Row, SqlError
 from clickhouse_byoc.controller.cluster import Login
-from clickhouse_byoc.controller.query_durations import EVERY, QueryDurations
+from clickhouse_byoc.controller.query_durations import POLL_INTERVAL, QueryDurations
 from clickhouse_byoc.warehouses.server.duration_statements import BOUNDS_MS, durations
 from tests.control.controller.stage import PRIMARY, READER, Stage
 
@@ -64,7 +64,7 @@ def sample(counted: QueryDurations, suffix: str, service: str, **labels: str) ->
 def ticks(counted: QueryDurations, stage: Stage, number: int) -> None:
     for _ in range(number):
         counted.tick()
-        stage.kube.tick(EVERY.total_seconds())
+        stage.kube.tick(POLL_INTERVAL.total_seconds())
 
 
 def test_replicas_of_a_service_count_together(counted: QueryDurations, stage: Stage) -> None:
@@ -87,7 +87,7 @@ def test_no_time_is_counted_twice_or_left_out(counted: QueryDurations, stage: St
     ticks(counted, stage, 1)
     logs.silent = False
     ticks(counted, stage, 1)
-    minutes = [begin + EVERY * number for number in range(4)]
+    minutes = [begin + POLL_INTERVAL * number for number in range(4)]
     periods = [(minutes[0], minutes[1]), (minutes[1], minutes[2]), (minutes[1], minutes[3])]
     replicas = 3
     assert logs.asked == [durations(*each) for each in periods for _ in range(replicas)]

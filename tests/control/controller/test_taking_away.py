@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.contract.names import DRAINING_SINCE, SERVICE_LABEL
-from clickhouse_byoc.controller.kubernetes.cached_fields import KEPT
+from clickhouse_byoc.controller.kubernetes.cached_fields import TRIM_BY_KIND
 from clickhouse_byoc.controller.kubernetes.replica_documents import replicas_from
 from tests.control.controller.memory_kube import MemoryKube
 from tests.control.controller.stage import PRIMARY, Stage
@@ -40,7 +40,7 @@ class BehindKube(MemoryKube):
     def known(self) -> dict[tuple[str, str, str], dict[str, Any]]:
         return self.documents if self.once is None else self.once
 
-    def freshen(self, kind: str, namespace: str, labels: Mapping[str, str]) -> bool:
+    def refresh_cache(self, kind: str, namespace: str, labels: Mapping[str, str]) -> bool:
         self.once = None
         return True
 
@@ -119,6 +119,8 @@ def test_what_is_kept_of_documents_says_all_of_a_replica(lake: Stage) -> None:
         kind: lake.kube.list(kind, "clickhouse", OF_MAIN)
         for kind in ("StatefulSet", "Pod", "ConfigMap", "PersistentVolumeClaim")
     }
-    kept = {kind: [KEPT[kind](document) for document in found] for kind, found in whole.items()}
+    kept = {
+        kind: [TRIM_BY_KIND[kind](document) for document in found] for kind, found in whole.items()
+    }
     assert replicas_from(kept) == replicas_from(whole)
     assert len(replicas_from(whole)) == 4

@@ -2,11 +2,14 @@
 
 from typing import Any, cast
 
-from clickhouse_byoc.controller.kubernetes.watching import Item, WorkKind
-from clickhouse_byoc.controller.operator import FIRST_RETRY, Operator
+from clickhouse_byoc.controller.kubernetes.watching import WorkItem, WorkKind
+from clickhouse_byoc.controller.operator import MIN_RETRY_DELAY, Operator
 
 
 def test_a_pass_is_put_off_until_the_lease_is_held() -> None:
     untouched: Any = None  # a pass would fail on it
     operator = Operator(untouched, may_act=lambda: False)
-    assert operator.reconcile(Item(kind=WorkKind.WAREHOUSE, key=cast("Any", "main"))) == FIRST_RETRY
+    assert (
+        operator.reconcile(WorkItem(kind=WorkKind.WAREHOUSE, key=cast("Any", "main")))
+        == MIN_RETRY_DELAY
+    )

@@ -40,7 +40,7 @@ def test_it_does_not_grow_for_ever(
     named: tuple[ParsedObjects[str], list[str]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     understand, _ = named
-    monkeypatch.setattr(understood, "MOST_REMEMBERED", 2)
+    monkeypatch.setattr(understood, "MAX_CACHE_ENTRIES", 2)
     for uid in ("a", "b", "c"):
         understand(document(uid))
     assert set(understand.known) == {"c"}

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from clickhouse_byoc.controller.autoscaler.window_store import Kind, Minute, WindowStore
+from clickhouse_byoc.controller.autoscaler.window_store import Minute, MinuteKind, WindowStore
 from clickhouse_byoc.controller.cluster import Key
 
 ONE, TWO = Key("clickhouse", "one"), Key("clickhouse", "two")
@@ -32,7 +32,7 @@ def test_sums_and_peaks_are_those_of_the_window(seed: int) -> None:
             cpu_millicores=rng.randrange(8000),
             resident_bytes=rng.randrange(1, 64) * MIB,
             query_bytes=rng.randrange(1, 64) * MIB,
-            kind=Kind.COMPLETE,
+            kind=MinuteKind.COMPLETE,
         )
         for minute in range(1000, 2500)
         if rng.random() > 0.1
@@ -56,7 +56,7 @@ def test_sums_and_peaks_are_those_of_the_window(seed: int) -> None:
 def test_a_sample_as_old_as_the_window_is_out() -> None:
     store = WindowStore(minutes=1800)
     store.keep([ONE])
-    busy = Minute(cpu_millicores=5000, resident_bytes=MIB, query_bytes=0, kind=Kind.COMPLETE)
+    busy = Minute(cpu_millicores=5000, resident_bytes=MIB, query_bytes=0, kind=MinuteKind.COMPLETE)
     filled(store, range(3), {0: busy, 1: busy, 2: busy})
     store.advance(1800)
     assert store.summaries(1800, now_minute=1800)[ONE].cpu_peak_millicores == 5000
@@ -67,28 +67,34 @@ def test_a_sample_as_old_as_the_window_is_out() -> None:
 def test_a_late_sample_is_seen_in_an_hour_that_was_reduced_before() -> None:
     store = WindowStore(minutes=600)
     store.keep([ONE])
-    calm = Minute(cpu_millicores=100, resident_bytes=MIB, query_bytes=0, kind=Kind.COMPLETE)
+    calm = Minute(cpu_millicores=100, resident_bytes=MIB, query_bytes=0, kind=MinuteKind.COMPLETE)
     filled(store, range(600), dict.fromkeys(range(600), calm))
     assert store.summaries(600, now_minute=599)[ONE].cpu_peak_millicores == 100
     for minute in (119, 120):
-        store.put(ONE, minute, Minute(cpu_millicores=900, kind=Kind.COMPLETE))
+        store.put(ONE, minute, Minute(cpu_millicores=900, kind=MinuteKind.COMPLETE))
     assert store.summaries(600, now_minute=599)[ONE].cpu_peak_millicores == 900
 
 
 def test_sleep_is_not_expected_and_a_gap_is() -> None:
     store = WindowStore()
     store.keep([ONE])
-    kinds = {m: Minute(kind=Kind.NOT_RUNNING if m % 2 else Kind.UNKNOWN) for m in range(1800)}
+    kinds = {
+        m: Minute(kind=MinuteKind.NOT_RUNNING if m % 2 else MinuteKind.UNKNOWN) for m in range(1800)
+    }
     filled(store, range(1800), kinds)
     assert store.summaries(1800, now_minute=1799)[ONE].expected_samples == 900
-    filled(store, range(1800, 3600), {m: Minute(kind=Kind.NOT_RUNNING) for m in range(1800, 3600)})
+    filled(
+        store,
+        range(1800, 3600),
+        {m: Minute(kind=MinuteKind.NOT_RUNNING) for m in range(1800, 3600)},
+    )
     assert store.summaries(1800, now_minute=3599)[ONE].expected_samples == 180
 
 
 def test_a_service_that_goes_leaves_its_column_clean() -> None:
     store = WindowStore(minutes=100, columns=1)
     store.keep([ONE])
-    busy = Minute(cpu_millicores=5000, resident_bytes=MIB, query_bytes=0, kind=Kind.COMPLETE)
+    busy = Minute(cpu_millicores=5000, resident_bytes=MIB, query_bytes=0, kind=MinuteKind.COMPLETE)
     filled(store, range(100), dict.fromkeys(range(100), busy))
     assert store.keep([TWO]) == [TWO]
     assert store.summaries(100, now_minute=99)[TWO].samples == 0

@@ -4,7 +4,7 @@ import itertools
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 
-from clickhouse_byoc.controller.reconcile.copy_meter import Meter
+from clickhouse_byoc.controller.reconcile.copy_meter import CopyMeter
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.replacement import next_step, record
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
@@ -84,7 +84,7 @@ class World:
             case Action.JOIN:
                 self.change(rid, probe=replace(seen.probe, joined=True))
             case Action.NOTE_PROGRESS:
-                meter = Meter(databases=self, login=None, limits=self.limits, now=now)
+                meter = CopyMeter(databases=self, login=None, limits=self.limits, now=now)
                 self.change(rid, progress=meter.progress(seen, rid, self.source))
             case Action.SERVE:
                 first = seen.admitted_at or now

@@ -295,7 +295,7 @@ def test_the_api_server_takes_the_objects_of_a_service(
     ]
     for manifest in manifests:
         kube.apply(without_owner(manifest))
-    assert list(kube.differing([without_owner(m) for m in manifests])) == []
+    assert list(kube.outdated_documents([without_owner(m) for m in manifests])) == []
     for manifest in manifests:
         kube.delete(manifest["kind"], "clickhouse", manifest["metadata"]["name"])
 

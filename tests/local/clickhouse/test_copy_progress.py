@@ -9,7 +9,7 @@ from uuid import uuid4
 
 import pytest
 
-from clickhouse_byoc.controller.reconcile.copy_meter import Meter
+from clickhouse_byoc.controller.reconcile.copy_meter import CopyMeter
 from clickhouse_byoc.scaling.copying import Progress
 from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.time_limits import Limits
@@ -41,7 +41,7 @@ class Copy:
             probe=probe(self.new),
             progress=self.progress,
         )
-        meter = Meter(databases=DATABASES, login=LOGIN, limits=LIMITS, now=now)
+        meter = CopyMeter(databases=DATABASES, login=LOGIN, limits=LIMITS, now=now)
         self.progress = meter.progress(seen, peer(self.new), meter.source([peer(self.source)]))
         return self.progress
 

@@ -46,12 +46,12 @@ def test_definitions_are_carried_to_another_replica(
 ) -> None:
     a, b = (warehouse[rid] for rid in ("a", "b"))
     databases = SqlDatabases(HttpSql())
-    assert databases.databases_left(LOGIN, *peers) == []
+    assert databases.databases_to_copy(LOGIN, *peers) == []
     for statement in DEFINED:
         a.query(statement)
-    assert "reporting.a_top" in databases.databases_left(LOGIN, *peers)
-    databases.carry_databases(LOGIN, *peers)
-    assert databases.databases_left(LOGIN, *peers) == []
+    assert "reporting.a_top" in databases.databases_to_copy(LOGIN, *peers)
+    databases.copy_databases(LOGIN, *peers)
+    assert databases.databases_to_copy(LOGIN, *peers) == []
     assert b.query(NAMES) == a.query(NAMES)
     assert b.query(ENGINES) == "['Replicated']"
     b.query("INSERT INTO reporting.pages VALUES (7)")
@@ -71,7 +71,7 @@ def test_a_replica_that_alone_has_a_secret_is_kept(
         " LAYOUT(FLAT()) LIFETIME(0)"
     )
     with pytest.raises(SqlError, match=r"reporting\.names: exists only on this replica"):
-        databases.databases_left(LOGIN, *peers)
+        databases.databases_to_copy(LOGIN, *peers)
 
 
 def test_another_view_with_the_same_name_is_no_copy(
@@ -81,12 +81,15 @@ def test_another_view_with_the_same_name_is_no_copy(
         warehouse[rid].query("CREATE DATABASE reporting")
         warehouse[rid].query(f"CREATE VIEW reporting.top AS SELECT {number} AS n")
     with pytest.raises(SqlError, match=r"reporting\.top: replica b has another definition"):
-        SqlDatabases(HttpSql()).databases_left(LOGIN, *peers)
+        SqlDatabases(HttpSql()).databases_to_copy(LOGIN, *peers)
 
 
 def test_a_database_of_elsewhere_stays_what_it_is() -> None:
-    from clickhouse_byoc.controller.clickhouse.database_copying import external
+    from clickhouse_byoc.controller.clickhouse.database_copying import create_external_statement
 
     row = {"name": "files", "engine": "Filesystem", "engine_full": "Filesystem('/data')"}
-    assert external(row) == "CREATE DATABASE IF NOT EXISTS `files` ENGINE = Filesystem('/data')"
+    assert (
+        create_external_statement(row)
+        == "CREATE DATABASE IF NOT EXISTS `files` ENGINE = Filesystem('/data')"
+    )
     assert "UUID" in statements.create_database("a", "b", "c")

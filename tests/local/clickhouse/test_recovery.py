@@ -111,4 +111,4 @@ def test_nothing_is_left_to_do_once_the_user_drops_them(recovered: tuple[Server,
     assert shop_databases(b) == ["shop", "shop_broken_tables"]
     assert probe(b).broken_tables_in == ()
     assert backups.databases(LOGIN, peer(b))[1] == []
-    assert DATABASES.databases_left(LOGIN, peer(b), peer(a)) == []
+    assert DATABASES.databases_to_copy(LOGIN, peer(b), peer(a)) == []

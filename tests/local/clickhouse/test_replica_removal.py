@@ -70,7 +70,7 @@ def peer(server: Server) -> Peer:
 
 
 def found(leaver: Server, *survivors: Server, check: Check = Check.EVERYTHING) -> str:
-    return DATABASES.unaccounted(OPERATOR, peer(leaver), [*map(peer, survivors)], check)
+    return DATABASES.describe_data_at_risk(OPERATOR, peer(leaver), [*map(peer, survivors)], check)
 
 
 def await_nothing(leaver: Server, survivor: Server) -> None:
@@ -196,11 +196,11 @@ def test_named_collections_of_an_earlier_release_are_named_and_workloads_copied(
     assert 'byoc sql main --replica a "CREATE NAMED COLLECTION orders AS ..."' in found(c, a)
     run(a, "CREATE NAMED COLLECTION orders AS password = 'y'")
     await_nothing(c, b)
-    assert "workload etl" in DATABASES.databases_left(OPERATOR, peer(c), peer(a))
+    assert "workload etl" in DATABASES.databases_to_copy(OPERATOR, peer(c), peer(a))
     run(c, "DROP DATABASE own")
-    DATABASES.carry_databases(OPERATOR, peer(c), peer(a))
+    DATABASES.copy_databases(OPERATOR, peer(c), peer(a))
     wait_for(
-        lambda: not DATABASES.databases_left(OPERATOR, peer(c), peer(b)),
+        lambda: not DATABASES.databases_to_copy(OPERATOR, peer(c), peer(b)),
         within_s=20,
         what="the other new replica has them",
     )

@@ -27,7 +27,9 @@ from clickhouse_byoc.controller.cluster import ClusterError, Key
 
 PORT = 20_400
 QUICK = Limits(
-    hold=timedelta(seconds=5), first_words=timedelta(seconds=2), look=timedelta(seconds=0.1)
+    hold_timeout=timedelta(seconds=5),
+    identify_timeout=timedelta(seconds=2),
+    check_interval=timedelta(seconds=0.1),
 )
 QUERY = b"POST /?query=SELECT+1 HTTP/1.1\r\nHost: x\r\n\r\n"
 NATIVE = b"\x00\x11ClickHouse client\x18\x04"

@@ -118,7 +118,7 @@ NOBODY = {
 @pytest.mark.parametrize(("data", "port", "outcome"), NOBODY.values(), ids=NOBODY.keys())
 def test_it_is_not_woken_by(data: bytes, port: int, outcome: str) -> None:
     async def scenario() -> None:
-        async with open_door(replace(QUICK, first_words=timedelta(seconds=0.1))) as door:
+        async with open_door(replace(QUICK, identify_timeout=timedelta(seconds=0.1))) as door:
             answer = await door.say(data, port)
             assert answer.startswith(b"HTTP/1.1 503 ") if outcome == "probe" else answer == b""
             await until(door, outcome)
@@ -306,7 +306,7 @@ def test_a_stop_by_hand_lets_held_clients_go() -> None:
 
 def test_a_wait_that_is_too_long_ends() -> None:
     async def scenario() -> None:
-        async with open_door(replace(QUICK, hold=timedelta(seconds=0.2))) as door:
+        async with open_door(replace(QUICK, hold_timeout=timedelta(seconds=0.2))) as door:
             door.cluster.wakes = False
             answer = await door.say(QUERY)
             assert b"503 Service Unavailable" in answer
@@ -319,7 +319,7 @@ def test_a_wait_that_is_too_long_ends() -> None:
 
 def test_no_more_are_held_than_allowed() -> None:
     async def scenario() -> None:
-        async with open_door(replace(QUICK, held=3)) as door:
+        async with open_door(replace(QUICK, max_held=3)) as door:
             door.cluster.wakes = False
             held = [asyncio.create_task(door.say(QUERY)) for _ in range(3)]
             while door.keeper.held < 3:
@@ -333,7 +333,7 @@ def test_no_more_are_held_than_allowed() -> None:
 
 def test_of_a_held_client_only_so_much_is_read() -> None:
     async def scenario() -> None:
-        limits = replace(QUICK, head_bytes=1000)
+        limits = replace(QUICK, max_head_bytes=1000)
         async with open_door(limits) as door:
             door.cluster.wakes = False
             body = random.Random(1).randbytes(3_000_000)

@@ -8,8 +8,12 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as some
 
-from clickhouse_byoc.controller.activator.client_hello import Found, read_hello
-from clickhouse_byoc.controller.activator.first_bytes import FirstWords, http_words, native_words
+from clickhouse_byoc.controller.activator.client_hello import HelloStatus, read_hello
+from clickhouse_byoc.controller.activator.first_bytes import (
+    TrafficKind,
+    classify_http,
+    classify_native,
+)
 from clickhouse_byoc.controller.activator.proxy_header import (
     SIGNATURE,
     BadProxyHeaderError,
@@ -37,7 +41,7 @@ def test_the_name_of_a_genuine_client_is_read() -> None:
 
 
 def test_a_client_that_names_nobody_is_recognized_as_such() -> None:
-    assert read_hello(NAMELESS).found is Found.NAME
+    assert read_hello(NAMELESS).found is HelloStatus.NAME
     assert read_hello(NAMELESS).name == ""
 
 
@@ -49,7 +53,7 @@ def test_a_hello_may_be_spread_over_records(size: int) -> None:
 @given(some.integers(min_value=0, max_value=len(HELLO) - 1))
 @example(5)
 def test_a_hello_cut_anywhere_waits_for_the_rest(length: int) -> None:
-    assert read_hello(HELLO[:length]).found is Found.NOTHING_YET
+    assert read_hello(HELLO[:length]).found is HelloStatus.NOTHING_YET
 
 
 @given(some.binary(max_size=600))
@@ -61,60 +65,60 @@ def test_garbage_is_never_a_name(data: bytes) -> None:
 @given(some.integers(min_value=5, max_value=len(HELLO) - 1), some.integers(0, 255))
 def test_a_damaged_hello_never_breaks_the_reader(at: int, value: int) -> None:
     damaged = HELLO[:at] + bytes([value]) + HELLO[at + 1 :]
-    assert read_hello(damaged).found in set(Found)
+    assert read_hello(damaged).found in set(HelloStatus)
 
 
 def test_an_endless_hello_is_refused() -> None:
     record = b"\x16\x03\x01\x40\x00" + b"\x01\xff\xff\xff" + b"\0" * 16380
-    assert read_hello(record).found is Found.NOT_TLS
+    assert read_hello(record).found is HelloStatus.NOT_TLS
 
 
 HTTP = {
-    "a query": (QUERY, FirstWords.CLIENT),
-    "a query in the address": (b"GET /?query=SELECT%201 HTTP/1.1\r\n", FirstWords.CLIENT),
-    "a post": (b"POST / HTTP/1.1\r\n", FirstWords.CLIENT),
-    "the play page": (b"GET /play HTTP/1.1\r\n", FirstWords.CLIENT),
-    "a ping": (b"GET /ping HTTP/1.1\r\n", FirstWords.PROBE),
-    "a ping with words": (b"GET /ping?x=1 HTTP/1.0\r\n", FirstWords.PROBE),
-    "a head ping": (b"HEAD /ping HTTP/1.1\r\n", FirstWords.PROBE),
-    "replicas status": (b"GET /replicas_status HTTP/1.1\r\n", FirstWords.PROBE),
-    "the root alone": (b"GET / HTTP/1.1\r\n", FirstWords.PROBE),
-    "half a method": (b"GE", FirstWords.NOT_ALL_YET),
-    "half a path": (b"GET /pin", FirstWords.NOT_ALL_YET),
-    "nobody's method": (b"HELP\r\n", FirstWords.NONSENSE),
-    "a TLS hello": (HELLO, FirstWords.NONSENSE),
-    "a native hello": (NATIVE, FirstWords.NONSENSE),
-    "an endless path": (b"GET /" + b"a" * 300, FirstWords.NONSENSE),
-    "bytes in the path": (b"GET /\x00\x01 HTTP/1.1\r\n", FirstWords.NONSENSE),
+    "a query": (QUERY, TrafficKind.CLIENT),
+    "a query in the address": (b"GET /?query=SELECT%201 HTTP/1.1\r\n", TrafficKind.CLIENT),
+    "a post": (b"POST / HTTP/1.1\r\n", TrafficKind.CLIENT),
+    "the play page": (b"GET /play HTTP/1.1\r\n", TrafficKind.CLIENT),
+    "a ping": (b"GET /ping HTTP/1.1\r\n", TrafficKind.PROBE),
+    "a ping with words": (b"GET /ping?x=1 HTTP/1.0\r\n", TrafficKind.PROBE),
+    "a head ping": (b"HEAD /ping HTTP/1.1\r\n", TrafficKind.PROBE),
+    "replicas status": (b"GET /replicas_status HTTP/1.1\r\n", TrafficKind.PROBE),
+    "the root alone": (b"GET / HTTP/1.1\r\n", TrafficKind.PROBE),
+    "half a method": (b"GE", TrafficKind.NOT_ALL_YET),
+    "half a path": (b"GET /pin", TrafficKind.NOT_ALL_YET),
+    "nobody's method": (b"HELP\r\n", TrafficKind.NONSENSE),
+    "a TLS hello": (HELLO, TrafficKind.NONSENSE),
+    "a native hello": (NATIVE, TrafficKind.NONSENSE),
+    "an endless path": (b"GET /" + b"a" * 300, TrafficKind.NONSENSE),
+    "bytes in the path": (b"GET /\x00\x01 HTTP/1.1\r\n", TrafficKind.NONSENSE),
 }
 
 
 @pytest.mark.parametrize(("data", "expected"), HTTP.values(), ids=HTTP.keys())
-def test_http(data: bytes, expected: FirstWords) -> None:
-    assert http_words(data) is expected
+def test_http(data: bytes, expected: TrafficKind) -> None:
+    assert classify_http(data) is expected
 
 
 NATIVE_CASES = {
-    "a client": (NATIVE, FirstWords.CLIENT),
-    "one byte": (b"\x00", FirstWords.NOT_ALL_YET),
-    "half a name": (NATIVE[:7], FirstWords.NOT_ALL_YET),
-    "no name": (b"\x00\x00\x00", FirstWords.NONSENSE),
-    "an endless name": (b"\x00\x7f" + b"a" * 127, FirstWords.NONSENSE),
-    "zeros": (b"\x00" * 40, FirstWords.NONSENSE),
-    "http": (QUERY, FirstWords.NONSENSE),
-    "a TLS hello": (HELLO, FirstWords.NONSENSE),
+    "a client": (NATIVE, TrafficKind.CLIENT),
+    "one byte": (b"\x00", TrafficKind.NOT_ALL_YET),
+    "half a name": (NATIVE[:7], TrafficKind.NOT_ALL_YET),
+    "no name": (b"\x00\x00\x00", TrafficKind.NONSENSE),
+    "an endless name": (b"\x00\x7f" + b"a" * 127, TrafficKind.NONSENSE),
+    "zeros": (b"\x00" * 40, TrafficKind.NONSENSE),
+    "http": (QUERY, TrafficKind.NONSENSE),
+    "a TLS hello": (HELLO, TrafficKind.NONSENSE),
 }
 
 
 @pytest.mark.parametrize(("data", "expected"), NATIVE_CASES.values(), ids=NATIVE_CASES.keys())
-def test_native(data: bytes, expected: FirstWords) -> None:
-    assert native_words(data) is expected
+def test_native(data: bytes, expected: TrafficKind) -> None:
+    assert classify_native(data) is expected
 
 
 @given(some.binary(min_size=1, max_size=400))
 def test_no_words_break_the_readers(data: bytes) -> None:
-    assert http_words(data) in set(FirstWords)
-    assert native_words(data) in set(FirstWords)
+    assert classify_http(data) in set(TrafficKind)
+    assert classify_native(data) in set(TrafficKind)
 
 
 @given(some.sampled_from([QUERY, b"GET /ping HTTP/1.1\r\n"]), some.data())
@@ -122,8 +126,8 @@ def test_words_that_come_in_pieces_are_not_judged_early(
     words: bytes, data: some.DataObject
 ) -> None:
     cut = data.draw(some.integers(min_value=1, max_value=len(words)))
-    early = http_words(words[:cut])
-    assert early in (FirstWords.NOT_ALL_YET, http_words(words))
+    early = classify_http(words[:cut])
+    assert early in (TrafficKind.NOT_ALL_YET, classify_http(words))
 
 
 def test_a_balancer_tells_whose_connection_it_is() -> None:
