@@ -22,10 +22,9 @@ import numpy as np
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.common.prometheus import Prometheus
-from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
-from clickhouse_byoc.controller.autoscaler.instruments import AutoscalerMetrics
-from clickhouse_byoc.controller.autoscaler.loop import TICK_INTERVAL
-from clickhouse_byoc.controller.autoscaler.measured import LoadHistory
+from clickhouse_byoc.controller.autoscaler.autoscaler import TICK_INTERVAL, Autoscaler
+from clickhouse_byoc.controller.autoscaler.load_history import LoadHistory
+from clickhouse_byoc.controller.autoscaler.metrics import AutoscalerMetrics
 from clickhouse_byoc.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
 from clickhouse_byoc.controller.autoscaler.window_store import KIB, WINDOW_MINUTES
 from clickhouse_byoc.controller.cluster import Key

@@ -19,16 +19,15 @@ from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.access_interfaces import AccessTools
-from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
-from clickhouse_byoc.controller.autoscaler.instruments import AutoscalerMetrics
-from clickhouse_byoc.controller.autoscaler.loop import tick_forever
-from clickhouse_byoc.controller.autoscaler.measured import LoadHistory
-from clickhouse_byoc.controller.backup_interfaces import BackupTools
-from clickhouse_byoc.controller.backup_metrics import BackupMetrics
+from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler, tick_forever
+from clickhouse_byoc.controller.autoscaler.load_history import LoadHistory
+from clickhouse_byoc.controller.autoscaler.metrics import AutoscalerMetrics
+from clickhouse_byoc.controller.backups.interfaces import BackupTools
+from clickhouse_byoc.controller.backups.metrics import BackupMetrics
 from clickhouse_byoc.controller.clickhouse.access_users import SqlAccess
 from clickhouse_byoc.controller.clickhouse.backups import SqlBackups
-from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
-from clickhouse_byoc.controller.clickhouse.paced_databases import ThrottledDatabases
+from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.databases.throttling import ThrottledDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
@@ -42,13 +41,12 @@ from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.kubernetes.lease import Lease, renew_forever
 from clickhouse_byoc.controller.kubernetes.volume_growth import expand_forever
 from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
-from clickhouse_byoc.controller.operator import Operator
+from clickhouse_byoc.controller.operator import Operator, run_operator
 from clickhouse_byoc.controller.parallel_queries import ParallelMap
 from clickhouse_byoc.controller.patch_cleanup import PatchCleanup, keep_cleaning
 from clickhouse_byoc.controller.query_durations import QueryDurations, poll_forever
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
 from clickhouse_byoc.controller.reconcile.service import World
-from clickhouse_byoc.controller.running import run_operator
 from clickhouse_byoc.telemetry.health_server import serve
 
 RID_LETTERS = "bcdfghjklmnpqrstvwxz0123456789"

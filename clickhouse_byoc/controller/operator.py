@@ -1,16 +1,17 @@
 """Runs the controller: informers report changes, a queue orders them, and threads reconcile."""
 
 import asyncio
-from collections.abc import Callable, Iterable
+from collections.abc import AsyncIterator, Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import asynccontextmanager, suppress
 from datetime import timedelta
 from typing import Any
 
 import structlog
 
 from clickhouse_byoc.controller.cluster import ClusterError
-from clickhouse_byoc.controller.kubernetes.watching import (
+from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
+from clickhouse_byoc.controller.kubernetes.change_mapper import (
     ALL_ACCESS,
     WATCHED_CHILD_KINDS,
     ChangeMapper,
@@ -32,6 +33,8 @@ MAX_CONSECUTIVE_STEPS = 25
 
 DEBOUNCE_DELAY = timedelta(milliseconds=100)
 """Pod events arrive in bursts, so they are collected for one pass."""
+SYNC_TIMEOUT = timedelta(minutes=2)
+"""After this, the process exits and Kubernetes restarts it. Permissions or CRDs may be missing."""
 
 log = structlog.get_logger("controller")
 
@@ -149,3 +152,22 @@ PASSES: dict[WorkKind, Callable[[Any, World], timedelta | None]] = {
     WorkKind.BACKUPS: reconcile_backups,
     WorkKind.ACCESS: reconcile_access,
 }
+
+
+@asynccontextmanager
+async def run_operator(operator: Operator, kube: CachedKube) -> AsyncIterator[None]:
+    kube.start()
+    try:
+        if not await asyncio.to_thread(kube.wait_until_synced, SYNC_TIMEOUT):
+            raise ClusterError(
+                "the API server did not list the objects that the controller manages"
+            )
+        await operator.start()
+        kube.listen(operator.on_change)
+        for change in kube.initial_changes():
+            operator.on_change(change)
+        log.info("controller started", workers=operator.workers)
+        yield
+    finally:
+        await operator.stop()
+        await asyncio.to_thread(kube.stop)

@@ -16,7 +16,7 @@ from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql
 from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Key, Login, Peer
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
-from clickhouse_byoc.controller.reconcile.keeper_copy import serving_address
+from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import serving_address
 from clickhouse_byoc.warehouses.server import patch_parts
 
 EVERY = timedelta(seconds=60)

@@ -22,16 +22,15 @@ from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.controller.__main__ import build_world, now
-from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
-from clickhouse_byoc.controller.clickhouse.paced_databases import ThrottledDatabases
+from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.databases.throttling import ThrottledDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
-from clickhouse_byoc.controller.operator import Operator
+from clickhouse_byoc.controller.operator import Operator, run_operator
 from clickhouse_byoc.controller.reconcile.journal import Journal
 from clickhouse_byoc.controller.reconcile.service import World
-from clickhouse_byoc.controller.running import run_operator
 from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.telemetry.program import cloud_of_pod
 

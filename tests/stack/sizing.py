@@ -17,8 +17,8 @@ from prometheus_client import CollectorRegistry
 from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.contract.names import API_VERSION, SERVICE_LABEL
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
-from clickhouse_byoc.controller.autoscaler.instruments import AutoscalerMetrics
-from clickhouse_byoc.controller.autoscaler.measured import LAG, LoadHistory
+from clickhouse_byoc.controller.autoscaler.load_history import LAG, LoadHistory
+from clickhouse_byoc.controller.autoscaler.metrics import AutoscalerMetrics
 from clickhouse_byoc.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
 from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient
 from clickhouse_byoc.scaling.sizing import GIB

@@ -10,7 +10,7 @@ from clickhouse_byoc.clouds.gcp.servers import gcs_servers
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.controller.backup_interfaces import ObjectStore
+    from clickhouse_byoc.controller.backups.interfaces import ObjectStore
     from clickhouse_byoc.controller.data_keys import DataKeys
     from clickhouse_byoc.data_keys.opener import KeyOpener
     from clickhouse_byoc.telemetry.destination import Destination, Send, UsageStore

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import asyncio
 import time
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any
 
 import structlog
@@ -22,8 +23,8 @@ from clickhouse_byoc.controller.autoscaler.decision import (
     SizingDecision,
     decide_size,
 )
-from clickhouse_byoc.controller.autoscaler.instruments import AutoscalerMetrics
-from clickhouse_byoc.controller.autoscaler.measured import LoadHistory, Windows
+from clickhouse_byoc.controller.autoscaler.load_history import LoadHistory, Windows
+from clickhouse_byoc.controller.autoscaler.metrics import AutoscalerMetrics
 from clickhouse_byoc.controller.autoscaler.service_size import ServiceSizing, sizing_from
 from clickhouse_byoc.controller.autoscaler.status import (
     describe_decision,
@@ -39,8 +40,6 @@ from clickhouse_byoc.scaling.precedence import By, TargetChange
 from clickhouse_byoc.warehouses.lifecycle.scaling_state import SCALED, memory_status, scaled_mark
 from clickhouse_byoc.warehouses.lifecycle.status import changed
 
-log = structlog.get_logger("autoscaler")
-
 EVENTS: Mapping[By, str] = {
     By.BOUNDS: "SizeInBounds",
     By.SCHEDULE: "SizeBySchedule",
@@ -51,6 +50,9 @@ VERTICAL_WINDOWS = (vertical.LONG_WINDOW, vertical.SHORT_WINDOW)
 HORIZONTAL_WINDOWS = (horizontal.CALM_WINDOW, horizontal.CADENCE)
 MAX_ATTEMPTS = 5
 """Attempts per tick for a service that others are changing at the same time."""
+TICK_INTERVAL = timedelta(seconds=60)
+
+log = structlog.get_logger("autoscaler")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -231,3 +233,17 @@ class Autoscaler:
         gone = {"recommendation": None, "scaling": None}
         with suppress(ClusterError):
             self.kube.patch_status(SERVICE, service.namespace, service.name, gone)
+
+
+async def tick_forever(autoscaler: Autoscaler, every: timedelta = TICK_INTERVAL) -> None:
+    """A failed tick is only logged here. The next one does not depend on it."""
+    while True:
+        try:
+            await asyncio.to_thread(autoscaler.tick)
+        except ClusterError as error:
+            autoscaler.instruments.failures.labels("cluster").inc()
+            log.warning("tick failed", error=str(error))
+        except Exception:
+            autoscaler.instruments.failures.labels("unexpected").inc()
+            log.exception("unexpected error in tick")
+        await asyncio.sleep(every.total_seconds())

@@ -8,7 +8,7 @@ from typing import Protocol
 from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.restore import Restore
-from clickhouse_byoc.controller.backup_metrics import BackupMetrics
+from clickhouse_byoc.controller.backups.metrics import BackupMetrics
 from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
 from clickhouse_byoc.warehouses.backups.completeness import LeftOut
 from clickhouse_byoc.warehouses.backups.decision import Progress, Sleeping

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
 from clickhouse_byoc.contract.restore import Restore, RestoreStage
-from clickhouse_byoc.controller.backup_interfaces import RefusedError
+from clickhouse_byoc.controller.backups.interfaces import RefusedError
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
 from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
 from clickhouse_byoc.warehouses.backups import completeness, inactive_objects

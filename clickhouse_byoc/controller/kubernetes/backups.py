@@ -13,7 +13,7 @@ from clickhouse_byoc.contract.backup_record import (
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import FINALIZER, WAKE
 from clickhouse_byoc.contract.restore import RestorePhase
-from clickhouse_byoc.controller.backup_interfaces import RefusedError
+from clickhouse_byoc.controller.backups.interfaces import RefusedError
 from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient
 from clickhouse_byoc.controller.kubernetes.events import event_document

@@ -6,7 +6,7 @@ import structlog
 
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.restore import RestorePhase
-from clickhouse_byoc.controller.backup_interfaces import RefusedError
+from clickhouse_byoc.controller.backups.interfaces import RefusedError
 from clickhouse_byoc.controller.reconcile.restore import report
 from clickhouse_byoc.controller.reconcile.service import World
 

@@ -11,8 +11,8 @@ from clickhouse_byoc.contract.backup import MOST_MISSING, Backup, BackupReason
 from clickhouse_byoc.contract.backup_schema import MOST_TABLES
 from clickhouse_byoc.contract.model import Desired, Service, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
-from clickhouse_byoc.controller.backup_files import BackupFiles
-from clickhouse_byoc.controller.backup_interfaces import BackupTools, keys_of
+from clickhouse_byoc.controller.backups.files import BackupFiles
+from clickhouse_byoc.controller.backups.interfaces import BackupTools, keys_of
 from clickhouse_byoc.controller.cluster import ClusterError, Key, Login, Peer, ReplicaObservation
 from clickhouse_byoc.controller.reconcile.activation import (
     is_activation_requested,

@@ -16,8 +16,8 @@ from clickhouse_byoc.contract.restore import (
     RestoreStage,
     restore_status,
 )
-from clickhouse_byoc.controller.backup_files import BackupFiles
-from clickhouse_byoc.controller.backup_interfaces import (
+from clickhouse_byoc.controller.backups.files import BackupFiles
+from clickhouse_byoc.controller.backups.interfaces import (
     BackupTools,
     RefusedError,
     StoreError,

@@ -3,7 +3,7 @@
 from clickhouse_byoc.contract.backup import Place
 from clickhouse_byoc.contract.model import Deployment, Retention, Warehouse
 from clickhouse_byoc.contract.verification import DATA_LEFT
-from clickhouse_byoc.controller.backup_interfaces import StoreError
+from clickhouse_byoc.controller.backups.interfaces import StoreError
 from clickhouse_byoc.controller.reconcile.service import World
 
 

@@ -8,7 +8,7 @@ from clickhouse_byoc.contract.ingress import host_name
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
 from clickhouse_byoc.contract.pod_range import includes_all_pods
 from clickhouse_byoc.controller.access_interfaces import AccessTools
-from clickhouse_byoc.controller.backup_interfaces import BackupTools
+from clickhouse_byoc.controller.backups.interfaces import BackupTools
 from clickhouse_byoc.controller.clickhouse.activity import IdleChecker
 from clickhouse_byoc.controller.cluster import (
     Cluster,
@@ -22,7 +22,7 @@ from clickhouse_byoc.controller.data_keys import DataKeys
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.controller.reconcile.journal import Journal
-from clickhouse_byoc.controller.reconcile.keeper_reports import HttpKeeperReports, KeeperReports
+from clickhouse_byoc.controller.reconcile.keeper.reports import HttpKeeperReports, KeeperReports
 from clickhouse_byoc.controller.reconcile.replica_reports import ReplicaReports
 from clickhouse_byoc.controller.reconcile.replica_steps import IdSource, StepContext, take_step
 from clickhouse_byoc.scaling.database_catalog import Catalog

@@ -8,7 +8,8 @@ from typing import Any
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.restore import RestorePhase
 from clickhouse_byoc.controller.cluster import ClusterError, Key, WarehouseObservation
-from clickhouse_byoc.controller.reconcile.keeper_change import (
+from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import COPY_INTERVAL, check_keeper
+from clickhouse_byoc.controller.reconcile.keeper.membership import (
     LONG_RECHECK,
     SHORT_RECHECK,
     images_during_change,
@@ -16,8 +17,7 @@ from clickhouse_byoc.controller.reconcile.keeper_change import (
     step_from,
     with_members,
 )
-from clickhouse_byoc.controller.reconcile.keeper_copy import COPY_INTERVAL, check_keeper
-from clickhouse_byoc.controller.reconcile.keeper_recovery import RecoveryPass, wants_recovery
+from clickhouse_byoc.controller.reconcile.keeper.recovery_pass import RecoveryPass, wants_recovery
 from clickhouse_byoc.controller.reconcile.scratch_data import erase_scratch_data
 from clickhouse_byoc.controller.reconcile.service import NOW, World
 from clickhouse_byoc.controller.reconcile.warehouse_keys import (

@@ -16,7 +16,7 @@ from clickhouse_byoc.components.kubernetes.monitoring.custom_series import CUSTO
 from clickhouse_byoc.components.kubernetes.monitoring.recordings import RECORDINGS
 from clickhouse_byoc.components.kubernetes.monitoring.scrape_config import KUBELET_PAGES
 from clickhouse_byoc.controller.activator.metrics import Metrics as ActivatorMetrics
-from clickhouse_byoc.controller.backup_metrics import BackupMetrics
+from clickhouse_byoc.controller.backups.metrics import BackupMetrics
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
 from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
 from clickhouse_byoc.controller.query_durations import QueryDurations

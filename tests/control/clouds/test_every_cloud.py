@@ -10,7 +10,7 @@ import pytest
 
 from clickhouse_byoc.clouds.cloud import Cloud, find_cloud
 from clickhouse_byoc.contract.backup import Place
-from clickhouse_byoc.controller.backup_interfaces import StoreError
+from clickhouse_byoc.controller.backups.interfaces import StoreError
 from clickhouse_byoc.controller.data_keys import DataKeyError
 from clickhouse_byoc.data_keys.opener import KeyUnavailableError
 from clickhouse_byoc.telemetry.destination import Destination, TelemetryError

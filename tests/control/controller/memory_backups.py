@@ -7,8 +7,8 @@ from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
 from clickhouse_byoc.contract.restore import Restore
-from clickhouse_byoc.controller.backup_interfaces import BackupTools, RefusedError, StoreError
-from clickhouse_byoc.controller.backup_metrics import BackupMetrics
+from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedError, StoreError
+from clickhouse_byoc.controller.backups.metrics import BackupMetrics
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.kubernetes.backups import KubeBackups
 from clickhouse_byoc.warehouses.backups.completeness import LeftOut

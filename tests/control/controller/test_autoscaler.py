@@ -11,8 +11,8 @@ from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.contract.objects import moment_text
 from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
-from clickhouse_byoc.controller.autoscaler.instruments import AutoscalerMetrics
-from clickhouse_byoc.controller.autoscaler.measured import LoadHistory
+from clickhouse_byoc.controller.autoscaler.load_history import LoadHistory
+from clickhouse_byoc.controller.autoscaler.metrics import AutoscalerMetrics
 from clickhouse_byoc.warehouses.lifecycle.scaling_state import SCALED
 from tests.control.controller.memory_kube import Died, MemoryKube
 from tests.control.controller.memory_prometheus import MemoryPrometheus

@@ -2,7 +2,7 @@ from typing import Any
 
 from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
 from clickhouse_byoc.controller.cluster import Key
-from clickhouse_byoc.controller.kubernetes.watching import (
+from clickhouse_byoc.controller.kubernetes.change_mapper import (
     ChangeMapper,
     WorkItem,
     WorkKind,

@@ -1,6 +1,6 @@
 import pytest
 
-from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import SqlError
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.warehouses.server.inventory import Check

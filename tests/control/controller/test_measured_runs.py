@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
-from clickhouse_byoc.controller.autoscaler.measured import LAG, LoadHistory
+from clickhouse_byoc.controller.autoscaler.load_history import LAG, LoadHistory
 from clickhouse_byoc.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.scaling.sizing import GIB

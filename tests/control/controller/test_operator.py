@@ -14,16 +14,15 @@ from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.clouds.aws.servers import s3_servers
 from clickhouse_byoc.controller.__main__ import new_rid, now
-from clickhouse_byoc.controller.backup_interfaces import BackupTools
-from clickhouse_byoc.controller.backup_metrics import BackupMetrics
+from clickhouse_byoc.controller.backups.interfaces import BackupTools
+from clickhouse_byoc.controller.backups.metrics import BackupMetrics
 from clickhouse_byoc.controller.kubernetes.backups import KubeBackups
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
 from clickhouse_byoc.controller.kubernetes.client import SERVICE, WAREHOUSE, KubeClient
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
-from clickhouse_byoc.controller.operator import Operator
+from clickhouse_byoc.controller.operator import Operator, run_operator
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
 from clickhouse_byoc.controller.reconcile.service import World
-from clickhouse_byoc.controller.running import run_operator
 from clickhouse_byoc.scaling.time_limits import Limits
 from tests.control.controller.memory_access import access_tools
 from tests.control.controller.memory_backups import MemoryBackupSql, MemoryStore

@@ -11,7 +11,7 @@ from clickhouse_byoc.contract.verification import (
     copy_of,
     labels_of,
 )
-from clickhouse_byoc.controller.backup_interfaces import StoreError
+from clickhouse_byoc.controller.backups.interfaces import StoreError
 from tests.control.controller.stage import PRIMARY, WAREHOUSE, Stage
 
 KIND = f"{GROUP}/Warehouse"

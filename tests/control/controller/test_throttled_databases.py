@@ -3,7 +3,7 @@ from dataclasses import dataclass, field
 import pytest
 
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.controller.clickhouse.paced_databases import ThrottledDatabases
+from clickhouse_byoc.controller.clickhouse.databases.throttling import ThrottledDatabases
 from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
 from clickhouse_byoc.scaling.replicas import Probe
 from tests.control.controller.memory_databases import MemoryDatabases

@@ -2,7 +2,7 @@
 
 from typing import Any, cast
 
-from clickhouse_byoc.controller.kubernetes.watching import WorkItem, WorkKind
+from clickhouse_byoc.controller.kubernetes.change_mapper import WorkItem, WorkKind
 from clickhouse_byoc.controller.operator import MIN_RETRY_DELAY, Operator
 
 

@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from clickhouse_byoc.contract.names import GROUP, REPLICA_LABEL
-from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Row
 from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.local.clickhouse.engine import Engine

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 import pytest
 
-from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, SqlError
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.warehouses.server import statements
@@ -85,7 +85,7 @@ def test_another_view_with_the_same_name_is_no_copy(
 
 
 def test_a_database_of_elsewhere_stays_what_it_is() -> None:
-    from clickhouse_byoc.controller.clickhouse.database_copying import create_external_statement
+    from clickhouse_byoc.controller.clickhouse.databases.copying import create_external_statement
 
     row = {"name": "files", "engine": "Filesystem", "engine_full": "Filesystem('/data')"}
     assert (

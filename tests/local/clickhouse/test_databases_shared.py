@@ -9,7 +9,7 @@ from datetime import timedelta
 
 import pytest
 
-from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Sql
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.local.clickhouse.engine import Engine

@@ -11,7 +11,7 @@ import pytest
 
 from clickhouse_byoc.contract import keeper_ensemble
 from clickhouse_byoc.contract.keeper_ensemble import Ensemble, Standing, first_members
-from clickhouse_byoc.controller.reconcile.keeper_reports import HttpKeeperReports
+from clickhouse_byoc.controller.reconcile.keeper.reports import HttpKeeperReports
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.local.clickhouse.keeper import WAITING_PORT_OFFSET
 from clickhouse_byoc.local.clickhouse.keeper_membership import next_members

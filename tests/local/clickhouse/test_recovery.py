@@ -8,7 +8,7 @@ from uuid import uuid4
 import pytest
 
 from clickhouse_byoc.controller.clickhouse.backups import SqlBackups
-from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.scaling.replicas import Probe

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 
 import pytest
 
-from clickhouse_byoc.controller.clickhouse.databases import SqlDatabases
+from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.sql.databases import everywhere

@@ -118,7 +118,7 @@ class DatabaseSharing:
         replica = ReplicaInventory(sql=self.sql, login=self.login, peer=original.peer)
         replica.flush_inserts()
         tables = [t for t in replica.tables(original.name) if not t.engine.endswith("MergeTree")]
-        lasting = [*inventory.local_rows(tables), *replica.detached([])]
+        lasting = [*inventory.local_rows(tables), *replica.detached_data([])]
         for error, findings in (
             (NotShareableError, lasting),
             (NotYetError, replica.waiting_rows()),

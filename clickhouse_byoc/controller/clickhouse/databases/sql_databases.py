@@ -10,10 +10,9 @@ from clickhouse_byoc.controller.clickhouse.activity import (
     replica_activity,
     resume_replica,
 )
-from clickhouse_byoc.controller.clickhouse.copy_progress import replica_contents, replica_work
-from clickhouse_byoc.controller.clickhouse.database_copying import DatabaseCopier
-from clickhouse_byoc.controller.clickhouse.database_following import DatabaseFollower
-from clickhouse_byoc.controller.clickhouse.database_sharing import (
+from clickhouse_byoc.controller.clickhouse.databases.copying import DatabaseCopier
+from clickhouse_byoc.controller.clickhouse.databases.following import DatabaseFollower
+from clickhouse_byoc.controller.clickhouse.databases.sharing import (
     DatabaseSharing,
     await_tables,
     original_name,
@@ -25,7 +24,7 @@ from clickhouse_byoc.controller.cluster import Login, Peer, Refusal, ReplicaActi
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Names, QueuedStatements
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
-from clickhouse_byoc.warehouses.server import statements
+from clickhouse_byoc.warehouses.server import copy_statements, statements
 from clickhouse_byoc.warehouses.server.inventory import Check, describe
 from clickhouse_byoc.warehouses.server.sharing_plan import NotShareableError, NotYetError
 from clickhouse_byoc.warehouses.server.statements import DEFAULT_DATABASE, is_for_broken_tables
@@ -262,3 +261,21 @@ class SqlDatabases:
 
     def resume(self, login: Login, peer: Peer) -> None:
         resume_replica(self.sql, login, peer)
+
+
+def replica_contents(sql: Sql, login: Login, peer: Peer) -> Contents:
+    [row] = sql.rows(login, peer.address, copy_statements.CONTENTS)
+    return Contents(tables=row["tables"], bytes=row["stored"] + row["arriving"])
+
+
+def replica_work(
+    sql: Sql, login: Login, peer: Peer, now: datetime, previous: datetime, overdue_after: timedelta
+) -> Work:
+    [row] = sql.rows(login, peer.address, copy_statements.work(now, previous, overdue_after))
+    overdue, still_overdue = row["overdue"]
+    return Work(
+        overdue=overdue,
+        still_overdue=still_overdue,
+        fetched_bytes=row["fetched"],
+        merged_bytes=row["merged"],
+    )
