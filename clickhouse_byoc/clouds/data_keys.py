@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Protocol
 
-from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.warehouses.server.data_keys import DataKey
 
 CHECK_INTERVAL = timedelta(minutes=1)

@@ -14,6 +14,7 @@ from lightkube import Client, KubeConfig
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.clouds.cloud import DEFAULT, VARIABLE, Cloud, find_cloud
+from clickhouse_byoc.common.health_server import serve
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.contract.names import NAMESPACE
@@ -47,7 +48,6 @@ from clickhouse_byoc.controller.patch_cleanup import PatchCleanup, keep_cleaning
 from clickhouse_byoc.controller.query_durations import QueryDurations, poll_forever
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
 from clickhouse_byoc.controller.reconcile.service import World
-from clickhouse_byoc.telemetry.health_server import serve
 
 RID_LETTERS = "bcdfghjklmnpqrstvwxz0123456789"
 RID_LENGTH = 6

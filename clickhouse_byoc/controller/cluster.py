@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any, Protocol
 
+from clickhouse_byoc.common.cluster_error import ClusterError as ClusterError
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
@@ -13,10 +14,6 @@ from clickhouse_byoc.warehouses.keeper.members import MemberSeen
 from clickhouse_byoc.warehouses.lifecycle.status import Reported
 from clickhouse_byoc.warehouses.server.data_keys import DataKey
 from clickhouse_byoc.warehouses.server.inventory import Check
-
-
-class ClusterError(Exception):
-    """A step failed for now and is tried again."""
 
 
 @dataclass(frozen=True, order=True)

@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from clickhouse_byoc.clouds.cloud import DEFAULT, VARIABLE, UnknownCloudError, find_cloud
-from clickhouse_byoc.data_keys.opener import KeyUnavailableError, opened, write_opened
+from clickhouse_byoc.clouds.key_opener import KeyUnavailableError
+from clickhouse_byoc.data_keys.opener import opened, write_opened
 from clickhouse_byoc.warehouses.server.data_keys import KeyringError, keyring_from
 
 

@@ -3,22 +3,14 @@
 import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Protocol
 
+from clickhouse_byoc.clouds.key_opener import KeyOpener
 from clickhouse_byoc.warehouses.server.data_keys import (
     KEY_BYTES,
     DataKey,
     KeyringError,
     opened_section,
 )
-
-
-class KeyUnavailableError(Exception):
-    """A data key could not be decrypted; the message says which one and why."""
-
-
-class KeyOpener(Protocol):
-    def open(self, key: DataKey, context: Mapping[str, str]) -> bytes: ...
 
 
 def opened(

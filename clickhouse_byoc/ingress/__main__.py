@@ -9,6 +9,7 @@ from pathlib import Path
 
 from prometheus_client import CollectorRegistry
 
+from clickhouse_byoc.common.health_server import serve
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.contract.ingress import CERTIFICATE_FOLDER, IngressFiles
 from clickhouse_byoc.contract.names import NAMESPACE
@@ -18,7 +19,6 @@ from clickhouse_byoc.ingress.metrics import Metrics, proxy_metrics
 from clickhouse_byoc.ingress.runtime_api import RuntimeApi
 from clickhouse_byoc.ingress.services import Services, api_server
 from clickhouse_byoc.ingress.updater import Updater
-from clickhouse_byoc.telemetry.health_server import serve
 
 
 def main() -> None:

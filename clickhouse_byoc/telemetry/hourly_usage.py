@@ -3,27 +3,15 @@
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
-from decimal import Decimal
 from typing import Any
 
+from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
 from clickhouse_byoc.contract.objects import moment_from, moment_text
 
 SCHEMA = 1
 GIB = 1024**3
-SUFFIXES = {
-    "": Decimal(1),
-    "m": Decimal("0.001"),
-    "k": Decimal(10**3),
-    "M": Decimal(10**6),
-    "G": Decimal(10**9),
-    "T": Decimal(10**12),
-    "Ki": Decimal(1024),
-    "Mi": Decimal(1024**2),
-    "Gi": Decimal(GIB),
-    "Ti": Decimal(1024**4),
-}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -129,14 +117,6 @@ def allocation_of(pod: ReadOnlyDocument) -> Allocation:
         memory_bytes=sum(int(quantity(r.get("memory", "0"))) for r in requests),
         replicas=1,
     )
-
-
-def quantity(text: str) -> Decimal:
-    number = text.rstrip("kKMGTim")
-    suffix = text[len(number) :]
-    if suffix not in SUFFIXES:
-        raise ValueError(f"{text!r} is not a Kubernetes quantity")
-    return Decimal(number) * SUFFIXES[suffix]
 
 
 def hour_of(moment: datetime) -> datetime:

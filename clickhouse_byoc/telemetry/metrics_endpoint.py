@@ -20,10 +20,10 @@ import httpx
 import structlog
 from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, Counter
 
+from clickhouse_byoc.common.health_server import serve
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
 from clickhouse_byoc.contract.ports import METRICS_ENDPOINT_PORT
-from clickhouse_byoc.telemetry.health_server import serve
 from clickhouse_byoc.telemetry.program import HEALTH_PORT, METRICS_PORT
 from clickhouse_byoc.telemetry.service_samples import ServiceSamples, labels, selector
 

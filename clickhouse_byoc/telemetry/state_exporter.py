@@ -11,8 +11,8 @@ from typing import Any
 import structlog
 from prometheus_client import CollectorRegistry, Counter, Gauge
 
+from clickhouse_byoc.clouds.destination import Destination, Send
 from clickhouse_byoc.telemetry.deployment_state import deployment_state, stamped
-from clickhouse_byoc.telemetry.destination import Destination, Send
 from clickhouse_byoc.telemetry.program import Cluster, Loop, cloud_of_pod, run_program
 
 LOOK, REPEAT = timedelta(seconds=10), timedelta(minutes=5)

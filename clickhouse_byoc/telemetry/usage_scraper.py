@@ -9,8 +9,8 @@ from datetime import datetime, timedelta
 import structlog
 from prometheus_client import CollectorRegistry, Counter, Gauge
 
+from clickhouse_byoc.clouds.destination import Destination, UsageStore
 from clickhouse_byoc.common.prometheus import Prometheus
-from clickhouse_byoc.telemetry.destination import Destination, UsageStore
 from clickhouse_byoc.telemetry.hourly_usage import (
     Allocation,
     HourlyUsage,

@@ -9,8 +9,8 @@ from typing import Any
 import boto3
 from botocore.exceptions import BotoCoreError, ClientError
 
+from clickhouse_byoc.clouds.object_store import StoreError
 from clickhouse_byoc.contract.backup import Place
-from clickhouse_byoc.controller.backups.interfaces import StoreError
 from clickhouse_byoc.warehouses.backups.storage import KEY, KEY_ID
 
 PAGES_AT_ONCE = 10

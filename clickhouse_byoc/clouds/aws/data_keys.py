@@ -9,7 +9,7 @@ import boto3
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 
-from clickhouse_byoc.controller.data_keys import DataKeyError, KeyProblems
+from clickhouse_byoc.clouds.data_keys import DataKeyError, KeyProblems
 from clickhouse_byoc.warehouses.server.data_keys import KEY_BYTES, DataKey
 
 PATIENCE = Config(

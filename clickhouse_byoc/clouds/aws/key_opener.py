@@ -9,7 +9,7 @@ import boto3
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 
-from clickhouse_byoc.data_keys.opener import KeyUnavailableError
+from clickhouse_byoc.clouds.key_opener import KeyUnavailableError
 from clickhouse_byoc.warehouses.server.data_keys import DataKey
 
 PATIENT = Config(

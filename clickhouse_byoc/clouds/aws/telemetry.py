@@ -7,7 +7,7 @@ from typing import Any
 import boto3
 from botocore.exceptions import BotoCoreError, ClientError
 
-from clickhouse_byoc.telemetry.destination import Send, TelemetryError
+from clickhouse_byoc.clouds.destination import Send, TelemetryError
 
 NewClient = Callable[[], Any]
 

@@ -10,10 +10,10 @@ from clickhouse_byoc.clouds.gcp.servers import gcs_servers
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.controller.backups.interfaces import ObjectStore
-    from clickhouse_byoc.controller.data_keys import DataKeys
-    from clickhouse_byoc.data_keys.opener import KeyOpener
-    from clickhouse_byoc.telemetry.destination import Destination, Send, UsageStore
+    from clickhouse_byoc.clouds.data_keys import DataKeys
+    from clickhouse_byoc.clouds.destination import Destination, Send, UsageStore
+    from clickhouse_byoc.clouds.key_opener import KeyOpener
+    from clickhouse_byoc.clouds.object_store import ObjectStore
 
 
 class Gcp:

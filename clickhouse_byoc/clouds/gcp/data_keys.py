@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from datetime import datetime
 
+from clickhouse_byoc.clouds.data_keys import DataKeyError, KeyProblems
 from clickhouse_byoc.clouds.gcp.key_service import KeyService
 from clickhouse_byoc.clouds.gcp.rest import GoogleCallError
-from clickhouse_byoc.controller.data_keys import DataKeyError, KeyProblems
 from clickhouse_byoc.warehouses.server.data_keys import KEY_BYTES, DataKey
 
 WITHDRAWN = (403, 404)

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from clickhouse_byoc.clouds.gcp.key_service import KeyService
 from clickhouse_byoc.clouds.gcp.rest import GoogleCallError
-from clickhouse_byoc.data_keys.opener import KeyUnavailableError
+from clickhouse_byoc.clouds.key_opener import KeyUnavailableError
 from clickhouse_byoc.warehouses.server.data_keys import DataKey
 
 

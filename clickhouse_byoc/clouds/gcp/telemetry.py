@@ -7,9 +7,9 @@ from dataclasses import dataclass
 
 from google.api_core.exceptions import NotFound
 
+from clickhouse_byoc.clouds.destination import Send, TelemetryError
 from clickhouse_byoc.clouds.gcp.rest import Api, GoogleCallError
 from clickhouse_byoc.clouds.gcp.storage import FAILURES, RETRIES, TIMEOUT_S, NewClient
-from clickhouse_byoc.telemetry.destination import Send, TelemetryError
 
 
 @dataclass(frozen=True, kw_only=True)

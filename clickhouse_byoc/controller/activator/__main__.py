@@ -13,6 +13,7 @@ import structlog
 from lightkube import AsyncClient, KubeConfig
 from prometheus_client import CollectorRegistry
 
+from clickhouse_byoc.common.health_server import serve
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.controller.activator.connection import ConnectionHandler
@@ -23,7 +24,6 @@ from clickhouse_byoc.controller.activator.listeners import Listeners
 from clickhouse_byoc.controller.activator.metrics import Metrics
 from clickhouse_byoc.controller.activator.target import Network
 from clickhouse_byoc.controller.activator.waker import Waker
-from clickhouse_byoc.telemetry.health_server import serve
 
 log = structlog.get_logger("activator")
 

@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from clickhouse_byoc.clouds.object_store import ObjectStore, StoreError
 from clickhouse_byoc.contract.backup import Place
-from clickhouse_byoc.controller.backups.interfaces import ObjectStore, StoreError
 from clickhouse_byoc.warehouses.backups.completeness import unapplied, unmutated
 from clickhouse_byoc.warehouses.backups.definition import Definition
 from clickhouse_byoc.warehouses.backups.manifest import (

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Protocol
 
+from clickhouse_byoc.clouds.object_store import ObjectStore
 from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.restore import Restore
@@ -116,29 +117,6 @@ class BackupSql(Protocol):
 
 class RefusedError(ClusterError):
     """A step of a restore or an activation was answered with an error."""
-
-
-class StoreError(ClusterError):
-    """A request to a bucket failed."""
-
-
-class ObjectStore(Protocol):
-    scheme: str
-    """The URL scheme of its objects."""
-
-    """The buckets with backups. `keys` are the credentials for a customer's own bucket, if any."""
-
-    def read(self, place: Place, keys: Mapping[str, str], path: str) -> Iterable[bytes]: ...
-
-    def read_all(self, place: Place, keys: Mapping[str, str], paths: Sequence[str]) -> list[bytes]:
-        """The content of many small objects."""
-        ...
-
-    def size(self, place: Place, keys: Mapping[str, str], path: str) -> int | None: ...
-
-    def erase(self, place: Place, keys: Mapping[str, str], folder: str) -> bool:
-        """Delete some of the objects in the folder; True once none are left."""
-        ...
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -15,11 +15,11 @@ from typing import Any
 
 import structlog
 
+from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.controller.kubernetes.lease import Lease
-from clickhouse_byoc.telemetry.hourly_usage import quantity
 
 NAMESPACES = ("byoc-monitoring",)
 PART_OF = {"app.kubernetes.io/part-of": "clickhouse-byoc"}

@@ -6,6 +6,7 @@ from datetime import timedelta
 
 import structlog
 
+from clickhouse_byoc.clouds.object_store import StoreError
 from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.restore import (
@@ -17,12 +18,7 @@ from clickhouse_byoc.contract.restore import (
     restore_status,
 )
 from clickhouse_byoc.controller.backups.files import BackupFiles
-from clickhouse_byoc.controller.backups.interfaces import (
-    BackupTools,
-    RefusedError,
-    StoreError,
-    keys_of,
-)
+from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedError, keys_of
 from clickhouse_byoc.controller.cluster import ClusterError, Key, Login, Peer
 from clickhouse_byoc.controller.reconcile.service import NOW, World
 from clickhouse_byoc.scaling.replicas import PodPhase

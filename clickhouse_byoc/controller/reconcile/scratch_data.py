@@ -1,9 +1,9 @@
 """Erases what the replicas of a scratch warehouse of `byoc verify` have left in the data bucket."""
 
+from clickhouse_byoc.clouds.object_store import StoreError
 from clickhouse_byoc.contract.backup import Place
 from clickhouse_byoc.contract.model import Deployment, Retention, Warehouse
 from clickhouse_byoc.contract.verification import DATA_LEFT
-from clickhouse_byoc.controller.backups.interfaces import StoreError
 from clickhouse_byoc.controller.reconcile.service import World
 
 

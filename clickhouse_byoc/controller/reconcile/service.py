@@ -4,6 +4,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.clouds.data_keys import DataKeys
 from clickhouse_byoc.contract.ingress import host_name
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
 from clickhouse_byoc.contract.pod_range import includes_all_pods
@@ -18,7 +19,6 @@ from clickhouse_byoc.controller.cluster import (
     Login,
     Peer,
 )
-from clickhouse_byoc.controller.data_keys import DataKeys
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.controller.reconcile.journal import Journal

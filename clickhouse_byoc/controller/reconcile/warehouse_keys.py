@@ -3,9 +3,9 @@
 from dataclasses import dataclass
 from typing import Any
 
+from clickhouse_byoc.clouds.data_keys import DataKeys
 from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.controller.cluster import Cluster
-from clickhouse_byoc.controller.data_keys import DataKeys
 from clickhouse_byoc.scaling.steps import Action, Reason
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 from clickhouse_byoc.warehouses.manifests.data_keys import context_of, keyring_name

@@ -9,11 +9,11 @@ import signal
 
 from prometheus_client import CollectorRegistry
 
+from clickhouse_byoc.common.health_server import serve
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.contract.ingress import NOTICED_AFTER, IngressFiles
 from clickhouse_byoc.contract.ports import TRANSLATOR_HEALTH_PORT
 from clickhouse_byoc.ingress.translator.server import Translator
-from clickhouse_byoc.telemetry.health_server import serve
 
 
 def main() -> None:

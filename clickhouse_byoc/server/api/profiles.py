@@ -7,6 +7,7 @@ from uuid import UUID
 
 from fastapi import APIRouter, Response
 
+from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.contract.limits import MAX_MEMORY_GIB
 from clickhouse_byoc.contract.names import FACTS, POOL_LABEL, SYSTEM_NAMESPACE
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, NODE, Cluster
@@ -15,7 +16,6 @@ from clickhouse_byoc.server.api.access import OrganizationAccess, on_organizatio
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.identity.permissions import Permission
-from clickhouse_byoc.telemetry.hourly_usage import quantity
 
 router = APIRouter()
 

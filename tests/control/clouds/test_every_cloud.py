@@ -9,11 +9,11 @@ from datetime import UTC, datetime
 import pytest
 
 from clickhouse_byoc.clouds.cloud import Cloud, find_cloud
+from clickhouse_byoc.clouds.data_keys import DataKeyError
+from clickhouse_byoc.clouds.destination import Destination, TelemetryError
+from clickhouse_byoc.clouds.key_opener import KeyUnavailableError
+from clickhouse_byoc.clouds.object_store import StoreError
 from clickhouse_byoc.contract.backup import Place
-from clickhouse_byoc.controller.backups.interfaces import StoreError
-from clickhouse_byoc.controller.data_keys import DataKeyError
-from clickhouse_byoc.data_keys.opener import KeyUnavailableError
-from clickhouse_byoc.telemetry.destination import Destination, TelemetryError
 from tests.control.clouds.worlds import BUCKET, REGION, WORLDS, World
 
 PLACE = Place(bucket=BUCKET, prefix="lake/backups/")

@@ -164,7 +164,7 @@ import sys
 import clickhouse_byoc.controller.__main__, clickhouse_byoc.telemetry.state_exporter
 import clickhouse_byoc.telemetry.usage_scraper, clickhouse_byoc.data_keys.__main__
 from clickhouse_byoc.clouds.cloud import find_cloud
-from clickhouse_byoc.telemetry.destination import Destination
+from clickhouse_byoc.clouds.destination import Destination
 cloud, there = find_cloud(sys.argv[1]), Destination(name="projects/p/topics/t", region="r")
 cloud.servers("eu-west-1"), cloud.backup_store(), cloud.data_keys(lambda: None)
 cloud.usage_store(there, ""), cloud.state_sender(there)

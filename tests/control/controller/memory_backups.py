@@ -5,9 +5,10 @@ from dataclasses import dataclass, field
 
 from prometheus_client import CollectorRegistry
 
+from clickhouse_byoc.clouds.object_store import StoreError
 from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
 from clickhouse_byoc.contract.restore import Restore
-from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedError, StoreError
+from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedError
 from clickhouse_byoc.controller.backups.metrics import BackupMetrics
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.kubernetes.backups import KubeBackups

@@ -5,7 +5,7 @@ import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
-from clickhouse_byoc.controller.data_keys import DataKeyError
+from clickhouse_byoc.clouds.data_keys import DataKeyError
 from clickhouse_byoc.warehouses.server.data_keys import DataKey
 
 

@@ -2,6 +2,7 @@
 
 import pytest
 
+from clickhouse_byoc.clouds.object_store import StoreError
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.verification import (
@@ -11,7 +12,6 @@ from clickhouse_byoc.contract.verification import (
     copy_of,
     labels_of,
 )
-from clickhouse_byoc.controller.backups.interfaces import StoreError
 from tests.control.controller.stage import PRIMARY, WAREHOUSE, Stage
 
 KIND = f"{GROUP}/Warehouse"

@@ -3,7 +3,7 @@ import urllib.request
 
 from prometheus_client import CollectorRegistry, Gauge
 
-from clickhouse_byoc.telemetry.health_server import serve
+from clickhouse_byoc.common.health_server import serve
 
 
 def get(port: int, path: str) -> tuple[int, str]:

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from prometheus_client import CollectorRegistry
 
-from clickhouse_byoc.telemetry.destination import TelemetryError
+from clickhouse_byoc.clouds.destination import TelemetryError
 from clickhouse_byoc.telemetry.program import Cluster, Loop
 from clickhouse_byoc.telemetry.state_exporter import REPEAT, StateExporter, StateMetrics
 from tests.control.controller.stage import PRIMARY, READER, Stage

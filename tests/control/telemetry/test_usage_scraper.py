@@ -9,8 +9,9 @@ from moto import mock_aws
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.clouds.aws.telemetry import UsageBucket
-from clickhouse_byoc.telemetry.destination import TelemetryError
-from clickhouse_byoc.telemetry.hourly_usage import StoredBytes, allocations, quantity
+from clickhouse_byoc.clouds.destination import TelemetryError
+from clickhouse_byoc.common.quantity import quantity
+from clickhouse_byoc.telemetry.hourly_usage import StoredBytes, allocations
 from clickhouse_byoc.telemetry.program import Cluster
 from clickhouse_byoc.telemetry.stored_data import StoredData, stored_bytes
 from clickhouse_byoc.telemetry.usage_scraper import UsageMetrics, UsageScraper, usage_folder

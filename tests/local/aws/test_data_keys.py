@@ -15,8 +15,8 @@ import pytest
 from botocore.exceptions import ClientError
 
 from clickhouse_byoc.clouds.aws.data_keys import KmsKeys
+from clickhouse_byoc.clouds.data_keys import DataKeyError
 from clickhouse_byoc.components.aws.key_policies import SPECS, KeyPurpose, key_policy
-from clickhouse_byoc.controller.data_keys import DataKeyError
 from clickhouse_byoc.data_keys import __main__ as opener
 from clickhouse_byoc.permissions.aws.deployment.roles import DEPLOYMENT_ROLES, trust_policy
 from clickhouse_byoc.permissions.aws.documents import document

@@ -1,0 +1,30 @@
+"""Interface to the buckets with backups."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Protocol
+
+from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.contract.backup import Place
+
+
+class StoreError(ClusterError):
+    """A request to a bucket failed."""
+
+
+class ObjectStore(Protocol):
+    """The buckets with backups. `keys` are the credentials for a customer's own bucket, if any."""
+
+    scheme: str
+    """The URL scheme of its objects."""
+
+    def read(self, place: Place, keys: Mapping[str, str], path: str) -> Iterable[bytes]: ...
+
+    def read_all(self, place: Place, keys: Mapping[str, str], paths: Sequence[str]) -> list[bytes]:
+        """The content of many small objects."""
+        ...
+
+    def size(self, place: Place, keys: Mapping[str, str], path: str) -> int | None: ...
+
+    def erase(self, place: Place, keys: Mapping[str, str], folder: str) -> bool:
+        """Delete some of the objects in the folder; True once none are left."""
+        ...
