@@ -11,7 +11,7 @@ from clickhouse_byoc.infra.images.contents import program_parts
 ROOT = Path(__file__).parents[2]
 SETTINGS = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["importlinter"]
 LAYERS, IMAGE = SETTINGS["contracts"]
-NAMES = {name.strip(" ()") for line in LAYERS["layers"] for name in line.split("|")}
+NAMES = {name.strip() for line in LAYERS["layers"] for name in line.split("|")}
 
 
 def test_the_contract_of_the_image_separates_its_parts_from_all_others() -> None:
