@@ -9,10 +9,9 @@ from __future__ import annotations
 import functools
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, fields, is_dataclass, replace
-from importlib import import_module
+from types import ModuleType
 from typing import Any, TypeVar
 
-PROGRAMS = "clickhouse_byoc.components.aws.earlier_programs"
 Class = TypeVar("Class", bound=type)
 
 
@@ -23,12 +22,18 @@ class OfDeployment:
     value_for: Callable[[Any], Any]
 
 
+def converters() -> ModuleType:
+    from clickhouse_byoc.components.aws import earlier_programs
+
+    return earlier_programs
+
+
 def earlier_name(name: str) -> Any:
     """For `__getattr__` of a module from which a class was removed."""
     if name.startswith("__"):
         raise AttributeError(name)
     try:
-        return getattr(import_module(PROGRAMS), name)
+        return getattr(converters(), name)
     except AttributeError:
         raise AttributeError(f"there is no {name} here") from None
 
@@ -43,7 +48,7 @@ def accepts_earlier(names: Mapping[str, str]) -> Callable[[Class], Class]:
         @functools.wraps(create)
         def init(self: Any, **given: Any) -> None:
             for name in names.keys() & given.keys():
-                convert = getattr(import_module(PROGRAMS), name)
+                convert = getattr(converters(), name)
                 given[names[name]] = convert(given.pop(name))
             create(self, **given)
 

@@ -1,13 +1,12 @@
-"""The interface between a cloud and the program and CLI. To add a cloud, create a folder with a
-module `support` and add a case below."""
+"""The interface between a cloud and the program and CLI."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol, TypeVar, cast
 
+from clickhouse_byoc.common.clouds import CloudPart, import_cloud
 from clickhouse_byoc.infra.access.values import Level, OperatorAccess
 from clickhouse_byoc.infra.access.values import Step as AccessStep
 from clickhouse_byoc.infra.config.problem import Problem
-from clickhouse_byoc.infra.config.stack import Cloud
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan
 from clickhouse_byoc.infra.pending.plan import Pending, Sight
@@ -114,12 +113,4 @@ class CloudSupport(Protocol[Config]):
 
 
 def support_of(cloud: str) -> CloudSupport[Any]:
-    match Cloud(cloud):
-        case Cloud.AWS:
-            from clickhouse_byoc.infra.aws import support as aws
-
-            return aws
-        case Cloud.GCP:
-            from clickhouse_byoc.infra.gcp import support as gcp
-
-            return gcp
+    return cast("CloudSupport[Any]", import_cloud(cloud, CloudPart.SUPPORT))

@@ -12,6 +12,7 @@ from typing import Annotated
 import typer
 
 from clickhouse_byoc.cli.config import StackFileOption, read_stack
+from clickhouse_byoc.common.clouds import DEFAULT_CLOUD
 from clickhouse_byoc.components.kubernetes.release import VERSION
 
 app = typer.Typer(
@@ -148,7 +149,7 @@ def file_for(image: Image, stack: str | None) -> Path:
     file, config = read_stack(stack)
     if config.is_onboarding:
         raise typer.BadParameter("a stack of kind onboarding has no images")
-    needed = Image.CONTROL_GCP if config.cloud == "gcp" else Image.CONTROL
+    needed = Image.CONTROL if config.cloud == DEFAULT_CLOUD else Image(f"control-{config.cloud}")
     if image is not needed:
         raise typer.BadParameter(f"{file.name} needs `--image {needed}`, not {image}")
     return file

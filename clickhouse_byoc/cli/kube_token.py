@@ -8,15 +8,17 @@ import sys
 from collections.abc import Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
-from importlib import import_module
 from pathlib import Path
 from typing import Protocol, cast
 
 from clickhouse_byoc.cli.errors import CliError, exit_code, report
 from clickhouse_byoc.cli.exec_credential import credential, requested_version
+from clickhouse_byoc.common.clouds import DEFAULT_CLOUD, Cloud, CloudPart, import_cloud
 
 COMMAND = "kube-token"
-NAMES_GCP = re.compile(rb"cloud\W+gcp\b")
+CLOUD_OPTIONS = {"--google": Cloud.GCP}
+"""Kubeconfigs select the cloud with these. Without one, it is the default cloud."""
+NAMES_CLOUD = re.compile(rf"cloud\W+({'|'.join(Cloud)})\b")
 
 
 class Tokens(Protocol):
@@ -27,10 +29,8 @@ class Tokens(Protocol):
     def preload(self) -> None: ...
 
 
-def tokens(*, google: bool) -> Tokens:
-    return cast(
-        "Tokens", import_module(f"clickhouse_byoc.cli.{'gcp' if google else 'aws'}.kube_token")
-    )
+def tokens(cloud: str) -> Tokens:
+    return cast("Tokens", import_cloud(cloud, CloudPart.KUBE_TOKEN))
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -45,7 +45,8 @@ def main(arguments: Sequence[str]) -> int:
 
 
 def token(arguments: Sequence[str]) -> str:
-    return tokens(google="--google" in arguments).token(arguments)
+    named = (cloud for option, cloud in CLOUD_OPTIONS.items() if option in arguments)
+    return tokens(next(named, DEFAULT_CLOUD)).token(arguments)
 
 
 def preload(folder: Path, stack: str | None) -> None:
@@ -53,8 +54,9 @@ def preload(folder: Path, stack: str | None) -> None:
     only costs time."""
     files = [folder / f"Pulumi.{stack}.yaml"] if stack else [*folder.glob("Pulumi.*.yaml")]
     with suppress(OSError):
-        google = bool(files) and all(NAMES_GCP.search(file.read_bytes()) for file in files)
-        tokens(google=google).preload()
+        found = (NAMES_CLOUD.search(file.read_text("latin-1")) for file in files)
+        clouds = {match[1] if match else DEFAULT_CLOUD for match in found}
+        tokens(clouds.pop() if len(clouds) == 1 else DEFAULT_CLOUD).preload()
 
 
 def first_token(kubeconfig: str) -> str | None:

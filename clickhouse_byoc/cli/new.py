@@ -6,8 +6,9 @@ from typing import Annotated
 import typer
 
 from clickhouse_byoc.cli.output import print_line, say
+from clickhouse_byoc.common.clouds import DEFAULT_CLOUD
 from clickhouse_byoc.common.folders import CODE, INSTALLED
-from clickhouse_byoc.operations.projects.files import DEFAULT_CLOUD, create_project
+from clickhouse_byoc.operations.projects.files import create_project
 
 Name = Annotated[
     str, typer.Argument(metavar="NAME", help="Name of the deployment, stack and folder.")
@@ -15,7 +16,7 @@ Name = Annotated[
 CloudOption = Annotated[str, typer.Option("--cloud", metavar="aws|gcp", help="Cloud provider.")]
 
 
-def new(name: Name, cloud: CloudOption = DEFAULT_CLOUD) -> None:
+def new(name: Name, cloud: CloudOption = DEFAULT_CLOUD.value) -> None:
     """Create a project folder with stack file, Pulumi program, policies and pipelines."""
     folder = Path(name)
     wheel = create_project(folder, name, cloud)

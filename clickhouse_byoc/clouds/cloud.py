@@ -1,5 +1,4 @@
-"""The interface between the programs in the cluster and the cloud. To add a cloud, create a folder
-with a module `cloud` that has an object `CLOUD`.
+"""The interface between the programs in the cluster and the cloud.
 
 Its methods import what they need when they are called, so that no program loads the SDK of another
 cloud, or more of its own than it uses.
@@ -7,11 +6,9 @@ cloud, or more of its own than it uses.
 
 from collections.abc import Callable
 from datetime import datetime
-from importlib import import_module
-from pkgutil import iter_modules
 from typing import TYPE_CHECKING, Protocol, cast
 
-import clickhouse_byoc.clouds
+from clickhouse_byoc.common import clouds
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 if TYPE_CHECKING:
@@ -20,7 +17,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.clouds.key_opener import KeyOpener
     from clickhouse_byoc.clouds.object_store import ObjectStore
 
-VARIABLE, DEFAULT = "CLOUD", "aws"
+VARIABLE, DEFAULT = "CLOUD", clouds.DEFAULT_CLOUD.value
 """Environment variable that names the cloud. Deployments of earlier releases do not set it."""
 
 
@@ -49,9 +46,6 @@ class UnknownCloudError(ValueError):
 
 
 def find_cloud(name: str) -> Cloud:
-    known = [
-        module.name for module in iter_modules(clickhouse_byoc.clouds.__path__) if module.ispkg
-    ]
-    if name not in known:
-        raise UnknownCloudError(f"{name!r} is not one of {', '.join(known)}")
-    return cast(Cloud, import_module(f"{clickhouse_byoc.clouds.__name__}.{name}.cloud").CLOUD)
+    if name not in set(clouds.Cloud):
+        raise UnknownCloudError(f"{name!r} is not one of {', '.join(clouds.Cloud)}")
+    return cast(Cloud, clouds.import_cloud(name, clouds.CloudPart.IN_CLUSTER).CLOUD)

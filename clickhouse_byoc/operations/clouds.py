@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from clickhouse_byoc.operations.aws import traits as aws
+from clickhouse_byoc.common.clouds import DEFAULT_CLOUD, Cloud, CloudPart, import_cloud
 from clickhouse_byoc.operations.cloud_traits import CloudTraits
-from clickhouse_byoc.operations.gcp import traits as gcp
 
-CLOUDS = (aws.TRAITS, gcp.TRAITS)
-DEFAULT = aws.TRAITS
+CLOUDS: list[CloudTraits] = [import_cloud(cloud, CloudPart.TRAITS).TRAITS for cloud in Cloud]
+DEFAULT: CloudTraits = import_cloud(DEFAULT_CLOUD, CloudPart.TRAITS).TRAITS
 """For deployments that do not name their cloud."""
 
 

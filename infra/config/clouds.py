@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple, TypeAlias
 
+from clickhouse_byoc.common.clouds import CloudPart, import_cloud
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.model_fields import Path, field_at
 from clickhouse_byoc.infra.config.section import Finding, Section
@@ -33,15 +34,8 @@ def model_of(document: Mapping[str, Any]) -> type[StackConfig] | type[GcpStackCo
 
 def checks_of(config: AnyConfig) -> tuple[Check, ...]:
     """Checks that compare fields."""
-    match config.cloud:
-        case Cloud.AWS:
-            from clickhouse_byoc.infra.config.aws.checks import CHECKS as AWS
-
-            return AWS
-        case Cloud.GCP:
-            from clickhouse_byoc.infra.config.gcp.checks import CHECKS as GCP
-
-            return GCP
+    checks: tuple[Check, ...] = import_cloud(config.cloud, CloudPart.CONFIG_CHECKS).CHECKS
+    return checks
 
 
 def clouds_with(path: Path) -> tuple[Named, ...]:

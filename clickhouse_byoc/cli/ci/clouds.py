@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Mapping
 from typing import TypeVar
 
-from clickhouse_byoc.cli.ci.aws import tables as aws
-from clickhouse_byoc.cli.ci.gcp import tables as gcp
+from clickhouse_byoc.cli.ci.risks.tables import CloudTables
+from clickhouse_byoc.common.clouds import Cloud, CloudPart, import_cloud
 
-CLOUDS = (aws.TABLES, gcp.TABLES)
+CLOUDS: list[CloudTables] = [import_cloud(cloud, CloudPart.PLAN_TABLES).TABLES for cloud in Cloud]
 Row = TypeVar("Row")
 
 

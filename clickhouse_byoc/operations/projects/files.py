@@ -8,6 +8,7 @@ from importlib.metadata import distribution
 from pathlib import Path
 from typing import Annotated, Any
 
+from clickhouse_byoc.common.clouds import DEFAULT_CLOUD
 from clickhouse_byoc.common.folders import CODE, DISTRIBUTION, GITLAB, SHARED
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.projects.requirement import requirement, vendored_wheel, write_wheel
@@ -15,7 +16,6 @@ from clickhouse_byoc.operations.projects.requirement import requirement, vendore
 TEMPLATE = Path(__file__).with_name("template")
 STACK_FILES = Path(__file__).with_name("stack_files")
 """A folder for each cloud."""
-DEFAULT_CLOUD = "aws"
 NAME = "NAME"
 """Placeholder for the deployment's name in the template's text and file names."""
 PROGRAM = ("Pulumi.yaml", "__main__.py")

@@ -12,6 +12,8 @@ from pathlib import Path
 
 import pytest
 
+from clickhouse_byoc.common.clouds import Cloud, CloudPart, import_cloud
+
 ROOT = Path(__file__).parents[3]
 CLOUDS = {"aws": {"boto3", "botocore"}, "gcp": {"google", "googleapiclient"}, "azure": {"azure"}}
 SDKS = set().union(*CLOUDS.values())
@@ -20,19 +22,13 @@ CLOUD_FACT = re.compile(
     r"\b(aws|gcp|azure):[\w/]|\barn:|amazonaws\.com|googleapis\.com|gserviceaccount|\bgke\.io"
     r"|/aws-|X-Amz-|\b(AWS|GOOGLE|AZURE)_[A-Z]"
 )
-LISTS_OF_CLOUDS = {
-    "clickhouse_byoc/cli/ci/clouds.py",
-    "clickhouse_byoc/cli/config.py",
-    "clickhouse_byoc/cli/kube_token.py",
+NAME_A_CLOUD = {
+    "clickhouse_byoc/common/clouds.py",  # the registration
+    "clickhouse_byoc/cli/access/commands.py",  # `byoc access count` exists for AWS only
+    "clickhouse_byoc/cli/config.py",  # the date of the table of EKS releases
     "clickhouse_byoc/cli/main.py",  # a credential helper must start without the CLI's imports
-    "clickhouse_byoc/clouds/cloud.py",
-    "clickhouse_byoc/common/clouds.py",
-    "clickhouse_byoc/operations/clouds.py",
-    "clickhouse_byoc/operations/projects/files.py",
-    "clickhouse_byoc/server/console/wizard/clouds.py",
-    "clickhouse_byoc/server/provisioning/clouds.py",
+    "clickhouse_byoc/server/provisioning/clouds.py",  # the clouds of ClickHouse Cloud's API
 }
-"""Where shared code meets the folders of the clouds."""
 
 
 @cache
@@ -103,7 +99,7 @@ def findings(check: Callable[[str], Iterator[str]]) -> dict[str, list[str]]:
     return {
         str(file): found
         for file in files
-        if file.name not in ("earlier_names.py", "image.py")
+        if file.name != "earlier_names.py"
         and not CLOUDS.keys() & set(file.parts)
         and (found := [*check((ROOT / file).read_text())])
     }
@@ -117,11 +113,28 @@ def test_shared_code_has_no_facts_of_a_cloud() -> None:
     found = findings(cloud_facts)
     [pattern] = found.pop("clickhouse_byoc/contract/backup_schema.py")
     assert "ClickHouseAccessRole" in pattern, "it validates the released field `roleArn`"
+    [example] = found.pop("clickhouse_byoc/cli/image.py")
+    assert "For example" in example
     assert found == {}
 
 
-def test_only_the_lists_of_clouds_name_a_cloud() -> None:
-    assert findings(cloud_choices).keys() == LISTS_OF_CLOUDS
+def test_shared_code_reaches_a_cloud_through_the_registration() -> None:
+    assert findings(cloud_choices).keys() == NAME_A_CLOUD
+
+
+@pytest.mark.parametrize("part", CloudPart)
+@pytest.mark.parametrize("cloud", Cloud)
+def test_every_cloud_has_every_part(cloud: Cloud, part: CloudPart) -> None:
+    assert f".{cloud}." in import_cloud(cloud, part).__name__
+
+
+@pytest.mark.parametrize("part", CloudPart)
+def test_only_its_own_layer_imports_a_part(part: CloudPart) -> None:
+    """import-linter does not see these imports."""
+    package = ROOT / "clickhouse_byoc"
+    files = [file for top in package.iterdir() for file in top.rglob("*.py")]
+    users = [file for file in files if f"CloudPart.{part.name}" in file.read_text()]
+    assert {file.relative_to(package).parts[0] for file in users} == {part.split(".")[0]}
 
 
 @pytest.mark.parametrize(

@@ -1,8 +1,8 @@
 """The wizards by cloud. The first one is shown first."""
 
-from __future__ import annotations
+from clickhouse_byoc.common.clouds import Cloud, CloudPart, import_cloud
+from clickhouse_byoc.server.console.wizard.steps import Wizard
 
-from clickhouse_byoc.server.console.wizard.aws.wizard import WIZARD as AWS
-from clickhouse_byoc.server.console.wizard.gcp.wizard import WIZARD as GCP
-
-WIZARDS = {"aws": AWS, "gcp": GCP}
+WIZARDS: dict[str, Wizard] = {
+    cloud.value: import_cloud(cloud, CloudPart.WIZARD).WIZARD for cloud in Cloud
+}
