@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 
 from benchmarks.measure import in_turn, report_ratio
-from clickhouse_byoc.simulate.load import Pattern, generated
+from clickhouse_byoc.simulate.load import Pattern, generate_load
 from clickhouse_byoc.simulate.replay import replay
 from clickhouse_byoc.simulate.setting import Policy, Setting
 from tests.control.simulate.minute_by_minute import minute_by_minute
@@ -18,7 +18,7 @@ def main() -> None:
     asked.add_argument("--hours", type=int, default=24 * 14)
     asked.add_argument("--runs", type=int, default=3)
     options = asked.parse_args()
-    load = generated(Pattern.DAILY, hours=options.hours, cpu_cores=6, memory_gib=12)
+    load = generate_load(Pattern.DAILY, hours=options.hours, cpu_cores=6, memory_gib=12)
     for policy in Policy:
         setting = Setting(policy=policy)
         subject, baseline = in_turn(

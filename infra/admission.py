@@ -37,7 +37,7 @@ def image_refusal(stack_file: Path, images: Mapping[ImageName, str]) -> str | No
     refused = [
         f"platform.images.{name}: {image} is not from an approved registry."
         for name, image in images.items()
-        if not re.match(registry_rule.pattern(approved), registry_rule.full(image))
+        if not re.match(registry_rule.pattern(approved), registry_rule.full_image_name(image))
     ]
     remedy = (
         f"  Use one of {', '.join(approved)}\n"

@@ -50,7 +50,7 @@ def admission_policies(
     the API server does not know which pods belong to them.
     """
     by_level: dict[Level, list[dict[str, str]]] = {level: [] for level in ACTIONS}
-    for rule, cel in said_in_cel(rules):
+    for rule, cel in rules_with_cel(rules):
         level = level_in_cluster(rule, settings, stack)
         if level is not Level.DISABLED:
             by_level[level].append(validation(rule, cel, settings))
@@ -65,7 +65,7 @@ def admission_policies(
     ]
 
 
-def said_in_cel(rules: Iterable[AnyRule]) -> Iterator[tuple[Rule, Cel]]:
+def rules_with_cel(rules: Iterable[AnyRule]) -> Iterator[tuple[Rule, Cel]]:
     for rule in rules:
         if isinstance(rule, Rule) and rule.cel is not None:
             yield rule, rule.cel

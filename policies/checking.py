@@ -23,7 +23,7 @@ class Violation:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Unseen:
+class UnreadableValue:
     """A value that a rule could not read: it is secret or not known yet."""
 
     rule: str
@@ -33,7 +33,7 @@ class Unseen:
 @dataclass(frozen=True, kw_only=True)
 class Report:
     violations: tuple[Violation, ...]
-    unseen: tuple[Unseen, ...]
+    unseen: tuple[UnreadableValue, ...]
 
     @property
     def fails(self) -> bool:
@@ -44,31 +44,31 @@ def check_stack(
     rules: Iterable[AnyRule], stack: Stack, settings: Settings, *, stack_name: str, today: date
 ) -> Report:
     violations: list[Violation] = []
-    unseen: list[Unseen] = []
+    unseen: list[UnreadableValue] = []
     for rule in rules:
         level = settings.level(rule)
         if level is Level.DISABLED:
             continue
         for outcome in _outcomes(rule, stack, settings):
-            if isinstance(outcome, Unseen):
+            if isinstance(outcome, UnreadableValue):
                 unseen.append(outcome)
             elif isinstance(outcome, Violation):
                 violations.append(outcome)
             elif not settings.exempt(rule.name, stack_name, outcome[0].name, today):
                 violations.append(_violation(rule, level, outcome))
-    violations += _expired(settings, today)
+    violations += _expired_exemptions(settings, today)
     return Report(violations=tuple(violations), unseen=tuple(unseen))
 
 
 def _outcomes(
     rule: AnyRule, stack: Stack, settings: Settings
-) -> Iterator[Finding | Unseen | Violation]:
+) -> Iterator[Finding | UnreadableValue | Violation]:
     parameters = settings.parameters.get(rule.name, {})
     if not isinstance(rule, Rule):
-        yield from _guarded(rule, "the stack", lambda: rule.run(stack, parameters))
+        yield from _run_guarded(rule, "the stack", lambda: rule.run(stack, parameters))
         return
     for resource in stack.all(*rule.resource_types):
-        yield from _guarded(
+        yield from _run_guarded(
             rule,
             resource.urn,
             lambda resource=resource: (
@@ -77,11 +77,13 @@ def _outcomes(
         )
 
 
-def _guarded(rule: Row, where: str, run: object) -> Iterator[Finding | Unseen | Violation]:
+def _run_guarded(
+    rule: Row, where: str, run: object
+) -> Iterator[Finding | UnreadableValue | Violation]:
     try:
         yield from run()  # type: ignore[operator]
     except UnknownValueError as error:
-        yield Unseen(rule=rule.name, reason=f"{where}: {error.message}")
+        yield UnreadableValue(rule=rule.name, reason=f"{where}: {error.message}")
     except Exception as error:
         yield Violation(
             rule=rule.name,
@@ -105,7 +107,7 @@ def _violation(rule: Row, level: Level, finding: Finding) -> Violation:
     )
 
 
-def _expired(settings: Settings, today: date) -> list[Violation]:
+def _expired_exemptions(settings: Settings, today: date) -> list[Violation]:
     return [
         Violation(
             rule="exemptions",
@@ -115,5 +117,5 @@ def _expired(settings: Settings, today: date) -> list[Violation]:
             message=message,
             remedy="Remove the exemption from policies/config.json, or set a later `until`.",
         )
-        for message in settings.expired(today)
+        for message in settings.expiry_messages(today)
     ]

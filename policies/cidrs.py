@@ -14,7 +14,7 @@ def overlap(first: str, second: str) -> bool:
     return ip_network(first, strict=False).overlaps(ip_network(second, strict=False))
 
 
-def inside(inner: str, outer: str) -> bool:
+def is_inside(inner: str, outer: str) -> bool:
     one, other = ip_network(inner, strict=False), ip_network(outer, strict=False)
     return one.version == other.version and one.subnet_of(other)  # type: ignore[arg-type]
 
@@ -23,7 +23,7 @@ def is_everything(cidr: str) -> bool:
     return ip_network(cidr, strict=False).prefixlen == 0
 
 
-def wide(cidrs: Iterable[str]) -> list[str]:
+def open_ranges(cidrs: Iterable[str]) -> list[str]:
     return [cidr for cidr in cidrs if is_everything(cidr)]
 
 
@@ -41,16 +41,16 @@ class Ranges:
         self._within: dict[Block, list[int]] = defaultdict(list)
 
     def add(self, cidr: str) -> None:
-        blocks = enclosing(cidr)
+        blocks = enclosing_blocks(cidr)
         self._exact[blocks[0]].append(self._count)
         for block in blocks:
             self._within[block].append(self._count)
         self._count += 1
 
-    def overlapping(self, cidr: str) -> Iterator[int]:
+    def find_overlaps(self, cidr: str) -> Iterator[int]:
         """Positions of the ranges that overlap this one, in order."""
         if self._count:
-            own, *wider = enclosing(cidr)
+            own, *wider = enclosing_blocks(cidr)
             found = [place for block in wider for place in self._exact.get(block, ())]
             yield from sorted([*found, *self._within.get(own, ())])
         for other in self._unread:
@@ -60,7 +60,7 @@ class Ranges:
                 yield place
 
 
-def enclosing(cidr: str) -> list[Block]:
+def enclosing_blocks(cidr: str) -> list[Block]:
     """The range itself, then each wider one that contains it."""
     network = ip_network(cidr, strict=False)
     address, size = int(network.network_address), network.max_prefixlen

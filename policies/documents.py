@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from typing import Any
 
-from clickhouse_byoc.policies.shapes import listed
+from clickhouse_byoc.policies.shapes import as_list
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -33,7 +33,7 @@ class Statement:
     def has_condition(self, key: str) -> bool:
         return any(name == key.lower() for _, name, _ in self.conditions)
 
-    def demanded(self, key: str) -> tuple[str, ...]:
+    def required_values(self, key: str) -> tuple[str, ...]:
         """Values that a condition requires for a key; none if the key is optional or negated."""
         return tuple(
             value
@@ -64,15 +64,15 @@ def statements(document: Any) -> Iterator[Statement]:
     if not document:
         return
     read = json.loads(document) if isinstance(document, str) else document
-    for statement in listed(read.get("Statement")):
+    for statement in as_list(read.get("Statement")):
         principal = statement.get("Principal")
         yield Statement(
             sid=statement.get("Sid", ""),
             allows=statement["Effect"] == "Allow",
-            actions=tuple(listed(statement.get("Action"))),
-            not_actions=tuple(listed(statement.get("NotAction"))),
-            resources=tuple(listed(statement.get("Resource"))),
-            not_resources=tuple(listed(statement.get("NotResource"))),
+            actions=tuple(as_list(statement.get("Action"))),
+            not_actions=tuple(as_list(statement.get("NotAction"))),
+            resources=tuple(as_list(statement.get("Resource"))),
+            not_resources=tuple(as_list(statement.get("NotResource"))),
             principals=_principals(principal),
             not_principals="NotPrincipal" in statement,
             conditions=tuple(_conditions(statement.get("Condition") or {})),
@@ -84,10 +84,10 @@ def _principals(principal: Any) -> dict[str, tuple[str, ...]]:
         return {}
     if isinstance(principal, str):
         return {"AWS": (principal,)}
-    return {kind: tuple(listed(names)) for kind, names in principal.items()}
+    return {kind: tuple(as_list(names)) for kind, names in principal.items()}
 
 
 def _conditions(block: Mapping[str, Any]) -> Iterator[tuple[str, str, tuple[str, ...]]]:
     for operator, pairs in block.items():
         for key, values in pairs.items():
-            yield operator, key.lower(), tuple(str(value) for value in listed(values))
+            yield operator, key.lower(), tuple(str(value) for value in as_list(values))

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from clickhouse_byoc.common.text_files import FileError, json_of, read_text
+from clickhouse_byoc.common.text_files import FileError, parse_json, read_text
 from clickhouse_byoc.policies.errors import PolicyError
 
 Row = Mapping[str, Any]
@@ -45,7 +45,7 @@ def read_rows(file: Path) -> list[Row]:
     try:
         text = read_text(file)
         refuse_other_text(text)
-        return rows_of(json_of(text))
+        return rows_of(parse_json(text))
     except FileError as error:
         raise PolicyError(f"{error}; {EXPORT}") from error
 

@@ -60,27 +60,27 @@ class Adapter:
             except UnknownValueError:
                 raise
             except Exception as error:
-                self.crashed(rule, args.urn, error, report)
+                self.report_crash(rule, args.urn, error, report)
 
         return TypedPolicy(validate=validate, resource_types=rule.resource_types, **self.row(rule))
 
     def for_stack(self, rule: StackRule) -> Policy:
         def validate(args: StackValidationArgs, report: ReportViolation) -> None:
             try:
-                stack = stack_seen(args)
+                stack = shared_stack(args)
                 for blamed, message in rule.run(stack, self.settings.parameters.get(rule.name, {})):
                     if not self.exempt(rule, blamed.name):
                         report(violation_text(rule, message), blamed.urn)
             except UnknownValueError:
                 raise
             except Exception as error:
-                self.crashed(rule, "the stack", error, report)
+                self.report_crash(rule, "the stack", error, report)
 
         return StackValidationPolicy(validate=validate, **self.row(rule))
 
     def exemptions(self) -> Policy:
         def validate(args: StackValidationArgs, report: ReportViolation) -> None:
-            for message in self.settings.expired(self.today):
+            for message in self.settings.expiry_messages(self.today):
                 report(message, None)
 
         return StackValidationPolicy(
@@ -93,7 +93,9 @@ class Adapter:
     def exempt(self, rule: Row, resource: str) -> bool:
         return self.settings.exempt(rule.name, self.stack(), resource, self.today)
 
-    def crashed(self, rule: Row, where: str, error: Exception, report: ReportViolation) -> None:
+    def report_crash(
+        self, rule: Row, where: str, error: Exception, report: ReportViolation
+    ) -> None:
         """A rule that crashes fails the update, even if its violations are only advisory."""
         message = f"The rule {rule.name} crashed on {where}: {type(error).__name__}: {error}"
         if self.settings.level(rule) is not Level.MANDATORY:
@@ -116,7 +118,7 @@ def violation_text(rule: Row, message: str) -> str:
 
 
 @lru_cache(maxsize=1)
-def stack_seen(args: StackValidationArgs) -> Stack:
+def shared_stack(args: StackValidationArgs) -> Stack:
     """All rules of one check share the stack."""
     return stack_of(args.resources)
 

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from clickhouse_byoc.policies.rule import Check, ParameterCheck, Parameters, Props
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 CRON_JOB = "kubernetes:batch/v1:CronJob"
 DAEMON_SET = "kubernetes:apps/v1:DaemonSet"
@@ -47,17 +47,17 @@ def namespace(props: Props) -> str:
 def containers(props: Props) -> Iterator[Block]:
     spec = pod_spec(props)
     for key in ("initContainers", "containers", "ephemeralContainers"):
-        yield from listed(spec.get(key))
+        yield from as_list(spec.get(key))
 
 
-def but_agents(check: Check) -> ParameterCheck:
+def except_agents(check: Check) -> ParameterCheck:
     """Exempts the namespaces in the parameter `agent_namespaces`."""
 
-    def checked(props: Props, parameters: Parameters) -> Iterator[str]:
+    def check_unless_agent(props: Props, parameters: Parameters) -> Iterator[str]:
         if namespace(props) not in parameters[AGENT_NAMESPACES]:
             yield from check(props)
 
-    return checked
+    return check_unless_agent
 
 
 def per_container(wrong: Callable[[Block], bool], says: str) -> Check:
@@ -75,14 +75,14 @@ def main_containers(wrong: Callable[[Block], bool], says: str) -> Check:
     """Like per_container, without init containers."""
 
     def check(props: Props) -> Iterator[str]:
-        for container in listed(pod_spec(props).get("containers")):
+        for container in as_list(pod_spec(props).get("containers")):
             if wrong(container):
                 yield f"Container {container['name']} {says}"
 
     return check
 
 
-def inherited(key: str, wanted: object, says: str) -> Check:
+def inherited_check(key: str, wanted: object, says: str) -> Check:
     """A field of the security context that a container inherits from its pod."""
 
     def check(props: Props) -> Iterator[str]:
@@ -111,12 +111,12 @@ def selects(selector: Any, labels: Block) -> bool:
     if not all(labels.get(key) == value for key, value in wanted.items()):
         return False
     return all(
-        _holds(expression, labels) for expression in listed(at(selector, "matchExpressions"))
+        _holds(expression, labels) for expression in as_list(at(selector, "matchExpressions"))
     )
 
 
 def _holds(expression: Block, labels: Block) -> bool:
-    key, values = expression["key"], listed(expression.get("values"))
+    key, values = expression["key"], as_list(expression.get("values"))
     match expression["operator"]:
         case "In":
             return labels.get(key) in values

@@ -6,7 +6,7 @@ from typing import Any
 
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
 from clickhouse_byoc.policies.rule import Check, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 GROUP = "kubernetes:rbac.authorization.k8s.io/v1"
 CLUSTER_ROLE = f"{GROUP}:ClusterRole"
@@ -31,16 +31,16 @@ class RoleRule:
 
 
 def grants_of(props: Props) -> Iterator[RoleRule]:
-    for rule in listed(props.get("rules")):
+    for rule in as_list(props.get("rules")):
         yield RoleRule(
-            groups=frozenset(listed(rule.get("apiGroups"))),
-            resources=frozenset(listed(rule.get("resources"))),
-            verbs=frozenset(listed(rule.get("verbs"))),
-            names=frozenset(listed(rule.get("resourceNames"))),
+            groups=frozenset(as_list(rule.get("apiGroups"))),
+            resources=frozenset(as_list(rule.get("resources"))),
+            verbs=frozenset(as_list(rule.get("verbs"))),
+            names=frozenset(as_list(rule.get("resourceNames"))),
         )
 
 
-def denied(
+def deny_rule(
     name: str,
     resource: str,
     verbs: tuple[str, ...],
@@ -79,7 +79,7 @@ def per_grant(
 
 
 def subjects_of(props: Props) -> Iterator[Mapping[str, Any]]:
-    yield from listed(at(props, "subjects"))
+    yield from as_list(at(props, "subjects"))
 
 
 def no_subject(wrong: Callable[[Mapping[str, Any]], bool], says: str) -> Check:

@@ -12,15 +12,15 @@ from clickhouse_byoc.policies.rule import Resource, Stack
 ATTACHMENT = "aws:iam/rolePolicyAttachment:RolePolicyAttachment"
 USER_POLICY = "aws:iam/userPolicy:UserPolicy"
 GROUP_POLICY = "aws:iam/groupPolicy:GroupPolicy"
-GRANTING = (IAM_POLICY, ROLE_POLICY, USER_POLICY, GROUP_POLICY)
+POLICY_TYPES = (IAM_POLICY, ROLE_POLICY, USER_POLICY, GROUP_POLICY)
 
 
-def granted(stack: Stack, role: Resource) -> Iterator[tuple[Resource, Statement]]:
-    for policy in stack.referring(role, "role", ROLE_POLICY):
+def granted_statements(stack: Stack, role: Resource) -> Iterator[tuple[Resource, Statement]]:
+    for policy in stack.referrers_of(role, "role", ROLE_POLICY):
         for statement in statements(policy.props["policy"]):
             yield policy, statement
-    for attachment in stack.referring(role, "role", ATTACHMENT):
-        for policy in stack.referred(attachment, "policyArn", IAM_POLICY):
+    for attachment in stack.referrers_of(role, "role", ATTACHMENT):
+        for policy in stack.targets_of(attachment, "policyArn", IAM_POLICY):
             for statement in statements(policy.props["policy"]):
                 yield policy, statement
 

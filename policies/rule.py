@@ -51,7 +51,7 @@ class Stack:
     def all(self, *types: str) -> list[Resource]:
         return self._in_order(place for type_ in types for place in self._by_type.get(type_, ()))
 
-    def referred(self, resource: Resource, key: str, type_: str) -> list[Resource]:
+    def targets_of(self, resource: Resource, key: str, type_: str) -> list[Resource]:
         """The resources of a type that a property names, also where ids are not known yet."""
         linked = self._places(self._by_urn, type_, resource.links.get(key, ()))
         if linked:
@@ -60,14 +60,14 @@ class Stack:
         values = {value} if isinstance(value, str) else set(value or ())
         return self._in_order(self._places(self._by_id, type_, values))
 
-    def referring(self, target: Resource, key: str, *types: str) -> list[Resource]:
+    def referrers_of(self, target: Resource, key: str, *types: str) -> list[Resource]:
         """The resources of these types whose property names the target."""
         return list(self._referrers(key, target.type, types).get((target.urn, target.id), ()))
 
     def _find_referrers(self, key: str, target_type: str, types: tuple[str, ...]) -> Referrers:
         found: Referrers = {}
         for resource in self.all(*types):
-            referred = self.referred(resource, key, target_type)
+            referred = self.targets_of(resource, key, target_type)
             for target in {(target.urn, target.id) for target in referred}:
                 found.setdefault(target, []).append(resource)
         return found

@@ -7,7 +7,7 @@ from typing import Any
 from clickhouse_byoc.policies.aws_types import INGRESS_RULE, SECURITY_GROUP
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.rule import Check, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import listed
+from clickhouse_byoc.policies.shapes import as_list
 
 GROUP_RULE = "aws:ec2/securityGroupRule:SecurityGroupRule"
 INBOUND = (SECURITY_GROUP, GROUP_RULE, INGRESS_RULE)
@@ -43,12 +43,12 @@ def openings(props: Props) -> Iterator[Opening]:
     if props.get("type") == "ingress":
         yield _inline(props)
         return
-    for rule in listed(props.get("ingress")):
+    for rule in as_list(props.get("ingress")):
         yield _inline(rule)
 
 
 def _inline(rule: Mapping[str, Any]) -> Opening:
-    cidrs = (*listed(rule.get("cidrBlocks")), *listed(rule.get("ipv6CidrBlocks")))
+    cidrs = (*as_list(rule.get("cidrBlocks")), *as_list(rule.get("ipv6CidrBlocks")))
     return _opening(rule, cidrs, rule["protocol"])
 
 

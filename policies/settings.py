@@ -66,7 +66,7 @@ class Settings:
     def exempt(self, rule: str, stack: str, resource: str, today: date) -> bool:
         return any(e.holds(today) and e.covers(rule, stack, resource) for e in self.exemptions)
 
-    def expired(self, today: date) -> Iterator[str]:
+    def expiry_messages(self, today: date) -> Iterator[str]:
         for exemption in self.exemptions:
             if not exemption.holds(today):
                 yield (

@@ -25,7 +25,7 @@ def is_list(value: object) -> bool:
     return not isinstance(value, str) and isinstance(value, Sequence)
 
 
-def listed(value: Any) -> list[Any]:
+def as_list(value: Any) -> list[Any]:
     """One or several, as a list: documents and providers allow both."""
     if value is None:
         return []
@@ -37,7 +37,7 @@ def is_on(value: Any) -> bool:
     return value is True or (isinstance(value, str) and value.lower() == "true")
 
 
-def switched_on(path: str, says: str, *, default: bool) -> Check:
+def require_on(path: str, says: str, *, default: bool) -> Check:
     """The switch at `path` is on; `default` is what the cloud does where it is missing."""
 
     def check(props: Props) -> Iterator[str]:
@@ -48,7 +48,7 @@ def switched_on(path: str, says: str, *, default: bool) -> Check:
     return check
 
 
-def switched_off(path: str, says: str, *, default: bool) -> Check:
+def require_off(path: str, says: str, *, default: bool) -> Check:
     def check(props: Props) -> Iterator[str]:
         value = at(props, path)
         if default if value is None else is_on(value):
@@ -79,7 +79,7 @@ def none_of(path: str, unwanted: Sequence[object], says: str, *, default: object
     return check
 
 
-def given(path: str, says: str) -> Check:
+def require_value(path: str, says: str) -> Check:
     """There is a value other than an empty string, list or block."""
 
     def check(props: Props) -> Iterator[str]:
@@ -89,7 +89,7 @@ def given(path: str, says: str) -> Check:
     return check
 
 
-def absent(path: str, says: str) -> Check:
+def forbid_value(path: str, says: str) -> Check:
     def check(props: Props) -> Iterator[str]:
         if at(props, path):
             yield says
@@ -97,7 +97,7 @@ def absent(path: str, says: str) -> Check:
     return check
 
 
-def never(says: str) -> Check:
+def forbid_resource(says: str) -> Check:
     """No resource of this type at all."""
 
     def check(props: Props) -> Iterator[str]:
@@ -110,7 +110,7 @@ def each(path: str, check_one: Callable[[Any], Iterator[str]]) -> Check:
     """Every element of the list at `path`."""
 
     def check(props: Props) -> Iterator[str]:
-        for element in listed(at(props, path)):
+        for element in as_list(at(props, path)):
             yield from check_one(element)
 
     return check

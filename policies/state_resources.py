@@ -5,7 +5,7 @@ from typing import Any
 
 from pulumi_policy.proxy import UNKNOWN_STRING_VALUE, unknown_checking_proxy
 
-from clickhouse_byoc.common.text_files import FileError, json_of
+from clickhouse_byoc.common.text_files import FileError, parse_json
 from clickhouse_byoc.policies.errors import PolicyError
 from clickhouse_byoc.policies.exported_state import EXPORT, Row
 from clickhouse_byoc.policies.rule import Resource, Stack
@@ -30,32 +30,32 @@ def _resources(rows: Iterable[Row]) -> Iterator[Resource]:
             type=row["type"],
             name=row["urn"].rpartition("::")[2],
             urn=row["urn"],
-            props=guarded(row.get("inputs") or {}),
+            props=guard_secrets(row.get("inputs") or {}),
             id=row.get("id") or "",
             protect=bool(row.get("protect")),
             links={k: tuple(v or ()) for k, v in (row.get("propertyDependencies") or {}).items()},
         )
 
 
-def guarded(props: Mapping[str, Any]) -> Mapping[str, Any]:
+def guard_secrets(props: Mapping[str, Any]) -> Mapping[str, Any]:
     """Properties whose encrypted values raise an error when read, as unknown values do in a
     preview."""
-    guarded_props: Mapping[str, Any] = unknown_checking_proxy(_opened(props))
+    guarded_props: Mapping[str, Any] = unknown_checking_proxy(_unwrap_secrets(props))
     return guarded_props
 
 
-def _opened(value: Any) -> Any:
+def _unwrap_secrets(value: Any) -> Any:
     if isinstance(value, dict):
         if value.get(SIGNATURE) == SECRET:
             plain = value.get("plaintext")
-            return UNKNOWN_STRING_VALUE if plain is None else _opened(_plain(plain))
-        return {key: _opened(item) for key, item in value.items()}
-    return [_opened(item) for item in value] if isinstance(value, list) else value
+            return UNKNOWN_STRING_VALUE if plain is None else _unwrap_secrets(_plain(plain))
+        return {key: _unwrap_secrets(item) for key, item in value.items()}
+    return [_unwrap_secrets(item) for item in value] if isinstance(value, list) else value
 
 
 def _plain(text: object) -> Any:
     try:
-        return json_of(str(text))
+        return parse_json(str(text))
     except FileError as error:
         raise PolicyError(f"the plaintext of a secret is not valid: {error}; {EXPORT}") from error
 

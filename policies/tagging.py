@@ -24,7 +24,7 @@ def must_carry(what: str) -> Check:
     return check
 
 
-def tagged(name: str, what: str, *types: str) -> Rule:
+def tag_rule(name: str, what: str, *types: str) -> Rule:
     """The access role has permissions only on resources with this tag."""
     return Rule(
         name=name,

@@ -5,7 +5,7 @@ from typing import Any
 
 from clickhouse_byoc.policies.pods import Block, containers
 from clickhouse_byoc.policies.rule import Check, Props
-from clickhouse_byoc.policies.shapes import listed
+from clickhouse_byoc.policies.shapes import as_list
 
 
 def is_agent(container: Block) -> bool:
@@ -26,5 +26,5 @@ def per_agent(check_one: Callable[[Mapping[str, Any]], Iterator[str]]) -> Check:
 def environment(container: Block) -> dict[str, Any]:
     return {
         variable["name"]: variable.get("valueFrom") or variable.get("value", "")
-        for variable in listed(container.get("env"))
+        for variable in as_list(container.get("env"))
     }

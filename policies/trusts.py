@@ -7,7 +7,7 @@ from clickhouse_byoc.policies.rule import Props
 from clickhouse_byoc.policies.shapes import at
 
 
-def foreign(props: Props) -> Iterator[tuple[Statement, str]]:
+def foreign_principals(props: Props) -> Iterator[tuple[Statement, str]]:
     """Statements of a trust policy, with each AWS principal from another account."""
     for statement in statements(props["assumeRolePolicy"]):
         if not statement.grants("sts:AssumeRole"):

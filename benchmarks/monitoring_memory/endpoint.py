@@ -17,7 +17,7 @@ from benchmarks.monitoring_memory.series import (
     replica_labels,
 )
 from clickhouse_byoc.contract.ports import METRICS_ENDPOINT_PORT
-from clickhouse_byoc.telemetry.metrics_endpoint import KEPT_S
+from clickhouse_byoc.telemetry.metrics_endpoint import CACHE_TTL_S
 from tests.components.kubernetes.baseline import (
     everything,
 )
@@ -52,4 +52,4 @@ def measure_endpoint(services: int, folder: Path) -> None:
                     text = client.get(url, headers={"Authorization": "Bearer token"}).text
                 if text.count("hostname=") != OFFERED_OF_REPLICA * len(replicas):
                     raise SystemExit(f"the page is not complete: {text[:200]}")
-                time.sleep(KEPT_S)
+                time.sleep(CACHE_TTL_S)

@@ -6,16 +6,23 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 
 from clickhouse_byoc.access.policy import AccessPolicy
-from clickhouse_byoc.access.request import OPEN, OVER, AccessRequest, Phase, State, Verdict
+from clickhouse_byoc.access.request import (
+    FINAL_PHASES,
+    OPEN_PHASES,
+    AccessRequest,
+    Phase,
+    State,
+    Verdict,
+)
 
 CONTROLLER = "controller"
-UNDECIDED_FOR = timedelta(days=7)
-SHORTEST_TOKEN = timedelta(minutes=10)
+DECISION_TIMEOUT = timedelta(days=7)
+MIN_TOKEN_LIFETIME = timedelta(minutes=10)
 """The shortest token lifetime that the API server accepts."""
-RENEWED_BEFORE = timedelta(hours=1)
+RENEWAL_MARGIN = timedelta(hours=1)
 """API servers limit the lifetime of tokens, on EKS to 24 hours."""
 ROUNDING = timedelta(minutes=1)
-LOOK_AGAIN = timedelta(seconds=30)
+CHECK_INTERVAL = timedelta(seconds=30)
 
 
 class AccessReason(StrEnum):
@@ -32,56 +39,59 @@ class AccessReason(StrEnum):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Ruling:
+class AccessDecision:
     state: State
     by: str = CONTROLLER
     """Who caused the change, if the phase changes."""
 
 
-def decide(request: AccessRequest, policy: AccessPolicy, now: datetime) -> Ruling:
+def decide(request: AccessRequest, policy: AccessPolicy, now: datetime) -> AccessDecision:
     """The most urgent first: what ends access comes before what grants it."""
     state = request.state
-    if state.phase in OVER:
-        return Ruling(state=state)
+    if state.phase in FINAL_PHASES:
+        return AccessDecision(state=state)
     if request.end is not None:
         message = request.end.reason
-        return Ruling(
-            state=over(state, Phase.ENDED, AccessReason.ENDED, now, message), by=request.end.by
+        return AccessDecision(
+            state=final_state(state, Phase.ENDED, AccessReason.ENDED, now, message),
+            by=request.end.by,
         )
-    if state.phase in OPEN:
-        return still_open(state, policy, now)
+    if state.phase in OPEN_PHASES:
+        return decide_open_request(state, policy, now)
     if request.verdict is not None and request.verdict.by != request.requester:
-        return judged(request, request.verdict, now)
+        return apply_verdict(request, request.verdict, now)
     if policy.allows(now) and policy.set_by != request.requester:
-        return in_advance(request, policy, now)
-    if now - request.created_at >= UNDECIDED_FOR:
-        message = f"nobody decided within {UNDECIDED_FOR.days} days"
-        return Ruling(state=over(state, Phase.EXPIRED, AccessReason.NOT_DECIDED, now, message))
-    return Ruling(state=waiting(state, AccessReason.WAITING))
+        return approve_in_advance(request, policy, now)
+    if now - request.created_at >= DECISION_TIMEOUT:
+        message = f"nobody decided within {DECISION_TIMEOUT.days} days"
+        return AccessDecision(
+            state=final_state(state, Phase.EXPIRED, AccessReason.NOT_DECIDED, now, message)
+        )
+    return AccessDecision(state=pending_state(state, AccessReason.WAITING))
 
 
-def still_open(state: State, policy: AccessPolicy, now: datetime) -> Ruling:
+def decide_open_request(state: State, policy: AccessPolicy, now: datetime) -> AccessDecision:
     if state.expires_at is None or now >= state.expires_at:
-        return Ruling(state=over(state, Phase.EXPIRED, AccessReason.EXPIRED, now))
+        return AccessDecision(state=final_state(state, Phase.EXPIRED, AccessReason.EXPIRED, now))
     if state.in_advance and not policy.allows(now):
         message = "access is no longer approved in advance"
-        closed = over(state, Phase.ENDED, AccessReason.WINDOW_CLOSED, now, message)
-        return Ruling(state=closed, by=policy.set_by or CONTROLLER)
-    if state.phase is Phase.APPROVED and state.expires_at - now < SHORTEST_TOKEN:
-        return Ruling(state=too_late(state, now))
-    return Ruling(state=state)
+        closed = final_state(state, Phase.ENDED, AccessReason.WINDOW_CLOSED, now, message)
+        return AccessDecision(state=closed, by=policy.set_by or CONTROLLER)
+    if state.phase is Phase.APPROVED and state.expires_at - now < MIN_TOKEN_LIFETIME:
+        return AccessDecision(state=expired_state(state, now))
+    return AccessDecision(state=state)
 
 
-def judged(request: AccessRequest, verdict: Verdict, now: datetime) -> Ruling:
+def apply_verdict(request: AccessRequest, verdict: Verdict, now: datetime) -> AccessDecision:
     """The duration counts from the decision, even if the controller learns of it later."""
     decided_at = min(verdict.at, now)
     decided = replace(request.state, decided_by=verdict.by, decided_at=decided_at)
     if not verdict.approved:
-        denied = over(decided, Phase.DENIED, AccessReason.DENIED, now, verdict.reason)
-        return Ruling(state=denied, by=verdict.by)
+        denied = final_state(decided, Phase.DENIED, AccessReason.DENIED, now, verdict.reason)
+        return AccessDecision(state=denied, by=verdict.by)
     expires_at = decided_at + request.duration
-    if expires_at - now < SHORTEST_TOKEN:
-        return Ruling(state=too_late(decided, now))
+    if expires_at - now < MIN_TOKEN_LIFETIME:
+        return AccessDecision(state=expired_state(decided, now))
     approved = replace(
         decided,
         phase=Phase.APPROVED,
@@ -89,13 +99,15 @@ def judged(request: AccessRequest, verdict: Verdict, now: datetime) -> Ruling:
         message=verdict.reason,
         expires_at=expires_at,
     )
-    return Ruling(state=approved, by=verdict.by)
+    return AccessDecision(state=approved, by=verdict.by)
 
 
-def in_advance(request: AccessRequest, policy: AccessPolicy, now: datetime) -> Ruling:
+def approve_in_advance(
+    request: AccessRequest, policy: AccessPolicy, now: datetime
+) -> AccessDecision:
     expires_at = min(now + request.duration, policy.end or now + request.duration)
-    if expires_at - now < SHORTEST_TOKEN:
-        return Ruling(state=waiting(request.state, AccessReason.WAITING))
+    if expires_at - now < MIN_TOKEN_LIFETIME:
+        return AccessDecision(state=pending_state(request.state, AccessReason.WAITING))
     approved = replace(
         request.state,
         phase=Phase.APPROVED,
@@ -106,19 +118,19 @@ def in_advance(request: AccessRequest, policy: AccessPolicy, now: datetime) -> R
         in_advance=True,
         expires_at=expires_at,
     )
-    return Ruling(state=approved, by=policy.set_by)
+    return AccessDecision(state=approved, by=policy.set_by)
 
 
-def waiting(state: State, reason: AccessReason) -> State:
+def pending_state(state: State, reason: AccessReason) -> State:
     return replace(state, phase=Phase.PENDING, reason=reason.value, message="")
 
 
-def too_late(state: State, now: datetime) -> State:
+def expired_state(state: State, now: datetime) -> State:
     message = "the controller could not open the access in time; send a new request"
-    return over(state, Phase.EXPIRED, AccessReason.TOO_LATE, now, message)
+    return final_state(state, Phase.EXPIRED, AccessReason.TOO_LATE, now, message)
 
 
-def over(
+def final_state(
     state: State, phase: Phase, reason: AccessReason, now: datetime, message: str = ""
 ) -> State:
     return replace(
@@ -134,18 +146,18 @@ def over(
 def needs_credentials(state: State, now: datetime) -> bool:
     """True before the first credentials are issued, and shortly before a token expires while access
     continues."""
-    if state.expires_at is None or state.expires_at - now < SHORTEST_TOKEN:
+    if state.expires_at is None or state.expires_at - now < MIN_TOKEN_LIFETIME:
         return False
     until = state.credentials_until
     if until is None:
         return True
-    return state.expires_at - until > ROUNDING and until - now <= RENEWED_BEFORE
+    return state.expires_at - until > ROUNDING and until - now <= RENEWAL_MARGIN
 
 
-def look_again(states: Iterable[State], now: datetime) -> timedelta | None:
+def next_check_delay(states: Iterable[State], now: datetime) -> timedelta | None:
     """None if no request can change by itself."""
-    current = [state for state in states if state.phase not in OVER]
+    current = [state for state in states if state.phase not in FINAL_PHASES]
     if not current:
         return None
     ends = [state.expires_at - now for state in current if state.expires_at is not None]
-    return max(min([LOOK_AGAIN, *ends]), timedelta(0))
+    return max(min([CHECK_INTERVAL, *ends]), timedelta(0))

@@ -26,8 +26,8 @@ class Phase(StrEnum):
     EXPIRED = "Expired"
 
 
-OVER = frozenset({Phase.DENIED, Phase.ENDED, Phase.EXPIRED})
-OPEN = frozenset({Phase.APPROVED, Phase.ACTIVE})
+FINAL_PHASES = frozenset({Phase.DENIED, Phase.ENDED, Phase.EXPIRED})
+OPEN_PHASES = frozenset({Phase.APPROVED, Phase.ACTIVE})
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -155,12 +155,12 @@ def status_of(state: State, log: tuple[Event, ...]) -> dict[str, Any]:
         "endedAt": optional_text(state.ended_at),
         "log": [
             {"at": moment_text(each.at), "by": each.by, "what": each.what}
-            for each in shortened(log)
+            for each in truncate_log(log)
         ],
     }
 
 
-def shortened(log: tuple[Event, ...]) -> tuple[Event, ...]:
+def truncate_log(log: tuple[Event, ...]) -> tuple[Event, ...]:
     """Keeps the first events, which say who asked and who approved."""
     kept = 5
     return log if len(log) <= LONGEST_LOG else (*log[:kept], *log[kept - LONGEST_LOG :])

@@ -37,12 +37,12 @@ def account_manifest(request: AccessRequest, warehouse: str) -> Manifest:
 def credentials_manifest(request: AccessRequest, warehouse: str, password: str) -> Manifest:
     """The host is that of the service inside the cluster, and is missing without SQL."""
     host = f"{warehouse}-{request.service}.{NAMESPACE}"
-    data = {PASSWORD: encoded(password)} | ({HOST: encoded(host)} if warehouse else {})
+    data = {PASSWORD: encode_base64(password)} | ({HOST: encode_base64(host)} if warehouse else {})
     made = document(request, "v1", "Secret", RoleName(ACCESS_NAMESPACE, request.name))
     return made | {"type": "Opaque", "data": data}
 
 
-def encoded(text: str) -> str:
+def encode_base64(text: str) -> str:
     return base64.b64encode(text.encode()).decode()
 
 

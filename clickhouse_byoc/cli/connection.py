@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from clickhouse_byoc.cli import kube_token
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.local_environment import find_local_environment, stack_of
-from clickhouse_byoc.operations.deployments.environment import applied
+from clickhouse_byoc.operations.deployments.environment import with_variables
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.access.requests import AccessRequests
@@ -50,7 +50,7 @@ def connect(stack: str | None) -> Cluster:
     """Without a stack name: KUBECONFIG, then the local cloud, then the selected stack."""
     local = find_local_environment(Path.cwd())
     if local and stack in (None, stack_of(local)) and (stack or not os.environ.get("KUBECONFIG")):
-        os.environ.update(applied(local, os.environ))
+        os.environ.update(with_variables(local, os.environ))
         return cluster_from_file()
     if stack is None and os.environ.get("KUBECONFIG"):
         return cluster_from_file()

@@ -18,7 +18,7 @@ from clickhouse_byoc.operations.deployments.deployment import (
     selected_state,
     stacks,
 )
-from clickhouse_byoc.operations.deployments.environment import applied
+from clickhouse_byoc.operations.deployments.environment import with_variables
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.acting import Acting
@@ -42,7 +42,7 @@ def choose(stack: str | None) -> tuple[Path, str]:
     local = find_local_environment(project)
     name = stack or selected(project, local)
     if local and name == stack_of(local):
-        os.environ.update(applied(local, os.environ))
+        os.environ.update(with_variables(local, os.environ))
     return project, name
 
 

@@ -3,18 +3,18 @@ file fails with a clear message instead of taking minutes."""
 
 MIB = 1024 * 1024
 
-MOST_BYTES = 64 * MIB
+MAX_FILE_BYTES = 64 * MIB
 """For JSON and recorded load. The state of 10,000 resources is about half this size."""
-MOST_JSON_ENTRIES = 4_000_000
-DEEPEST_JSON = 100
+MAX_JSON_ENTRIES = 4_000_000
+MAX_JSON_DEPTH = 100
 """Nesting of lists and mappings; an exported state has about 20 levels."""
 
-MOST_YAML_BYTES = MIB // 2
+MAX_YAML_BYTES = MIB // 2
 """A stack file with a hundred warehouses has 50 KiB."""
-MOST_YAML_ENTRIES = 50_000
+MAX_YAML_ENTRIES = 50_000
 """Entries in a document after its aliases are expanded."""
-DEEPEST_YAML = 40
+MAX_YAML_DEPTH = 40
 
-MOST_ROWS = 1_000_000
+MAX_ROWS = 1_000_000
 """Rows of recorded load: one every 30 seconds for a year."""
-MOST_DAYS = 366
+MAX_DAYS = 366

@@ -3,11 +3,11 @@
 import atexit
 import gc
 
-NEW_OBJECTS = 50_000
+GC_THRESHOLD = 50_000
 """Between two collections; Python's default is 700."""
 
 
 def collect_rarely() -> None:
     """Call it before the imports. It also skips the last collection, when the process ends."""
-    gc.set_threshold(NEW_OBJECTS)
+    gc.set_threshold(GC_THRESHOLD)
     atexit.register(gc.freeze)

@@ -12,7 +12,7 @@ from clickhouse_byoc.common.redaction import HIDDEN, SECRET_FIELD, redacted
 Event = MutableMapping[str, Any]
 
 
-def redact(_logger: Any, _method: str, event: Event) -> Event:
+def redact_event(_logger: Any, _method: str, event: Event) -> Event:
     for name, value in list(event.items()):
         event[name] = HIDDEN if SECRET_FIELD.search(name) else redacted(value)
     return event
@@ -25,7 +25,7 @@ def configure_logs(*, level: str = "INFO") -> None:
         structlog.stdlib.add_logger_name,
         structlog.processors.TimeStamper(fmt="iso", utc=True),
         structlog.processors.format_exc_info,
-        redact,
+        redact_event,
     ]
     structlog.configure(
         processors=[*shared, structlog.stdlib.ProcessorFormatter.wrap_for_formatter],

@@ -11,7 +11,7 @@ import httpx
 import structlog
 
 TIMEOUT_S = 20.0
-LARGEST_ANSWER_BYTES = 96 * 1024 * 1024
+MAX_RESPONSE_BYTES = 96 * 1024 * 1024
 
 
 log = structlog.get_logger("prometheus")
@@ -62,7 +62,7 @@ class Prometheus:
         url = f"{self.url}/federate"
         try:
             with self.client.stream("GET", url, params={"match[]": selector}) as reply:
-                text = bounded(reply).decode()
+                text = read_limited(reply).decode()
                 if reply.is_error:
                     raise MetricsError(f"{url} returned {reply.status_code}: {text[:300]}")
                 return text
@@ -91,7 +91,7 @@ class Prometheus:
     def ask(self, path: str, form: Mapping[str, str]) -> Any:
         try:
             with self.client.stream("POST", f"{self.url}{path}", data=dict(form)) as reply:
-                body = bounded(reply)
+                body = read_limited(reply)
                 code = reply.status_code
         except httpx.HTTPError as error:
             raise MetricsError(
@@ -109,12 +109,12 @@ class Prometheus:
         return document
 
 
-def bounded(reply: httpx.Response) -> bytes:
+def read_limited(reply: httpx.Response) -> bytes:
     parts, size = [], 0
     for part in reply.iter_bytes():
         size += len(part)
-        if size > LARGEST_ANSWER_BYTES:
-            raise MetricsError(f"a Prometheus response exceeds {LARGEST_ANSWER_BYTES} bytes")
+        if size > MAX_RESPONSE_BYTES:
+            raise MetricsError(f"a Prometheus response exceeds {MAX_RESPONSE_BYTES} bytes")
         parts.append(part)
     return b"".join(parts)
 

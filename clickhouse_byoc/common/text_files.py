@@ -6,9 +6,9 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from clickhouse_byoc.common.file_limits import DEEPEST_JSON, MIB, MOST_BYTES, MOST_JSON_ENTRIES
+from clickhouse_byoc.common.file_limits import MAX_FILE_BYTES, MAX_JSON_DEPTH, MAX_JSON_ENTRIES, MIB
 
-MARKS = (
+BYTE_ORDER_MARKS = (
     (codecs.BOM_UTF8, "utf-8"),
     (codecs.BOM_UTF16_LE, "utf-16-le"),
     (codecs.BOM_UTF16_BE, "utf-16-be"),
@@ -19,7 +19,7 @@ class FileError(Exception):
     """The message describes the problem, without the file name and the final full stop."""
 
 
-def read_text(path: Path, *, most_bytes: int = MOST_BYTES) -> str:
+def read_text(path: Path, *, most_bytes: int = MAX_FILE_BYTES) -> str:
     """Decodes UTF-8, or the encoding given by the byte order mark."""
     try:
         with path.open("rb") as file:
@@ -27,12 +27,16 @@ def read_text(path: Path, *, most_bytes: int = MOST_BYTES) -> str:
     except (OSError, ValueError) as error:  # ValueError: a null byte in the name
         raise FileError(getattr(error, "strerror", None) or str(error)) from error
     if len(content) > most_bytes:
-        raise FileError(f"the file is larger than {size(most_bytes)}, the limit for such a file")
-    return decoded(content)
+        raise FileError(
+            f"the file is larger than {format_size(most_bytes)}, the limit for such a file"
+        )
+    return decode_text(content)
 
 
-def decoded(content: bytes) -> str:
-    mark, encoding = next((row for row in MARKS if content.startswith(row[0])), (b"", "utf-8"))
+def decode_text(content: bytes) -> str:
+    mark, encoding = next(
+        (row for row in BYTE_ORDER_MARKS if content.startswith(row[0])), (b"", "utf-8")
+    )
     try:
         text = content[len(mark) :].decode(encoding)
     except UnicodeDecodeError as error:
@@ -46,11 +50,11 @@ def decoded(content: bytes) -> str:
     return text
 
 
-def read_json(path: Path, *, most_bytes: int = MOST_BYTES) -> Any:
-    return json_of(read_text(path, most_bytes=most_bytes))
+def read_json(path: Path, *, most_bytes: int = MAX_FILE_BYTES) -> Any:
+    return parse_json(read_text(path, most_bytes=most_bytes))
 
 
-def json_of(text: str, *, most_entries: int = MOST_JSON_ENTRIES) -> Any:
+def parse_json(text: str, *, most_entries: int = MAX_JSON_ENTRIES) -> Any:
     if not text.strip():
         raise FileError("the file is empty")
     if sum(map(text.count, ",[{")) > most_entries:
@@ -58,7 +62,9 @@ def json_of(text: str, *, most_entries: int = MOST_JSON_ENTRIES) -> Any:
     try:
         document = json.loads(text)
     except json.JSONDecodeError as error:
-        raise FileError(f"line {error.lineno} is not valid JSON: {mistake(error)}") from error
+        raise FileError(
+            f"line {error.lineno} is not valid JSON: {describe_json_error(error)}"
+        ) from error
     except RecursionError as error:
         raise FileError(TOO_DEEP) from error
     except ValueError as error:  # a number with thousands of digits
@@ -69,18 +75,18 @@ def json_of(text: str, *, most_entries: int = MOST_JSON_ENTRIES) -> Any:
     return document
 
 
-def mistake(error: json.JSONDecodeError) -> str:
+def describe_json_error(error: json.JSONDecodeError) -> str:
     if error.msg.startswith("Unterminated string"):
         return "a quotation mark is not closed"
     return (error.msg[:1].lower() + error.msg[1:]).removesuffix(" at")
 
 
-TOO_DEEP = f"lists and mappings are nested more than {DEEPEST_JSON} levels deep"
+TOO_DEEP = f"lists and mappings are nested more than {MAX_JSON_DEPTH} levels deep"
 
 
 def check_depth(document: Any) -> None:
     level = [document]
-    for _ in range(DEEPEST_JSON + 1):
+    for _ in range(MAX_JSON_DEPTH + 1):
         level = [
             item for parent in level for item in items(parent) if isinstance(item, dict | list)
         ]
@@ -105,5 +111,5 @@ def check_characters(document: Any) -> None:
         ) from error
 
 
-def size(count: int) -> str:
+def format_size(count: int) -> str:
     return f"{count // MIB} MiB" if count >= MIB else f"{count // 1024} KiB"

@@ -7,7 +7,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 
-def in_home(file: str, environment: Mapping[str, str]) -> Path:
+def expand_home(file: str, environment: Mapping[str, str]) -> Path:
     """Replaces ~ as a process with this environment does."""
     home = environment.get("HOME") or pwd.getpwuid(os.getuid()).pw_dir
     return Path(home, file[2:]) if file.startswith("~/") else Path(file).expanduser()

@@ -11,9 +11,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from clickhouse_byoc.common.file_limits import DEEPEST_YAML, MOST_YAML_BYTES, MOST_YAML_ENTRIES
+from clickhouse_byoc.common.file_limits import MAX_YAML_BYTES, MAX_YAML_DEPTH, MAX_YAML_ENTRIES
 from clickhouse_byoc.common.text_files import FileError, read_text
-from clickhouse_byoc.common.yaml_mistakes import control_character, mistake
+from clickhouse_byoc.common.yaml_mistakes import control_character, describe_yaml_error
 
 Value = None | bool | int | float | str
 
@@ -32,7 +32,7 @@ MOMENT = re.compile(
     r"(?:(?:[Tt](?=.*(?:Z|[-+]\d\d:\d\d)$)| (?!.*(?:Z|[-+]\d\d:\d\d)$))"
     r"(\d\d?):(\d\d?):(\d\d?)(?:\.(\d{1,9}))?(Z|[-+]\d\d:\d\d)?)?"
 )
-LONGEST_NUMBER = 400
+MAX_NUMBER_CHARS = 400
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,14 +62,14 @@ Node = Scalar | Branch
 
 
 def read_nodes(path: Path) -> Node:
-    return nodes_of(read_yaml_text(path))
+    return parse_nodes(read_yaml_text(path))
 
 
 def read_yaml_text(path: Path) -> str:
-    return read_text(path, most_bytes=MOST_YAML_BYTES)
+    return read_text(path, most_bytes=MAX_YAML_BYTES)
 
 
-def nodes_of(text: str) -> Node:
+def parse_nodes(text: str) -> Node:
     """The only document of a file; aliases refer to the node that they repeat."""
     import yaml
 
@@ -77,14 +77,14 @@ def nodes_of(text: str) -> Node:
         raise FileError(found)
     loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
     try:
-        return composed(yaml.parse(text, Loader=loader))
+        return compose(yaml.parse(text, Loader=loader))
     except yaml.MarkedYAMLError as error:
-        raise FileError(mistake(text, error)) from error
+        raise FileError(describe_yaml_error(text, error)) from error
     except yaml.YAMLError as error:
         raise FileError(f"the file is not valid YAML: {' '.join(str(error).split())}") from error
 
 
-def composed(events: Any) -> Node:
+def compose(events: Any) -> Node:
     import yaml
 
     root = Branch(is_mapping=False, line=1)
@@ -95,14 +95,18 @@ def composed(events: Any) -> Node:
             case yaml.ScalarEvent():
                 node: Node = scalar(event, line)
             case yaml.AliasEvent():
-                node = anchors[event.anchor] if event.anchor in anchors else unknown(event, line)
+                node = (
+                    anchors[event.anchor]
+                    if event.anchor in anchors
+                    else fail_on_unknown_alias(event, line)
+                )
                 if isinstance(node, Branch) and not node.closed:
                     raise FileError(f"line {line}: *{event.anchor} refers to itself")
             case yaml.MappingStartEvent() | yaml.SequenceStartEvent():
                 node = Branch(is_mapping=isinstance(event, yaml.MappingStartEvent), line=line)
                 open_branches.append(node)
-                if len(open_branches) > DEEPEST_YAML:
-                    raise FileError(f"line {line} is nested more than {DEEPEST_YAML} levels deep")
+                if len(open_branches) > MAX_YAML_DEPTH:
+                    raise FileError(f"line {line} is nested more than {MAX_YAML_DEPTH} levels deep")
             case yaml.MappingEndEvent() | yaml.SequenceEndEvent():
                 node = open_branches.pop()
                 node.closed = True
@@ -119,31 +123,31 @@ def composed(events: Any) -> Node:
     return root.children[0] if root.children else Scalar(value=None, typed="", line=1)
 
 
-def unknown(event: Any, line: int) -> Node:
+def fail_on_unknown_alias(event: Any, line: int) -> Node:
     raise FileError(f"line {line}: *{event.anchor} has no matching &{event.anchor} before it")
 
 
 def add(node: Node, parent: Branch, line: int) -> None:
     parent.children.append(node)
     parent.size += node.size
-    if parent.size > MOST_YAML_ENTRIES:
+    if parent.size > MAX_YAML_ENTRIES:
         raise FileError(
-            f"line {line}: the file has more than {MOST_YAML_ENTRIES:,} entries once its aliases"
+            f"line {line}: the file has more than {MAX_YAML_ENTRIES:,} entries once its aliases"
             " (such as *name) are written out"
         )
 
 
 def scalar(event: Any, line: int) -> Scalar:
     plain = event.style is None or event.style == ""
-    value = resolved(event.value) if plain and event.implicit[0] else event.value
+    value = resolve_scalar(event.value) if plain and event.implicit[0] else event.value
     return Scalar(value=value, typed=event.value, line=line)
 
 
-def resolved(typed: str) -> Value:
+def resolve_scalar(typed: str) -> Value:
     """Value of an unquoted scalar."""
     if typed in CONSTANTS:
         return CONSTANTS[typed]
-    if typed[0] not in "+-.0123456789" or len(typed) > LONGEST_NUMBER:
+    if typed[0] not in "+-.0123456789" or len(typed) > MAX_NUMBER_CHARS:
         return typed
     if moment := MOMENT.fullmatch(typed):
         return go_time(moment) or typed
@@ -183,7 +187,7 @@ def go_text(value: Value) -> str:
     return str(value).lower() if isinstance(value, bool) else str(value)
 
 
-def merged(branch: Branch) -> Iterator[tuple[Scalar, Node]]:
+def merged_pairs(branch: Branch) -> Iterator[tuple[Scalar, Node]]:
     """Keys and values, including those merged with `<<`; each key occurs once."""
     seen: dict[str, int] = {}
     inherited: list[tuple[Scalar, Node]] = []
@@ -191,7 +195,7 @@ def merged(branch: Branch) -> Iterator[tuple[Scalar, Node]]:
         if not isinstance(key, Scalar):
             raise FileError(f"line {key.line}: a list or a mapping cannot be a key")
         if key.typed == "<<":
-            inherited += [pair for parent in parents(value) for pair in merged(parent)]
+            inherited += [pair for parent in parents(value) for pair in merged_pairs(parent)]
             continue
         if key.typed.strip(" ") != key.typed.strip():
             raise FileError(
@@ -218,10 +222,10 @@ def parents(value: Node) -> list[Branch]:
     raise FileError(f"line {value.line}: << can only merge mappings")
 
 
-def plain(node: Node) -> Any:
+def plain_value(node: Node) -> Any:
     """Lists, dicts and values; a date keeps its original text."""
     if isinstance(node, Scalar):
         return node.typed if isinstance(node.value, str) else node.value
     if node.is_mapping:
-        return {go_text(key.value): plain(value) for key, value in merged(node)}
-    return [plain(child) for child in node.children]
+        return {go_text(key.value): plain_value(value) for key, value in merged_pairs(node)}
+    return [plain_value(child) for child in node.children]

@@ -39,7 +39,7 @@ def control_character(text: str) -> str | None:
     return f"line {line} has a control character (U+{ord(found[0]):04X}); delete it"
 
 
-def mistake(text: str, error: MarkedYAMLError) -> str:
+def describe_yaml_error(text: str, error: MarkedYAMLError) -> str:
     line = error.problem_mark.line + 1 if error.problem_mark else 1
     begin = error.context_mark.line + 1 if error.context_mark else line
     problem = error.problem or "this is not valid YAML"

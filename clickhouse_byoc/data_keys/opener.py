@@ -13,7 +13,7 @@ from clickhouse_byoc.warehouses.server.data_keys import (
 )
 
 
-def opened(
+def open_keys(
     keys: Sequence[DataKey], opener: KeyOpener, context: Mapping[str, str]
 ) -> dict[int, bytes]:
     return {key.number: open_one(key, opener, context) for key in keys}
@@ -26,7 +26,7 @@ def open_one(key: DataKey, opener: KeyOpener, context: Mapping[str, str]) -> byt
     return plain
 
 
-def write_opened(plain: Mapping[int, bytes], file: Path) -> None:
+def write_keys(plain: Mapping[int, bytes], file: Path) -> None:
     """Writes all keys or none, readable only by the owner."""
     beside = file.with_suffix(".new")
     beside.unlink(missing_ok=True)

@@ -14,7 +14,7 @@ from clickhouse_byoc.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOU
 from clickhouse_byoc.ingress.directory import Replica
 from clickhouse_byoc.ingress.host_names import HostNames
 
-BITS_OF_A_DIGIT = 4
+BITS_PER_DIGIT = 4
 Tables = dict[Table, dict[str, str]]
 
 
@@ -24,7 +24,7 @@ class RoutedService:
     client_service: str
     """Name of the Kubernetes Service that leads to its replicas, or to the activator."""
     admitted: tuple[str, ...]
-    """Beginnings of client addresses, as `admitted_by` writes them."""
+    """Beginnings of client addresses, as `address_prefixes` writes them."""
     read_only: bool = False
 
 
@@ -37,7 +37,7 @@ def routed_service(document: ReadOnlyDocument) -> RoutedService | None:
     return RoutedService(
         name=meta["name"],
         client_service=f"{spec['warehouse']}-{meta['name']}",
-        admitted=tuple(begin for cidr in allowlist for begin in admitted_by(cidr))
+        admitted=tuple(begin for cidr in allowlist for begin in address_prefixes(cidr))
         if allowlist
         else ("",),
         read_only=spec.get("access") == Access.READ_ONLY,
@@ -61,15 +61,15 @@ def running_replica(pod: ReadOnlyDocument) -> Replica | None:
     )
 
 
-def admitted_by(cidr: str) -> Iterator[str]:
+def address_prefixes(cidr: str) -> Iterator[str]:
     """The proxy compares text, so a network becomes the digits that its addresses begin with.
 
     The number of digits comes first, because it distinguishes IPv4 from IPv6.
     """
     network = ipaddress.ip_network(cidr, strict=False)
-    digits = network.max_prefixlen // BITS_OF_A_DIGIT
-    fixed = -(-network.prefixlen // BITS_OF_A_DIGIT)
-    for part in network.subnets(new_prefix=fixed * BITS_OF_A_DIGIT):
+    digits = network.max_prefixlen // BITS_PER_DIGIT
+    fixed = -(-network.prefixlen // BITS_PER_DIGIT)
+    for part in network.subnets(new_prefix=fixed * BITS_PER_DIGIT):
         yield f"{digits}/{int(part.network_address):0{digits}X}"[: len(f"{digits}/") + fixed]
 
 

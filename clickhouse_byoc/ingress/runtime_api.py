@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from clickhouse_byoc.contract.ingress import IngressFiles, Table
 
 TIMEOUT_S = 10.0
-PAYLOAD_BYTES = 12_000
+MAX_PAYLOAD_BYTES = 12_000
 """The proxy reads a command into one buffer of 16 KiB."""
 
 
@@ -43,7 +43,7 @@ class RuntimeApi:
             raise ProxyError(f"the proxy does not answer: {error}") from error
         return answer.decode().strip()
 
-    def tell(self, command: str, expected: str = "") -> None:
+    def execute(self, command: str, expected: str = "") -> None:
         """Sends a command that prints `expected` if it succeeds, or nothing."""
         answer = self.ask(command)
         if expected not in answer or (answer and not expected):
@@ -58,7 +58,7 @@ class RuntimeApi:
     def set_state(self, key: str, value: str) -> None:
         table = self.files.table(Table.STATE)
         known = key in self.state()
-        self.tell(f"{'set' if known else 'add'} map {table} {key} {value}")
+        self.execute(f"{'set' if known else 'add'} map {table} {key} {value}")
 
     def replace_table(self, table: Table, rows: Mapping[str, str]) -> None:
         """In one step: no connection sees a half-filled table."""
@@ -68,20 +68,20 @@ class RuntimeApi:
         if version is None:
             raise ProxyError(f"{table} cannot be prepared: {answer}")
         for payload in payloads(rows):
-            self.tell(f"add map @{version[1]} {file} <<\n{payload}\n")
-        self.tell(f"commit map @{version[1]} {file}")
+            self.execute(f"add map @{version[1]} {file} <<\n{payload}\n")
+        self.execute(f"commit map @{version[1]} {file}")
 
     def use_certificate(self, pem: str, names: tuple[str, ...]) -> None:
         """For connections to `names`, whatever names the certificate itself has: a client that
         checks it gets the clearer error."""
         file = self.files.certificate
         if "Status:" not in self.shown_certificate():
-            self.tell(f"new ssl cert {file}", "New empty certificate store")
-        self.tell(f"set ssl cert {file} <<\n{without_empty_lines(pem)}\n", "Transaction")
-        self.tell(f"commit ssl cert {file}", "Success")
+            self.execute(f"new ssl cert {file}", "New empty certificate store")
+        self.execute(f"set ssl cert {file} <<\n{without_empty_lines(pem)}\n", "Transaction")
+        self.execute(f"commit ssl cert {file}", "Success")
         entries = self.files.certificate_list
         if file not in self.ask(f"show ssl crt-list {entries}"):
-            self.tell(f"add ssl crt-list {entries} <<\n{file} {' '.join(names)}\n", "Success")
+            self.execute(f"add ssl crt-list {entries} <<\n{file} {' '.join(names)}\n", "Success")
 
     def shown_certificate(self) -> str:
         return self.ask(f"show ssl cert {self.files.certificate}")
@@ -92,7 +92,7 @@ def payloads(rows: Mapping[str, str]) -> Iterator[str]:
     size = 0
     for key, value in rows.items():
         line = f"{key} {value}"
-        if size + len(line) > PAYLOAD_BYTES:
+        if size + len(line) > MAX_PAYLOAD_BYTES:
             yield "\n".join(lines)
             lines, size = [], 0
         lines.append(line)

@@ -42,24 +42,24 @@ class Services:
         self.informers = (
             Informer(
                 Scope(kind=OURS, namespace=namespace),
-                ObjectStore(kind=OURS, keep=ours),
+                ObjectStore(kind=OURS, keep=trim_own_service),
                 http,
                 own,
-                self.heard_service,
+                self.on_service_change,
             ),
             Informer(
                 Scope(kind=KUBERNETES, namespace=namespace, labels=SERVICE_LABEL),
-                ObjectStore(kind=KUBERNETES, keep=kubernetes),
+                ObjectStore(kind=KUBERNETES, keep=trim_kubernetes_service),
                 http,
                 plain,
-                self.heard_address,
+                self.on_address_change,
             ),
             Informer(
                 Scope(kind="Pod", namespace=namespace, labels=f"{APP_LABEL}={SERVER_APP}"),
-                ObjectStore(kind="Pod", keep=server_pod),
+                ObjectStore(kind="Pod", keep=trim_server_pod),
                 http,
                 f"/api/v1/namespaces/{namespace}/pods",
-                self.heard_pod,
+                self.on_pod_change,
             ),
         )
 
@@ -72,7 +72,7 @@ class Services:
             informer.stop()
 
     @property
-    def known(self) -> bool:
+    def is_synced(self) -> bool:
         """Whether everything has been listed once."""
         return all(informer.synced.is_set() for informer in self.informers)
 
@@ -85,14 +85,14 @@ class Services:
     def alive(self) -> bool:
         return all(informer.thread.is_alive() for informer in self.informers)
 
-    def heard_service(self, change: Change) -> None:
+    def on_service_change(self, change: Change) -> None:
         """Most changes are of the status, and do not matter here."""
         name = change.document["metadata"]["name"]
         found = None if change.event == "DELETED" else routed_service(change.document)
         if change_entry(self.routed, name, found):
             self.changed.set()
 
-    def heard_address(self, change: Change) -> None:
+    def on_address_change(self, change: Change) -> None:
         name = change.document["metadata"]["name"]
         address = change.document["spec"].get("clusterIP", "")
         gone = change.event == "DELETED" or address in ("", HEADLESS)
@@ -102,7 +102,7 @@ class Services:
         if change_entry(self.asleep, name, asleep or None) or moved:
             self.changed.set()
 
-    def heard_pod(self, change: Change) -> None:
+    def on_pod_change(self, change: Change) -> None:
         found = None if change.event == "DELETED" else running_replica(change.document)
         if change_entry(self.replicas, change.document["metadata"]["name"], found):
             self.changed.set()
@@ -131,17 +131,17 @@ def change_entry(entries: dict[str, T], name: str, value: T | None) -> bool:
     return True
 
 
-def ours(document: Document) -> Document:
+def trim_own_service(document: Document) -> Document:
     spec = {key: document["spec"].get(key) for key in ("warehouse", "allowlist", "access")}
     return {"metadata": kept_metadata(document), "spec": spec}
 
 
-def kubernetes(document: Document) -> Document:
+def trim_kubernetes_service(document: Document) -> Document:
     spec = {key: document["spec"].get(key, "") for key in ("clusterIP", "selector")}
     return {"metadata": kept_metadata(document), "spec": spec}
 
 
-def server_pod(document: Document) -> Document:
+def trim_server_pod(document: Document) -> Document:
     status = document.get("status") or {}
     return {
         "metadata": kept_metadata(document) | {"labels": document["metadata"]["labels"]},

@@ -19,11 +19,11 @@ from clickhouse_byoc.ingress.metrics import Metrics
 from clickhouse_byoc.ingress.routes import Tables, replica_rows, tables
 from clickhouse_byoc.ingress.runtime_api import ProxyError, RefusedError, RuntimeApi
 from clickhouse_byoc.ingress.services import Services
-from clickhouse_byoc.object_cache.informer import SILENT_FOR
+from clickhouse_byoc.object_cache.informer import READ_TIMEOUT
 
-GATHERED_FOR = timedelta(milliseconds=50)
+DEBOUNCE_DELAY = timedelta(milliseconds=50)
 """Changes arrive in bursts."""
-CHECKED_EVERY = timedelta(seconds=1)
+CHECK_INTERVAL = timedelta(seconds=1)
 """Finds a proxy that has restarted without its tables, and a renewed certificate."""
 
 log = structlog.get_logger("ingress")
@@ -46,13 +46,13 @@ class Updater:
 
     def run(self) -> None:
         while not self.stopping.is_set():
-            if self.services.changed.wait(CHECKED_EVERY.total_seconds()):
-                time.sleep(GATHERED_FOR.total_seconds())
+            if self.services.changed.wait(CHECK_INTERVAL.total_seconds()):
+                time.sleep(DEBOUNCE_DELAY.total_seconds())
             self.one_pass()
 
     def one_pass(self) -> None:
         """An unavailable API server changes nothing: the proxy keeps what it has."""
-        if self.services.known and (self.services.changed.is_set() or self.wanted is None):
+        if self.services.is_synced and (self.services.changed.is_set() or self.wanted is None):
             self.services.changed.clear()
             self.wanted = self.compute()
         try:
@@ -64,7 +64,7 @@ class Updater:
             self.metrics.failures.inc()
             log.warning("cannot update the proxy", error=str(error))
         else:
-            if self.services.silent_for < SILENT_FOR:
+            if self.services.silent_for < READ_TIMEOUT:
                 self.metrics.updated.set_to_current_time()
 
     def compute(self) -> tuple[Tables, str]:

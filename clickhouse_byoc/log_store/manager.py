@@ -73,8 +73,8 @@ class LogManager:
             )
             self.sql.run(operator, ADDRESS, create)
             log.info("created the table", table=TABLE)
-        elif not table.is_kept_for(found["definition"], self.retention_days):
-            self.sql.run(operator, ADDRESS, table.keep_for(self.retention_days))
+        elif not table.has_retention(found["definition"], self.retention_days):
+            self.sql.run(operator, ADDRESS, table.set_retention(self.retention_days))
             log.info("changed the retention", days=self.retention_days)
         if table.lacks_packed_parts(found["definition"] or "", found["version"]):
             self.sql.run(operator, ADDRESS, table.PACK_PARTS)

@@ -13,18 +13,18 @@ from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.log_store import AUDIT, EVENT, TABLE
 from clickhouse_byoc.contract.moments import moment_from
 
-SETTLED = timedelta(seconds=5)
+SETTLE_DELAY = timedelta(seconds=5)
 """Younger events wait for the next pass: others of the same second may still follow."""
-LOOK_BACK = timedelta(days=1)
+MAX_LOOKBACK = timedelta(days=1)
 """Older records are not stored any more. The API server keeps events for an hour."""
 
 NEWEST_EVENT = (
     f"SELECT toString(max(time)) AS newest FROM {TABLE}"
-    f" WHERE source = '{EVENT}' AND time > now() - {int(LOOK_BACK.total_seconds())}"
+    f" WHERE source = '{EVENT}' AND time > now() - {int(MAX_LOOKBACK.total_seconds())}"
 )
 STORED_AUDIT = (
     f"SELECT toUnixTimestamp(time) AS second, text FROM {TABLE}"
-    f" WHERE source = '{AUDIT}' AND time > now() - {2 * int(LOOK_BACK.total_seconds())}"
+    f" WHERE source = '{AUDIT}' AND time > now() - {2 * int(MAX_LOOKBACK.total_seconds())}"
 )
 INSERT = f"INSERT INTO {TABLE} (time, source, namespace, pod, level, text) FORMAT JSONEachRow"
 INSERT_SETTINGS = {"date_time_input_format": "best_effort"}
@@ -91,8 +91,8 @@ def access_records(request: ReadOnlyDocument) -> Iterator[Record]:
 def new_events(records: Iterable[Record], newest: datetime, now: datetime) -> list[Record]:
     """Those after the newest stored one. The store itself remembers what it has, so a restart
     neither repeats nor loses events."""
-    since = max(newest, now - LOOK_BACK)
-    return [each for each in records if since < each.time <= now - SETTLED]
+    since = max(newest, now - MAX_LOOKBACK)
+    return [each for each in records if since < each.time <= now - SETTLE_DELAY]
 
 
 def new_audit(
@@ -102,7 +102,7 @@ def new_audit(
     return [
         each
         for each in records
-        if each.time > now - LOOK_BACK and (int(each.time.timestamp()), each.text) not in stored
+        if each.time > now - MAX_LOOKBACK and (int(each.time.timestamp()), each.text) not in stored
     ]
 
 

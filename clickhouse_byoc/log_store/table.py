@@ -95,11 +95,11 @@ def expiry(retention_days: int) -> str:
     return f"toDateTime(time) + toIntervalDay({retention_days})"
 
 
-def keep_for(retention_days: int) -> str:
+def set_retention(retention_days: int) -> str:
     return f"ALTER TABLE {TABLE} MODIFY TTL {expiry(retention_days)}"
 
 
-def is_kept_for(definition: str, retention_days: int) -> bool:
+def has_retention(definition: str, retention_days: int) -> bool:
     return f"toIntervalDay({retention_days})" in definition
 
 

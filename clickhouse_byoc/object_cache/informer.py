@@ -16,21 +16,21 @@ import structlog
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 
-Tell = Callable[[Change], None]
+ChangeListener = Callable[[Change], None]
 Url = str
 
-PAGE = 500
-SERVER_ENDS_AFTER = timedelta(minutes=5)
-SILENT_FOR = timedelta(seconds=150)
+PAGE_SIZE = 500
+WATCH_TIMEOUT = timedelta(minutes=5)
+READ_TIMEOUT = timedelta(seconds=150)
 """Bookmarks arrive every minute, so a connection without data for longer is dead."""
-LIST_PATIENCE = timedelta(seconds=60)
+LIST_TIMEOUT = timedelta(seconds=60)
 """For one page. A busy API server responds late, and retrying does not make it faster."""
-LISTED_ANEW_AFTER = timedelta(hours=1)
+RELIST_INTERVAL = timedelta(hours=1)
 """Between two watches. This corrects changes that were missed for an unknown reason."""
-FIRST_PAUSE, LONGEST_PAUSE = timedelta(milliseconds=200), timedelta(seconds=10)
-IN_ORDER_S = 5.0
+MIN_RETRY_DELAY, MAX_RETRY_DELAY = timedelta(milliseconds=200), timedelta(seconds=10)
+MIN_HEALTHY_WATCH_S = 5.0
 """A watch that lasted longer without events is not a failure: the kind just does not change."""
-TRIES_WITH_A_VERSION = 3
+MAX_TRIES_PER_VERSION = 3
 """After a restore, the API server may not know our version yet, and only returns a generic
 error."""
 GONE = 410
@@ -70,7 +70,7 @@ class Informer:
         store: ObjectStore,
         http: httpx.Client,
         url: Url,
-        tell: Tell,
+        tell: ChangeListener,
         seconds: Callable[[], float] = time.monotonic,
     ) -> None:
         self.scope = scope
@@ -104,7 +104,7 @@ class Informer:
     def run(self) -> None:
         while not self.stopping.is_set():
             before, begun_s = self.version, self.seconds()
-            in_order = self.try_once() and self.seconds() - begun_s > IN_ORDER_S
+            in_order = self.try_once() and self.seconds() - begun_s > MIN_HEALTHY_WATCH_S
             heard = self.version not in (None, before)
             self.in_vain = 0 if heard or in_order else self.in_vain + 1
             self.stopping.wait(pause_after(self.in_vain).total_seconds())
@@ -120,7 +120,7 @@ class Informer:
         except TooOldError:
             self.version = None
         except (httpx.HTTPError, WatchError, ValueError) as error:
-            if self.in_vain >= TRIES_WITH_A_VERSION:
+            if self.in_vain >= MAX_TRIES_PER_VERSION:
                 self.version = None
             self.record_interruption(error)
         except Exception:
@@ -131,7 +131,7 @@ class Informer:
 
     @property
     def is_old(self) -> bool:
-        return self.seconds() - self.listed_at_s > LISTED_ANEW_AFTER.total_seconds()
+        return self.seconds() - self.listed_at_s > RELIST_INTERVAL.total_seconds()
 
     def record_interruption(self, error: Exception) -> None:
         if self.stopping.is_set():
@@ -142,7 +142,7 @@ class Informer:
 
     def relist(self) -> None:
         newest = self.store.newest
-        documents, version = self.listed()
+        documents, version = self.list_all()
         if int(version) < newest:  # a list is never older than the events before it
             log.warning(
                 "the API server was restored to an older state",
@@ -157,11 +157,11 @@ class Informer:
         self.listed_at_s = self.heard_at_s = self.seconds()
         self.synced.set()
 
-    def listed(self) -> tuple[list[Document], str]:
+    def list_all(self) -> tuple[list[Document], str]:
         documents: list[Document] = []
-        asked = {"limit": str(PAGE), **self.scope.selectors}
+        asked = {"limit": str(PAGE_SIZE), **self.scope.selectors}
         while True:
-            response = self.http.get(self.url, params=asked, timeout=LIST_PATIENCE.total_seconds())
+            response = self.http.get(self.url, params=asked, timeout=LIST_TIMEOUT.total_seconds())
             if response.status_code == GONE:
                 raise TooOldError
             response.raise_for_status()
@@ -177,25 +177,25 @@ class Informer:
 
     def watch(self) -> None:
         """Returns when the server ends the watch, which it normally does after a while."""
-        with self.opened() as lines:
+        with self.open_stream() as lines:
             for line in lines:
                 if self.stopping.is_set():
                     return
                 if line:
-                    self.hear(json.loads(line))
+                    self.handle_event(json.loads(line))
                     self.heard_at_s = self.seconds()
 
     @contextmanager
-    def opened(self) -> Iterator[Iterator[str]]:
+    def open_stream(self) -> Iterator[Iterator[str]]:
         asked = {
             "watch": "true",
             "allowWatchBookmarks": "true",
             "resourceVersion": self.version or "",
-            "timeoutSeconds": str(int(SERVER_ENDS_AFTER.total_seconds())),
+            "timeoutSeconds": str(int(WATCH_TIMEOUT.total_seconds())),
             **self.scope.selectors,
         }
-        patience = httpx.Timeout(10, read=SILENT_FOR.total_seconds())
-        with self.http.stream("GET", self.url, params=asked, timeout=patience) as response:
+        timeout = httpx.Timeout(10, read=READ_TIMEOUT.total_seconds())
+        with self.http.stream("GET", self.url, params=asked, timeout=timeout) as response:
             if response.status_code == GONE:
                 raise TooOldError
             response.raise_for_status()
@@ -207,22 +207,22 @@ class Informer:
             finally:
                 self.stream = None
 
-    def hear(self, news: dict[str, Any]) -> None:
+    def handle_event(self, news: dict[str, Any]) -> None:
         event, document = news["type"], news["object"]
         if event == "ERROR":
             if document.get("code") == GONE:
                 raise TooOldError
             raise WatchError(document.get("message") or "the watch failed")
         if event != "BOOKMARK":
-            change = self.store.heard(event, document)
+            change = self.store.apply_event(event, document)
             if change is not None:
                 self.tell(change)
         self.version = document["metadata"]["resourceVersion"]
 
 
-def pause_after(in_vain: int) -> timedelta:
-    doubled: timedelta = FIRST_PAUSE * 2 ** min(in_vain, 10)
-    return min(doubled, LONGEST_PAUSE)
+def pause_after(failures: int) -> timedelta:
+    doubled: timedelta = MIN_RETRY_DELAY * 2 ** min(failures, 10)
+    return min(doubled, MAX_RETRY_DELAY)
 
 
 def hang_up(response: httpx.Response) -> None:

@@ -8,8 +8,8 @@ from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
 
 Label = tuple[str, str]
-REMEMBERED_DEAD = 10_000
-INDEXED = (WAREHOUSE_LABEL, SERVICE_LABEL)
+MAX_TOMBSTONES = 10_000
+INDEXED_LABELS = (WAREHOUSE_LABEL, SERVICE_LABEL)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -44,18 +44,18 @@ class ObjectStore:
     def select(self, labels: Mapping[str, str]) -> list[Document]:
         with self.lock:
             sets = [
-                self.names_by_label.get(label, {}) for label in labels.items() if indexed(label)
+                self.names_by_label.get(label, {}) for label in labels.items() if is_indexed(label)
             ]
             names = sorted(min(sets, key=len) if sets else self.documents)
             found = [self.documents[name] for name in names]
         return [document for document in found if labels.items() <= labels_of(document).items()]
 
-    def wrote(self, document: Document) -> Change | None:
+    def record_write(self, document: Document) -> Change | None:
         """Store the API server's response to one of our writes."""
         with self.lock:
             return self.put(self.keep(document), "MODIFIED")
 
-    def removed(self, name: str) -> Change | None:
+    def record_deletion(self, name: str) -> Change | None:
         """We deleted the object, so earlier events must not restore it."""
         with self.lock:
             document = self.drop(name)
@@ -64,7 +64,7 @@ class ObjectStore:
             self.mark_deleted(uid_of(document))
             return Change(kind=self.kind, event="DELETED", document=document)
 
-    def heard(self, event: str, document: Document) -> Change | None:
+    def apply_event(self, event: str, document: Document) -> Change | None:
         """Apply an event; None if it is an echo of a write, or older."""
         with self.lock:
             uid, name = uid_of(document), document["metadata"]["name"]
@@ -112,18 +112,18 @@ class ObjectStore:
                 return None
             self.drop(name)
         self.documents[name] = document
-        for label in filter(indexed, labels_of(document).items()):
+        for label in filter(is_indexed, labels_of(document).items()):
             self.names_by_label.setdefault(label, {})[name] = None
         return Change(kind=self.kind, event=event, document=document)
 
     def mark_deleted(self, uid: str) -> None:
         self.gone[uid] = None
-        if len(self.gone) > REMEMBERED_DEAD:
+        if len(self.gone) > MAX_TOMBSTONES:
             del self.gone[next(iter(self.gone))]
 
     def drop(self, name: str) -> Document | None:
         document = self.documents.pop(name, None)
-        for label in filter(indexed, labels_of(document).items() if document else ()):
+        for label in filter(is_indexed, labels_of(document).items() if document else ()):
             names = self.names_by_label[label]
             del names[name]
             if not names:
@@ -131,8 +131,8 @@ class ObjectStore:
         return document
 
 
-def indexed(label: Label) -> bool:
-    return label[0] in INDEXED
+def is_indexed(label: Label) -> bool:
+    return label[0] in INDEXED_LABELS
 
 
 def labels_of(document: Document) -> Mapping[str, str]:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import timedelta
 
 from clickhouse_byoc.panels.limits import (
-    FULL_VOLUME,
-    LEAST_CERTIFICATE_DAYS,
-    LEAST_NODE_MEMORY,
+    MAX_VOLUME_RATIO,
+    MIN_CERTIFICATE_DAYS,
+    MIN_FREE_NODE_MEMORY_RATIO,
 )
 from clickhouse_byoc.panels.panel import Board, Limit, Line, Panel, Topic
 
@@ -48,7 +48,7 @@ NODES = Board(
                     " / ClickHouseAsyncMetrics_OSMemoryTotal)",
                 ),
             ),
-            limit=Limit(value=LEAST_NODE_MEMORY, below=True),
+            limit=Limit(value=MIN_FREE_NODE_MEMORY_RATIO, below=True),
         ),
         Panel(
             name="volumes",
@@ -64,7 +64,7 @@ NODES = Board(
                     by="persistentvolumeclaim",
                 ),
             ),
-            limit=Limit(value=FULL_VOLUME),
+            limit=Limit(value=MAX_VOLUME_RATIO),
         ),
         Panel(
             name="nodeCpu",
@@ -165,7 +165,7 @@ DEPLOYMENT = Board(
                     expression="(min(byoc_ingress_certificate_expires_seconds) - time()) / 86400",
                 ),
             ),
-            limit=Limit(value=LEAST_CERTIFICATE_DAYS, below=True),
+            limit=Limit(value=MIN_CERTIFICATE_DAYS, below=True),
         ),
         Panel(
             name="ingressConnections",

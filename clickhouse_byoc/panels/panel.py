@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
 
-SCRAPE = timedelta(seconds=15)
+SCRAPE_INTERVAL = timedelta(seconds=15)
 SCOPE, WINDOW = "@scope", "@window"
 """Stand in expressions for the labels of what is shown, and for the time over which rates are
 averaged."""
@@ -53,7 +53,7 @@ class Panel:
     unit: str
     lines: tuple[Line, ...]
     limit: Limit | None = None
-    sampled_every: timedelta = SCRAPE
+    sampled_every: timedelta = SCRAPE_INTERVAL
     """How often its figures change."""
 
 
@@ -71,8 +71,8 @@ def query(panel: Panel, line: Line, scope: Mapping[str, str], step: timedelta) -
     points."""
     window_s = int(max(step, 4 * panel.sampled_every).total_seconds())
     labels = ",".join(f'{name}="{value}"' for name, value in scope.items())
-    return filled(line, labels, f"{window_s}s")
+    return fill_expression(line, labels, f"{window_s}s")
 
 
-def filled(line: Line, labels: str, window: str) -> str:
+def fill_expression(line: Line, labels: str, window: str) -> str:
     return line.expression.replace(SCOPE, labels).replace(WINDOW, window)

@@ -4,17 +4,18 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from clickhouse_byoc.panels.limits import LONG_LAG_S
+from clickhouse_byoc.panels.limits import MAX_LAG_S
 from clickhouse_byoc.panels.panel import Board, Limit, Line, Panel, Topic
 
-ONE = "warehouse, service"
+SERVICE_LABELS = "warehouse, service"
 MINUTE = timedelta(minutes=1)
 
 
 def events(*names: str, divisor: str = "") -> str:
     """Events per second, of all replicas."""
     return " + ".join(
-        f"sum by ({ONE}) (rate(ClickHouseProfileEvents_{name}{{@scope}}[@window])){divisor}"
+        f"sum by ({SERVICE_LABELS})"
+        f" (rate(ClickHouseProfileEvents_{name}{{@scope}}[@window])){divisor}"
         for name in names
     )
 
@@ -26,7 +27,7 @@ def average_seconds(kind: str) -> str:
 def quantiles(kind: str) -> tuple[Line, ...]:
     """Without queries there is no duration, and the line has a gap."""
     buckets = (
-        f"sum by ({ONE}, le)"
+        f"sum by ({SERVICE_LABELS}, le)"
         f' (rate(byoc_query_duration_seconds_bucket{{kind="{kind}",@scope}}[@window]))'
     )
     return tuple(
@@ -36,11 +37,11 @@ def quantiles(kind: str) -> tuple[Line, ...]:
 
 
 def of_service(metric: str) -> str:
-    return f"max by ({ONE}) ({metric}{{@scope}})"
+    return f"max by ({SERVICE_LABELS}) ({metric}{{@scope}})"
 
 
 def of_replica(metric: str) -> str:
-    return f"max by ({ONE}, pod) ({metric}{{@scope}})"
+    return f"max by ({SERVICE_LABELS}, pod) ({metric}{{@scope}})"
 
 
 def each_replica(name: str, expression: str) -> Line:
@@ -86,7 +87,7 @@ HEALTH = (
         topic=Topic.HEALTH,
         unit="s",
         lines=(each_replica("lag", of_replica("ClickHouseAsyncMetrics_ReplicasMaxAbsoluteDelay")),),
-        limit=Limit(value=LONG_LAG_S),
+        limit=Limit(value=MAX_LAG_S),
     ),
     Panel(
         name="readOnlyTables",

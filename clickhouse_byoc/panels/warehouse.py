@@ -4,7 +4,11 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from clickhouse_byoc.panels.limits import BACKUP_MAY_TAKE_S, LONG_QUEUE, SLOW_KEEPER_MS
+from clickhouse_byoc.panels.limits import (
+    MAX_BACKUP_DURATION_S,
+    MAX_KEEPER_LATENCY_MS,
+    MAX_QUEUE_LENGTH,
+)
 from clickhouse_byoc.panels.panel import Board, Limit, Line, Panel, Topic
 
 KEEPER = 'app="clickhouse-keeper",@scope'
@@ -12,7 +16,7 @@ MINUTE = timedelta(minutes=1)
 LAST_BACKUP = "byoc_warehouse_last_backup_timestamp_seconds{@scope}"
 
 
-def largest(metric: str) -> str:
+def max_by_warehouse(metric: str) -> str:
     return f"max by (warehouse) ({metric}{{@scope}})"
 
 
@@ -57,8 +61,8 @@ WAREHOUSE = Board(
                 Line(name="age", expression=f"time() - max by (warehouse) ({LAST_BACKUP})"),
                 Line(
                     name="allowed",
-                    expression=largest("byoc_warehouse_backup_period_seconds")
-                    + f" + {BACKUP_MAY_TAKE_S}",
+                    expression=max_by_warehouse("byoc_warehouse_backup_period_seconds")
+                    + f" + {MAX_BACKUP_DURATION_S}",
                 ),
             ),
         ),
@@ -74,7 +78,7 @@ WAREHOUSE = Board(
                     "max by (warehouse, pod) (ClickHouseAsyncMetrics_ReplicasSumQueueSize{@scope})",
                 ),
             ),
-            limit=Limit(value=LONG_QUEUE),
+            limit=Limit(value=MAX_QUEUE_LENGTH),
         ),
         Panel(
             name="storage",
@@ -83,8 +87,8 @@ WAREHOUSE = Board(
             topic=Topic.COST,
             unit="bytes",
             lines=(
-                Line(name="data", expression=largest("byoc_warehouse_data_bytes")),
-                Line(name="backups", expression=largest("byoc_warehouse_backup_bytes")),
+                Line(name="data", expression=max_by_warehouse("byoc_warehouse_data_bytes")),
+                Line(name="backups", expression=max_by_warehouse("byoc_warehouse_backup_bytes")),
             ),
             sampled_every=MINUTE,
         ),
@@ -112,9 +116,9 @@ WAREHOUSE = Board(
             lines=(
                 Line(
                     name="rows",
-                    expression=largest("ClickHouseAsyncMetrics_TotalRowsOfMergeTreeTables")
+                    expression=max_by_warehouse("ClickHouseAsyncMetrics_TotalRowsOfMergeTreeTables")
                     + " - "
-                    + largest("ClickHouseAsyncMetrics_TotalRowsOfMergeTreeTablesSystem"),
+                    + max_by_warehouse("ClickHouseAsyncMetrics_TotalRowsOfMergeTreeTablesSystem"),
                 ),
             ),
         ),
@@ -150,7 +154,7 @@ KEEPERS = Board(
                     f" / ({per_second('ZooKeeperTransactions')} > 0) / 1000",
                 ),
             ),
-            limit=Limit(value=SLOW_KEEPER_MS),
+            limit=Limit(value=MAX_KEEPER_LATENCY_MS),
         ),
         Panel(
             name="keeperRequests",

@@ -109,12 +109,14 @@ def advance(before: Progress, seen: Measurement, limits: Limits, now: datetime) 
     return fall_behind(replace(after, stopped_for=stopped_for, silent_for=ZERO), gap, limits)
 
 
-def rest(before: Progress, seen: Measurement, now: datetime) -> Progress:
+def pause_progress(before: Progress, seen: Measurement, now: datetime) -> Progress:
     """The replica is in sync and waits for the others, so no time counts against it."""
     return replace(begin(seen, now), started_at=before.started_at)
 
 
-def miss(before: Progress, limits: Limits, now: datetime, *, responds: bool) -> Progress:
+def missing_contents(
+    before: Progress, limits: Limits, now: datetime, *, responds: bool
+) -> Progress:
     """No measurement was possible, which says nothing about whether the copy moves."""
     gap = min(now - before.noted_at, MAX_GAP)
     silent_for = ZERO if responds else before.silent_for + gap
@@ -163,11 +165,11 @@ def with_rates(before: Progress, seen: Measurement, now: datetime) -> Progress:
     gained = min(max(before.last.missing.bytes - seen.missing.bytes, 0), arrived)
     weight = span / max(span, min(now - before.started_at, RATE_WINDOW))
 
-    def averaged(rate: float, count: int) -> float:
+    def moving_average(rate: float, count: int) -> float:
         return rate + weight * (count / span.total_seconds() - rate)
 
     return replace(
         before,
-        bytes_per_s=averaged(before.bytes_per_s, arrived),
-        gain_per_s=averaged(before.gain_per_s, gained),
+        bytes_per_s=moving_average(before.bytes_per_s, arrived),
+        gain_per_s=moving_average(before.gain_per_s, gained),
     )

@@ -12,14 +12,20 @@ from clickhouse_byoc.scaling.replicas import (
     Trouble,
     describe_lag,
 )
-from clickhouse_byoc.scaling.selection import keepers, matching, rids, stale, surplus
+from clickhouse_byoc.scaling.selection import (
+    matching_replicas,
+    replicas_to_keep,
+    rids,
+    stale_replicas,
+    surplus,
+)
 from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
 from clickhouse_byoc.scaling.time_limits import Limits
 
 
 def discard(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Remove unwanted replicas that never had clients at once: they hold no data."""
-    unwanted = rids([*stale(seen), *surplus(seen)], lambda r: r.admitted_at is None)
+    unwanted = rids([*stale_replicas(seen), *surplus(seen)], lambda r: r.admitted_at is None)
     if unwanted:
         return Step(
             action=Action.CONDEMN,
@@ -29,12 +35,12 @@ def discard(seen: ObservedReplicas, now: datetime) -> Step | None:
         )
     if not seen.backing_off(now):
         return None
-    failed = rids(matching(seen), lambda r: r.admitted_at is None)
+    failed = rids(matching_replicas(seen), lambda r: r.admitted_at is None)
     if failed:
         return Step(
             action=Action.CONDEMN, reason=Reason.BACKING_OFF, state=State.ABORT, rids=failed
         )
-    unsound = rids(matching(seen), lambda r: r.soaking_failed)
+    unsound = rids(matching_replicas(seen), lambda r: r.soaking_failed)
     if unsound:
         return Step(action=Action.DRAIN, reason=Reason.SOAK_FAILED, state=State.ABORT, rids=unsound)
     return None
@@ -61,11 +67,13 @@ def readmit(seen: ObservedReplicas, now: datetime) -> Step | None:
 def admit(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Admit new replicas together while old ones still serve, otherwise each as soon as it is
     ready."""
-    fresh = [r for r in keepers(seen) if r.fresh and not r.serving]
+    fresh = [r for r in replicas_to_keep(seen) if r.fresh and not r.serving]
     able = rids(fresh, seen.synced)
     if not able:
         return None
-    if stale(seen) and (len(able) < len(fresh) or len(keepers(seen)) < seen.wanted.replicas):
+    if stale_replicas(seen) and (
+        len(able) < len(fresh) or len(replicas_to_keep(seen)) < seen.wanted.replicas
+    ):
         return None
     serve = Step(action=Action.SERVE, reason=Reason.SYNCED, state=State.ADMIT, rids=able)
     return wait_for_attach(seen) or serve
@@ -83,22 +91,23 @@ def wait_for_attach(seen: ObservedReplicas) -> Step | None:
 def send_back(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Restart admission for a new replica that fails while the old ones still serve. Not while
     others are copying, because it would have to wait for them."""
-    if not stale(seen) or any(r.admitted_at is None for r in keepers(seen)):
+    if not stale_replicas(seen) or any(r.admitted_at is None for r in replicas_to_keep(seen)):
         return None
     failing = rids(
-        keepers(seen), lambda r: r.admitted_at and r.served_at and not r.up and not r.stopped
+        replicas_to_keep(seen),
+        lambda r: r.admitted_at and r.served_at and not r.up and not r.stopped,
     )
     if not failing:
         return None
     return Step(action=Action.SEND_BACK, reason=Reason.SOAK_FAILED, state=State.START, rids=failing)
 
 
-def make(seen: ObservedReplicas, now: datetime) -> Step | None:
-    missing = seen.wanted.replicas - len(matching(seen))
+def create_replica(seen: ObservedReplicas, now: datetime) -> Step | None:
+    missing = seen.wanted.replicas - len(matching_replicas(seen))
     if missing <= 0:
         return None
     if seen.backing_off(now):
-        return waiting_for_retry(seen, now)
+        return wait_for_retry(seen, now)
     if waiting := wait_for_attach(seen):
         return waiting
     cap = seen.limits.cap_factor * seen.wanted.replicas
@@ -115,7 +124,7 @@ def make(seen: ObservedReplicas, now: datetime) -> Step | None:
 
 def make_room(seen: ObservedReplicas, cap: int) -> Step:
     """At the cap, remove surplus old replicas first; as many as wanted keep serving."""
-    beyond = rids(stale(seen)[seen.wanted.replicas :], lambda r: r.admitted_at)
+    beyond = rids(stale_replicas(seen)[seen.wanted.replicas :], lambda r: r.admitted_at)
     if beyond:
         return Step(
             action=Action.DRAIN,
@@ -132,7 +141,7 @@ def make_room(seen: ObservedReplicas, cap: int) -> Step:
     )
 
 
-def waiting_for_retry(seen: ObservedReplicas, now: datetime) -> Step:
+def wait_for_retry(seen: ObservedReplicas, now: datetime) -> Step:
     op = seen.op
     assert op is not None
     return Step(
@@ -161,7 +170,7 @@ def lacks_databases(replica: ReplicaSeen) -> bool:
 
 def progress(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Advance new replicas, or give up on them if there are older ones to fall back to."""
-    on_the_way = [r for r in keepers(seen) if not r.up]
+    on_the_way = [r for r in replicas_to_keep(seen) if not r.up]
     made = [r for r in on_the_way if r.fresh]
     for replica in made:
         failure = why_failed(seen, replica, now)
@@ -259,12 +268,14 @@ def stage(seen: ObservedReplicas, replica: ReplicaSeen) -> Step | None:
     if replica.probe.keeper_lost:
         return wait_for(replica, State.SYNC, Reason.KEEPER_LOST, soon)
     if lag := describe_lag(replica, seen.limits):
-        look = soon if replica.probe.incomplete_databases else next_look(replica, seen.limits)
+        look = (
+            soon if replica.probe.incomplete_databases else next_check_delay(replica, seen.limits)
+        )
         return wait_for(replace(replica, detail=lag), State.SYNC, Reason.SYNCING, look)
     return None
 
 
-def next_look(replica: ReplicaSeen, limits: Limits) -> timedelta:
+def next_check_delay(replica: ReplicaSeen, limits: Limits) -> timedelta:
     """Each look queries all replicas of the service, so a long copy gets fewer."""
     remaining = replica.progress.remaining if replica.progress else None
     far = remaining is not None and remaining > 4 * limits.measure_every

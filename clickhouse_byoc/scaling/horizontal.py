@@ -93,7 +93,7 @@ def from_metrics(facts: Facts, recent: WindowSummary, calm: WindowSummary) -> De
         wanted = clamp(ceil(facts.replicas * busy / TARGET), facts)
         if wanted == facts.replicas:
             return replace(hold, reason=Reason.AT_BOUND)
-        return acting(facts, hold, wanted, Reason.ADD_REPLICAS)
+        return change_replicas(facts, hold, wanted, Reason.ADD_REPLICAS)
     if quiet >= LOW:
         return hold
     wanted = clamp(max(facts.replicas - 1, ceil(facts.replicas * quiet / TARGET)), facts)
@@ -103,10 +103,10 @@ def from_metrics(facts: Facts, recent: WindowSummary, calm: WindowSummary) -> De
         return replace(hold, reason=Reason.PROTECTED)
     if calm.samples * 100 < COVERAGE_FOR_SHRINKING_PERCENT * calm.expected_samples:
         return replace(hold, reason=Reason.COVERAGE)
-    return acting(facts, hold, wanted, Reason.REMOVE_REPLICAS)
+    return change_replicas(facts, hold, wanted, Reason.REMOVE_REPLICAS)
 
 
-def acting(facts: Facts, hold: Decision, replicas: int, reason: Reason) -> Decision:
+def change_replicas(facts: Facts, hold: Decision, replicas: int, reason: Reason) -> Decision:
     return replace(hold, replicas=replicas, reason=reason, apply=facts.mode is Mode.APPLY)
 
 

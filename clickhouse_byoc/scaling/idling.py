@@ -13,7 +13,7 @@ ADAPTIVE_TIMEOUTS = (
     (timedelta(minutes=60), timedelta(minutes=30)),
 )
 """Pairs of (last start took less than, wait at least)."""
-LONGEST_ADAPTIVE_TIMEOUT = timedelta(minutes=60)
+MAX_ADAPTIVE_TIMEOUT = timedelta(minutes=60)
 
 
 class Awake(StrEnum):
@@ -106,4 +106,4 @@ def idle_timeout(configured: timedelta, last_start_took: timedelta) -> timedelta
     for shorter_than, at_least in ADAPTIVE_TIMEOUTS:
         if last_start_took < shorter_than:
             return max(configured, at_least)
-    return max(configured, LONGEST_ADAPTIVE_TIMEOUT)
+    return max(configured, MAX_ADAPTIVE_TIMEOUT)

@@ -136,13 +136,13 @@ def follow_schedule(
     if due is not None and holds_still(due, now):
         if is_changed_by_user(memory, present, now):
             return replace(checked, rule=due.entry.name, rule_began=due.begins), None
-        return begun(checked, present, due)
+        return begin_entry(checked, present, due)
     if memory.rule_ends is not None and now >= memory.rule_ends:
-        return ended(checked, present)
-    return checked, unwritten(memory, present, now)
+        return end_entry(checked, present)
+    return checked, pending_change(memory, present, now)
 
 
-def unwritten(memory: Memory, present: Present, now: datetime) -> TargetChange | None:
+def pending_change(memory: Memory, present: Present, now: datetime) -> TargetChange | None:
     """The target of a rule that started, if the process stopped before writing it."""
     held = memory.held.at(now)
     if held.by is not By.SCHEDULE or memory.rule_began is None:
@@ -152,7 +152,7 @@ def unwritten(memory: Memory, present: Present, now: datetime) -> TargetChange |
         return None
     change = TargetChange(
         by=By.SCHEDULE,
-        units=bounded(held.floor_units, present) if held.floor_units > 1 else None,
+        units=clamp_units(held.floor_units, present) if held.floor_units > 1 else None,
         replicas=held.floor_replicas if held.floor_replicas > 1 else None,
         rule=memory.rule,
     )
@@ -171,10 +171,12 @@ def is_changed_by_user(memory: Memory, present: Present, now: datetime) -> bool:
     return present.operation_in_flight or held.until == now + PROTECTION
 
 
-def begun(memory: Memory, present: Present, due: Occurrence) -> tuple[Memory, TargetChange | None]:
+def begin_entry(
+    memory: Memory, present: Present, due: Occurrence
+) -> tuple[Memory, TargetChange | None]:
     target, entry = due.entry.target, due.entry
     pinned = present.min_units == present.max_units
-    units = None if target.units is None or pinned else bounded(target.units, present)
+    units = None if target.units is None or pinned else clamp_units(target.units, present)
     until = due.begins + PROTECTION if entry.end is None else due.ends
     # If one rule directly follows another, the end restores the size from before the first.
     chained = memory.rule_ends is not None and memory.rule_ends >= due.begins
@@ -201,7 +203,7 @@ def begun(memory: Memory, present: Present, due: Occurrence) -> tuple[Memory, Ta
     return following, change if differs(change, present) else None
 
 
-def ended(memory: Memory, present: Present) -> tuple[Memory, TargetChange | None]:
+def end_entry(memory: Memory, present: Present) -> tuple[Memory, TargetChange | None]:
     """Restore the previous size, unless someone has changed it since."""
     over = replace(memory, rule_ends=None, units_before=None, replicas_before=None)
     held = memory.held
@@ -214,14 +216,14 @@ def ended(memory: Memory, present: Present) -> tuple[Memory, TargetChange | None
         back_units = None
     change = TargetChange(
         by=By.SCHEDULE,
-        units=bounded(back_units, present) if back_units else None,
+        units=clamp_units(back_units, present) if back_units else None,
         replicas=back_replicas,
         rule=memory.rule,
     )
     return over, change if differs(change, present) else None
 
 
-def bounded(units: int, present: Present) -> int:
+def clamp_units(units: int, present: Present) -> int:
     return min(max(units, present.min_units), present.max_units)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 GIB_PER_CPU = 4
-SMALLEST_CPUS = 2
+MIN_CPUS = 2
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -24,10 +24,10 @@ class Profile:
 def profiles(largest_gib: int) -> tuple[Profile, ...]:
     """Sizes that fill nodes well: powers of two, and the largest one that a node can hold."""
     largest = largest_gib // GIB_PER_CPU
-    doubling = [SMALLEST_CPUS]
+    doubling = [MIN_CPUS]
     while doubling[-1] * 2 <= largest:
         doubling.append(doubling[-1] * 2)
-    sizes = sorted({*doubling, largest}) if largest >= SMALLEST_CPUS else []
+    sizes = sorted({*doubling, largest}) if largest >= MIN_CPUS else []
     return tuple(Profile(cpus=cpus) for cpus in sizes)
 
 

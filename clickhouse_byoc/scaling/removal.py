@@ -6,7 +6,14 @@ from datetime import datetime, timedelta
 from clickhouse_byoc.scaling.creation import wait_for
 from clickhouse_byoc.scaling.database_changes import can_share
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
-from clickhouse_byoc.scaling.selection import capacity, keepers, matching, rids, stale, surplus
+from clickhouse_byoc.scaling.selection import (
+    capacity,
+    matching_replicas,
+    replicas_to_keep,
+    rids,
+    stale_replicas,
+    surplus,
+)
 from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
 
 
@@ -21,7 +28,7 @@ def fence(seen: ObservedReplicas, now: datetime) -> Step | None:
 def undrain(seen: ObservedReplicas, now: datetime) -> Step | None:
     draining = [r for r in seen.replicas if r.draining]
     wanted_again = [r for r in draining if r.spec_hash == seen.wanted.spec_hash]
-    missing = seen.wanted.replicas - len(matching(seen))
+    missing = seen.wanted.replicas - len(matching_replicas(seen))
     if missing > 0 and wanted_again and not seen.backing_off(now):
         return Step(
             action=Action.UNDRAIN,
@@ -44,10 +51,10 @@ def undrain(seen: ObservedReplicas, now: datetime) -> Step | None:
 def drain(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Drain old replicas once every new one is up and has soaked. Drain surplus replicas at
     once."""
-    old, extra = stale(seen), surplus(seen)
+    old, extra = stale_replicas(seen), surplus(seen)
     if not old:
         return drain_step(Reason.SURPLUS, extra) if extra else None
-    kept = keepers(seen)
+    kept = replicas_to_keep(seen)
     if len(kept) < seen.wanted.replicas or not all(r.up for r in kept):
         return None
     remaining = max(soak_left(seen, replica, now) for replica in kept)
@@ -74,10 +81,12 @@ def soak_left(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> ti
 def release(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Wait until drained replicas have no connections, then until the others hold all their
     data."""
-    return parting(seen, [r for r in seen.replicas if r.draining], now)
+    return next_drain_step(seen, [r for r in seen.replicas if r.draining], now)
 
 
-def parting(seen: ObservedReplicas, draining: list[ReplicaSeen], now: datetime) -> Step | None:
+def next_drain_step(
+    seen: ObservedReplicas, draining: list[ReplicaSeen], now: datetime
+) -> Step | None:
     """Condemn replicas that can be removed at once; handle the others together, or wait for
     them."""
     holds = {replica.rid: why_held(seen, replica, now) for replica in draining}
@@ -102,23 +111,23 @@ def why_held(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Ste
     if replica.abandoned:
         return None
     if not replica.severed:
-        return sever(seen, replica, now)
+        return restart_to_close_connections(seen, replica, now)
     if replica.stopped:
-        return begin_again(seen, replica)
+        return restart_drain(seen, replica)
     if replica.probe is None:
         return wait_for(replica, State.SYNC_OUT, Reason.STARTING, seen.limits.look_soon)
     if replica.probe.backups:
         return wait_for(replica, State.DRAIN, Reason.BACKUP_RUNNING, seen.limits.look_soon)
     if can_share(seen, replica, now):
-        return carry(replica, Action.SHARE_DATABASES, Reason.DATABASE_LOCAL)
+        return hand_over(replica, Action.SHARE_DATABASES, Reason.DATABASE_LOCAL)
     if not replica.survivors_hold_all:
         return wait_for(replica, State.SYNC_OUT, Reason.PARTS_NOT_PROVEN, seen.limits.look_soon)
     if replica.databases_left:
-        return carry(replica, Action.CARRY_DATABASES, Reason.DATABASES_LEFT)
-    return carry(replica, Action.CARRY_LOGS, Reason.LOGS_LEFT) if replica.logs_left else None
+        return hand_over(replica, Action.CARRY_DATABASES, Reason.DATABASES_LEFT)
+    return hand_over(replica, Action.CARRY_LOGS, Reason.LOGS_LEFT) if replica.logs_left else None
 
 
-def carry(replica: ReplicaSeen, action: Action, reason: Reason) -> Step:
+def hand_over(replica: ReplicaSeen, action: Action, reason: Reason) -> Step:
     names = ", ".join(replica.databases_left) if action is Action.CARRY_DATABASES else ""
     message = f"replica {replica.rid}: copying the definitions of {names}" if names else ""
     return Step(
@@ -126,7 +135,9 @@ def carry(replica: ReplicaSeen, action: Action, reason: Reason) -> Step:
     )
 
 
-def sever(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Step | None:
+def restart_to_close_connections(
+    seen: ObservedReplicas, replica: ReplicaSeen, now: datetime
+) -> Step | None:
     """Restart the server before the final check. Existing connections could insert at any time, so
     its data is only final after an orderly shutdown and restart."""
     assert replica.draining_since is not None
@@ -137,7 +148,7 @@ def sever(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Step |
         return wait_for(replica, State.DRAIN, Reason.QUERIES_RUNNING, -settled_for)
     probe = replica.probe
     if replica.stopped:
-        return begin_again(seen, replica)
+        return restart_drain(seen, replica)
     if probe is not None and probe.backups:
         return wait_for(replica, State.DRAIN, Reason.BACKUP_RUNNING, soon)
     older = probe is None or (not probe.quiet and probe.oldest_query > settled_for)
@@ -153,7 +164,7 @@ def sever(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Step |
     )
 
 
-def begin_again(seen: ObservedReplicas, replica: ReplicaSeen) -> Step:
+def restart_drain(seen: ObservedReplicas, replica: ReplicaSeen) -> Step:
     if replica.pod is not PodPhase.ABSENT:
         return wait_for(replica, State.DRAIN, Reason.POD_ENDING, seen.limits.look_soon)
     return Step(
@@ -185,7 +196,7 @@ def next_removal(condemned: list[ReplicaSeen], look_again: timedelta) -> Step | 
 def free_removal(condemned: list[ReplicaSeen], look_again: timedelta) -> Step | None:
     for replica in condemned:
         if replica.databases_left:
-            return carry(replica, Action.CARRY_DATABASES, Reason.DATABASES_LEFT)
+            return hand_over(replica, Action.CARRY_DATABASES, Reason.DATABASES_LEFT)
     leaving = rids(condemned, can_leave)
     if leaving:
         return removal(Action.LEAVE, Reason.LEAVING, leaving)

@@ -42,5 +42,5 @@ def renews(seen: ObservedReplicas) -> bool:
     return any(is_outdated(seen, r) for r in seen.replicas)
 
 
-def deferred(seen: ObservedReplicas) -> list[ReplicaSeen]:
+def deferred_replicas(seen: ObservedReplicas) -> list[ReplicaSeen]:
     return [r for r in seen.replicas if r.staying and r.deferred]

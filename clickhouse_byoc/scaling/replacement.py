@@ -9,35 +9,33 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from clickhouse_byoc.scaling import creation as making
-from clickhouse_byoc.scaling import database_changes
-from clickhouse_byoc.scaling import removal as breaking
-from clickhouse_byoc.scaling.renewal import deferred, renews
+from clickhouse_byoc.scaling import creation, database_changes, removal
+from clickhouse_byoc.scaling.renewal import deferred_replicas, renews
 from clickhouse_byoc.scaling.replicas import ObservedReplicas
-from clickhouse_byoc.scaling.selection import matching
+from clickhouse_byoc.scaling.selection import matching_replicas
 from clickhouse_byoc.scaling.steps import Action, Operation, Reason, State, Step
 from clickhouse_byoc.scaling.time_limits import Limits
 
 Rule = Callable[[ObservedReplicas, datetime], Step | None]
 
 RULES: tuple[Rule, ...] = (
-    breaking.fence,
-    breaking.undrain,
-    making.discard,
-    making.start_stopped,
+    removal.fence,
+    removal.undrain,
+    creation.discard,
+    creation.start_stopped,
     database_changes.share_before_serving,
-    making.readmit,
+    creation.readmit,
     database_changes.drop_broken_tables,
-    making.admit,
-    making.send_back,
-    making.make,
+    creation.admit,
+    creation.send_back,
+    creation.create_replica,
     database_changes.record_changes,
     database_changes.follow_catalog,
-    making.join,
-    making.progress,
-    breaking.drain,
-    breaking.release,
-    breaking.remove,
+    creation.join,
+    creation.progress,
+    removal.drain,
+    removal.release,
+    removal.remove,
 )
 AFTER_COPYING = frozenset({Reason.SYNC_STUCK, Reason.SOAK_FAILED})
 GIVEN_UP = (
@@ -75,14 +73,14 @@ def record(seen: ObservedReplicas, step: Step, now: datetime) -> Operation | Non
         or not op.aims_at(seen.wanted)
         or (op.state is State.DONE and step.action is Action.MAKE)
     ):
-        op = begun(seen, now)
+        op = begin_operation(seen, now)
     op = replace(op, renews=renews(seen))
     if step.action is Action.ABORT:
-        return aborted(op, step, seen, now)
+        return abort_operation(op, step, seen, now)
     if seen.backing_off(now) and step.state is not State.DONE:
         undoing = step.acts or any(r.removing for r in seen.replicas)
-        return moved(op, State.ABORT if undoing else State.FAILED, now)
-    op = moved(op, step.state, now)
+        return with_state(op, State.ABORT if undoing else State.FAILED, now)
+    op = with_state(op, step.state, now)
     if step.state is State.DONE:
         finished = op.finished or now
         return replace(
@@ -90,14 +88,14 @@ def record(seen: ObservedReplicas, step: Step, now: datetime) -> Operation | Non
             reason=step.reason,
             message="",
             failures=0,
-            costly_failures=op.costly_failures if deferred(seen) else 0,
+            costly_failures=op.costly_failures if deferred_replicas(seen) else 0,
             retry_at=None,
             finished=finished,
         )
     return replace(op, reason=step.reason, message=step.message, finished=None)
 
 
-def begun(seen: ObservedReplicas, now: datetime) -> Operation:
+def begin_operation(seen: ObservedReplicas, now: datetime) -> Operation:
     """Attempts in earlier maintenance windows count."""
     wanted, before = seen.wanted, seen.op
     return Operation(
@@ -111,16 +109,16 @@ def begun(seen: ObservedReplicas, now: datetime) -> Operation:
     )
 
 
-def moved(op: Operation, state: State, now: datetime) -> Operation:
+def with_state(op: Operation, state: State, now: datetime) -> Operation:
     return op if op.state is state else replace(op, state=state, since=now)
 
 
-def aborted(op: Operation, step: Step, seen: ObservedReplicas, now: datetime) -> Operation:
+def abort_operation(op: Operation, step: Step, seen: ObservedReplicas, now: datetime) -> Operation:
     limits = seen.limits
     failures, costly = op.failures + 1, op.costly_failures + is_costly(step, seen)
     again = costly < limits.costly_tries
     return replace(
-        moved(op, State.ABORT, now),
+        with_state(op, State.ABORT, now),
         reason=step.reason,
         message=step.message if again else f"{step.message}; {GIVEN_UP.format(tries=costly)}",
         failures=failures,
@@ -132,7 +130,7 @@ def aborted(op: Operation, step: Step, seen: ObservedReplicas, now: datetime) ->
 
 def is_costly(step: Step, seen: ObservedReplicas) -> bool:
     """Other attempts, such as those that find no node, are repeated until they succeed."""
-    copied = sum(replica.copied_bytes for replica in matching(seen) if replica.fresh)
+    copied = sum(replica.copied_bytes for replica in matching_replicas(seen) if replica.fresh)
     return step.reason in AFTER_COPYING or copied >= seen.limits.costly_bytes
 
 

@@ -7,13 +7,13 @@ from clickhouse_byoc.scaling.replicas import ObservedReplicas, ReplicaSeen
 MIN_REDUNDANT = 2
 
 
-def matching(seen: ObservedReplicas) -> list[ReplicaSeen]:
+def matching_replicas(seen: ObservedReplicas) -> list[ReplicaSeen]:
     """Replicas that are not being removed and match the wanted spec, best first."""
     same = [r for r in seen.replicas if r.staying and r.spec_hash == seen.wanted.spec_hash]
-    return sorted(same, key=worth)
+    return sorted(same, key=keep_priority)
 
 
-def worth(replica: ReplicaSeen) -> tuple[bool, bool, bool, int, int, str, str]:
+def keep_priority(replica: ReplicaSeen) -> tuple[bool, bool, bool, int, int, str, str]:
     """Sort key, best first: admitted, up, of this release, least behind, oldest."""
     return (
         replica.admitted_at is None,
@@ -26,26 +26,26 @@ def worth(replica: ReplicaSeen) -> tuple[bool, bool, bool, int, int, str, str]:
     )
 
 
-def keepers(seen: ObservedReplicas) -> list[ReplicaSeen]:
-    return matching(seen)[: seen.wanted.replicas]
+def replicas_to_keep(seen: ObservedReplicas) -> list[ReplicaSeen]:
+    return matching_replicas(seen)[: seen.wanted.replicas]
 
 
 def surplus(seen: ObservedReplicas) -> list[ReplicaSeen]:
-    return matching(seen)[seen.wanted.replicas :]
+    return matching_replicas(seen)[seen.wanted.replicas :]
 
 
-def stale(seen: ObservedReplicas) -> list[ReplicaSeen]:
+def stale_replicas(seen: ObservedReplicas) -> list[ReplicaSeen]:
     """Replicas that are not being removed but have an outdated spec, best first."""
     other = [r for r in seen.replicas if r.staying and r.spec_hash != seen.wanted.spec_hash]
-    return sorted(other, key=worth)
+    return sorted(other, key=keep_priority)
 
 
 def able_to_wait(seen: ObservedReplicas) -> list[ReplicaSeen]:
     """Outdated replicas that still have all clients. None if they are too few or one is down: then
     the service needs new replicas."""
-    old = [r for r in stale(seen) if r.admitted_at]
+    old = [r for r in stale_replicas(seen) if r.admitted_at]
     healthy = len(old) >= min(seen.wanted.replicas, MIN_REDUNDANT) and all(r.up for r in old)
-    return old if healthy and all(r.fresh for r in matching(seen)) else []
+    return old if healthy and all(r.fresh for r in matching_replicas(seen)) else []
 
 
 def capacity(seen: ObservedReplicas) -> int:

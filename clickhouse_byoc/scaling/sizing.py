@@ -14,13 +14,13 @@ from clickhouse_byoc.scaling.thresholds import (
     CLASSIC_THRESHOLD_ABOVE,
     CLASSIC_THRESHOLDS,
     OOM_HEADROOM,
+    PER_MILLE,
     SPIKY_ABOVE,
     SPIKY_HEADROOM,
     STEADY_HEADROOM,
     TRACKING_HIGH,
     TRACKING_LOW,
     TRACKING_TARGET,
-    WHOLE,
 )
 
 GIB = 1024**3
@@ -52,7 +52,7 @@ class MemorySpread:
         """Standard deviation / mean > SPIKY_ABOVE, without a square root or a division."""
         square = self.total_mib * self.total_mib
         variance = self.count * self.total_squares_mib - square
-        return variance * WHOLE * WHOLE > SPIKY_ABOVE * SPIKY_ABOVE * square
+        return variance * PER_MILLE * PER_MILLE > SPIKY_ABOVE * SPIKY_ABOVE * square
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -109,21 +109,21 @@ def classic_threshold(cpus: int) -> int:
 
 def classic_cpu_units(peak_millicores: int, *, units: int, replicas: int) -> int:
     """Double above the threshold, halve below half of it; hold if exactly on either."""
-    used = peak_millicores * WHOLE
+    used = peak_millicores * PER_MILLE
     threshold = classic_threshold(replicas * units) * units * UNIT_MILLICORES
     if used > threshold:
         return 2 * units
     if 2 * used < threshold:
-        return rounded_up(units, 2)
+        return divide_rounding_up(units, 2)
     return units
 
 
 def tracking_cpu_units(peak_millicores: int, *, units: int) -> int:
     """Return to the target once CPU leaves the band; hold if exactly on an edge."""
-    used, whole = peak_millicores * WHOLE, units * UNIT_MILLICORES
+    used, whole = peak_millicores * PER_MILLE, units * UNIT_MILLICORES
     if TRACKING_LOW * whole <= used <= TRACKING_HIGH * whole:
         return units
-    return max(1, rounded_up(used, TRACKING_TARGET * UNIT_MILLICORES))
+    return max(1, divide_rounding_up(used, TRACKING_TARGET * UNIT_MILLICORES))
 
 
 def classic_memory(window: WindowSummary) -> int:
@@ -145,7 +145,7 @@ def tracking_memory(window: WindowSummary) -> int:
 
 
 def units_for_memory(thousandths_of_bytes: int) -> int:
-    return max(1, rounded_up(thousandths_of_bytes, UNIT_BYTES * WHOLE))
+    return max(1, divide_rounding_up(thousandths_of_bytes, UNIT_BYTES * PER_MILLE))
 
 
 def out_of_memory_floor(window: WindowSummary) -> int:
@@ -168,13 +168,19 @@ def edges(policy: Policy, *, units: int, replicas: int) -> Edges:
     whole = units * UNIT_MILLICORES
     if policy is Policy.CLASSIC:
         threshold = classic_threshold(replicas * units)
-        low, high = rounded_up(threshold * whole, 2 * WHOLE), threshold * whole // WHOLE
+        low, high = (
+            divide_rounding_up(threshold * whole, 2 * PER_MILLE),
+            threshold * whole // PER_MILLE,
+        )
     else:
-        low, high = rounded_up(TRACKING_LOW * whole, WHOLE), TRACKING_HIGH * whole // WHOLE
+        low, high = (
+            divide_rounding_up(TRACKING_LOW * whole, PER_MILLE),
+            TRACKING_HIGH * whole // PER_MILLE,
+        )
     return Edges(low_millicores=low, high_millicores=high)
 
 
-def rounded_up(value: int, divisor: int) -> int:
+def divide_rounding_up(value: int, divisor: int) -> int:
     return -(-value // divisor)
 
 

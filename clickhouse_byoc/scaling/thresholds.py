@@ -3,7 +3,7 @@
 Values marked (ours) are not published by ClickHouse Cloud; we chose them.
 """
 
-WHOLE = 1000
+PER_MILLE = 1000
 """Ratios below are in thousandths."""
 STEADY_HEADROOM = 1250
 SPIKY_HEADROOM = 1100

@@ -57,7 +57,9 @@ def decide(
     )
 
 
-def offered(releases: Sequence[Release], channel: Channel, running: str, now: datetime) -> str:
+def offered_version(
+    releases: Sequence[Release], channel: Channel, running: str, now: datetime
+) -> str:
     """The newest version that has reached the channel; empty if there is none.
 
     A channel never downgrades: after a switch to a slower one, the warehouse keeps its version.

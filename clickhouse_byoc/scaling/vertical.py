@@ -18,7 +18,7 @@ LONG_WINDOW = timedelta(hours=30)
 SHORT_WINDOW = timedelta(hours=3)
 COVERAGE_FOR_SHRINKING_PERCENT = 95
 FIRST_SUPPRESSION = timedelta(minutes=5)
-LONGEST_SUPPRESSION = timedelta(minutes=60)
+MAX_SUPPRESSION = timedelta(minutes=60)
 
 
 class Reason(StrEnum):
@@ -108,7 +108,7 @@ def from_metrics(facts: Facts, now: datetime) -> Decision:
     if wanted is None:
         return Decision(units=facts.units, reason=Reason.NO_METRICS)
     free = clamp(max(wanted.units, floor(facts)), facts)
-    units = clamp(guarded(free, facts), facts)
+    units = clamp(limit_to_recent_sizes(free, facts), facts)
     hold = Decision(
         units=facts.units,
         reason=Reason.STEADY,
@@ -136,7 +136,7 @@ def from_metrics(facts: Facts, now: datetime) -> Decision:
     )
 
 
-def guarded(units: int, facts: Facts) -> int:
+def limit_to_recent_sizes(units: int, facts: Facts) -> int:
     """Stay within the recently requested sizes, except for what a crash required."""
     units = max(units, facts.floor_units)
     if facts.ceiling_units is not None:
@@ -194,7 +194,7 @@ def is_suppressed(facts: Facts, units: int, now: datetime) -> bool:
     if failure is None or units != failure.units or floor(facts) >= units:
         return False
     doublings: int = 2 ** min(failure.times - 1, 10)
-    rest = min(FIRST_SUPPRESSION * doublings, LONGEST_SUPPRESSION)
+    rest = min(FIRST_SUPPRESSION * doublings, MAX_SUPPRESSION)
     return now < failure.at + rest
 
 

@@ -42,18 +42,18 @@ class Pattern(StrEnum):
     """At the same time every day, like a scheduled job."""
 
 
-def steady(minutes: Floats, rng: np.random.Generator) -> Floats:
+def steady_load(minutes: Floats, rng: np.random.Generator) -> Floats:
     return np.full_like(minutes, 0.5)
 
 
-def daily(minutes: Floats, rng: np.random.Generator) -> Floats:
+def daily_load(minutes: Floats, rng: np.random.Generator) -> Floats:
     """Busy during the day, quiet at night, and half as busy on weekends."""
     shifted = minutes - rng.uniform(0, DAY)
     week = np.where((minutes // DAY) % 7 < 5, 1.0, 0.5)
     return 0.1 + 0.9 * week * np.clip(np.sin(2 * np.pi * shifted / DAY), 0, None) ** 1.5
 
 
-def spiky(minutes: Floats, rng: np.random.Generator) -> Floats:
+def spiky_load(minutes: Floats, rng: np.random.Generator) -> Floats:
     """Low, with a few peaks of ten to forty minutes a day."""
     shape = np.full_like(minutes, 0.15)
     for start in np.nonzero(rng.random(len(minutes)) < 4 / DAY)[0]:
@@ -61,25 +61,25 @@ def spiky(minutes: Floats, rng: np.random.Generator) -> Floats:
     return shape
 
 
-def growing(minutes: Floats, rng: np.random.Generator) -> Floats:
+def growing_load(minutes: Floats, rng: np.random.Generator) -> Floats:
     return 0.1 + 0.9 * minutes / max(len(minutes) - 1, 1)
 
 
-def bursts(minutes: Floats, rng: np.random.Generator) -> Floats:
+def bursty_load(minutes: Floats, rng: np.random.Generator) -> Floats:
     began = rng.integers(0, DAY)
     return np.where((minutes - began) % DAY < 2 * HOUR, 1.0, 0.12)
 
 
 SHAPES: Mapping[Pattern, Callable[[Floats, np.random.Generator], Floats]] = {
-    Pattern.STEADY: steady,
-    Pattern.DAILY: daily,
-    Pattern.SPIKY: spiky,
-    Pattern.GROWING: growing,
-    Pattern.BURSTS: bursts,
+    Pattern.STEADY: steady_load,
+    Pattern.DAILY: daily_load,
+    Pattern.SPIKY: spiky_load,
+    Pattern.GROWING: growing_load,
+    Pattern.BURSTS: bursty_load,
 }
 
 
-def generated(
+def generate_load(
     pattern: Pattern, *, hours: int, cpu_cores: float, memory_gib: float, seed: int = 0
 ) -> Load:
     """One service that uses up to `cpu_cores` and `memory_gib` on each replica."""
@@ -99,7 +99,7 @@ def fleet(services: int, *, hours: int, seed: int = 0) -> Load:
     rng = np.random.default_rng(seed)
     patterns = list(Pattern)
     made = [
-        generated(
+        generate_load(
             patterns[number % len(patterns)],
             hours=hours,
             cpu_cores=float(rng.lognormal(1.2, 0.7)),

@@ -9,7 +9,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from clickhouse_byoc.simulate.load import Load
-from clickhouse_byoc.simulate.service_timeline import Course, beginnings
+from clickhouse_byoc.simulate.service_timeline import Timeline, rule_starts
 from clickhouse_byoc.simulate.setting import Policy, Setting
 
 Ints = NDArray[np.int64]
@@ -34,8 +34,8 @@ def replay(
     load: Load, setting: Setting, report: Callable[[float], None] = lambda share: None
 ) -> Outcome:
     """Services do not influence each other. `report` receives the completed share."""
-    begins = beginnings(setting.schedule, load)
-    courses = [Course(load, setting, service, begins) for service in range(load.services)]
+    begins = rule_starts(setting.schedule, load)
+    courses = [Timeline(load, setting, service, begins) for service in range(load.services)]
     for service, course in enumerate(courses):
         for minute in course.play():
             report((service + minute / load.minutes) / load.services)

@@ -12,23 +12,23 @@ from itertools import islice
 
 import numpy as np
 
-from clickhouse_byoc.common.file_limits import MOST_ROWS
+from clickhouse_byoc.common.file_limits import MAX_ROWS
 from clickhouse_byoc.common.text_files import FileError
 from clickhouse_byoc.simulate.load import START, Floats
 
 COLUMNS = ("cpu_cores", "memory_gib")
 TIMES = ("time", "timestamp", "datetime", "date")
 SEPARATORS = ",;\t"
-HEADER_WITHIN = 20
+MAX_HEADER_LINE = 20
 """Number of lines; exports may have a title above the header."""
 MINUTE_S = 60
-MILLISECONDS_FROM = 1e11
-LATEST_S = 4_102_444_800
+MIN_MILLISECOND_TIMESTAMP = 1e11
+MAX_TIMESTAMP_S = 4_102_444_800
 """The year 2100."""
-MOST = 1_000_000
-SHOWN = 40
+MAX_VALUE = 1_000_000
+MAX_QUOTED_CHARS = 40
 """Maximum length of a cell in a message."""
-REPORTED_EVERY = 16_384
+PROGRESS_INTERVAL_ROWS = 16_384
 
 UNKNOWN = ("", "nan", "null", "none", "n/a", "na", "-")
 NUMBER = re.compile(r"[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?", re.ASCII)
@@ -51,8 +51,8 @@ def samples_in(text: str, report: Callable[[float], None] = lambda share: None) 
     """`report` receives the completed share."""
     text = text.replace("\r\n", "\n").replace("\r", "\n")
     count = text.count("\n") + 1
-    if count > MOST_ROWS:
-        raise FileError(f"the file has more than {MOST_ROWS:,} lines, the limit for recorded load")
+    if count > MAX_ROWS:
+        raise FileError(f"the file has more than {MAX_ROWS:,} lines, the limit for recorded load")
     rows = rows_in(text)
     columns = Columns(next(rows, (0, []))[1])
     found, next_s = array("d"), START.timestamp()
@@ -63,7 +63,7 @@ def samples_in(text: str, report: Callable[[float], None] = lambda share: None) 
             raise FileError(f"line {line}: {error}") from error
         found.extend(sample)
         next_s = sample[0] + MINUTE_S
-        if number % REPORTED_EVERY == 0:
+        if number % PROGRESS_INTERVAL_ROWS == 0:
             report(line / count)
     at_s, cpu_cores, memory_gib = np.array(found).reshape(-1, 3).T
     return Samples(at_s=at_s, cpu_cores=cpu_cores, memory_gib=memory_gib)
@@ -90,15 +90,15 @@ def rows_in(text: str) -> Iterator[tuple[int, list[str]]]:
 def header_of(text: str) -> tuple[int, str]:
     """The first line that names the columns, and its offset."""
     begin = top = len(text) - len(text.lstrip())
-    for line in islice(lines_from(text, top), HEADER_WITHIN):
+    for line in islice(lines_from(text, top), MAX_HEADER_LINE):
         if all(name in line.casefold() for name in COLUMNS):
             return begin, line
         begin += len(line)
     first = next(lines_from(text, top), "").casefold()
-    raise without_column(next(name for name in COLUMNS if name not in first))
+    raise missing_column_error(next(name for name in COLUMNS if name not in first))
 
 
-def without_column(name: str) -> FileError:
+def missing_column_error(name: str) -> FileError:
     return FileError(f"there is no column {name!r}; it needs {', '.join(COLUMNS)}")
 
 
@@ -120,7 +120,7 @@ class Columns:
             if name and names.count(name) > 1:
                 raise FileError(f"there is more than one column {name!r}")
             if name not in names and name != time:
-                raise without_column(name)
+                raise missing_column_error(name)
         self.count = len(names)
         self.time = names.index(time) if time else self.count
         self.cpu, self.memory = (names.index(name) for name in COLUMNS)
@@ -135,13 +135,13 @@ class Columns:
         cells += [""] * (self.count + 1 - len(cells))
         time = cells[self.time].strip()
         return (
-            moment(time) if time else next_s,
-            figure(cells[self.cpu].strip()),
-            figure(cells[self.memory].strip()),
+            parse_time(time) if time else next_s,
+            parse_number(cells[self.cpu].strip()),
+            parse_number(cells[self.memory].strip()),
         )
 
 
-def figure(cell: str) -> float:
+def parse_number(cell: str) -> float:
     if PLAIN.fullmatch(cell):
         return float(cell)
     if cell.casefold() in UNKNOWN:
@@ -154,23 +154,23 @@ def figure(cell: str) -> float:
         number = cell.replace(",", "")
     elif DECIMAL_COMMA.fullmatch(cell):
         number = cell.replace(",", ".")
-    if not NUMBER.fullmatch(number) or not 0 <= float(number) <= MOST:
-        raise ValueError(f"{shown(cell)} is not a number from 0 to {MOST:,}")
+    if not NUMBER.fullmatch(number) or not 0 <= float(number) <= MAX_VALUE:
+        raise ValueError(f"{quote_cell(cell)} is not a number from 0 to {MAX_VALUE:,}")
     return float(number)
 
 
-def moment(cell: str) -> float:
+def parse_time(cell: str) -> float:
     """In seconds since 1970; a time without an offset is in UTC."""
     if NUMBER.fullmatch(cell):
-        seconds = float(cell) / (1000 if float(cell) >= MILLISECONDS_FROM else 1)
-        if 0 <= seconds < LATEST_S:
+        seconds = float(cell) / (1000 if float(cell) >= MIN_MILLISECOND_TIMESTAMP else 1)
+        if 0 <= seconds < MAX_TIMESTAMP_S:
             return seconds
     try:
         found = datetime.fromisoformat(cell)
     except ValueError:
-        raise ValueError(f"{shown(cell)} is not a time such as {START.isoformat()}") from None
+        raise ValueError(f"{quote_cell(cell)} is not a time such as {START.isoformat()}") from None
     return (found if found.tzinfo else found.replace(tzinfo=UTC)).timestamp()
 
 
-def shown(cell: str) -> str:
-    return repr(cell if len(cell) <= SHOWN else f"{cell[:SHOWN]}...")
+def quote_cell(cell: str) -> str:
+    return repr(cell if len(cell) <= MAX_QUOTED_CHARS else f"{cell[:MAX_QUOTED_CHARS]}...")

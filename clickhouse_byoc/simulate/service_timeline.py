@@ -17,8 +17,8 @@ from clickhouse_byoc.scaling.schedule import Entry, all_occurrences, first_day, 
 from clickhouse_byoc.scaling.sizing import GIB, UNIT_BYTES, UNIT_MILLICORES
 from clickhouse_byoc.simulate.load import Load
 from clickhouse_byoc.simulate.setting import Policy, Setting
-from clickhouse_byoc.simulate.sizing_decisions import MINUTE, Known, Played, Size
-from clickhouse_byoc.simulate.windows import Crashes, Used, Windows, news
+from clickhouse_byoc.simulate.sizing_decisions import MINUTE, PolicyWindows, SimulatedService, Size
+from clickhouse_byoc.simulate.windows import Crashes, UsageHistory, Windows, changed_indexes
 
 LONG_AGO = -(10**9)
 SAME_CRASH_MINUTES = 10
@@ -29,13 +29,13 @@ WINDOWS: Mapping[Policy, Mapping[str, timedelta]] = {
     Policy.FIXED: {},
 }
 """Windows that each policy uses, as fields of Known."""
-FIRST_AHEAD, MOST_AHEAD = 128, 8192
+MIN_LOOKAHEAD_MINUTES, MAX_LOOKAHEAD_MINUTES = 128, 8192
 """Minutes computed at once; few if the size changes often."""
 
-Begins = Mapping[int, Sequence[Entry]]
+RuleStarts = Mapping[int, Sequence[Entry]]
 
 
-def beginnings(entries: Sequence[Entry], load: Load) -> Begins:
+def rule_starts(entries: Sequence[Entry], load: Load) -> RuleStarts:
     """Rules that start in each minute."""
     found: dict[int, list[Entry]] = {}
     first, last = first_day(load.start), last_day(load.start + load.minutes * MINUTE)
@@ -63,18 +63,18 @@ class Stretch:
         return self.begin + len(self.killed)
 
 
-class Course:
+class Timeline:
     """Computes the use of a service at one size, and its windows, for many minutes at once.
 
     Decisions are evaluated when a window changes, when a rule starts or ends, and for a while after
     each change. In all other minutes the result would be the same as before.
     """
 
-    def __init__(self, load: Load, setting: Setting, service: int, begins: Begins) -> None:
+    def __init__(self, load: Load, setting: Setting, service: int, begins: RuleStarts) -> None:
         size = Size(units=setting.first_units, replicas=setting.replicas)
         self.setting, self.start, self.minutes = setting, load.start, load.minutes
         self.cpu_cores, self.memory_gib = load.cpu_cores[:, service], load.memory_gib[:, service]
-        self.played = Played(setting=setting, size=size, wanted=size)
+        self.played = SimulatedService(setting=setting, size=size, wanted=size)
         self.begins, self.turns = begins, set[int]()
         self.units, self.replicas = (np.zeros(self.minutes, dtype=np.int32) for _ in range(2))
         self.throttled = self.resizes = self.killed = self.crashed_bytes = 0
@@ -85,29 +85,33 @@ class Course:
         """Every minute up to this one is evaluated."""
         self.every = setting.decided_every // MINUTE
         self.lengths = {name: length // MINUTE for name, length in WINDOWS[setting.policy].items()}
-        self.used = Used(self.minutes, longest=max(self.lengths.values(), default=0))
+        self.used = UsageHistory(self.minutes, longest=max(self.lengths.values(), default=0))
 
     def play(self) -> Iterator[int]:
         """Yields each minute that is reached."""
-        minute, ahead = 0, FIRST_AHEAD
+        minute, ahead = 0, MIN_LOOKAHEAD_MINUTES
         while minute < self.minutes:
             if self.due == minute:
                 self.arrive(minute)
             stretch = self.serve(minute, min(minute + ahead, self.minutes))
             minute = self.decide(stretch)
             self.count(stretch, minute)
-            ahead = min(2 * ahead, MOST_AHEAD) if minute == stretch.end else FIRST_AHEAD
+            ahead = (
+                min(2 * ahead, MAX_LOOKAHEAD_MINUTES)
+                if minute == stretch.end
+                else MIN_LOOKAHEAD_MINUTES
+            )
             yield minute
 
     def arrive(self, minute: int) -> None:
         self.due = None
         self.played.arrive(self.start + minute * MINUTE)
-        self.stir(minute)
+        self.mark_changed(minute)
 
-    def stir(self, minute: int) -> None:
+    def mark_changed(self, minute: int) -> None:
         """After a change, check the schedule in the next minute, and the metrics once more."""
         self.alert_until = minute + self.every
-        self.turns = {minute_of(moment, self.start) for moment in self.played.turns()}
+        self.turns = {minute_of(moment, self.start) for moment in self.played.turning_points()}
 
     def serve(self, begin: int, end: int) -> Stretch:
         """Apply the load to the available capacity, spread evenly over the replicas."""
@@ -140,14 +144,20 @@ class Course:
         """Returns the end, or the minute in which another size starts to serve."""
         moments = self.moments(stretch)
         windows = self.windows(stretch, moments) if moments else {}
-        marks = [moments[number] for number in news(list(windows.values()))] if moments else []
+        marks = (
+            [moments[number] for number in changed_indexes(list(windows.values()))]
+            if moments
+            else []
+        )
         marks = sorted({*marks, *(at for at in self.begins if stretch.begin <= at < stretch.end)})
         minute, end = stretch.begin, stretch.end
         while (minute := self.next_look(minute, marks, end)) < end:
             known = None
             if minute in moments:
                 number = moments.index(minute)
-                known = Known(**{name: each.summary(number) for name, each in windows.items()})
+                known = PolicyWindows(
+                    **{name: each.summary(number) for name, each in windows.items()}
+                )
             self.look(minute, known)
             end = stretch.end if self.due is None else min(self.due, stretch.end)
             minute += 1
@@ -181,7 +191,7 @@ class Course:
         turns = (turn for turn in self.turns if turn >= minute)
         return min([*marks[at : at + 1], *turns], default=end)
 
-    def look(self, minute: int, known: Known | None) -> None:
+    def look(self, minute: int, known: PolicyWindows | None) -> None:
         """The schedule comes first, as in the controller's tick."""
         now, before = self.start + minute * MINUTE, self.played.state
         wanted = self.played.wanted
@@ -192,4 +202,4 @@ class Course:
             self.resizes += 1
             self.due = minute + max(self.setting.resized_after // MINUTE, 1)
         if minute in self.turns or self.played.state != before:
-            self.stir(minute)
+            self.mark_changed(minute)

@@ -23,7 +23,7 @@ class Size:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Known:
+class PolicyWindows:
     """Windows of one service; its policy uses one of the two pairs."""
 
     long: WindowSummary | None = None
@@ -33,7 +33,7 @@ class Known:
 
 
 @dataclass
-class Played:
+class SimulatedService:
     """A simulated service: its size, its target, and the state that its object would hold."""
 
     setting: Setting
@@ -55,7 +55,7 @@ class Played:
         rule = self.ruled_at, memory.rule_began, memory.rule_ends
         return self.size, self.wanted, rule, memory.last_horizontal
 
-    def turns(self) -> Iterator[datetime]:
+    def turning_points(self) -> Iterator[datetime]:
         """Times after which the same state and windows can lead to a different decision."""
         changed = filter(None, (self.memory.last_horizontal, self.served_at))
         yield from (moment + horizontal.CADENCE for moment in changed)
@@ -90,13 +90,13 @@ class Played:
             metrics_decide_size=self.setting.policy in (Policy.CLASSIC, Policy.TARGET_TRACKING),
         )
 
-    def decide(self, known: Known, now: datetime) -> None:
+    def decide(self, known: PolicyWindows, now: datetime) -> None:
         if self.setting.policy is Policy.HORIZONTAL:
             self.decide_count(known, now)
         elif self.setting.policy is not Policy.FIXED:
             self.decide_size(known, now)
 
-    def decide_size(self, known: Known, now: datetime) -> None:
+    def decide_size(self, known: PolicyWindows, now: datetime) -> None:
         held, (least, most) = self.memory.held.at(now), self.setting.bounds
         in_flight = self.wanted.units if self.wanted != self.size else None
         decision = vertical.decide(
@@ -118,7 +118,7 @@ class Played:
         if decision.apply:
             self.wanted = replace(self.wanted, units=decision.units)
 
-    def decide_count(self, known: Known, now: datetime) -> None:
+    def decide_count(self, known: PolicyWindows, now: datetime) -> None:
         last = max(filter(None, (self.memory.last_horizontal, self.served_at)), default=None)
         decision = horizontal.decide(
             horizontal.Facts(

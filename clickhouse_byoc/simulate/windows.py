@@ -16,7 +16,7 @@ Ints = NDArray[np.int32]
 Longs = NDArray[np.int64]
 
 
-class Used:
+class UsageHistory:
     """Values by minute, preceded by as many unknown minutes as the longest window has."""
 
     def __init__(self, minutes: int, *, longest: int) -> None:
@@ -103,7 +103,7 @@ class Windows:
         return self.cpu, self.resident_kib, self.samples, self.crash_bytes, np.array(spiky)
 
 
-def news(windows: Sequence[Windows]) -> list[int]:
+def changed_indexes(windows: Sequence[Windows]) -> list[int]:
     """Indexes of the windows that differ from the previous one; the first always does."""
     found = np.zeros(len(windows[0].cpu), dtype=np.bool_)
     found[0] = True

@@ -27,10 +27,10 @@ def change_and_materialization(typed: Statement) -> tuple[bytes, bytes] | None:
     if not all(statement.has_words(start, b"ADD") for start in moved):
         return None
 
-    def only(kept: list[range]) -> bytes:
+    def with_commands(kept: list[range]) -> bytes:
         texts = (statement.source(command.start, command.stop) for command in kept)
         return statement.replace(
             commands[0].start, commands[-1].stop, b" " + b", ".join(texts)
         ).text
 
-    return only(changes), only(later)
+    return with_commands(changes), with_commands(later)

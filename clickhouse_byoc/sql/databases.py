@@ -57,7 +57,7 @@ def database_statement(text: bytes) -> DatabaseStatement | None:
     return DatabaseStatement(statement=statement, verb=verb, name=name)
 
 
-def everywhere(text: bytes) -> bytes:
+def on_all_replicas(text: bytes) -> bytes:
     """Any cluster that the statement names is replaced: the only one is the warehouse."""
     found = database_statement(text)
     if found is None:

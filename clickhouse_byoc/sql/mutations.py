@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 
 from clickhouse_byoc.sql.lexer import TokenKind
-from clickhouse_byoc.sql.statement import Statement, unquoted
+from clickhouse_byoc.sql.statement import Statement, unquote
 
 SYNC_SETTINGS = ("alter_sync", "mutations_sync", "lightweight_deletes_sync")
 EVERY_REPLICA = (b"2", b"3")
@@ -24,7 +24,7 @@ def is_mutation(statement: Statement) -> bool:
 def changed_table(statement: Statement) -> bytes:
     """The name after `DELETE FROM` or `ALTER TABLE`, without its database."""
     end = statement.after(2)
-    return unquoted(statement.text_at(end + 1 if statement.text_at(end) == b"." else 2))
+    return unquote(statement.text_at(end + 1 if statement.text_at(end) == b"." else 2))
 
 
 def commands_of(statement: Statement) -> list[range]:
@@ -84,7 +84,7 @@ def names_in(statement: Statement) -> set[bytes]:
     found = set()
     for token in statement.tokens:
         if token.kind is not TokenKind.MARK:
-            name = unquoted(token.text)
+            name = unquote(token.text)
             found |= {name, *name.split(b".")}
     return found
 
@@ -114,11 +114,11 @@ def starts_settings(statement: Statement, index: int) -> bool:
     return assigns and statement.tokens[index + 1].kind is not TokenKind.MARK
 
 
-def waiting_for_own_replica(statement: Statement) -> Statement:
+def with_local_sync(statement: Statement) -> Statement:
     """Lowers the values in a SETTINGS clause that would wait for every replica."""
     clauses = (index for index in statement.outermost() if starts_settings(statement, index))
     for index in range(next(clauses, len(statement.tokens)), len(statement.tokens)):
-        name, sign, value = (unquoted(statement.text_at(index + each)) for each in range(3))
+        name, sign, value = (unquote(statement.text_at(index + each)) for each in range(3))
         if (
             name.decode(errors="replace") in SYNC_SETTINGS
             and sign == b"="

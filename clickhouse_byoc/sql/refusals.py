@@ -72,15 +72,17 @@ def with_shared_engine(form: Form) -> Form:
     if engine in REPLICATED_FORMS:
         start, end = statement.start_of(name), statement.tokens[name].end
         text = form.text[:start] + REPLICATED_FORMS[engine] + form.text[end:]
-        return replace(form, text=text if engine.startswith(b"Shared") else keeping_repeats(text))
+        return replace(
+            form, text=text if engine.startswith(b"Shared") else without_deduplication(text)
+        )
     if engine in LOG_ENGINES:
         end = statement.after(clause.stop) if statement.text_at(clause.stop) == b"(" else name + 1
         unsorted = statement.replace(name, end, b" ReplicatedMergeTree ORDER BY tuple()")
-        return replace(form, text=keeping_repeats(unsorted.text))
+        return replace(form, text=without_deduplication(unsorted.text))
     return form
 
 
-def keeping_repeats(definition: bytes) -> bytes:
+def without_deduplication(definition: bytes) -> bytes:
     """A replicated table skips an INSERT that repeats a recent one, even if those rows have been
     deleted since. An unreplicated table does so only if its definition asks for it."""
     statement = Statement.parse(definition)

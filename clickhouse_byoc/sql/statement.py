@@ -20,7 +20,7 @@ class Statement:
 
     @staticmethod
     def parse(text: bytes) -> Statement:
-        return Statement(text, tuple(significant(text)))
+        return Statement(text, tuple(significant_tokens(text)))
 
     def has_words(self, at: int, *words: bytes) -> bool:
         return tuple(each.word for each in self.tokens[at : at + len(words)]) == words
@@ -78,16 +78,16 @@ class Statement:
         return self
 
 
-def significant(text: bytes) -> Iterator[Token]:
+def significant_tokens(text: bytes) -> Iterator[Token]:
     return (each for each in tokens(text) if each.kind is not TokenKind.BLANK)
 
 
 def first_word(text: bytes) -> bytes:
     """Reads no further, so it is cheap for an INSERT with many rows."""
-    return next((each.word for each in significant(text)), b"")
+    return next((each.word for each in significant_tokens(text)), b"")
 
 
-def unquoted(text: bytes) -> bytes:
+def unquote(text: bytes) -> bytes:
     """The content of a quoted name or string; other text is returned unchanged."""
     if text[:1] not in (b"`", b'"', b"'"):
         return text

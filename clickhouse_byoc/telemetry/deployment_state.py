@@ -69,5 +69,5 @@ def by_name(documents: Sequence[ReadOnlyDocument]) -> list[ReadOnlyDocument]:
     return sorted(documents, key=lambda document: document["metadata"]["name"])
 
 
-def stamped(state: Mapping[str, Any], now: datetime) -> dict[str, Any]:
+def with_timestamp(state: Mapping[str, Any], now: datetime) -> dict[str, Any]:
     return {**state, "at": moment_text(now)}

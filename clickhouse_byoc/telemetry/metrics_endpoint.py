@@ -27,10 +27,10 @@ from clickhouse_byoc.contract.ports import METRICS_ENDPOINT_PORT
 from clickhouse_byoc.telemetry.program import HEALTH_PORT, METRICS_PORT
 from clickhouse_byoc.telemetry.service_samples import ServiceSamples, labels, selector
 
-KEPT_S = 10.0
+CACHE_TTL_S = 10.0
 """However many scrapers there are, Prometheus is asked once in this time."""
 REQUEST_TIMEOUT_S = 15
-MOST_CONNECTIONS = 64
+MAX_CONNECTIONS = 64
 
 log = structlog.get_logger("metrics_endpoint")
 
@@ -65,10 +65,10 @@ class Page:
 
     def text(self) -> bytes:
         with self._lock:
-            if self.clock() - self._made_at_s >= KEPT_S:
+            if self.clock() - self._made_at_s >= CACHE_TTL_S:
                 samples = ServiceSamples()
                 samples.add_each(self.latest_lines(), service_labels)
-                self._text = samples.encoded
+                self._text = samples.as_bytes
                 self._made_at_s = self.clock()
             return self._text
 
@@ -103,7 +103,7 @@ class Server(ThreadingHTTPServer):
             ["status"],
             registry=registry,
         )
-        self._free = threading.BoundedSemaphore(MOST_CONNECTIONS)
+        self._free = threading.BoundedSemaphore(MAX_CONNECTIONS)
         super().__init__(address, Handler)
 
     def process_request(self, request: Any, client_address: Any) -> None:

@@ -73,7 +73,7 @@ class Loop:
             return None
         return f"no pass has succeeded since {self.last_good.isoformat(timespec='seconds')}"
 
-    def once(self, now: datetime) -> None:
+    def run_once(self, now: datetime) -> None:
         self.last_good = self.last_good or now
         try:
             self.one_pass(now)
@@ -88,7 +88,7 @@ class Loop:
 
     def run(self) -> None:
         while not self.stopping.is_set():
-            self.once(datetime.now(UTC))
+            self.run_once(datetime.now(UTC))
             self.stopping.wait(self.interval.total_seconds())
 
 

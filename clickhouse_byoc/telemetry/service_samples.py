@@ -39,7 +39,7 @@ FILTERED = (
 )
 """What dashboards and alerts usually need, out of more than 3,000 series of a replica."""
 
-REMEMBERED_LABEL_SETS = 8192
+MAX_CACHED_LABEL_SETS = 8192
 """Most metrics of a replica have the same labels, so they are translated once."""
 
 PrefixOf = Callable[[str, str], str | None]
@@ -63,7 +63,7 @@ class ServiceSamples:
         self.add_each(text.splitlines(), prefix_of)
 
     def add_each(self, lines: Iterable[str], prefix_of: PrefixOf) -> None:
-        translated = lru_cache(REMEMBERED_LABEL_SETS)(public_labels)
+        translated = lru_cache(MAX_CACHED_LABEL_SETS)(public_labels)
         for line in lines:
             match = SAMPLE.match(line)
             if match is None:
@@ -74,12 +74,12 @@ class ServiceSamples:
                 self.add_lines(metric, [f"{metric}{{{shown}}} {value}"])
 
     @property
-    def encoded(self) -> bytes:
+    def as_bytes(self) -> bytes:
         return b"".join(self._samples.values())
 
     @property
     def text(self) -> str:
-        return self.encoded.decode()
+        return self.as_bytes.decode()
 
 
 def public_labels(listed: str, prefix_of: PrefixOf, *, of_server: bool) -> str | None:
@@ -109,8 +109,8 @@ def selector(warehouse: str | None = None, service: str | None = None, *, filter
 
 
 def labels(**values: str) -> str:
-    return ",".join(f'{name}="{escaped(value)}"' for name, value in values.items())
+    return ",".join(f'{name}="{escape_label(value)}"' for name, value in values.items())
 
 
-def escaped(value: str) -> str:
+def escape_label(value: str) -> str:
     return value.replace("\\", r"\\").replace('"', r"\"").replace("\n", r"\n")

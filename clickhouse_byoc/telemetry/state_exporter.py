@@ -12,10 +12,10 @@ import structlog
 from prometheus_client import CollectorRegistry, Counter, Gauge
 
 from clickhouse_byoc.clouds.destination import Destination, Send
-from clickhouse_byoc.telemetry.deployment_state import deployment_state, stamped
+from clickhouse_byoc.telemetry.deployment_state import deployment_state, with_timestamp
 from clickhouse_byoc.telemetry.program import Cluster, Loop, cloud_of_pod, run_program
 
-LOOK, REPEAT = timedelta(seconds=10), timedelta(minutes=5)
+POLL_INTERVAL, HEARTBEAT_INTERVAL = timedelta(seconds=10), timedelta(minutes=5)
 log = structlog.get_logger("state_exporter")
 
 
@@ -88,14 +88,14 @@ class StateExporter:
         self.metrics.show_changes(services)
         if self.send is None or not self.is_due(state, now):
             return
-        self.send(json.dumps(stamped(state, now), separators=(",", ":")))
+        self.send(json.dumps(with_timestamp(state, now), separators=(",", ":")))
         self.last, self.last_sent_at = state, now
         self.metrics.sent.inc()
 
     def is_due(self, state: Mapping[str, Any], now: datetime) -> bool:
         if self.last != state or self.last_sent_at is None:
             return True
-        return now - self.last_sent_at >= REPEAT
+        return now - self.last_sent_at >= HEARTBEAT_INTERVAL
 
 
 def build(cluster: Cluster, registry: CollectorRegistry) -> Loop:
@@ -110,7 +110,7 @@ def build(cluster: Cluster, registry: CollectorRegistry) -> Loop:
         send = cloud_of_pod().state_sender(destination)
     log.info("state exporter", queue=queue_url or "none: metrics only")
     exporter = StateExporter(cluster=cluster, metrics=StateMetrics(registry), send=send)
-    return Loop(one_pass=exporter.one_pass, interval=LOOK, registry=registry)
+    return Loop(one_pass=exporter.one_pass, interval=POLL_INTERVAL, registry=registry)
 
 
 if __name__ == "__main__":

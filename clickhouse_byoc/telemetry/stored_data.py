@@ -17,7 +17,7 @@ SIZE = 'ClickHouseAsyncMetrics_TotalBytesOfMergeTreeTables{app="clickhouse-serve
 SIZES = {kind: f"{kind} by (warehouse, service) ({SIZE})" for kind in ("sum", "max")}
 """The largest replica counts if replicas share one copy of the data."""
 LONG_AGO = "14d:1h"
-COUNTED = ("Done", "Incomplete")
+COUNTED_PHASES = ("Done", "Incomplete")
 
 log = structlog.get_logger("usage_scraper")
 
@@ -29,7 +29,7 @@ class StoredData:
         self.prometheus = prometheus
         self.known: dict[str, dict[ServiceName, int]] = {}
 
-    def look(self, cluster: Cluster, now: datetime) -> dict[str, StoredBytes]:
+    def bytes_by_warehouse(self, cluster: Cluster, now: datetime) -> dict[str, StoredBytes]:
         self.measure(now)
         return stored_bytes(cluster.warehouses(), cluster.services(), cluster.backups(), self.known)
 
@@ -75,7 +75,7 @@ def stored_bytes(
     kept: dict[str, int] = defaultdict(int)
     for backup in backups:
         status = backup.get("status") or {}
-        if status.get("phase") in COUNTED:
+        if status.get("phase") in COUNTED_PHASES:
             kept[backup["spec"]["warehouse"]] += status.get("sizeBytes", 0)
     return {
         name: StoredBytes(data=data.get(name, 0), backups=kept.get(name, 0))

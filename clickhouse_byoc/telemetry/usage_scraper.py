@@ -24,8 +24,8 @@ from clickhouse_byoc.telemetry.hourly_usage import (
 from clickhouse_byoc.telemetry.program import Cluster, Loop, cloud_of_pod, run_program
 from clickhouse_byoc.telemetry.stored_data import StoredData
 
-SAMPLE, WRITE = timedelta(seconds=60), timedelta(minutes=5)
-LONGEST_SAMPLE = 2 * SAMPLE
+SAMPLE_INTERVAL, WRITE_INTERVAL = timedelta(seconds=60), timedelta(minutes=5)
+MAX_SAMPLE_GAP = 2 * SAMPLE_INTERVAL
 """A longer pause between samples is a gap, because the usage in between is unknown."""
 log = structlog.get_logger("usage_scraper")
 
@@ -93,11 +93,11 @@ class UsageScraper:
     def one_pass(self, now: datetime) -> None:
         self.facts = self.cluster.facts()
         held = allocations(self.cluster.pods())
-        stored = self.stored_data.look(self.cluster, now)
+        stored = self.stored_data.bytes_by_warehouse(self.cluster, now)
         self.metrics.show(held, stored)
-        hour = self.hour or self.resumed(hour_of(now))
+        hour = self.hour or self.load_hour(hour_of(now))
         last, self.sampled_at = self.sampled_at, now
-        for begin, end in pieces(last, now):
+        for begin, end in split_at_hour(last, now):
             if hour_of(begin) != hour.hour:
                 self.finished.append(hour)
                 hour = HourlyUsage(hour=hour_of(begin))
@@ -106,10 +106,10 @@ class UsageScraper:
         while self.finished:
             self.write(self.finished[0], now)
             del self.finished[0]
-        if self.written_at is None or now - self.written_at >= WRITE:
+        if self.written_at is None or now - self.written_at >= WRITE_INTERVAL:
             self.write(hour, now)
 
-    def resumed(self, hour: datetime) -> HourlyUsage:
+    def load_hour(self, hour: datetime) -> HourlyUsage:
         text = self.store.read(self.key(hour)) if self.store else None
         return usage_from(json.loads(text)) if text else HourlyUsage(hour=hour)
 
@@ -131,9 +131,9 @@ def usage_folder(facts: Mapping[str, str]) -> str:
     return "/".join(filter(None, named))
 
 
-def pieces(last: datetime | None, now: datetime) -> list[tuple[datetime, datetime]]:
+def split_at_hour(last: datetime | None, now: datetime) -> list[tuple[datetime, datetime]]:
     """Time since the last sample, split at the full hour; nothing after a gap."""
-    if last is None or now - last > LONGEST_SAMPLE or now <= last:
+    if last is None or now - last > MAX_SAMPLE_GAP or now <= last:
         return []
     turn = hour_of(now)
     return [(last, turn), (turn, now)] if last < turn < now else [(last, now)]
@@ -159,7 +159,7 @@ def build(cluster: Cluster, registry: CollectorRegistry) -> Loop:
         store=store,
         stored_data=StoredData(Prometheus(url, history=history) if url else None),
     )
-    return Loop(one_pass=scraper.one_pass, interval=SAMPLE, registry=registry)
+    return Loop(one_pass=scraper.one_pass, interval=SAMPLE_INTERVAL, registry=registry)
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ from clickhouse_byoc.contract.model import Deployment, Desired, Disk, Service, W
 from clickhouse_byoc.warehouses.backups.storage import places
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES, missing_engine
 
-MOST_SERVICES = 5
+MAX_SERVICES = 5
 
 
 class Refusal(StrEnum):
@@ -39,7 +39,7 @@ class Verdict:
 ACCEPTED = Verdict()
 
 
-def refused(refusal: Refusal, message: str) -> Verdict:
+def refuse(refusal: Refusal, message: str) -> Verdict:
     return Verdict(refusal=refusal, message=message)
 
 
@@ -51,18 +51,18 @@ def admit(
 ) -> Verdict:
     """`neighbours` are all services of the namespace and may include this one."""
     if warehouse is None:
-        return refused(
+        return refuse(
             Refusal.NO_WAREHOUSE,
             f"warehouse {service.warehouse!r} does not exist: create it, or correct spec.warehouse",
         )
     has_bucket = bool(warehouse.data_bucket or deployment.data_bucket)
     if warehouse.disk is Disk.OBJECT_STORAGE and not has_bucket:
-        return refused(
+        return refuse(
             Refusal.NO_DATA_BUCKET,
             "the deployment has no data bucket: set disk to volume in the warehouse",
         )
     if warehouse.encryption is not None and not deployment.tde_role_arn:
-        return refused(
+        return refuse(
             Refusal.NO_TDE_KEY,
             "the warehouse is encrypted, but the deployment has no KMS key for data keys: set"
             " byoc:encryption.tde to true and apply",
@@ -70,13 +70,13 @@ def admit(
     if not deployment.server_cloud.storage.own_credentials and any(
         place.role_arn or place.secret for place in places(deployment, warehouse)
     ):
-        return refused(
+        return refuse(
             Refusal.NO_BUCKET_CREDENTIALS,
             "on this cloud, servers use every bucket with their own identity: remove roleArn and"
             " credentialsSecret from the warehouse, and give that identity access to the bucket",
         )
     if problem := missing_engine(deployment, warehouse):
-        return refused(Refusal.NO_ENGINE, problem)
+        return refuse(Refusal.NO_ENGINE, problem)
     return admit_among(service, warehouse, neighbours)
 
 
@@ -84,7 +84,7 @@ def admit_among(service: Service, warehouse: Warehouse, neighbours: Sequence[Ser
     """The rules that do not depend on the deployment."""
     namesake = find_namesake(service, neighbours)
     if namesake is not None:
-        return refused(
+        return refuse(
             Refusal.NAME_TAKEN,
             f"service {namesake.name!r} of warehouse {namesake.warehouse!r} has the same full"
             f" name {service.full_name!r}: choose another name",
@@ -96,24 +96,24 @@ def fits(service: Service, warehouse: Warehouse, siblings: Sequence[Service]) ->
     others = [other for other in siblings if other.name != service.name]
     earlier = [other for other in others if is_older(other, service)]
     if service.is_primary and any(other.is_primary for other in earlier):
-        return refused(
+        return refuse(
             Refusal.SECOND_PRIMARY,
             f"warehouse {warehouse.name!r} already has a primary: make this service a secondary",
         )
     if not service.is_primary and not any(other.is_primary for other in others):
-        return refused(
+        return refuse(
             Refusal.NO_PRIMARY,
             f"warehouse {warehouse.name!r} has no primary yet: create the primary first",
         )
-    if len(earlier) >= MOST_SERVICES:
-        return refused(
+    if len(earlier) >= MAX_SERVICES:
+        return refuse(
             Refusal.TOO_MANY_SERVICES,
             f"warehouse {warehouse.name!r} already has {len(earlier)} services; the limit is"
-            f" {MOST_SERVICES}",
+            f" {MAX_SERVICES}",
         )
     many = PROFILES[warehouse.profile].capabilities.multi_writer
     if not many and not service.read_only and not service.is_primary:
-        return refused(
+        return refuse(
             Refusal.ONE_WRITER_ONLY,
             f"storage profile {warehouse.profile} allows only one service that writes: set"
             " access to readOnly",
@@ -125,7 +125,7 @@ def admit_stop(service: Service, siblings: Sequence[Service]) -> Verdict:
     """A primary with secondaries must run, because they fetch parts and databases from it."""
     secondaries = [other.name for other in siblings if other.name != service.name]
     if service.desired is Desired.STOPPED and service.is_primary and secondaries:
-        return refused(
+        return refuse(
             Refusal.PRIMARY_MUST_RUN,
             "the primary cannot be stopped while it has secondaries"
             f" ({', '.join(sorted(secondaries))})",

@@ -14,7 +14,7 @@ from clickhouse_byoc.contract.model import (
 )
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.releases import Images
-from clickhouse_byoc.scaling.upgrading import Currency, Upgrade, decide, offered
+from clickhouse_byoc.scaling.upgrading import Currency, Upgrade, decide, offered_version
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
 
@@ -31,7 +31,7 @@ def wanted_images(deployment: Deployment, warehouse: Warehouse, now: datetime) -
         version = warehouse.version
         return Images(server=image_of(server, version), keeper=image_of(keeper, version))
     running = warehouse.images
-    version = offered(deployment.releases, warehouse.channel, tag_of(running.server), now)
+    version = offered_version(deployment.releases, warehouse.channel, tag_of(running.server), now)
     wanted = Images(
         server=at_version(server, version, running.server),
         keeper=at_version(keeper, version, running.keeper),

@@ -13,7 +13,7 @@ from threading import Lock
 from typing import Any
 from urllib.parse import urlsplit
 
-from clickhouse_byoc.common.this_machine import in_home, is_on_this_machine
+from clickhouse_byoc.common.this_machine import expand_home, is_on_this_machine
 from clickhouse_byoc.infra.aws.credentials import credentials_in
 from clickhouse_byoc.infra.environment import Environment
 
@@ -75,7 +75,7 @@ def session_in(environment: Environment) -> Any:
     session = Session()
     for name, (variable, default) in FILES.items():
         file = environment.get(variable) or default
-        session.set_config_variable(name, str(in_home(file, environment)))
+        session.set_config_variable(name, str(expand_home(file, environment)))
     chains = configprovider.ConfigChainFactory(session, environ=environment)
 
     def providers(variables: Mapping[str, Any]) -> dict[str, Any]:

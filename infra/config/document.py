@@ -5,9 +5,16 @@ from math import isfinite
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from clickhouse_byoc.common.file_limits import MOST_YAML_ENTRIES
-from clickhouse_byoc.common.text_files import FileError, json_of
-from clickhouse_byoc.common.yaml_files import Branch, Node, Scalar, go_text, merged, read_nodes
+from clickhouse_byoc.common.file_limits import MAX_YAML_ENTRIES
+from clickhouse_byoc.common.text_files import FileError, parse_json
+from clickhouse_byoc.common.yaml_files import (
+    Branch,
+    Node,
+    Scalar,
+    go_text,
+    merged_pairs,
+    read_nodes,
+)
 from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.config.model_fields import value_at
 from clickhouse_byoc.infra.config.node_autoscaler import older_words
@@ -104,7 +111,7 @@ def _structured(text: str) -> Any:
     if not text.startswith(("{", "[")):
         return text
     try:
-        return json_of(text, most_entries=MOST_YAML_ENTRIES)
+        return parse_json(text, most_entries=MAX_YAML_ENTRIES)
     except FileError:
         return text
 
@@ -118,7 +125,7 @@ def from_file(path: Path) -> Document:
         if not isinstance(config, Branch) or not config.is_mapping:
             raise FileError("config: has no settings. `byoc new` creates a complete stack file")
         reader = _Reader()
-        for key, node in merged(config):
+        for key, node in merged_pairs(config):
             if key.typed.startswith(NAMESPACE):
                 reader.add(key.typed.removeprefix(NAMESPACE), node)
     except FileError as error:
@@ -127,7 +134,7 @@ def from_file(path: Path) -> Document:
 
 
 def _pairs(root: Node) -> Iterable[tuple[Scalar, Node]]:
-    return merged(root) if isinstance(root, Branch) and root.is_mapping else ()
+    return merged_pairs(root) if isinstance(root, Branch) and root.is_mapping else ()
 
 
 class _Reader:
@@ -157,7 +164,7 @@ class _Reader:
         if not node.is_mapping:
             return [self.read(child, (*path, i)) for i, child in enumerate(node.children)]
         found: dict[str, Any] = {}
-        for key, value in merged(node):
+        for key, value in merged_pairs(node):
             name = go_text(key.value)
             if name != key.typed:
                 self.keys[(*path, name)] = key.typed

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, get_args, get_origin
 
 from pydantic_core import ErrorDetails
 
-from clickhouse_byoc.common.file_limits import MOST_YAML_ENTRIES
+from clickhouse_byoc.common.file_limits import MAX_YAML_ENTRIES
 from clickhouse_byoc.common.yaml_files import go_text
 from clickhouse_byoc.infra.config.notations import (
     bare_version,
@@ -40,7 +40,7 @@ class Speller:
     def __init__(self, typed: Typed) -> None:
         self.typed = typed
         self.lost: list[ErrorDetails] = []
-        self.entries_left = MOST_YAML_ENTRIES
+        self.entries_left = MAX_YAML_ENTRIES
         """Lists on one line get the limit that the file's own lists have."""
 
     def section(self, value: Mapping[str, Any], model: type[Section], path: Path) -> dict[str, Any]:

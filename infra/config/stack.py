@@ -22,7 +22,7 @@ from clickhouse_byoc.infra.config.platform import EndpointsConfig, PlatformConfi
 from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, matching
 from clickhouse_byoc.infra.config.tailscale import TailscaleConfig
 from clickhouse_byoc.infra.config.warehouses import WarehouseConfig
-from clickhouse_byoc.permissions.aws.names import LONGEST_NAME
+from clickhouse_byoc.permissions.aws.names import MAX_NAME_LENGTH
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
@@ -37,9 +37,9 @@ SpokenName = Annotated[
     str,
     AfterValidator(
         matching(
-            rf"(?=.{{2,{LONGEST_NAME}}}$)[a-z][a-z0-9-]*[a-z0-9]",
+            rf"(?=.{{2,{MAX_NAME_LENGTH}}}$)[a-z][a-z0-9-]*[a-z0-9]",
             "is not a valid deployment name",
-            f"Use 2 to {LONGEST_NAME} lower-case letters, digits and hyphens, beginning"
+            f"Use 2 to {MAX_NAME_LENGTH} lower-case letters, digits and hyphens, beginning"
             " with a letter",
         )
     ),

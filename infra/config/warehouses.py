@@ -35,7 +35,7 @@ from clickhouse_byoc.infra.config.section import (
     matching,
     wrong,
 )
-from clickhouse_byoc.warehouses.admission import MOST_SERVICES
+from clickhouse_byoc.warehouses.admission import MAX_SERVICES
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
@@ -303,11 +303,11 @@ def _check_roles(warehouse: WarehouseConfig, path: tuple[str | int, ...]) -> Ite
             "Use secondary",
             also=((*path, "services", primaries[0], "role"),),
         )
-    if len(warehouse.services) > MOST_SERVICES:
+    if len(warehouse.services) > MAX_SERVICES:
         yield Finding(
             (*path, "services"),
             f"has {len(warehouse.services)} services",
-            f"Use {MOST_SERVICES} or fewer in a warehouse",
+            f"Use {MAX_SERVICES} or fewer in a warehouse",
         )
 
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from clickhouse_byoc.common.this_machine import in_home
+from clickhouse_byoc.common.this_machine import expand_home
 from clickhouse_byoc.infra.environment import Environment
 
 SCOPES = ["https://www.googleapis.com/auth/cloud-platform"]
@@ -170,6 +170,6 @@ def machine_token(host: str) -> str:
 
 def credentials_file(environment: Environment) -> Path:
     if named := environment.get("GOOGLE_APPLICATION_CREDENTIALS"):
-        return in_home(named, environment)
+        return expand_home(named, environment)
     folder = environment.get("CLOUDSDK_CONFIG") or "~/.config/gcloud"
-    return in_home(folder, environment) / USER_FILE
+    return expand_home(folder, environment) / USER_FILE

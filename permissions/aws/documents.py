@@ -9,13 +9,13 @@ from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.aws.rows import Condition, Feature, Grant
 from clickhouse_byoc.permissions.phases import Phase
 
-MANAGED_POLICY_LIMIT = 6144
+MAX_MANAGED_POLICY_CHARS = 6144
 """IAM ignores white space when it measures a managed policy."""
 
 Document = dict[str, Any]
 
 
-def selected(
+def select_rows(
     rows: Iterable[Grant], features: frozenset[Feature], phases: frozenset[Phase]
 ) -> tuple[Grant, ...]:
     return tuple(row for row in rows if row.feature in features and row.phases & phases)
@@ -32,7 +32,7 @@ def documents_by_component(rows: Iterable[Grant], scope: Scope) -> dict[str, Doc
         by_component[row.component].append(row)
     documents: dict[str, Document] = {}
     for component, own in sorted(by_component.items()):
-        for index, part in enumerate(_packed(statements(own, scope))):
+        for index, part in enumerate(_pack(statements(own, scope))):
             name = component if index == 0 else f"{component}-{index + 1}"
             documents[name] = {"Version": "2012-10-17", "Statement": part}
     return documents
@@ -81,7 +81,7 @@ def size(policy: Document) -> int:
     return len("".join(to_json(policy).split()))
 
 
-def _packed(parts: list[Document]) -> Iterable[list[Document]]:
+def _pack(parts: list[Document]) -> Iterable[list[Document]]:
     empty = size({"Version": "2012-10-17", "Statement": []}) - len(
         ","
     )  # the first one has no number
@@ -89,7 +89,7 @@ def _packed(parts: list[Document]) -> Iterable[list[Document]]:
     used = empty
     for part in parts:
         needed = size(part) + len(",")
-        if current and used + needed > MANAGED_POLICY_LIMIT:
+        if current and used + needed > MAX_MANAGED_POLICY_CHARS:
             yield current
             current, used = [], empty
         current.append(part)

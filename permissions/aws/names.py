@@ -5,18 +5,18 @@ from functools import cached_property
 
 from clickhouse_byoc.permissions.names import BucketPurpose
 
-IAM_NAME_LIMIT = 64
-LONGEST_SUFFIX = len("kube-metric-forwarder-asc")
-SHORTEST_REGION = len("us-east-1")
+MAX_IAM_NAME_LENGTH = 64
+MAX_SUFFIX_LENGTH = len("kube-metric-forwarder-asc")
+MIN_REGION_LENGTH = len("us-east-1")
 
 
-def longest_name(region: str) -> int:
+def max_name_length(region: str) -> int:
     """The longest deployment name for which role names, <name>-<region>-<suffix>, fit into IAM's
     limit."""
-    return IAM_NAME_LIMIT - LONGEST_SUFFIX - len(region) - len("--")
+    return MAX_IAM_NAME_LENGTH - MAX_SUFFIX_LENGTH - len(region) - len("--")
 
 
-LONGEST_NAME = IAM_NAME_LIMIT - LONGEST_SUFFIX - SHORTEST_REGION - len("--")
+MAX_NAME_LENGTH = MAX_IAM_NAME_LENGTH - MAX_SUFFIX_LENGTH - MIN_REGION_LENGTH - len("--")
 
 
 def partition_of(region: str) -> str:

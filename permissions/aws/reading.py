@@ -65,13 +65,15 @@ permission, and no condition separates the two. The read-only role reads the set
 instead, each of which is a separate resource."""
 
 
-def is_reading(row: Grant) -> bool:
+def is_read_only(row: Grant) -> bool:
     """Only for the deployment; the preflight alone reads other resources in the account."""
     reads = row.action.partition(":")[2].startswith(READING_VERBS)
     return reads and row.action not in NAMES and row not in PREFLIGHT
 
 
-READING_ROWS = tuple(replace(row, component=COMPONENT) for row in OPERATOR_ROWS if is_reading(row))
+READING_ROWS = tuple(
+    replace(row, component=COMPONENT) for row in OPERATOR_ROWS if is_read_only(row)
+)
 """The operator's read permissions for the deployment."""
 
 

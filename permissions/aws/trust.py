@@ -50,7 +50,7 @@ def own_role_trust(scope: Scope, role_arn: str, external_id: str) -> Document:
     )
 
 
-def joined(*trusts: Document) -> Document:
+def combine_trust(*trusts: Document) -> Document:
     """Trusts everyone that any of the statements trusts."""
     statements = [statement for trust in trusts for statement in trust["Statement"]]
     return {"Version": "2012-10-17", "Statement": statements}

@@ -37,7 +37,7 @@ SUBJECT = {
 }
 """What audit logs show. The tokens' own subjects can be longer than the 127 bytes that Google
 accepts."""
-WRITTEN = {CiAccount.PREVIEW: ".pulumi/locks/", CiAccount.APPLY: ".pulumi/"}
+WRITABLE_PATHS = {CiAccount.PREVIEW: ".pulumi/locks/", CiAccount.APPLY: ".pulumi/"}
 """The objects of the state bucket that each account writes."""
 
 
@@ -85,7 +85,7 @@ def federation(pipelines: Pipelines, scope: Scope) -> Federation:
             **{attribute(account): f"{when} ? '{YES}' : 'no'" for account, when in jobs.items()},
         },
         condition=f"assertion.{REPOSITORY_CLAIM[pipelines.system]} == '{pipelines.repository}'"
-        f" && ({' || '.join(is_(account) for account in CiAccount)})",
+        f" && ({' || '.join(account_condition(account) for account in CiAccount)})",
     )
 
 
@@ -98,7 +98,7 @@ def attribute(account: CiAccount) -> str:
     return f"attribute.{account.value.removeprefix('ci-')}"
 
 
-def is_(account: CiAccount) -> str:
+def account_condition(account: CiAccount) -> str:
     return f"{attribute(account)} == '{YES}'"
 
 
@@ -121,7 +121,7 @@ def principals(account: CiAccount, project_number: str, scope: Scope) -> str:
 
 def bucket_grants(account: CiAccount, pipelines: Pipelines) -> tuple[BucketGrant, ...]:
     """Roles on the state bucket. Both accounts read all of it."""
-    objects = f"projects/_/buckets/{pipelines.state_bucket}/objects/{WRITTEN[account]}"
+    objects = f"projects/_/buckets/{pipelines.state_bucket}/objects/{WRITABLE_PATHS[account]}"
     own = Condition(
         title="Only what it writes", expression=f"resource.name.startsWith('{objects}')"
     )

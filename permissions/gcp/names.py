@@ -6,9 +6,9 @@ from dataclasses import dataclass
 
 from clickhouse_byoc.permissions.names import BucketPurpose
 
-ACCOUNT_ID_LIMIT = 30
-LONGEST_SUFFIX = len("deprovision")
-LONGEST_NAME = ACCOUNT_ID_LIMIT - LONGEST_SUFFIX - len("-")
+MAX_ACCOUNT_ID_LENGTH = 30
+MAX_SUFFIX_LENGTH = len("deprovision")
+MAX_NAME_LENGTH = MAX_ACCOUNT_ID_LENGTH - MAX_SUFFIX_LENGTH - len("-")
 
 
 @dataclass(frozen=True, kw_only=True)

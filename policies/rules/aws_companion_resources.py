@@ -13,12 +13,12 @@ from clickhouse_byoc.policies.aws_types import (
 from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackCheck, StackRule
 
 
-def accompanied(type_: str, key: str, companion: str, says: str) -> StackCheck:
+def require_companion(type_: str, key: str, companion: str, says: str) -> StackCheck:
     """A resource of the type `companion` names each `type_` in its property `key`."""
 
     def check(stack: Stack) -> Iterator[Finding]:
         for resource in stack.all(type_):
-            if not stack.referring(resource, key, companion):
+            if not stack.referrers_of(resource, key, companion):
                 yield resource, says
 
     return check
@@ -35,7 +35,7 @@ RULES = (
         ),
         resource_types=(BUCKET,),
         frameworks=frameworks.AT_REST,
-        check=accompanied(
+        check=require_companion(
             BUCKET,
             "bucket",
             BUCKET_ENCRYPTION,
@@ -52,7 +52,7 @@ RULES = (
         ),
         resource_types=(BUCKET,),
         frameworks=frameworks.CAPACITY,
-        check=accompanied(
+        check=require_companion(
             BUCKET,
             "bucket",
             BUCKET_LIFECYCLE,
@@ -69,7 +69,7 @@ RULES = (
         ),
         resource_types=(BUCKET,),
         frameworks=frameworks.PUBLIC_ACCESS,
-        check=accompanied(
+        check=require_companion(
             BUCKET,
             "bucket",
             "aws:s3/bucketOwnershipControls:BucketOwnershipControls",
@@ -86,7 +86,7 @@ RULES = (
         ),
         resource_types=(BUCKET,),
         frameworks=(*frameworks.PUBLIC_ACCESS, "CIS AWS 3.0.0 2.1.4"),
-        check=accompanied(
+        check=require_companion(
             BUCKET,
             "bucket",
             "aws:s3/bucketPublicAccessBlock:BucketPublicAccessBlock",
@@ -103,7 +103,7 @@ RULES = (
         ),
         resource_types=(BUCKET,),
         frameworks=frameworks.RECOVERY,
-        check=accompanied(
+        check=require_companion(
             BUCKET,
             "bucket",
             "aws:s3/bucketVersioning:BucketVersioning",
@@ -117,7 +117,7 @@ RULES = (
         remedy="Add ec2.DefaultSecurityGroup with vpc_id=vpc.id, ingress=[] and egress=[].",
         resource_types=(VPC,),
         frameworks=(*frameworks.NETWORK_BOUNDARY, "CIS AWS 3.0.0 5.4"),
-        check=accompanied(
+        check=require_companion(
             VPC,
             "vpcId",
             "aws:ec2/defaultSecurityGroup:DefaultSecurityGroup",
@@ -131,6 +131,6 @@ RULES = (
         remedy="Set byoc:network.flowLogs to all, or add ec2.FlowLog with vpc_id=vpc.id.",
         resource_types=(VPC,),
         frameworks=(*frameworks.LOGGING, "CIS AWS 3.0.0 3.7"),
-        check=accompanied(VPC, "vpcId", FLOW_LOG, "The VPC does not log its connections."),
+        check=require_companion(VPC, "vpcId", FLOW_LOG, "The VPC does not log its connections."),
     ),
 )

@@ -4,12 +4,12 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import listed
+from clickhouse_byoc.policies.shapes import as_list
 
 
 def check(props: Props) -> Iterator[str]:
     for direction in ("ingress", "egress"):
-        if listed(props.get(direction)):
+        if as_list(props.get(direction)):
             yield (
                 f"The group has {direction} rules, which apply to every resource without a group"
                 " of its own."

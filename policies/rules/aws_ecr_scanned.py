@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import PATCHING
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="aws-ecr-scanned",
@@ -14,7 +14,7 @@ RULE = Rule(
         *PATCHING,
         "CIS EKS 1.5.0 5.1.1",
     ),
-    check=switched_on(
+    check=require_on(
         "imageScanningConfiguration.scanOnPush",
         ("The repository does not scan images when they are pushed."),
         default=False,

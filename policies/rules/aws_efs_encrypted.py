@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import AT_REST
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="aws-efs-encrypted",
@@ -14,5 +14,5 @@ RULE = Rule(
         *AT_REST,
         "CIS AWS 3.0.0 2.4.1",
     ),
-    check=switched_on("encrypted", "The file system is not encrypted.", default=False),
+    check=require_on("encrypted", "The file system is not encrypted.", default=False),
 )

@@ -5,13 +5,13 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.aws_types import CLUSTER
 from clickhouse_byoc.policies.frameworks import LOGGING
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 LOGS = ("api", "audit", "authenticator", "controllerManager", "scheduler")
 
 
 def check(props: Props) -> Iterator[str]:
-    missing = [log for log in LOGS if log not in listed(at(props, "enabledClusterLogTypes"))]
+    missing = [log for log in LOGS if log not in as_list(at(props, "enabledClusterLogTypes"))]
     if missing:
         yield f"The control plane does not write these logs: {', '.join(missing)}."
 

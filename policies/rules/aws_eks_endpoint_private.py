@@ -3,7 +3,7 @@
 from clickhouse_byoc.policies.aws_types import CLUSTER
 from clickhouse_byoc.policies.frameworks import NETWORK_LAYERS
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="aws-eks-endpoint-private",
@@ -15,7 +15,7 @@ RULE = Rule(
         *NETWORK_LAYERS,
         "CIS EKS 1.5.0 5.4.2",
     ),
-    check=switched_on(
+    check=require_on(
         "vpcConfig.endpointPrivateAccess",
         "Nodes connect to the API server over the internet.",
         default=False,

@@ -3,7 +3,7 @@
 from clickhouse_byoc.policies.aws_types import NODE_GROUP
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import absent
+from clickhouse_byoc.policies.shapes import forbid_value
 
 RULE = Rule(
     name="aws-eks-no-remote-access",
@@ -12,5 +12,5 @@ RULE = Rule(
     remedy=("Remove remote_access; use kubectl debug or Session Manager instead."),
     resource_types=(NODE_GROUP,),
     frameworks=(*NETWORK_BOUNDARY,),
-    check=absent("remoteAccess", "The node group enables SSH access to its nodes."),
+    check=forbid_value("remoteAccess", "The node group enables SSH access to its nodes."),
 )

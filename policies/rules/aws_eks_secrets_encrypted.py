@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.aws_types import CLUSTER
 from clickhouse_byoc.policies.frameworks import AT_REST, KEYS
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props) -> Iterator[str]:
-    if "secrets" not in listed(at(props, "encryptionConfig.resources")):
+    if "secrets" not in as_list(at(props, "encryptionConfig.resources")):
         yield "Secrets are encrypted with an AWS-owned key, which you cannot revoke."
 
 

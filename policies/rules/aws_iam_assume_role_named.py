@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.documents import statements
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
-from clickhouse_byoc.policies.rights import GRANTING
+from clickhouse_byoc.policies.rights import POLICY_TYPES
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
@@ -22,7 +22,7 @@ RULE = Rule(
     severity=Severity.HIGH,
     summary="Policies that allow sts:AssumeRole list the roles that may be assumed.",
     remedy="Set Resource to role ARNs or to a pattern of role names.",
-    resource_types=GRANTING,
+    resource_types=POLICY_TYPES,
     frameworks=(*LEAST_PRIVILEGE,),
     check=check,
 )

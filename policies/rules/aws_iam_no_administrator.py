@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.documents import statements
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
-from clickhouse_byoc.policies.rights import GRANTING
+from clickhouse_byoc.policies.rights import POLICY_TYPES
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
@@ -26,7 +26,7 @@ RULE = Rule(
         'List the actions and the resources, such as "Action": "s3:GetObject",'
         ' "Resource": "arn:aws:s3:::<bucket>/*".'
     ),
-    resource_types=GRANTING,
+    resource_types=POLICY_TYPES,
     frameworks=(
         *LEAST_PRIVILEGE,
         "CIS AWS 3.0.0 1.16",

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.documents import statements
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
-from clickhouse_byoc.policies.rights import GRANTING
+from clickhouse_byoc.policies.rights import POLICY_TYPES
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
@@ -22,7 +22,7 @@ RULE = Rule(
     severity=Severity.HIGH,
     summary="No policy allows all actions of a service on every resource without a condition.",
     remedy=("List the actions or the resources, or add a condition such as aws:RequestedRegion."),
-    resource_types=GRANTING,
+    resource_types=POLICY_TYPES,
     frameworks=(*LEAST_PRIVILEGE,),
     check=check,
 )

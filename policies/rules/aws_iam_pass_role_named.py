@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.documents import statements
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
-from clickhouse_byoc.policies.rights import GRANTING
+from clickhouse_byoc.policies.rights import POLICY_TYPES
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 
@@ -23,7 +23,7 @@ RULE = Rule(
     severity=Severity.HIGH,
     summary="Policies that allow iam:PassRole list the roles that may be passed.",
     remedy="Set Resource to the role ARNs, and add the condition iam:PassedToService.",
-    resource_types=GRANTING,
+    resource_types=POLICY_TYPES,
     frameworks=(*LEAST_PRIVILEGE,),
     check=check,
 )

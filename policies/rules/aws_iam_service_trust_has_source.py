@@ -11,7 +11,9 @@ from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     """EC2 and Lambda pass a role only to their own instances, and send no source."""
     for statement in statements(props["assumeRolePolicy"]):
-        if statement.demanded("aws:SourceAccount") or statement.demanded("aws:SourceArn"):
+        if statement.required_values("aws:SourceAccount") or statement.required_values(
+            "aws:SourceArn"
+        ):
             continue
         for service in statement.principals.get("Service", ()):
             if statement.allows and service in parameters["services"]:

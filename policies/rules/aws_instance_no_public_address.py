@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import NETWORK_LAYERS
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_off
+from clickhouse_byoc.policies.shapes import require_off
 
 RULE = Rule(
     name="aws-instance-no-public-address",
@@ -11,7 +11,7 @@ RULE = Rule(
     remedy="Set associate_public_ip_address=False.",
     resource_types=("aws:ec2/instance:Instance",),
     frameworks=(*NETWORK_LAYERS,),
-    check=switched_off(
+    check=require_off(
         "associatePublicIpAddress", "The instance has a public IP address.", default=False
     ),
 )

@@ -14,7 +14,7 @@ NARROW = ("kms:CallerAccount", "aws:PrincipalAccount", "aws:SourceAccount", "aws
 def check(props: Props) -> Iterator[str]:
     for statement in statements(at(props, "policy")):
         everyone = statement.allows and "*" in statement.accounts()
-        if everyone and not any(statement.demanded(key) for key in NARROW):
+        if everyone and not any(statement.required_values(key) for key in NARROW):
             yield f"The key policy allows everyone to use {', '.join(statement.actions)}."
 
 

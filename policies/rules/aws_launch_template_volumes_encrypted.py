@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.aws_types import LAUNCH_TEMPLATE
 from clickhouse_byoc.policies.frameworks import AT_REST
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, is_on, listed
+from clickhouse_byoc.policies.shapes import as_list, at, is_on
 
 
 def check(props: Props) -> Iterator[str]:
-    mappings = listed(at(props, "blockDeviceMappings"))
+    mappings = as_list(at(props, "blockDeviceMappings"))
     if not mappings:
         yield "Node volumes use the settings of the image, which does not encrypt them."
     for mapping in mappings:

@@ -3,7 +3,7 @@
 from clickhouse_byoc.policies.aws_types import LOAD_BALANCER
 from clickhouse_byoc.policies.frameworks import AVAILABILITY
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="aws-load-balancer-protected",
@@ -12,7 +12,7 @@ RULE = Rule(
     remedy="Set enable_deletion_protection=True.",
     resource_types=(LOAD_BALANCER,),
     frameworks=(*AVAILABILITY,),
-    check=switched_on(
+    check=require_on(
         "enableDeletionProtection",
         ("A single call can delete the load balancer and its address."),
         default=False,

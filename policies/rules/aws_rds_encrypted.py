@@ -3,7 +3,7 @@
 from clickhouse_byoc.policies.aws_types import DATABASE
 from clickhouse_byoc.policies.frameworks import AT_REST
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="aws-rds-encrypted",
@@ -15,5 +15,5 @@ RULE = Rule(
         *AT_REST,
         "CIS AWS 3.0.0 2.3.1",
     ),
-    check=switched_on("storageEncrypted", "The database is not encrypted.", default=False),
+    check=require_on("storageEncrypted", "The database is not encrypted.", default=False),
 )

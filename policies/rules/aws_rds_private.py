@@ -3,7 +3,7 @@
 from clickhouse_byoc.policies.aws_types import DATABASE
 from clickhouse_byoc.policies.frameworks import PUBLIC_ACCESS
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_off
+from clickhouse_byoc.policies.shapes import require_off
 
 RULE = Rule(
     name="aws-rds-private",
@@ -15,7 +15,7 @@ RULE = Rule(
         *PUBLIC_ACCESS,
         "CIS AWS 3.0.0 2.3.3",
     ),
-    check=switched_off(
+    check=require_off(
         "publiclyAccessible", ("The database accepts connections from the internet."), default=False
     ),
 )

@@ -3,7 +3,7 @@
 from clickhouse_byoc.policies.aws_types import DATABASE
 from clickhouse_byoc.policies.frameworks import RECOVERY
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="aws-rds-protected",
@@ -12,7 +12,5 @@ RULE = Rule(
     remedy="Set deletion_protection=True.",
     resource_types=(DATABASE,),
     frameworks=(*RECOVERY,),
-    check=switched_on(
-        "deletionProtection", "A single call can delete the database.", default=False
-    ),
+    check=require_on("deletionProtection", "A single call can delete the database.", default=False),
 )

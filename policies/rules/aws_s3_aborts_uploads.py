@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.aws_types import BUCKET_LIFECYCLE
 from clickhouse_byoc.policies.frameworks import CAPACITY
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props) -> Iterator[str]:
-    for rule in listed(at(props, "rules")):
+    for rule in as_list(at(props, "rules")):
         days = at(rule, "abortIncompleteMultipartUpload.daysAfterInitiation")
         if rule["status"] == "Enabled" and days:
             return

@@ -12,7 +12,7 @@ BUCKET_POLICY = "aws:s3/bucketPolicy:BucketPolicy"
 
 def check(stack: Stack) -> Iterator[Finding]:
     for bucket in stack.all(BUCKET):
-        policies = stack.referring(bucket, "bucket", BUCKET_POLICY)
+        policies = stack.referrers_of(bucket, "bucket", BUCKET_POLICY)
         if not any(refuses_plain_text(s) for p in policies for s in statements(p.props["policy"])):
             yield bucket, "The bucket accepts unencrypted requests."
 
@@ -22,7 +22,7 @@ def refuses_plain_text(statement: Statement) -> bool:
         not statement.allows
         and bool({"s3:*", "*"}.intersection(statement.actions))
         and statement.accounts() == ("*",)
-        and "false" in statement.demanded("aws:SecureTransport")
+        and "false" in statement.required_values("aws:SecureTransport")
     )
 
 

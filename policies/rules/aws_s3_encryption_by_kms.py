@@ -5,14 +5,14 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.aws_types import BUCKET_ENCRYPTION
 from clickhouse_byoc.policies.frameworks import AT_REST, KEYS
 from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     """S3 cannot deliver access logs to a bucket that is encrypted with a KMS key."""
     if str(at(props, "bucket")).endswith(tuple(parameters["logSuffixes"])):
         return
-    for rule in listed(at(props, "rules")):
+    for rule in as_list(at(props, "rules")):
         algorithm = at(rule, "applyServerSideEncryptionByDefault.sseAlgorithm") or "AES256"
         if not algorithm.startswith("aws:kms"):
             yield f"The bucket is encrypted with {algorithm}, whose key you cannot revoke."

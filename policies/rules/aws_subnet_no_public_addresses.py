@@ -3,7 +3,7 @@
 from clickhouse_byoc.policies.aws_types import SUBNET
 from clickhouse_byoc.policies.frameworks import NETWORK_LAYERS
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_off
+from clickhouse_byoc.policies.shapes import require_off
 
 RULE = Rule(
     name="aws-subnet-no-public-addresses",
@@ -15,7 +15,7 @@ RULE = Rule(
         *NETWORK_LAYERS,
         "CIS EKS 1.5.0 5.4.3",
     ),
-    check=switched_off(
+    check=require_off(
         "mapPublicIpOnLaunch", "Instances in the subnet get a public IP address.", default=False
     ),
 )

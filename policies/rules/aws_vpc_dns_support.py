@@ -3,7 +3,7 @@
 from clickhouse_byoc.policies.aws_types import VPC
 from clickhouse_byoc.policies.frameworks import HARDENING
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="aws-vpc-dns-support",
@@ -12,5 +12,5 @@ RULE = Rule(
     remedy="Remove enable_dns_support, or set it to True.",
     resource_types=(VPC,),
     frameworks=(*HARDENING,),
-    check=switched_on("enableDnsSupport", "DNS resolution is disabled in the VPC.", default=True),
+    check=require_on("enableDnsSupport", "DNS resolution is disabled in the VPC.", default=True),
 )

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.aws_types import ENDPOINT_SERVICE
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props) -> Iterator[str]:
-    if "*" in listed(at(props, "allowedPrincipals")):
+    if "*" in as_list(at(props, "allowedPrincipals")):
         yield "Every AWS account can request a connection."
 
 

@@ -2,18 +2,18 @@
 
 from collections.abc import Iterator
 
-from clickhouse_byoc.policies.cidrs import wide
+from clickhouse_byoc.policies.cidrs import open_ranges
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, is_on, listed
+from clickhouse_byoc.policies.shapes import as_list, at, is_on
 
 
 def check(props: Props) -> Iterator[str]:
     profile = at(props, "apiServerAccessProfile") or {}
     if is_on(profile.get("enablePrivateCluster")):
         return
-    ranges = listed(profile.get("authorizedIPRanges")) or ["0.0.0.0/0"]
-    for cidr in wide(ranges):
+    ranges = as_list(profile.get("authorizedIPRanges")) or ["0.0.0.0/0"]
+    for cidr in open_ranges(ranges):
         yield f"The API server accepts connections from {cidr}."
 
 

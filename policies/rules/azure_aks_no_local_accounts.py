@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import CREDENTIALS
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="azure-aks-no-local-accounts",
@@ -11,7 +11,7 @@ RULE = Rule(
     remedy="Set disable_local_accounts=True.",
     resource_types=("azure-native:containerservice:ManagedCluster",),
     frameworks=(*CREDENTIALS,),
-    check=switched_on(
+    check=require_on(
         "disableLocalAccounts",
         "The local administrator account uses a certificate that cannot be revoked.",
         default=False,

@@ -4,13 +4,13 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.frameworks import AVAILABILITY
 from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     """By default, AKS does not place nodes in specific zones."""
-    for pool in listed(at(props, "agentPoolProfiles")):
-        zones = set(listed(pool.get("availabilityZones")))
+    for pool in as_list(at(props, "agentPoolProfiles")):
+        zones = set(as_list(pool.get("availabilityZones")))
         if len(zones) < parameters["zones"]:
             yield f"The node pool {pool['name']} spans {len(zones)} zones."
 

@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="azure-aks-roles",
@@ -11,5 +11,5 @@ RULE = Rule(
     remedy="Remove enable_rbac, or set it to True.",
     resource_types=("azure-native:containerservice:ManagedCluster",),
     frameworks=(*LEAST_PRIVILEGE,),
-    check=switched_on("enableRBAC", "Every user of the cluster has full access.", default=True),
+    check=require_on("enableRBAC", "Every user of the cluster has full access.", default=True),
 )

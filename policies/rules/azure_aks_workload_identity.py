@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="azure-aks-workload-identity",
@@ -14,7 +14,7 @@ RULE = Rule(
     ),
     resource_types=("azure-native:containerservice:ManagedCluster",),
     frameworks=(*LEAST_PRIVILEGE,),
-    check=switched_on(
+    check=require_on(
         "securityProfile.workloadIdentity.enabled",
         "Pods use the identity of their node.",
         default=False,

@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import KEYS, RECOVERY
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="azure-vault-purge-protection",
@@ -14,7 +14,7 @@ RULE = Rule(
         *KEYS,
         *RECOVERY,
     ),
-    check=switched_on(
+    check=require_on(
         "properties.enablePurgeProtection",
         ("A deleted key can be purged immediately, and everything it encrypts becomes unreadable."),
         default=False,

@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="azure-vault-roles",
@@ -11,7 +11,7 @@ RULE = Rule(
     remedy="Set enable_rbac_authorization=True.",
     resource_types=("azure-native:keyvault:Vault",),
     frameworks=(*LEAST_PRIVILEGE,),
-    check=switched_on(
+    check=require_on(
         "properties.enableRbacAuthorization",
         "The vault's access policies grant permissions independently of roles.",
         default=False,

@@ -3,7 +3,7 @@
 from clickhouse_byoc.policies.aws_types import ADDON
 from clickhouse_byoc.policies.frameworks import SUPPLY_CHAIN
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import given
+from clickhouse_byoc.policies.shapes import require_value
 
 RULE = Rule(
     name="byoc-addons-pinned",
@@ -12,7 +12,7 @@ RULE = Rule(
     remedy="Pass addon_version from components/aws/eks_releases.py.",
     resource_types=(ADDON,),
     frameworks=(*SUPPLY_CHAIN,),
-    check=given(
+    check=require_value(
         "addonVersion", ("No version is set, so AWS chooses the default version at creation.")
     ),
 )

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.documents import statements
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
-from clickhouse_byoc.policies.rights import GRANTING
+from clickhouse_byoc.policies.rights import POLICY_TYPES
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 REMOVAL = "iam:DeleteRolePermissionsBoundary"
@@ -21,7 +21,7 @@ RULE = Rule(
     severity=Severity.CRITICAL,
     summary="No policy allows removing a permissions boundary.",
     remedy="Remove iam:DeleteRolePermissionsBoundary from the policy.",
-    resource_types=GRANTING,
+    resource_types=POLICY_TYPES,
     frameworks=(*LEAST_PRIVILEGE,),
     check=check,
 )

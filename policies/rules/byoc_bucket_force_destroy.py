@@ -3,7 +3,7 @@
 from clickhouse_byoc.policies.aws_types import BUCKET, BUCKET_V2
 from clickhouse_byoc.policies.frameworks import RECOVERY
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_off
+from clickhouse_byoc.policies.shapes import require_off
 
 RULE = Rule(
     name="byoc-bucket-force-destroy",
@@ -15,7 +15,7 @@ RULE = Rule(
         BUCKET_V2,
     ),
     frameworks=(*RECOVERY,),
-    check=switched_off(
+    check=require_off(
         "forceDestroy",
         "Deleting the bucket deletes every object and every version in it.",
         default=False,

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.aws_types import BUCKET, IAM_POLICY, ROLE, ROLE_POLICY
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
-from clickhouse_byoc.policies.rights import granted, matching_buckets
+from clickhouse_byoc.policies.rights import granted_statements, matching_buckets
 from clickhouse_byoc.policies.rule import Finding, Parameters, Severity, Stack, StackRule, places_by
 from clickhouse_byoc.policies.shapes import at
 
@@ -19,7 +19,7 @@ def check(stack: Stack, parameters: Parameters) -> Iterator[Finding]:
         name = at(role.props, "name") or role.name
         if name.endswith(tuple(parameters["roles"])):
             continue
-        for policy, statement in granted(stack, role):
+        for policy, statement in granted_statements(stack, role):
             actions = [action for action in OBJECTS if statement.grants(action)]
             patterns = statement.resources if actions else ()
             reached = {bucket for p in patterns for bucket in matching_buckets(p, names)}

@@ -5,14 +5,14 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.aws_types import BUCKET_LIFECYCLE
 from clickhouse_byoc.policies.frameworks import RECOVERY
 from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     """Only ClickHouse knows which objects its tables need, and it reads them immediately."""
     if not props["bucket"].endswith(parameters["dataSuffix"]):
         return
-    for rule in listed(at(props, "rules")):
+    for rule in as_list(at(props, "rules")):
         if rule["status"] != "Enabled":
             continue
         if at(rule, "expiration.days") or at(rule, "expiration.date"):

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.pods import namespace
 from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
@@ -14,7 +14,7 @@ def check(props: Props, parameters: Parameters) -> Iterator[str]:
         yield (f"The Service creates its own load balancer in the namespace {namespace(props)}.")
     if kind == "NodePort":
         yield "The Service opens a port on every node, which bypasses the load balancers."
-    if listed(at(props, "spec.externalIPs")):
+    if as_list(at(props, "spec.externalIPs")):
         yield "The Service accepts traffic for external IP addresses (externalIPs)."
 
 

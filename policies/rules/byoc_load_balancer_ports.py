@@ -4,13 +4,13 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.frameworks import IN_TRANSIT
 from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     if at(props, "spec.type") != "LoadBalancer":
         return
-    for entry in listed(at(props, "spec.ports")):
+    for entry in as_list(at(props, "spec.ports")):
         if entry["port"] not in parameters["ports"]:
             yield f"The load balancer exposes port {entry['port']:g}."
 

@@ -6,7 +6,7 @@ from typing import Any
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.pods import namespace
 from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackRule
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 NETWORK_POLICY = "kubernetes:networking.k8s.io/v1:NetworkPolicy"
 
@@ -31,7 +31,7 @@ def check(stack: Stack) -> Iterator[Finding]:
 def denies_all(spec: Mapping[str, Any]) -> bool:
     selector = spec.get("podSelector") or {}
     everyone = not selector.get("matchLabels") and not selector.get("matchExpressions")
-    both = {"Ingress", "Egress"} <= set(listed(spec.get("policyTypes")))
+    both = {"Ingress", "Egress"} <= set(as_list(spec.get("policyTypes")))
     return everyone and both and not spec.get("ingress") and not spec.get("egress")
 
 

@@ -16,7 +16,7 @@ from clickhouse_byoc.policies.rule import (
     StackRule,
 )
 from clickhouse_byoc.policies.searching import Groups
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(stack: Stack, parameters: Parameters) -> Iterator[Finding]:
@@ -30,7 +30,7 @@ def check(stack: Stack, parameters: Parameters) -> Iterator[Finding]:
 
 
 def zones(stack: Stack, group: Resource) -> set[str]:
-    subnets = stack.referred(group, "subnetIds", SUBNET)
+    subnets = stack.targets_of(group, "subnetIds", SUBNET)
     named = {at(subnet.props, "availabilityZone") for subnet in subnets}
     return named or set(group.props["subnetIds"])
 
@@ -38,7 +38,7 @@ def zones(stack: Stack, group: Resource) -> set[str]:
 def kind(props: Props) -> str:
     """Groups with equal labels and instance types form one pool for pods and the autoscaler."""
     labels = dict(props.get("labels") or {})
-    return json.dumps([labels, listed(props.get("instanceTypes"))], sort_keys=True)
+    return json.dumps([labels, as_list(props.get("instanceTypes"))], sort_keys=True)
 
 
 RULE = StackRule(

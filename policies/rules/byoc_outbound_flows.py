@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from clickhouse_byoc.policies.cidrs import wide
+from clickhouse_byoc.policies.cidrs import open_ranges
 from clickhouse_byoc.policies.frameworks import OUTBOUND
 from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 KUBELET_PORTS = [{"port": 10250, "protocol": "TCP"}]
 
@@ -14,13 +14,13 @@ KUBELET_PORTS = [{"port": 10250, "protocol": "TCP"}]
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     app = at(props, "spec.podSelector.matchLabels")
     name = app.get("app.kubernetes.io/name") if app else None
-    for rule in listed(at(props, "spec.egress")):
+    for rule in as_list(at(props, "spec.egress")):
         if not reaches_everything(rule) or (name == "prometheus" and is_for_kubelets(rule)):
             continue
         who = name or "Every pod in the namespace"
         if name not in parameters["apps"]:
             yield f"{who} can connect to the whole internet."
-        ports = {entry.get("port") for entry in listed(rule.get("ports"))} or {None}
+        ports = {entry.get("port") for entry in as_list(rule.get("ports"))} or {None}
         for port in sorted(ports - set(parameters["ports"]), key=str):
             which = f"port {port:g}" if port else "any port"
             yield f"{who} can connect to the whole internet on {which}."
@@ -28,14 +28,14 @@ def check(props: Props, parameters: Parameters) -> Iterator[str]:
 
 def reaches_everything(rule: Mapping[str, Any]) -> bool:
     """An egress rule without peers allows every destination."""
-    peers = listed(rule.get("to"))
+    peers = as_list(rule.get("to"))
     cidrs = [at(peer, "ipBlock.cidr") for peer in peers]
-    return not peers or bool(wide(cidr for cidr in cidrs if cidr))
+    return not peers or bool(open_ranges(cidr for cidr in cidrs if cidr))
 
 
 def is_for_kubelets(rule: Mapping[str, Any]) -> bool:
     """GKE's Dataplane V2 matches nodes only with a rule that has no peers."""
-    return not listed(rule.get("to")) and listed(rule.get("ports")) == KUBELET_PORTS
+    return not as_list(rule.get("to")) and as_list(rule.get("ports")) == KUBELET_PORTS
 
 
 RULE = Rule(

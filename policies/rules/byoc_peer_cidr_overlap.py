@@ -16,7 +16,7 @@ def check(stack: Stack) -> Iterator[Finding]:
         if "vpcPeeringConnectionId" not in set(route.props):
             continue
         cidr = at(route.props, "destinationCidrBlock")
-        for vpc in map(vpcs.__getitem__, networks.overlapping(cidr) if cidr else ()):
+        for vpc in map(vpcs.__getitem__, networks.find_overlaps(cidr) if cidr else ()):
             yield (
                 route,
                 (f"The peer's network {cidr} overlaps the VPC network {vpc.props['cidrBlock']}."),

@@ -12,9 +12,9 @@ def check(props: Props) -> Iterator[str]:
     for statement in statements(props["assumeRolePolicy"]):
         if "pods.eks.amazonaws.com" not in statement.principals.get("Service", ()):
             continue
-        if not statement.demanded("aws:SourceAccount"):
+        if not statement.required_values("aws:SourceAccount"):
             yield "Pods in other accounts can assume the role: aws:SourceAccount is missing."
-        arns = statement.demanded("aws:SourceArn")
+        arns = statement.required_values("aws:SourceArn")
         if not arns or any(arn.endswith("cluster/*") for arn in arns):
             yield (
                 "Pods in every cluster can assume the role: aws:SourceArn does not name one"

@@ -16,9 +16,9 @@ def check(stack: Stack) -> Iterator[Finding]:
     for subnet in stack.all(SUBNET):
         if "kubernetes.io/role/internal-elb" not in (at(subnet.props, "tags") or {}):
             continue
-        for association in stack.referring(subnet, "subnetId", ASSOCIATION):
-            for table in stack.referred(association, "routeTableId", TABLE):
-                for route in stack.referring(table, "routeTableId", ROUTE):
+        for association in stack.referrers_of(subnet, "subnetId", ASSOCIATION):
+            for table in stack.targets_of(association, "routeTableId", TABLE):
+                for route in stack.referrers_of(table, "routeTableId", ROUTE):
                     if "gatewayId" in set(route.props):
                         yield route, f"The route links {subnet.name} to an internet gateway."
 

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.documents import statements
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
-from clickhouse_byoc.policies.rights import GRANTING
+from clickhouse_byoc.policies.rights import POLICY_TYPES
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
 
 GRANTS = (
@@ -17,7 +17,7 @@ GRANTS = (
 
 def check(props: Props) -> Iterator[str]:
     for statement in statements(props["policy"]):
-        if statement.demanded("iam:PermissionsBoundary"):
+        if statement.required_values("iam:PermissionsBoundary"):
             continue
         for action in GRANTS:
             if statement.grants(action):
@@ -35,7 +35,7 @@ RULE = Rule(
     remedy=(
         'Add "StringEquals": {"iam:PermissionsBoundary": "<ARN of the boundary>"} to the condition.'
     ),
-    resource_types=GRANTING,
+    resource_types=POLICY_TYPES,
     frameworks=(*LEAST_PRIVILEGE,),
     check=check,
 )

@@ -10,7 +10,7 @@ from clickhouse_byoc.policies.shapes import at
 
 def check(stack: Stack) -> Iterator[Finding]:
     for vpc in stack.all(VPC):
-        if not any(is_s3_gateway(e.props) for e in stack.referring(vpc, "vpcId", VPC_ENDPOINT)):
+        if not any(is_s3_gateway(e.props) for e in stack.referrers_of(vpc, "vpcId", VPC_ENDPOINT)):
             yield (
                 vpc,
                 (

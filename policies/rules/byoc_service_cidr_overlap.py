@@ -19,7 +19,7 @@ def check(stack: Stack) -> Iterator[Finding]:
     networks = Ranges(distinct)
     for cluster in stack.all(CLUSTER):
         services = at(cluster.props, "kubernetesNetworkConfig.serviceIpv4Cidr")
-        for place in networks.overlapping(services) if services else ():
+        for place in networks.find_overlaps(services) if services else ():
             yield cluster, f"The Service network {services} overlaps {distinct[place]}."
 
 

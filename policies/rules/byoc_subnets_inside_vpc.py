@@ -3,20 +3,20 @@
 from collections.abc import Iterator
 
 from clickhouse_byoc.policies.aws_types import SUBNET, VPC
-from clickhouse_byoc.policies.cidrs import Ranges, inside
+from clickhouse_byoc.policies.cidrs import Ranges, is_inside
 from clickhouse_byoc.policies.frameworks import ADDRESSES
 from clickhouse_byoc.policies.rule import Finding, Severity, Stack, StackRule
 
 
 def check(stack: Stack) -> Iterator[Finding]:
     for vpc in stack.all(VPC):
-        subnets = stack.referring(vpc, "vpcId", SUBNET)
+        subnets = stack.referrers_of(vpc, "vpcId", SUBNET)
         placed = [(s, s.props["cidrBlock"]) for s in subnets if "cidrBlock" in set(s.props)]
         earlier = Ranges()
         for subnet, cidr in placed:
-            if not inside(cidr, vpc.props["cidrBlock"]):
+            if not is_inside(cidr, vpc.props["cidrBlock"]):
                 yield subnet, f"{cidr} is outside the VPC network {vpc.props['cidrBlock']}."
-            for other, taken in map(placed.__getitem__, earlier.overlapping(cidr)):
+            for other, taken in map(placed.__getitem__, earlier.find_overlaps(cidr)):
                 yield subnet, f"{cidr} overlaps {taken}, the network of {other.name}."
             earlier.add(cidr)
 

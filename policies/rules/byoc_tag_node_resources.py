@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.aws_types import LAUNCH_TEMPLATE
 from clickhouse_byoc.policies.frameworks import INVENTORY
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 from clickhouse_byoc.policies.tagging import carries_tag
 
 MADE = ("instance", "volume", "network-interface")
@@ -13,7 +13,8 @@ MADE = ("instance", "volume", "network-interface")
 
 def check(props: Props) -> Iterator[str]:
     specifications = {
-        block["resourceType"]: block.get("tags") for block in listed(at(props, "tagSpecifications"))
+        block["resourceType"]: block.get("tags")
+        for block in as_list(at(props, "tagSpecifications"))
     }
     for kind in MADE:
         if not carries_tag(specifications.get(kind)):

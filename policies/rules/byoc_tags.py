@@ -20,57 +20,57 @@ from clickhouse_byoc.policies.aws_types import (
     VPC,
     VPC_ENDPOINT,
 )
-from clickhouse_byoc.policies.tagging import tagged
+from clickhouse_byoc.policies.tagging import tag_rule
 
 RULES = (
-    tagged("byoc-tag-bucket", "bucket", BUCKET, BUCKET_V2),
-    tagged("byoc-tag-eks-access-entry", "EKS access entry", "aws:eks/accessEntry:AccessEntry"),
-    tagged("byoc-tag-eks-addon", "EKS add-on", ADDON),
-    tagged("byoc-tag-eks-cluster", "EKS cluster", CLUSTER),
-    tagged("byoc-tag-eks-node-group", "EKS node group", NODE_GROUP),
-    tagged(
+    tag_rule("byoc-tag-bucket", "bucket", BUCKET, BUCKET_V2),
+    tag_rule("byoc-tag-eks-access-entry", "EKS access entry", "aws:eks/accessEntry:AccessEntry"),
+    tag_rule("byoc-tag-eks-addon", "EKS add-on", ADDON),
+    tag_rule("byoc-tag-eks-cluster", "EKS cluster", CLUSTER),
+    tag_rule("byoc-tag-eks-node-group", "EKS node group", NODE_GROUP),
+    tag_rule(
         "byoc-tag-eks-pod-identity",
         "pod identity association",
         "aws:eks/podIdentityAssociation:PodIdentityAssociation",
     ),
-    tagged("byoc-tag-elastic-ip", "elastic IP", inventory.ADDRESS.type),
-    tagged("byoc-tag-flow-log", "flow log", FLOW_LOG),
-    tagged("byoc-tag-iam-policy", "IAM policy", IAM_POLICY),
-    tagged("byoc-tag-iam-role", "IAM role", ROLE),
-    tagged("byoc-tag-instance-profile", "instance profile", inventory.INSTANCE_PROFILE.type),
-    tagged("byoc-tag-internet-gateway", "internet gateway", inventory.INTERNET_GATEWAY.type),
-    tagged("byoc-tag-kms-key", "KMS key", KMS_KEY),
-    tagged("byoc-tag-launch-template", "launch template", LAUNCH_TEMPLATE),
-    tagged("byoc-tag-log-group", "log group", LOG_GROUP),
-    tagged("byoc-tag-nat-gateway", "NAT gateway", inventory.NAT_GATEWAY.type),
-    tagged(
+    tag_rule("byoc-tag-elastic-ip", "elastic IP", inventory.ADDRESS.type),
+    tag_rule("byoc-tag-flow-log", "flow log", FLOW_LOG),
+    tag_rule("byoc-tag-iam-policy", "IAM policy", IAM_POLICY),
+    tag_rule("byoc-tag-iam-role", "IAM role", ROLE),
+    tag_rule("byoc-tag-instance-profile", "instance profile", inventory.INSTANCE_PROFILE.type),
+    tag_rule("byoc-tag-internet-gateway", "internet gateway", inventory.INTERNET_GATEWAY.type),
+    tag_rule("byoc-tag-kms-key", "KMS key", KMS_KEY),
+    tag_rule("byoc-tag-launch-template", "launch template", LAUNCH_TEMPLATE),
+    tag_rule("byoc-tag-log-group", "log group", LOG_GROUP),
+    tag_rule("byoc-tag-nat-gateway", "NAT gateway", inventory.NAT_GATEWAY.type),
+    tag_rule(
         "byoc-tag-oidc-provider",
         "OIDC provider",
         "aws:iam/openIdConnectProvider:OpenIdConnectProvider",
     ),
-    tagged(
+    tag_rule(
         "byoc-tag-peering",
         "VPC peering connection",
         inventory.VPC_PEERING.type,
     ),
-    tagged("byoc-tag-route-table", "route table", inventory.ROUTE_TABLE.type),
-    tagged("byoc-tag-security-group", "security group", SECURITY_GROUP),
-    tagged(
+    tag_rule("byoc-tag-route-table", "route table", inventory.ROUTE_TABLE.type),
+    tag_rule("byoc-tag-security-group", "security group", SECURITY_GROUP),
+    tag_rule(
         "byoc-tag-security-group-rule",
         "security group rule",
         INGRESS_RULE,
         "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule",
     ),
-    tagged("byoc-tag-subnet", "subnet", SUBNET),
-    tagged(
+    tag_rule("byoc-tag-subnet", "subnet", SUBNET),
+    tag_rule(
         "byoc-tag-transit-attachment",
         "transit gateway attachment",
         inventory.TRANSIT_ATTACHMENT.type,
     ),
-    tagged("byoc-tag-volume", "volume", inventory.VOLUME.type),
-    tagged("byoc-tag-vpc", "VPC", VPC),
-    tagged("byoc-tag-vpc-endpoint", "VPC endpoint", VPC_ENDPOINT),
-    tagged(
+    tag_rule("byoc-tag-volume", "volume", inventory.VOLUME.type),
+    tag_rule("byoc-tag-vpc", "VPC", VPC),
+    tag_rule("byoc-tag-vpc-endpoint", "VPC endpoint", VPC_ENDPOINT),
+    tag_rule(
         "byoc-tag-vpc-endpoint-service",
         "VPC endpoint service",
         ENDPOINT_SERVICE,

@@ -5,15 +5,15 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.pods import namespace
 from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     if namespace(props) != parameters["namespace"]:
         return
-    if listed(at(props, "spec.ingress")):
+    if as_list(at(props, "spec.ingress")):
         yield "The network policy allows inbound connections to Tailscale pods."
-    if "Ingress" not in listed(at(props, "spec.policyTypes") or ["Ingress"]):
+    if "Ingress" not in as_list(at(props, "spec.policyTypes") or ["Ingress"]):
         yield "The network policy does not restrict inbound connections."
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from clickhouse_byoc.policies.cidrs import wide
+from clickhouse_byoc.policies.cidrs import open_ranges
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.pods import WORKLOADS
 from clickhouse_byoc.policies.rule import Rule, Severity
@@ -11,7 +11,7 @@ from clickhouse_byoc.policies.tailscale import per_agent
 
 
 def check_agent(environment: Mapping[str, Any]) -> Iterator[str]:
-    for cidr in wide(filter(None, environment.get("TS_ROUTES", "").split(","))):
+    for cidr in open_ranges(filter(None, environment.get("TS_ROUTES", "").split(","))):
         yield (
             f"The Tailscale agent advertises {cidr}, which includes everything the VPC can reach."
         )

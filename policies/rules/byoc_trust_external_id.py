@@ -5,12 +5,12 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.aws_types import ROLE
 from clickhouse_byoc.policies.frameworks import THIRD_PARTY
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.trusts import foreign
+from clickhouse_byoc.policies.trusts import foreign_principals
 
 
 def check(props: Props) -> Iterator[str]:
-    for statement, principal in foreign(props):
-        ids = statement.demanded("sts:ExternalId")
+    for statement, principal in foreign_principals(props):
+        ids = statement.required_values("sts:ExternalId")
         if not ids:
             yield f"{principal} can assume the role without an external ID."
         elif any("*" in external_id for external_id in ids):

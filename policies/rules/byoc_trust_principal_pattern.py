@@ -6,14 +6,14 @@ from clickhouse_byoc.policies.aws_types import ROLE
 from clickhouse_byoc.policies.documents import account_of
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE, THIRD_PARTY
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.trusts import foreign, is_whole_account
+from clickhouse_byoc.policies.trusts import foreign_principals, is_whole_account
 
 
 def check(props: Props) -> Iterator[str]:
-    for statement, principal in foreign(props):
+    for statement, principal in foreign_principals(props):
         if not is_whole_account(principal):
             continue
-        patterns = statement.demanded("aws:PrincipalArn")
+        patterns = statement.required_values("aws:PrincipalArn")
         if not patterns:
             yield f"Every identity in {principal} can assume the role."
         for pattern in patterns:

@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import RECOVERY
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_off
+from clickhouse_byoc.policies.shapes import require_off
 
 RULE = Rule(
     name="gcp-bucket-force-destroy",
@@ -11,7 +11,7 @@ RULE = Rule(
     remedy="Remove force_destroy, or set it to False.",
     resource_types=("gcp:storage/bucket:Bucket",),
     frameworks=(*RECOVERY,),
-    check=switched_off(
+    check=require_off(
         "forceDestroy", "Deleting the bucket deletes every object in it.", default=False
     ),
 )

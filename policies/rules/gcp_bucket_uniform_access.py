@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import PUBLIC_ACCESS
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="gcp-bucket-uniform-access",
@@ -11,7 +11,7 @@ RULE = Rule(
     remedy="Set uniform_bucket_level_access=True.",
     resource_types=("gcp:storage/bucket:Bucket",),
     frameworks=(*PUBLIC_ACCESS,),
-    check=switched_on(
+    check=require_on(
         "uniformBucketLevelAccess",
         "Each object can have its own access control list.",
         default=False,

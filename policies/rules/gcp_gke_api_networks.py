@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from clickhouse_byoc.policies.cidrs import wide
+from clickhouse_byoc.policies.cidrs import open_ranges
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, is_on, listed
+from clickhouse_byoc.policies.shapes import as_list, at, is_on
 
 
 def check(props: Props) -> Iterator[str]:
@@ -20,7 +20,7 @@ def check(props: Props) -> Iterator[str]:
     if config is None:
         yield "The API server accepts connections from the whole internet."
         return
-    for cidr in wide(block["cidrBlock"] for block in listed(at(config, "cidrBlocks"))):
+    for cidr in open_ranges(block["cidrBlock"] for block in as_list(at(config, "cidrBlocks"))):
         yield f"The API server accepts connections from {cidr}."
 
 

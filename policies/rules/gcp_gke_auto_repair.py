@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import AVAILABILITY
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="gcp-gke-auto-repair",
@@ -14,5 +14,5 @@ RULE = Rule(
         *AVAILABILITY,
         "CIS GKE 1.4.0 5.5.2",
     ),
-    check=switched_on("management.autoRepair", "Failed nodes are not replaced.", default=True),
+    check=require_on("management.autoRepair", "Failed nodes are not replaced.", default=True),
 )

@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import PATCHING
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="gcp-gke-auto-upgrade",
@@ -14,7 +14,7 @@ RULE = Rule(
         *PATCHING,
         "CIS GKE 1.4.0 5.5.3",
     ),
-    check=switched_on(
+    check=require_on(
         "management.autoUpgrade", "Nodes are not upgraded automatically.", default=True
     ),
 )

@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_off
+from clickhouse_byoc.policies.shapes import require_off
 
 RULE = Rule(
     name="gcp-gke-legacy-authorization",
@@ -14,7 +14,7 @@ RULE = Rule(
         *LEAST_PRIVILEGE,
         "CIS GKE 1.4.0 5.8.4",
     ),
-    check=switched_off(
+    check=require_off(
         "enableLegacyAbac",
         "Legacy authorization grants permissions independently of roles.",
         default=False,

@@ -4,12 +4,12 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.frameworks import AVAILABILITY
 from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     """A pool without zones uses those of its cluster: three in a regional cluster."""
-    zones = listed(at(props, "nodeLocations"))
+    zones = as_list(at(props, "nodeLocations"))
     if zones and len(set(zones)) < parameters["zones"]:
         yield f"The nodes are only in {', '.join(zones)}."
 

@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import NETWORK_LAYERS
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="gcp-gke-private-nodes",
@@ -14,7 +14,7 @@ RULE = Rule(
         *NETWORK_LAYERS,
         "CIS GKE 1.4.0 5.6.5",
     ),
-    check=switched_on(
+    check=require_on(
         "privateClusterConfig.enablePrivateNodes",
         "The nodes have public IP addresses.",
         default=False,

@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import RECOVERY
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="gcp-gke-protected",
@@ -11,7 +11,7 @@ RULE = Rule(
     remedy="Remove deletion_protection, or set it to True.",
     resource_types=("gcp:container/cluster:Cluster",),
     frameworks=(*RECOVERY,),
-    check=switched_on(
+    check=require_on(
         "deletionProtection", "`pulumi destroy` can delete the cluster.", default=True
     ),
 )

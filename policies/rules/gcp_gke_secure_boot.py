@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import HARDENING
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="gcp-gke-secure-boot",
@@ -14,7 +14,7 @@ RULE = Rule(
         *HARDENING,
         "CIS GKE 1.4.0 5.5.7",
     ),
-    check=switched_on(
+    check=require_on(
         "nodeConfig.shieldedInstanceConfig.enableSecureBoot",
         "Nodes can boot unsigned software.",
         default=False,

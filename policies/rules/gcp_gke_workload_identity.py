@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import given
+from clickhouse_byoc.policies.shapes import require_value
 
 RULE = Rule(
     name="gcp-gke-workload-identity",
@@ -14,5 +14,7 @@ RULE = Rule(
         *LEAST_PRIVILEGE,
         "CIS GKE 1.4.0 5.2.2",
     ),
-    check=given("workloadIdentityConfig.workloadPool", "Pods use the identity of their node."),
+    check=require_value(
+        "workloadIdentityConfig.workloadPool", "Pods use the identity of their node."
+    ),
 )

@@ -4,13 +4,13 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.frameworks import PUBLIC_ACCESS
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 EVERYONE = {"allUsers", "allAuthenticatedUsers"}
 
 
 def check(props: Props) -> Iterator[str]:
-    members = {*listed(at(props, "member")), *listed(at(props, "members"))}
+    members = {*as_list(at(props, "member")), *as_list(at(props, "members"))}
     for member in sorted(members & EVERYONE):
         yield f"{at(props, 'role') or 'A role'} is granted to {member}."
 

@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import ADDRESSES, NETWORK_LAYERS
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_off
+from clickhouse_byoc.policies.shapes import require_off
 
 RULE = Rule(
     name="gcp-network-no-auto-subnets",
@@ -14,7 +14,7 @@ RULE = Rule(
         *ADDRESSES,
         *NETWORK_LAYERS,
     ),
-    check=switched_off(
+    check=require_off(
         "autoCreateSubnetworks",
         "The network has a subnet in every region, whose ranges overlap those of peers.",
         default=True,

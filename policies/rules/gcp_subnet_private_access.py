@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import OUTBOUND
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="gcp-subnet-private-access",
@@ -11,7 +11,7 @@ RULE = Rule(
     remedy="Set private_ip_google_access=True.",
     resource_types=("gcp:compute/subnetwork:Subnetwork",),
     frameworks=(*OUTBOUND,),
-    check=switched_on(
+    check=require_on(
         "privateIpGoogleAccess", "Data and backups are sent over the internet.", default=False
     ),
 )

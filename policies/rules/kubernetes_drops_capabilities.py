@@ -4,7 +4,7 @@ from clickhouse_byoc.policies.cel import Cel, Each, field
 from clickhouse_byoc.policies.frameworks import ISOLATION
 from clickhouse_byoc.policies.pods import WORKLOADS, per_container
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 RULE = Rule(
     name="kubernetes-drops-capabilities",
@@ -14,7 +14,7 @@ RULE = Rule(
     resource_types=WORKLOADS,
     frameworks=(*ISOLATION,),
     check=per_container(
-        lambda c: "ALL" not in listed(at(c, "securityContext.capabilities.drop")),
+        lambda c: "ALL" not in as_list(at(c, "securityContext.capabilities.drop")),
         "does not drop all Linux capabilities.",
     ),
     cel=Cel(

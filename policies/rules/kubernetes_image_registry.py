@@ -14,7 +14,7 @@ DOCKER = "docker.io/library/"
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     listed = re.compile(pattern(parameters["registries"]))
     for container in containers(props):
-        image = full(container["image"])
+        image = full_image_name(container["image"])
         if not listed.match(image):
             yield (
                 f"Container {container['name']} runs {image}, which is not from an approved"
@@ -22,7 +22,7 @@ def check(props: Props, parameters: Parameters) -> Iterator[str]:
             )
 
 
-def full(image: str) -> str:
+def full_image_name(image: str) -> str:
     """A name without a registry refers to an official image on Docker Hub."""
     return image if "/" in image else f"{DOCKER}{image}"
 

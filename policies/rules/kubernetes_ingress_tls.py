@@ -4,14 +4,14 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.frameworks import IN_TRANSIT
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props) -> Iterator[str]:
     covered = {
-        host for entry in listed(at(props, "spec.tls")) for host in listed(entry.get("hosts"))
+        host for entry in as_list(at(props, "spec.tls")) for host in as_list(entry.get("hosts"))
     }
-    for rule in listed(at(props, "spec.rules")):
+    for rule in as_list(at(props, "spec.rules")):
         host = rule.get("host") or "every host"
         if host not in covered:
             yield f"The ingress serves {host} over unencrypted HTTP."

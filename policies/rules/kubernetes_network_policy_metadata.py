@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from clickhouse_byoc.policies.cidrs import inside
+from clickhouse_byoc.policies.cidrs import is_inside
 from clickhouse_byoc.policies.frameworks import ISOLATION, OUTBOUND
 from clickhouse_byoc.policies.rule import Finding, Props, Severity, Stack, StackRule
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 METADATA = "169.254.169.254/32"
 NETWORK_POLICY = "kubernetes:networking.k8s.io/v1:NetworkPolicy"
@@ -24,11 +24,15 @@ def check(stack: Stack) -> Iterator[Finding]:
 
 
 def open_ranges(props: Props) -> Iterator[str]:
-    for rule in listed(at(props, "spec.egress")):
-        for peer in listed(rule.get("to")):
+    for rule in as_list(at(props, "spec.egress")):
+        for peer in as_list(rule.get("to")):
             cidr = at(peer, "ipBlock.cidr")
-            left_out = listed(at(peer, "ipBlock.except"))
-            if cidr and inside(METADATA, cidr) and not any(inside(METADATA, e) for e in left_out):
+            left_out = as_list(at(peer, "ipBlock.except"))
+            if (
+                cidr
+                and is_inside(METADATA, cidr)
+                and not any(is_inside(METADATA, e) for e in left_out)
+            ):
                 yield cidr
 
 

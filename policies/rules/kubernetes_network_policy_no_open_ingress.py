@@ -5,13 +5,13 @@ from collections.abc import Iterator
 from clickhouse_byoc.policies.cidrs import is_everything
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props) -> Iterator[str]:
     """An ingress rule without peers allows every source."""
-    for rule in listed(at(props, "spec.ingress")):
-        peers = listed(rule.get("from"))
+    for rule in as_list(at(props, "spec.ingress")):
+        peers = as_list(rule.get("from"))
         if not peers:
             yield "An ingress rule has no sources, so it allows every connection."
         for peer in peers:

@@ -4,13 +4,13 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props) -> Iterator[str]:
     for direction in ("ingress", "egress"):
-        for rule in listed(at(props, f"spec.{direction}")):
-            if not listed(rule.get("ports")):
+        for rule in as_list(at(props, f"spec.{direction}")):
+            if not as_list(rule.get("ports")):
                 yield f"A rule for {direction} allows every port."
 
 

@@ -6,12 +6,12 @@ from clickhouse_byoc.policies.cel import Cel, Each, field, quoted_list
 from clickhouse_byoc.policies.frameworks import ISOLATION
 from clickhouse_byoc.policies.pods import WORKLOADS, containers
 from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import at, listed
+from clickhouse_byoc.policies.shapes import as_list, at
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     for container in containers(props):
-        for capability in listed(at(container, "securityContext.capabilities.add")):
+        for capability in as_list(at(container, "securityContext.capabilities.add")):
             if capability not in parameters["allowed"]:
                 yield f"Container {container['name']} adds the capability {capability}."
 

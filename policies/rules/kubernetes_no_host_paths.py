@@ -6,13 +6,13 @@ from clickhouse_byoc.policies.cel import Cel
 from clickhouse_byoc.policies.frameworks import ISOLATION
 from clickhouse_byoc.policies.pods import AGENT_NAMESPACES, AGENTS, WORKLOADS, namespace, pod_spec
 from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import listed
+from clickhouse_byoc.policies.shapes import as_list
 
 
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     of_agent = namespace(props) in parameters[AGENT_NAMESPACES]
     allowed = parameters["agent_paths"] if of_agent else ()
-    for volume in listed(pod_spec(props).get("volumes")):
+    for volume in as_list(pod_spec(props).get("volumes")):
         if "hostPath" in set(volume):
             path = volume["hostPath"]["path"]
             if path in allowed:

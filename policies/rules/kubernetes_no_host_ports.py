@@ -6,12 +6,12 @@ from clickhouse_byoc.policies.cel import Cel, Each
 from clickhouse_byoc.policies.frameworks import NETWORK_BOUNDARY
 from clickhouse_byoc.policies.pods import WORKLOADS, containers
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import listed
+from clickhouse_byoc.policies.shapes import as_list
 
 
 def check(props: Props) -> Iterator[str]:
     for container in containers(props):
-        for port in listed(container.get("ports")):
+        for port in as_list(container.get("ports")):
             if port.get("hostPort"):
                 yield (
                     f"Container {container['name']} opens port {port['hostPort']:g} on its node."

@@ -7,7 +7,7 @@ from clickhouse_byoc.policies.cel import Cel, Each, quoted, quoted_list
 from clickhouse_byoc.policies.frameworks import SECRETS
 from clickhouse_byoc.policies.pods import WORKLOADS, containers
 from clickhouse_byoc.policies.rule import Parameters, Props, Rule, Severity
-from clickhouse_byoc.policies.shapes import listed
+from clickhouse_byoc.policies.shapes import as_list
 
 WORDS = re.compile(r"(PASSWORD|PASSWD|SECRET|TOKEN|API_?KEY|ACCESS_KEY|AUTHKEY|PRIVATE_KEY)$")
 
@@ -15,7 +15,7 @@ WORDS = re.compile(r"(PASSWORD|PASSWD|SECRET|TOKEN|API_?KEY|ACCESS_KEY|AUTHKEY|P
 def check(props: Props, parameters: Parameters) -> Iterator[str]:
     """Some variables contain the name of a Secret, not a secret."""
     for container in containers(props):
-        for variable in listed(container.get("env")):
+        for variable in as_list(container.get("env")):
             if variable["name"] in parameters["names"]:
                 continue
             if WORDS.search(variable["name"]) and variable.get("value"):

@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.cel import Cel, Each, inherited_field
 from clickhouse_byoc.policies.frameworks import ISOLATION, LEAST_PRIVILEGE
-from clickhouse_byoc.policies.pods import AGENTS, WORKLOADS, but_agents, inherited
+from clickhouse_byoc.policies.pods import AGENTS, WORKLOADS, except_agents, inherited_check
 from clickhouse_byoc.policies.rule import Rule, Severity
 
 RULE = Rule(
@@ -16,7 +16,7 @@ RULE = Rule(
         *LEAST_PRIVILEGE,
     ),
     parameters=AGENTS,
-    check=but_agents(inherited("runAsNonRoot", True, "can run as root.")),
+    check=except_agents(inherited_check("runAsNonRoot", True, "can run as root.")),
     cel=Cel(
         each=Each.CONTAINER,
         holds=inherited_field("securityContext.runAsNonRoot", "false"),

@@ -1,12 +1,12 @@
 """Verbs by which a role could obtain more permissions than it was given."""
 
-from clickhouse_byoc.policies.rbac import denied
+from clickhouse_byoc.policies.rbac import deny_rule
 from clickhouse_byoc.policies.rule import Severity
 
 ESCALATION = ("CIS EKS 1.5.0 4.1.8",)
 
 RULES = (
-    denied(
+    deny_rule(
         "admission-changes",
         "mutatingwebhookconfigurations",
         ("create", "update", "patch"),
@@ -14,7 +14,7 @@ RULES = (
         summary="No role can change admission webhooks.",
         says="The role can {verbs} webhooks, which can read and change every object.",
     ),
-    denied(
+    deny_rule(
         "certificate-approval",
         "certificatesigningrequests/approval",
         ("update",),
@@ -22,7 +22,7 @@ RULES = (
         summary="No role can approve client certificates.",
         says="The role can {verbs} certificate approvals, and so join the group system:masters.",
     ),
-    denied(
+    deny_rule(
         "cluster-escalation",
         "clusterroles",
         ("escalate", "bind"),
@@ -30,7 +30,7 @@ RULES = (
         summary="No role can grant more permissions in the cluster than it has.",
         says="The role can {verbs} cluster roles, and so grant itself every permission.",
     ),
-    denied(
+    deny_rule(
         "escalation",
         "roles",
         ("escalate", "bind"),
@@ -40,7 +40,7 @@ RULES = (
         allowed_by_name=("bind",),
         controls=ESCALATION,
     ),
-    denied(
+    deny_rule(
         "impersonation",
         "users",
         ("impersonate",),
@@ -49,7 +49,7 @@ RULES = (
         says="The role can {verbs} users.",
         controls=ESCALATION,
     ),
-    denied(
+    deny_rule(
         "node-proxy",
         "nodes/proxy",
         ("get", "create"),
@@ -57,7 +57,7 @@ RULES = (
         summary="No role can reach the kubelets through the API server.",
         says="The role can {verbs} nodes/proxy, and so run commands in every pod.",
     ),
-    denied(
+    deny_rule(
         "persistent-volumes",
         "persistentvolumes",
         ("create",),

@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import LEAST_PRIVILEGE
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_off
+from clickhouse_byoc.policies.shapes import require_off
 
 RULE = Rule(
     name="kubernetes-service-account-token",
@@ -17,7 +17,7 @@ RULE = Rule(
         *LEAST_PRIVILEGE,
         "CIS EKS 1.5.0 4.1.6",
     ),
-    check=switched_off(
+    check=require_off(
         "automountServiceAccountToken",
         "Every pod that uses the service account gets a token.",
         default=True,

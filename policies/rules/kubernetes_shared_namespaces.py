@@ -6,7 +6,7 @@ from clickhouse_byoc.policies.pods import WORKLOADS, pod_field_off
 from clickhouse_byoc.policies.rule import Rule, Severity
 
 
-def unshared(
+def namespace_rule(
     name: str, key: str, summary: str, says: str, severity: Severity, *controls: str
 ) -> Rule:
     """Pods leave the field `key` unset: Kubernetes shares nothing by default."""
@@ -23,7 +23,7 @@ def unshared(
 
 
 RULES = (
-    unshared(
+    namespace_rule(
         "host-ipc",
         "hostIPC",
         "Pods do not share memory with processes on their node.",
@@ -31,7 +31,7 @@ RULES = (
         Severity.CRITICAL,
         "CIS EKS 1.5.0 4.2.3",
     ),
-    unshared(
+    namespace_rule(
         "host-network",
         "hostNetwork",
         "Pods do not use the network of their node.",
@@ -39,7 +39,7 @@ RULES = (
         Severity.CRITICAL,
         "CIS EKS 1.5.0 4.2.4",
     ),
-    unshared(
+    namespace_rule(
         "host-processes",
         "hostPID",
         "Pods cannot see the processes of their node.",
@@ -47,7 +47,7 @@ RULES = (
         Severity.CRITICAL,
         "CIS EKS 1.5.0 4.2.2",
     ),
-    unshared(
+    namespace_rule(
         "shared-processes",
         "shareProcessNamespace",
         "The containers of a pod cannot see each other's processes.",

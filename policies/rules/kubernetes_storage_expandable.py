@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.policies.frameworks import CAPACITY
 from clickhouse_byoc.policies.rule import Rule, Severity
-from clickhouse_byoc.policies.shapes import switched_on
+from clickhouse_byoc.policies.shapes import require_on
 
 RULE = Rule(
     name="kubernetes-storage-expandable",
@@ -11,7 +11,7 @@ RULE = Rule(
     remedy="Set allowVolumeExpansion to true.",
     resource_types=("kubernetes:storage.k8s.io/v1:StorageClass",),
     frameworks=(*CAPACITY,),
-    check=switched_on(
+    check=require_on(
         "allowVolumeExpansion", "Volumes of the storage class cannot be expanded.", default=False
     ),
 )

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.policies.cel import Cel, field
 from clickhouse_byoc.policies.frameworks import ISOLATION, LEAST_PRIVILEGE
-from clickhouse_byoc.policies.pods import AGENTS, WORKLOADS, but_agents, containers, pod_spec
+from clickhouse_byoc.policies.pods import AGENTS, WORKLOADS, containers, except_agents, pod_spec
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
 from clickhouse_byoc.policies.shapes import at
 
@@ -30,7 +30,7 @@ RULE = Rule(
         *LEAST_PRIVILEGE,
     ),
     parameters=AGENTS,
-    check=but_agents(check),
+    check=except_agents(check),
     cel=Cel(
         holds=" && ".join(
             (

@@ -1,6 +1,6 @@
 import pytest
 
-from clickhouse_byoc.common.logs import HIDDEN, redact
+from clickhouse_byoc.common.logs import HIDDEN, redact_event
 
 SECRET = "hunter2-Xq9"
 
@@ -19,11 +19,11 @@ CASES = {
 
 @pytest.mark.parametrize("event", CASES.values(), ids=CASES.keys())
 def test_secrets_are_taken_out(event: dict[str, object]) -> None:
-    told = redact(None, "info", dict(event))
+    told = redact_event(None, "info", dict(event))
     assert SECRET not in str(told)
     assert HIDDEN in str(told)
 
 
 def test_the_rest_stays() -> None:
     event = {"object": "clickhouse/main", "reason": "Synced", "replicas": ["k3x9q2"]}
-    assert redact(None, "info", dict(event)) == event
+    assert redact_event(None, "info", dict(event)) == event

@@ -80,7 +80,7 @@ def test_many_scrapers_are_one_question(deployment):
     for _ in range(3):
         deployment.scrape()
     assert len(deployment.asked) == 1
-    deployment.now_s += metrics_endpoint.KEPT_S
+    deployment.now_s += metrics_endpoint.CACHE_TTL_S
     deployment.away = True
     assert deployment.scrape().status_code == 503
     deployment.away = False

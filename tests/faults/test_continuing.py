@@ -114,7 +114,7 @@ class Interrupter(Listener):
             self._interrupt = None
 
     def tell(self, text: str) -> None:
-        if lifecycle.WAITING in text:
+        if lifecycle.PROPAGATION_NOTICE in text:
             self.waits += 1
             self._on_wait()
 

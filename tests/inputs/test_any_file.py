@@ -9,7 +9,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from clickhouse_byoc.common.file_limits import MOST_BYTES, MOST_ROWS, MOST_YAML_BYTES
+from clickhouse_byoc.common.file_limits import MAX_FILE_BYTES, MAX_ROWS, MAX_YAML_BYTES
 from tests.inputs.limited import CPU_S, Limited, limited
 
 STACK = """config:
@@ -136,11 +136,11 @@ def test_a_file_is_taken_or_refused_in_a_sentence(
 
 
 TOO_MUCH = {
-    "bytes": lambda command: command.good.encode() + b" " * MOST_BYTES,
+    "bytes": lambda command: command.good.encode() + b" " * MAX_FILE_BYTES,
     "aliases": lambda command: (ALIASES + command.good + ALIASES).encode(),
-    "depth": lambda command: b"[" * (MOST_YAML_BYTES - 1),
-    "rows": lambda command: command.good.encode() + b"\n1,1,1" * MOST_ROWS,
-    "small lists": lambda command: b"[" + b"[],\n" * (MOST_BYTES // 5) + b"[]]",
+    "depth": lambda command: b"[" * (MAX_YAML_BYTES - 1),
+    "rows": lambda command: command.good.encode() + b"\n1,1,1" * MAX_ROWS,
+    "small lists": lambda command: b"[" + b"[],\n" * (MAX_FILE_BYTES // 5) + b"[]]",
 }
 
 

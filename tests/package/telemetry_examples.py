@@ -6,7 +6,7 @@ import json
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from clickhouse_byoc.telemetry.deployment_state import deployment_state, stamped
+from clickhouse_byoc.telemetry.deployment_state import deployment_state, with_timestamp
 from clickhouse_byoc.telemetry.hourly_usage import HourlyUsage, StorageUsage, Usage, usage_document
 
 NOW = datetime(2026, 5, 1, 12, 30, tzinfo=UTC)
@@ -36,7 +36,7 @@ SERVICE: dict[str, Any] = {
 
 
 def state_example() -> str:
-    return shown(stamped(deployment_state(FACTS, [WAREHOUSE], [SERVICE]), NOW))
+    return shown(with_timestamp(deployment_state(FACTS, [WAREHOUSE], [SERVICE]), NOW))
 
 
 def usage_example() -> str:

@@ -16,7 +16,7 @@ from clickhouse_byoc.permissions.aws.ci.roles import (
     rows_of,
     trust_of,
 )
-from clickhouse_byoc.permissions.aws.documents import MANAGED_POLICY_LIMIT, document, size
+from clickhouse_byoc.permissions.aws.documents import MAX_MANAGED_POLICY_CHARS, document, size
 from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.aws.operator.boundary import operator_boundary
 from clickhouse_byoc.permissions.aws.trust import Operator
@@ -245,5 +245,5 @@ def test_names_documents_and_ceiling_keep_to_iams_limits(pipelines: Pipelines) -
         assert len(role_name(role, longest)) <= 64
         assert size(document(rows_of(role, pipelines), longest)) <= 10_240
         assert size(trust_of(role, pipelines, longest)) <= 2048
-    assert size(ci_boundary(longest, pipelines)) <= MANAGED_POLICY_LIMIT
+    assert size(ci_boundary(longest, pipelines)) <= MAX_MANAGED_POLICY_CHARS
     assert all(ceiling.reason.endswith(".") for ceiling in ceilings(pipelines))

@@ -16,8 +16,8 @@ from clickhouse_byoc.permissions.aws.deployment.roles import (
     needed_roles,
     trust_policy,
 )
-from clickhouse_byoc.permissions.aws.documents import MANAGED_POLICY_LIMIT, document, size
-from clickhouse_byoc.permissions.aws.names import LONGEST_SUFFIX, Scope
+from clickhouse_byoc.permissions.aws.documents import MAX_MANAGED_POLICY_CHARS, document, size
+from clickhouse_byoc.permissions.aws.names import MAX_SUFFIX_LENGTH, Scope
 from clickhouse_byoc.permissions.aws.rows import Grant
 from clickhouse_byoc.permissions.aws.trust import Operator
 from tests.permissions.evaluator import allows, trusts
@@ -226,14 +226,14 @@ def test_the_boundary_knows_copies_of_backups_only_where_there_are_some() -> Non
 
 
 def test_the_boundary_fits_and_every_ceiling_has_a_reason() -> None:
-    assert size(boundary_document(SCOPE)) <= MANAGED_POLICY_LIMIT
+    assert size(boundary_document(SCOPE)) <= MAX_MANAGED_POLICY_CHARS
     assert all(ceiling.reason.endswith(".") for ceiling in CEILINGS)
 
 
 @pytest.mark.parametrize("role", DEPLOYMENT_ROLES, ids=IDS)
 def test_names_and_documents_keep_to_iams_limits(role: DeploymentRole) -> None:
     longest = Scope(name="a" * 23, region="ap-southeast-1", account="111111111111")
-    assert len(role.suffix) <= LONGEST_SUFFIX
+    assert len(role.suffix) <= MAX_SUFFIX_LENGTH
     assert len(longest.role_name(role.suffix)) <= 64
     assert size(document(role.rows, longest)) <= INLINE_POLICY_LIMIT
     assert set(role.managed_policies) <= set(MANAGED_POLICIES)

@@ -12,13 +12,13 @@ from clickhouse_byoc.permissions.gcp.deployment import (
     created_accounts,
     needed_accounts,
 )
-from clickhouse_byoc.permissions.gcp.names import ACCOUNT_ID_LIMIT, LONGEST_NAME, Scope
+from clickhouse_byoc.permissions.gcp.names import MAX_ACCOUNT_ID_LENGTH, MAX_NAME_LENGTH, Scope
 from clickhouse_byoc.permissions.gcp.onboarding.gcloud import gcloud
 from clickhouse_byoc.permissions.gcp.onboarding.plan import (
     AccessAccount,
     AccessRole,
     Condition,
-    Wanted,
+    OnboardingOptions,
     access_accounts,
     condition,
 )
@@ -31,7 +31,7 @@ from clickhouse_byoc.permissions.phases import Phase
 SCOPE = Scope(name="acme", region="europe-west4", project="acme-clickhouse")
 DEPLOYER = "serviceAccount:deployer@operator-project.iam.gserviceaccount.com"
 READER = "group:support@operator.example"
-WANTED = Wanted(scope=SCOPE, operators=(DEPLOYER,), readers=(READER,))
+WANTED = OnboardingOptions(scope=SCOPE, operators=(DEPLOYER,), readers=(READER,))
 OWN_BUCKETS = "resource.name.startsWith('projects/_/buckets/acme-acme-clickhouse-')"
 
 
@@ -133,8 +133,8 @@ def test_pods_with_roles_of_their_own_need_no_account() -> None:
 
 
 def test_names_of_a_warehouse_are_short_enough() -> None:
-    longest = Scope(name="a" * LONGEST_NAME, region="europe-west4", project="p" * 30)
-    assert len(longest.warehouse_account_id("w" * 20)) <= ACCOUNT_ID_LIMIT
+    longest = Scope(name="a" * MAX_NAME_LENGTH, region="europe-west4", project="p" * 30)
+    assert len(longest.warehouse_account_id("w" * 20)) <= MAX_ACCOUNT_ID_LENGTH
     assert len(longest.bucket_name(BucketPurpose.BACKUP, "w" * 20)) <= 63
     assert longest.bucket_name(BucketPurpose.DATA, "a") != longest.bucket_name(
         BucketPurpose.DATA, "b"

@@ -23,7 +23,7 @@ from clickhouse_byoc.permissions.gcp.deployment import (
 )
 from clickhouse_byoc.permissions.gcp.names import Scope
 from clickhouse_byoc.permissions.gcp.onboarding.gcloud import gcloud
-from clickhouse_byoc.permissions.gcp.onboarding.plan import Wanted, access_accounts
+from clickhouse_byoc.permissions.gcp.onboarding.plan import OnboardingOptions, access_accounts
 from clickhouse_byoc.permissions.gcp.onboarding.terraform import terraform
 from clickhouse_byoc.permissions.gcp.operator import OPERATOR_ROWS, READING_ROWS
 from clickhouse_byoc.permissions.names import BucketPurpose
@@ -62,7 +62,7 @@ def test_only_approved_jobs_apply(pipelines: Pipelines, preview: str, apply: str
 
 
 def test_pipelines_read_to_preview_and_never_deprovision() -> None:
-    wanted = Wanted(scope=SCOPE, operators=(), readers=(), pipelines=GITHUB)
+    wanted = OnboardingOptions(scope=SCOPE, operators=(), readers=(), pipelines=GITHUB)
     *_, preview, apply = access_accounts(wanted)
     assert (preview.id, apply.id) == ("acme-ci-preview", "acme-ci-apply")
     assert held(preview) == {row.permission for row in READING_ROWS}
@@ -117,7 +117,12 @@ def test_gcloud_has_commands_for_pipelines_and_their_key_only_on_request() -> No
 
 
 def test_templates_let_creators_of_nodes_use_only_the_account_of_nodes() -> None:
-    given = (access_accounts(Wanted(scope=SCOPE, operators=())), SCOPE, None, DEPLOYMENT_ACCOUNTS)
+    given = (
+        access_accounts(OnboardingOptions(scope=SCOPE, operators=())),
+        SCOPE,
+        None,
+        DEPLOYMENT_ACCOUNTS,
+    )
     resources = terraform(*given)["resource"]
     assert set(resources["google_service_account_iam_member"]) == {
         "acme_node_acme_provision",

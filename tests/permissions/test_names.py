@@ -3,14 +3,14 @@
 import pytest
 
 from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES
-from clickhouse_byoc.permissions.aws.names import Scope, longest_name, partition_of
+from clickhouse_byoc.permissions.aws.names import Scope, max_name_length, partition_of
 from clickhouse_byoc.permissions.names import BucketPurpose
 
 
 @pytest.mark.parametrize("region", REGION_ZONES)
 def test_the_longest_name_still_fits(region: str) -> None:
-    scope = Scope(name="n" * longest_name(region), region=region, account="1" * 12)
-    assert longest_name(region) >= 20
+    scope = Scope(name="n" * max_name_length(region), region=region, account="1" * 12)
+    assert max_name_length(region) >= 20
     assert len(scope.role_name("kube-metric-forwarder-asc")) == 64
     assert all(len(scope.bucket_name(purpose)) <= 63 for purpose in BucketPurpose)
     assert len(scope.cluster_name) <= 100

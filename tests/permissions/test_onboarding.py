@@ -12,11 +12,15 @@ import pytest
 
 from clickhouse_byoc.permissions.aws.ci.pipelines import CiSystem, Pipelines
 from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature
-from clickhouse_byoc.permissions.aws.documents import MANAGED_POLICY_LIMIT, size
+from clickhouse_byoc.permissions.aws.documents import MAX_MANAGED_POLICY_CHARS, size
 from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.aws.onboarding.cloudformation import cloudformation
 from clickhouse_byoc.permissions.aws.onboarding.counts import counts
-from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan, Wanted, access_plan
+from clickhouse_byoc.permissions.aws.onboarding.plan import (
+    AccessPlan,
+    OnboardingOptions,
+    access_plan,
+)
 from clickhouse_byoc.permissions.aws.onboarding.terraform import terraform
 from clickhouse_byoc.permissions.aws.rows import OPT_IN, Feature
 from clickhouse_byoc.permissions.aws.trust import Operator
@@ -32,7 +36,7 @@ PIPELINES = Pipelines(
     state_bucket="acme-pulumi-state",
     keys=tuple(f"arn:aws:kms:ap-southeast-1:{'1' * 12}:key/{'k' * 36}{n}" for n in range(2)),
 )  # fmt: skip
-EVERYTHING = Wanted(
+EVERYTHING = OnboardingOptions(
     scope=LONGEST, operator=OPERATOR, deployment_roles=frozenset(RoleFeature),
     longest_session=timedelta(hours=2), owner_tags={"team": "data"}, pipelines=PIPELINES,
 )  # fmt: skip
@@ -42,7 +46,7 @@ TRUST_LIMIT, INLINE_LIMIT, MOST_ATTACHED = 2048, 10_240, 10
 
 def test_everything_keeps_to_iams_limits() -> None:
     for policy in PLAN.policies:
-        assert size(policy.document) <= MANAGED_POLICY_LIMIT
+        assert size(policy.document) <= MAX_MANAGED_POLICY_CHARS
     for role in PLAN.roles:
         assert len(role.name) <= 64
         assert size(role.trust) <= TRUST_LIMIT
@@ -50,7 +54,7 @@ def test_everything_keeps_to_iams_limits() -> None:
         assert len(role.own_policies) + len(role.aws_policies) <= MOST_ATTACHED
 
 
-PLANNERS: dict[str, tuple[Wanted, bool]] = {
+PLANNERS: dict[str, tuple[OnboardingOptions, bool]] = {
     "pipelines": (EVERYTHING, True),
     "the operator's planner": (
         replace(EVERYTHING, pipelines=None, reading_principal="*-Planner"), True,
@@ -61,7 +65,7 @@ PLANNERS: dict[str, tuple[Wanted, bool]] = {
 
 
 @pytest.mark.parametrize(("wanted", "made"), PLANNERS.values(), ids=PLANNERS.keys())
-def test_who_only_plans_has_a_role_and_a_ceiling(wanted: Wanted, made: bool) -> None:
+def test_who_only_plans_has_a_role_and_a_ceiling(wanted: OnboardingOptions, made: bool) -> None:
     plan = access_plan(wanted)
     assert ("ClickHouseManagementRole-read" in {role.name for role in plan.roles}) is made
     ceilings = {policy.name for policy in plan.boundaries}
@@ -131,7 +135,7 @@ def test_every_role_stands_under_a_boundary_that_is_made_with_it() -> None:
     ],
 )
 def test_a_phase_left_out_has_no_role(phases: frozenset[Phase], names: int) -> None:
-    plan = access_plan(Wanted(scope=LONGEST, operator=OPERATOR, phases=phases))
+    plan = access_plan(OnboardingOptions(scope=LONGEST, operator=OPERATOR, phases=phases))
     assert len(plan.roles) == names
 
 
@@ -160,7 +164,7 @@ VARIANTS = {
 @pytest.mark.parametrize(("feature", "action"), VARIANTS.items())
 def test_a_variant_without_a_feature(feature: Feature, action: str) -> None:
     without = frozenset(Feature) - {feature}
-    plan = access_plan(Wanted(scope=LONGEST, operator=OPERATOR, features=without))
+    plan = access_plan(OnboardingOptions(scope=LONGEST, operator=OPERATOR, features=without))
     assert action in actions(PLAN)
     assert action not in actions(plan)
 
@@ -168,7 +172,7 @@ def test_a_variant_without_a_feature(feature: Feature, action: str) -> None:
 def test_the_operator_has_fewer_rights_than_the_goals() -> None:
     """What is added only where the owner asks for it is counted by itself."""
     usual = frozenset(Feature) - OPT_IN
-    plan = access_plan(Wanted(scope=LONGEST, operator=OPERATOR, features=usual))
+    plan = access_plan(OnboardingOptions(scope=LONGEST, operator=OPERATOR, features=usual))
     by_role = {count.whose: count for count in counts(plan)}
     assert by_role["all phases"].actions <= 180
     assert by_role["ClickHouseManagementRole"].actions < 60

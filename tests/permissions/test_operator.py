@@ -6,9 +6,9 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.permissions.aws.documents import (
-    MANAGED_POLICY_LIMIT,
+    MAX_MANAGED_POLICY_CHARS,
     documents_by_component,
-    selected,
+    select_rows,
     size,
 )
 from clickhouse_byoc.permissions.aws.names import Scope
@@ -33,7 +33,7 @@ S3 = "arn:aws:s3:::acme-us-east-1-111111111111-"
 def granted(
     features: frozenset[Feature] = EVERYTHING, phases: frozenset[Phase] = ALL_PHASES
 ) -> dict[str, Any]:
-    rows = selected(OPERATOR_ROWS, features, phases)
+    rows = select_rows(OPERATOR_ROWS, features, phases)
     documents = documents_by_component(rows, SCOPE)
     return {"Statement": [s for document in documents.values() for s in document["Statement"]]}
 
@@ -199,7 +199,7 @@ LEFT_OUT = {
 def test_a_feature_left_out_takes_its_rights_with_it(
     feature: Feature, actions: tuple[str, ...]
 ) -> None:
-    names = {row.action for row in selected(OPERATOR_ROWS, EVERYTHING - {feature}, ALL_PHASES)}
+    names = {row.action for row in select_rows(OPERATOR_ROWS, EVERYTHING - {feature}, ALL_PHASES)}
     assert not names & set(actions)
 
 
@@ -212,7 +212,7 @@ def test_in_a_network_of_the_owners_the_api_server_still_gets_its_group(action: 
 
 
 def test_nothing_is_made_after_set_up() -> None:
-    operate = selected(OPERATOR_ROWS, EVERYTHING, frozenset({Phase.OPERATE}))
+    operate = select_rows(OPERATOR_ROWS, EVERYTHING, frozenset({Phase.OPERATE}))
     assert not {row.action for row in operate} & {
         "ec2:CreateVpc",
         "iam:CreateRole",
@@ -238,9 +238,9 @@ def longest_scope() -> Scope:
     ids=lambda features: "+".join(sorted(features)),
 )
 def test_every_document_fits_into_a_managed_policy(features: frozenset[Feature]) -> None:
-    rows = selected(OPERATOR_ROWS, features, ALL_PHASES)
+    rows = select_rows(OPERATOR_ROWS, features, ALL_PHASES)
     documents = documents_by_component(rows, longest_scope())
-    assert all(size(document) <= MANAGED_POLICY_LIMIT for document in documents.values())
+    assert all(size(document) <= MAX_MANAGED_POLICY_CHARS for document in documents.values())
     assert len(documents) <= 10
 
 

@@ -24,9 +24,9 @@ from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.aws.onboarding.cloudformation import cloudformation
 from clickhouse_byoc.permissions.aws.onboarding.counts import Count, count, counts
 from clickhouse_byoc.permissions.aws.onboarding.plan import (
+    OnboardingOptions,
     PlannedPolicy,
     PlannedRole,
-    Wanted,
     access_plan,
 )
 from clickhouse_byoc.permissions.aws.onboarding.terraform import label, terraform
@@ -42,7 +42,7 @@ PIPELINES = Pipelines(
     system=CiSystem.GITHUB, repository="acme/ch", environment="prod", state_bucket="acme-state"
 )
 PLAN = access_plan(
-    Wanted(
+    OnboardingOptions(
         scope=SCOPE,
         operator=Operator(account="2" * 12, principal="*-Crossplane", external_id="agreed-id"),
         deployment_roles=frozenset(RoleFeature),
@@ -106,7 +106,7 @@ def test_a_document_is_filled_to_iams_limit(
 ) -> None:
     whole = documents_by_component(TWO, SCOPE)["one"]
     assert len(whole["Statement"]) == 2
-    monkeypatch.setattr(documents, "MANAGED_POLICY_LIMIT", size(whole) + spare)
+    monkeypatch.setattr(documents, "MAX_MANAGED_POLICY_CHARS", size(whole) + spare)
     parts = documents_by_component(TWO, SCOPE)
     assert list(parts) == names
     assert [s for part in parts.values() for s in part["Statement"]] == whole["Statement"]
@@ -116,7 +116,7 @@ def test_a_statement_above_the_limit_has_a_document_to_itself(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """IAM refuses it then, and no empty document hides that."""
-    monkeypatch.setattr(documents, "MANAGED_POLICY_LIMIT", 10)
+    monkeypatch.setattr(documents, "MAX_MANAGED_POLICY_CHARS", 10)
     parts = documents_by_component([*TWO, row("s3: ListBucket", component="two")], SCOPE)
     assert [len(part["Statement"]) for part in parts.values()] == [1, 1, 1]
     assert list(parts) == ["one", "one-2", "two"]

@@ -49,7 +49,7 @@ def opening(**values: Any) -> Callable[[Any], Any]:
 def demanded(operator: str) -> Callable[[Any], Any]:
     text = document({"Effect": "Allow", "Action": "a:b", "Condition": {operator: {"A:Key": "v"}}})
     return lambda m: [
-        (s.demanded("a:key"), s.has_condition("A:key"), s.has_condition("other"))
+        (s.required_values("a:key"), s.has_condition("A:key"), s.has_condition("other"))
         for s in m.statements(text)
     ]
 
@@ -81,7 +81,7 @@ FACTS: dict[str, tuple[Fact, ...]] = {
     "cidrs": (
         (lambda m: m.overlap("10.0.0.0/8", "::/0"), False),
         (lambda m: m.inside("10.0.0.0/8", "::/0"), False),
-        (lambda m: list(m.Ranges().overlapping("no range, and nothing to compare it with")), []),
+        (lambda m: list(m.Ranges().find_overlaps("no range, and nothing to compare it with")), []),
     ),
     "shapes": (
         (lambda m: m.at({"a": []}, "a.b"), None),

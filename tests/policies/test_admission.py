@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.policies.admission import admission_policies, said_in_cel
+from clickhouse_byoc.policies.admission import admission_policies, rules_with_cel
 from clickhouse_byoc.policies.catalog import all_rules
 from clickhouse_byoc.policies.rule import Rule
 from clickhouse_byoc.policies.settings import Settings
@@ -19,7 +19,7 @@ from tests.policies.cases import CASES
 from tests.policies.test_rules import messages, without
 from tests.waiting import wait_for
 
-TWINS = {rule.name: rule for rule, _ in said_in_cel(all_rules())}
+TWINS = {rule.name: rule for rule, _ in rules_with_cel(all_rules())}
 HELD_WITHIN_S = 60
 
 

@@ -7,12 +7,12 @@ from datetime import date
 
 import pytest
 
-from clickhouse_byoc.policies.admission import admission_policies, said_in_cel
+from clickhouse_byoc.policies.admission import admission_policies, rules_with_cel
 from clickhouse_byoc.policies.catalog import all_rules
 from clickhouse_byoc.policies.cel import Cel, Each, field, inherited_field
 from clickhouse_byoc.policies.settings import Exemption, Level, Settings
 
-TWINS = {rule.name: rule for rule, _ in said_in_cel(all_rules())}
+TWINS = {rule.name: rule for rule, _ in rules_with_cel(all_rules())}
 NETWORK = "kubernetes-no-host-network"
 
 

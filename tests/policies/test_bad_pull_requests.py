@@ -12,7 +12,7 @@ from clickhouse_byoc.policies.catalog import all_rules, rule_named
 from clickhouse_byoc.policies.checking import Violation, check_stack
 from clickhouse_byoc.policies.rule import Stack
 from clickhouse_byoc.policies.settings import FILE, Level, load
-from clickhouse_byoc.policies.state_resources import guarded
+from clickhouse_byoc.policies.state_resources import guard_secrets
 from tests.infra.config.documents import ONBOARDING, Document, changed, without
 from tests.policies.bad_previews import BY_THE_CHECKS_ALONE, PAGE
 from tests.policies.bad_pull_requests import BAD, BadPullRequest, Draft, Plan
@@ -41,7 +41,7 @@ def stopped(plan: Plan, rule: str) -> list[Violation]:
     assert found is not None
     report = check_stack(
         [found],
-        Stack(resources=tuple(draft.resource(guarded(draft.props)) for draft in plan)),
+        Stack(resources=tuple(draft.resource(guard_secrets(draft.props)) for draft in plan)),
         load(FILE, {row.name: row for row in all_rules()}),
         stack_name="aws-example",
         today=TODAY,

@@ -6,13 +6,13 @@ from datetime import date
 
 import pytest
 
-from clickhouse_byoc.policies.admission import said_in_cel
+from clickhouse_byoc.policies.admission import rules_with_cel
 from clickhouse_byoc.policies.catalog import all_rules
 from clickhouse_byoc.policies.checking import Report, check_stack
 from clickhouse_byoc.policies.pods import STATEFUL_SET
 from clickhouse_byoc.policies.rule import Resource, Stack
 from clickhouse_byoc.policies.settings import FILE, Level, load
-from clickhouse_byoc.policies.state_resources import guarded
+from clickhouse_byoc.policies.state_resources import guard_secrets
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
 from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
@@ -58,7 +58,7 @@ def stack_of(name: str) -> Stack:
                 type=resource.type,
                 name=resource.name,
                 urn=resource.urn,
-                props=guarded(resource.inputs),
+                props=guard_secrets(resource.inputs),
                 id=id_,
                 protect=bool(resource.protect),
             )
@@ -102,7 +102,7 @@ CONTROLLERS_OWN = {
 @pytest.mark.parametrize("name", sorted(CONTROLLERS_OWN))
 def test_what_the_controller_makes_keeps_the_rules_on_pods(name: str) -> None:
     """No plan shows it: the API server would refuse it, and no service would ever start."""
-    rules = [rule for rule, _ in said_in_cel(all_rules()) if STATEFUL_SET in rule.resource_types]
+    rules = [rule for rule, _ in rules_with_cel(all_rules()) if STATEFUL_SET in rule.resource_types]
     assert len(rules) > 20
     manifest = CONTROLLERS_OWN[name]
     assert {r.name: found for r in rules if (found := list(r.run(manifest, {})))} == {}

@@ -21,17 +21,17 @@ CIDRS = (
 def test_ranges_are_found_by_overlap_at_the_first_search_and_later(wanted: str) -> None:
     expected = [place for place, cidr in enumerate(CIDRS) if overlap(wanted, cidr)]
     ranges = Ranges(CIDRS)
-    assert list(ranges.overlapping(wanted)) == expected
-    assert list(ranges.overlapping(wanted)) == expected
+    assert list(ranges.find_overlaps(wanted)) == expected
+    assert list(ranges.find_overlaps(wanted)) == expected
     added = Ranges()
-    assert list(added.overlapping("not a range, and nothing to compare it with")) == []
+    assert list(added.find_overlaps("not a range, and nothing to compare it with")) == []
     for cidr in CIDRS:
         added.add(cidr)
-    assert list(added.overlapping(wanted)) == expected
+    assert list(added.find_overlaps(wanted)) == expected
 
 
 def test_a_range_that_cannot_be_read_hides_none_before_it() -> None:
-    found = Ranges(["10.0.0.0/8", "?"]).overlapping("10.1.0.0/16")
+    found = Ranges(["10.0.0.0/8", "?"]).find_overlaps("10.1.0.0/16")
     assert next(found) == 0
     with pytest.raises(ValueError, match="network"):
         next(found)

@@ -38,7 +38,7 @@ def unread(props: Props) -> Iterator[str]:
 
 def lost(stack: Stack) -> Iterator[Finding]:
     for book in stack.all(BOOK):
-        if not stack.referred(book, "shelf", SHELF):
+        if not stack.targets_of(book, "shelf", SHELF):
             yield book, f"It stands nowhere: {book.props['title']}."
 
 

@@ -63,7 +63,7 @@ def test_an_exemption_covers_its_rule_stack_and_resource_through_its_last_day(
 ) -> None:
     settings = Settings(exemptions=(EXEMPTION,))
     assert settings.exempt(rule, stack, resource, day) is exempt
-    assert bool(list(settings.expired(day))) is (day > TODAY)
+    assert bool(list(settings.expiry_messages(day))) is (day > TODAY)
 
 
 def read(folder: Path, document: Any) -> Settings:

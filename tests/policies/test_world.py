@@ -27,7 +27,7 @@ from clickhouse_byoc.policies.settings import Exemption, Level, Settings
 from clickhouse_byoc.policies.state_resources import (
     SECRET,
     SIGNATURE,
-    guarded,
+    guard_secrets,
     stack_name,
     stack_of,
 )
@@ -97,14 +97,14 @@ def test_a_secret_that_cannot_be_read_is_refused(plain: str, says: str) -> None:
 
 
 def test_a_secret_is_closed_unless_the_state_tells_it() -> None:
-    closed = guarded({"key": {SIGNATURE: SECRET, "ciphertext": "v1:x"}})
+    closed = guard_secrets({"key": {SIGNATURE: SECRET, "ciphertext": "v1:x"}})
     with pytest.raises(UnknownValueError):
         closed["key"]
-    opened = guarded({"key": {SIGNATURE: SECRET, "plaintext": '["a"]'}})
+    opened = guard_secrets({"key": {SIGNATURE: SECRET, "plaintext": '["a"]'}})
     assert list(opened["key"]) == ["a"]
-    among = guarded({"keys": ["a", {SIGNATURE: SECRET, "plaintext": '"b"'}]})
+    among = guard_secrets({"keys": ["a", {SIGNATURE: SECRET, "plaintext": '"b"'}]})
     assert list(among["keys"]) == ["a", "b"]
-    another = guarded({"key": {SIGNATURE: "an asset", "plaintext": '"x"'}})
+    another = guard_secrets({"key": {SIGNATURE: "an asset", "plaintext": '"x"'}})
     assert another["key"]["plaintext"] == '"x"'
 
 
@@ -123,14 +123,17 @@ LIBRARY = Stack(resources=(LINKED, BY_ID, BY_IDS, LOOSE, NORTH, SOUTH))
 
 def test_a_reference_is_followed_by_link_or_by_id() -> None:
     found = {
-        book.name: [shelf.name for shelf in LIBRARY.referred(book, "shelf", SHELF)]
+        book.name: [shelf.name for shelf in LIBRARY.targets_of(book, "shelf", SHELF)]
         for book in LIBRARY.all(BOOK)
     }
     assert found == {
         "linked": ["north"], "by-id": ["south"], "by-ids": ["north", "south"], "loose": [],
     }  # fmt: skip
-    assert [book.name for book in LIBRARY.referring(SOUTH, "shelf", BOOK)] == ["by-id", "by-ids"]
-    assert [book.name for book in LIBRARY.referring(NORTH, "shelf", BOOK)] == ["linked", "by-ids"]
+    assert [book.name for book in LIBRARY.referrers_of(SOUTH, "shelf", BOOK)] == ["by-id", "by-ids"]
+    assert [book.name for book in LIBRARY.referrers_of(NORTH, "shelf", BOOK)] == [
+        "linked",
+        "by-ids",
+    ]
     assert [one.name for one in LIBRARY.all(SHELF, BOOK)] == [r.name for r in LIBRARY.resources]
 
 
@@ -146,7 +149,7 @@ def long_titled(props: Props, parameters: Parameters) -> Iterator[str]:
 
 def lonely(stack: Stack) -> Iterator[Finding]:
     for book in stack.all(BOOK):
-        if not stack.referred(book, "shelf", SHELF):
+        if not stack.targets_of(book, "shelf", SHELF):
             yield book, "It stands nowhere."
 
 

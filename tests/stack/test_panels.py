@@ -7,7 +7,7 @@ from lightkube.resources.core_v1 import Pod
 from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.contract.names import MONITORING_NAMESPACE
 from clickhouse_byoc.panels.boards import BOARDS
-from clickhouse_byoc.panels.panel import SCRAPE, query
+from clickhouse_byoc.panels.panel import SCRAPE_INTERVAL, query
 from tests.stack.checkout import Checkout
 from tests.stack.sql import connect, replica_addresses
 from tests.waiting import wait_for
@@ -22,7 +22,9 @@ def test_every_panel_shows_something(stack: Checkout) -> None:
     writer.command("CREATE TABLE seen (n UInt8) ORDER BY n")
 
     empty = {
-        f"{panel.name}: {line.name}": query(panel, line, {k: SCOPE[k] for k in board.scope}, SCRAPE)
+        f"{panel.name}: {line.name}": query(
+            panel, line, {k: SCOPE[k] for k in board.scope}, SCRAPE_INTERVAL
+        )
         for board in BOARDS
         for panel in board.panels
         for line in panel.lines

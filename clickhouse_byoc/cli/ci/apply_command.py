@@ -97,7 +97,7 @@ def apply(
     from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
     from clickhouse_byoc.operations.deployments.operation import UP, Result
     from clickhouse_byoc.operations.deployments.runs import Options, attempt
-    from clickhouse_byoc.operations.deployments.unrecorded import take_in_lost
+    from clickhouse_byoc.operations.deployments.unrecorded import import_unrecorded
     from clickhouse_byoc.operations.deployments.unrecorded_plan import FailedCreates
 
     approved = saved_plan.load(plan)
@@ -123,7 +123,7 @@ def apply(
     if history:
         append(history, record)
     failed_creates = failed.found if outcome.result is Result.FAILED else []
-    if failed_creates and take_in_lost(deployment, failed_creates, terminal).taken_in:
+    if failed_creates and import_unrecorded(deployment, failed_creates, terminal).taken_in:
         say("The plan is now out of date. Run the preview again and approve the new plan.")
     if not outcome.ok:
         raise DeploymentFailedError(outcome, deployment.environment)

@@ -58,7 +58,7 @@ def drift(stack: StackOption = None, out: OutOption = OUT) -> None:
 
 
 def change_text(each: Changed) -> str:
-    return WORDS[each.change].said(Tense.DRIFT)
+    return WORDS[each.change].in_tense(Tense.DRIFT)
 
 
 def markdown(stack: str, found: Sequence[Changed]) -> str:

@@ -157,7 +157,7 @@ class LiveView:
         table.add_column("layer", no_wrap=True)
         for change in shown:
             table.add_column(
-                WORDS[change].said(self._tense), justify="right", style=WORDS[change].colour
+                WORDS[change].in_tense(self._tense), justify="right", style=WORDS[change].colour
             )
         table.add_column("time", justify="right", no_wrap=True)
         table.add_column("now", no_wrap=True, overflow="ellipsis", ratio=1)

@@ -25,7 +25,7 @@ def print_plan(progress: Progress, tense: Tense, *, usual: Change | None) -> Non
         print_line(line(each))
     if usual is not None and left_out:
         more = "and " if listed else ""
-        what = WORDS[usual].said(tense)
+        what = WORDS[usual].in_tense(tense)
         print_line(f"  {more}{counted(left_out, 'resource')} {what}; --all lists them")
     for warning in progress.warnings:
         say(f"warning: {warning}")
@@ -34,7 +34,7 @@ def print_plan(progress: Progress, tense: Tense, *, usual: Change | None) -> Non
 def print_layers(progress: Progress, tense: Tense) -> None:
     shown = [change for change in WORDS if progress.counts.get(change)]
     columns = [column("layer")]
-    columns += [column(WORDS[change].said(tense), right=True) for change in shown]
+    columns += [column(WORDS[change].in_tense(tense), right=True) for change in shown]
     rows = [
         [layer.name, *(str(layer.counts[change] or "") for change in shown)]
         for layer in progress.layers

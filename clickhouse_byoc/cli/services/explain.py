@@ -141,7 +141,7 @@ def cpu_figure(spec: Mapping[str, Any], units: int, figures: Mapping[str, Any]) 
 
 def memory_figures(units: int, figures: Mapping[str, Any]) -> list[Figure]:
     """Headroom depends on how steady memory use is; this shows the value for steady use."""
-    from clickhouse_byoc.scaling.thresholds import OOM_HEADROOM, STEADY_HEADROOM, WHOLE
+    from clickhouse_byoc.scaling.thresholds import OOM_HEADROOM, PER_MILLE, STEADY_HEADROOM
 
     rows = [
         ("memory per replica", "memoryPeakMib", STEADY_HEADROOM),
@@ -153,7 +153,7 @@ def memory_figures(units: int, figures: Mapping[str, Any]) -> list[Figure]:
         Figure(
             name=name,
             measured=gib(figures[key]),
-            grows_above=gib(size_mib * WHOLE // headroom),
+            grows_above=gib(size_mib * PER_MILLE // headroom),
             shrinks_below="-",
         )
         for name, key, headroom in rows

@@ -22,12 +22,12 @@ SHOWN = 60
 def rules_in(file: Path, today: date) -> list[dict[str, Any]]:
     """Normalizes the rules to the spelling of a Service's spec."""
     from clickhouse_byoc.common.text_files import FileError
-    from clickhouse_byoc.common.yaml_files import plain, read_nodes
+    from clickhouse_byoc.common.yaml_files import plain_value, read_nodes
     from clickhouse_byoc.contract.scaling import MOST_ENTRIES
     from clickhouse_byoc.scaling.schedule import problems
 
     try:
-        rules = plain(read_nodes(file))
+        rules = plain_value(read_nodes(file))
     except FileError as error:
         raise UsageError(f"Cannot read {file}: {error}.", RIGHT) from error
     for key in ("spec", "schedule"):  # a whole Service or part of one

@@ -135,7 +135,7 @@ def simulate(
 ) -> None:
     """Simulate scaling policies on a load and compare cost, throttling, resizes and crashes."""
     from clickhouse_byoc.cli.simulate.progress import steps
-    from clickhouse_byoc.simulate.load import Pattern, generated
+    from clickhouse_byoc.simulate.load import Pattern, generate_load
     from clickhouse_byoc.simulate.replay import replay
     from clickhouse_byoc.simulate.setting import Policy, Setting
 
@@ -160,7 +160,9 @@ def simulate(
             load = recorded_load(file, running)
         else:
             shape = one_of(Pattern, pattern or "", "pattern")
-            load = generated(shape, hours=hours, cpu_cores=cpu, memory_gib=memory_used, seed=seed)
+            load = generate_load(
+                shape, hours=hours, cpu_cores=cpu, memory_gib=memory_used, seed=seed
+            )
         outcomes = []
         for each in policies:
             calendar = () if each is Policy.FIXED else setting.schedule

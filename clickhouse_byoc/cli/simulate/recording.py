@@ -11,7 +11,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from clickhouse_byoc.cli.output import counted
-from clickhouse_byoc.common.file_limits import MOST_DAYS
+from clickhouse_byoc.common.file_limits import MAX_DAYS
 from clickhouse_byoc.common.text_files import FileError, read_text
 from clickhouse_byoc.simulate.load import DAY, Floats, Load
 from clickhouse_byoc.simulate.samples import MINUTE_S, Samples, samples_in
@@ -44,8 +44,8 @@ def of_minutes(samples: Samples) -> Recording:
     minutes = ((at_s - first_s) // MINUTE_S).astype(np.int64)
     step_s = usual_step(samples)
     length = int(minutes[-1]) + max(round(step_s / MINUTE_S), 1)
-    if length > MOST_DAYS * DAY:
-        raise FileError(f"the rows cover {length // DAY:,} days; the limit is {MOST_DAYS}")
+    if length > MAX_DAYS * DAY:
+        raise FileError(f"the rows cover {length // DAY:,} days; the limit is {MAX_DAYS}")
     load = Load(
         cpu_cores=held(minutes, samples.cpu_cores[known], length, highest=False),
         memory_gib=held(minutes, samples.memory_gib[known], length, highest=True),

@@ -11,7 +11,7 @@ from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.output import say
 from clickhouse_byoc.cli.sql.request import Request, send
 from clickhouse_byoc.cli.sql.statements import Rows, Statement
-from clickhouse_byoc.sql.databases import everywhere
+from clickhouse_byoc.sql.databases import on_all_replicas
 from clickhouse_byoc.sql.refusals import SCHEMA_VERBS, Form, next_form
 from clickhouse_byoc.sql.statement import first_word
 
@@ -61,7 +61,7 @@ def send_all(
     for number, statement in enumerate(statements):
         try:
             request = Request(
-                statement=everywhere(statement.text),
+                statement=on_all_replicas(statement.text),
                 parameters=session.parameters(number),
                 format=output_format,
                 rows=source.rows_for(statement),

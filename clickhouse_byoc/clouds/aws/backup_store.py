@@ -31,7 +31,7 @@ class S3Store:
         """None if the object does not exist."""
         key = f"{place.prefix}{path}"
         try:
-            with translated(f"check s3://{place.bucket}/{key}"):
+            with translate_errors(f"check s3://{place.bucket}/{key}"):
                 head = self.client_of(place, keys).head_object(Bucket=place.bucket, Key=key)
                 return int(head["ContentLength"])
         except MissingError:
@@ -39,17 +39,17 @@ class S3Store:
 
     def read(self, place: Place, keys: Mapping[str, str], path: str) -> Iterable[bytes]:
         key = f"{place.prefix}{path}"
-        with translated(f"read s3://{place.bucket}/{key}"):
+        with translate_errors(f"read s3://{place.bucket}/{key}"):
             answer = self.client_of(place, keys).get_object(Bucket=place.bucket, Key=key)
             yield from answer["Body"].iter_chunks(CHUNK_BYTES)
 
     def read_all(self, place: Place, keys: Mapping[str, str], paths: Sequence[str]) -> list[bytes]:
-        with translated(f"read s3://{place.bucket}/{place.prefix}"):
+        with translate_errors(f"read s3://{place.bucket}/{place.prefix}"):
             client = self.client_of(place, keys)
 
         def read(path: str) -> bytes:
             key = f"{place.prefix}{path}"
-            with translated(f"read s3://{place.bucket}/{key}"):
+            with translate_errors(f"read s3://{place.bucket}/{key}"):
                 return bytes(client.get_object(Bucket=place.bucket, Key=key)["Body"].read())
 
         with ThreadPoolExecutor(READS_AT_ONCE) as threads:
@@ -62,7 +62,7 @@ class S3Store:
                 f"refusing to delete all of s3://{place.bucket}/{place.prefix}: no folder given"
             )
         prefix = f"{place.prefix}{folder.strip('/')}/"
-        with translated(f"delete s3://{place.bucket}/{prefix}"):
+        with translate_errors(f"delete s3://{place.bucket}/{prefix}"):
             client = self.client_of(place, keys)
             for _ in range(PAGES_AT_ONCE):
                 page = client.list_objects_v2(Bucket=place.bucket, Prefix=prefix)
@@ -86,7 +86,7 @@ class MissingError(StoreError):
 
 
 @contextmanager
-def translated(doing: str) -> Iterator[None]:
+def translate_errors(doing: str) -> Iterator[None]:
     try:
         yield
     except ClientError as error:

@@ -12,7 +12,7 @@ from botocore.exceptions import BotoCoreError, ClientError
 from clickhouse_byoc.clouds.data_keys import DataKeyError, KeyProblems
 from clickhouse_byoc.warehouses.server.data_keys import KEY_BYTES, DataKey
 
-PATIENCE = Config(
+CLIENT_CONFIG = Config(
     retries={"mode": "standard", "total_max_attempts": 2}, connect_timeout=3, read_timeout=5
 )
 WITHDRAWN = ("AccessDenied", "NotFound", "Disabled", "KMSInvalidState")
@@ -41,7 +41,7 @@ class KmsKeys:
         return "" if state == "Enabled" else f"{kms_key_arn} is {state}"
 
     def make(self, number: int, kms_key_arn: str, context: Mapping[str, str]) -> DataKey:
-        answer = asked(
+        answer = call_kms(
             f"create data key {number} with {kms_key_arn}",
             self.of(kms_key_arn).generate_data_key_without_plaintext,
             KeyId=kms_key_arn,
@@ -51,7 +51,7 @@ class KmsKeys:
         return data_key(number, answer, kms_key_arn)
 
     def rewrap(self, key: DataKey, kms_key_arn: str, context: Mapping[str, str]) -> DataKey:
-        answer = asked(
+        answer = call_kms(
             f"re-encrypt data key {key.number} from {key.kms_key_arn} to {kms_key_arn}",
             self.of(kms_key_arn).re_encrypt,
             CiphertextBlob=base64.b64decode(key.wrapped),
@@ -66,7 +66,7 @@ class KmsKeys:
         return self.client(kms_key_arn.split(":")[3])
 
 
-def asked(doing: str, call: Callable[..., Any], **arguments: Any) -> Any:
+def call_kms(doing: str, call: Callable[..., Any], **arguments: Any) -> Any:
     try:
         return call(**arguments)
     except (BotoCoreError, ClientError) as error:
@@ -80,4 +80,4 @@ def data_key(number: int, answer: Mapping[str, Any], kms_key_arn: str) -> DataKe
 
 def kms_client(region: str) -> Any:
     """With the identity of this pod, which cannot decrypt keys."""
-    return boto3.client("kms", region_name=region, config=PATIENCE)
+    return boto3.client("kms", region_name=region, config=CLIENT_CONFIG)

@@ -25,18 +25,21 @@ class GcsStore:
     def size(self, place: Place, keys: Mapping[str, str], path: str) -> int | None:
         """None if the object does not exist."""
         name = f"{place.prefix}{path}"
-        with translated(f"check gs://{place.bucket}/{name}"), self.bucket(place) as bucket:
+        with translate_errors(f"check gs://{place.bucket}/{name}"), self.bucket(place) as bucket:
             found = bucket.get_blob(name, timeout=TIMEOUT_S, retry=RETRIES)
             return int(found.size) if found else None
 
     def read(self, place: Place, keys: Mapping[str, str], path: str) -> Iterable[bytes]:
         """At once, because only the checksum of a whole object can be compared."""
         name = f"{place.prefix}{path}"
-        with translated(f"read gs://{place.bucket}/{name}"), self.bucket(place) as bucket:
+        with translate_errors(f"read gs://{place.bucket}/{name}"), self.bucket(place) as bucket:
             yield bucket.blob(name).download_as_bytes(timeout=TIMEOUT_S, retry=RETRIES)
 
     def read_all(self, place: Place, keys: Mapping[str, str], paths: Sequence[str]) -> list[bytes]:
-        with translated(f"read gs://{place.bucket}/{place.prefix}"), self.bucket(place) as bucket:
+        with (
+            translate_errors(f"read gs://{place.bucket}/{place.prefix}"),
+            self.bucket(place) as bucket,
+        ):
             blobs = [bucket.blob(f"{place.prefix}{path}") for path in paths]
             return [blob.download_as_bytes(timeout=TIMEOUT_S, retry=RETRIES) for blob in blobs]
 
@@ -47,7 +50,7 @@ class GcsStore:
                 f"refusing to delete all of gs://{place.bucket}/{place.prefix}: no folder given"
             )
         prefix = f"{place.prefix}{folder.strip('/')}/"
-        with translated(f"delete gs://{place.bucket}/{prefix}"), self.bucket(place) as bucket:
+        with translate_errors(f"delete gs://{place.bucket}/{prefix}"), self.bucket(place) as bucket:
             for _ in range(BATCHES_AT_ONCE):
                 if not delete_some(bucket, prefix):
                     return True
@@ -78,7 +81,7 @@ def delete_some(bucket: Bucket, prefix: str) -> int:
 
 
 @contextmanager
-def translated(doing: str) -> Iterator[None]:
+def translate_errors(doing: str) -> Iterator[None]:
     try:
         yield
     except FAILURES as error:

@@ -35,7 +35,7 @@ class CloudKmsKeys:
         return "" if state == "ENABLED" else f"{key} is {state}"
 
     def make(self, number: int, kms_key_arn: str, context: Mapping[str, str]) -> DataKey:
-        with translated(f"create data key {number} with {kms_key_arn}"):
+        with translate_errors(f"create data key {number} with {kms_key_arn}"):
             plain = secrets.token_bytes(KEY_BYTES)
             return self.wrapped(number, plain, kms_key_arn, context)
 
@@ -43,7 +43,7 @@ class CloudKmsKeys:
         """Needs permission to decrypt with the old key. The controller only has it while the owner
         changes the key."""
         doing = f"re-encrypt data key {key.number} from {key.kms_key_arn} to {kms_key_arn}"
-        with translated(doing):
+        with translate_errors(doing):
             wrapped = base64.b64decode(key.wrapped)
             plain = self.service.decrypt(key.kms_key_arn, wrapped, context)
             return self.wrapped(key.number, plain, kms_key_arn, context)
@@ -56,7 +56,7 @@ class CloudKmsKeys:
 
 
 @contextmanager
-def translated(doing: str) -> Iterator[None]:
+def translate_errors(doing: str) -> Iterator[None]:
     try:
         yield
     except GoogleCallError as error:

@@ -31,7 +31,7 @@ class KeyService:
             {
                 "plaintext": text(plain),
                 "plaintextCrc32c": str(crc32c(plain)),
-                "additionalAuthenticatedData": text(bound_to(context)),
+                "additionalAuthenticatedData": text(authenticated_data(context)),
             },
         )
         wrapped = base64.b64decode(answer["ciphertext"])
@@ -46,7 +46,7 @@ class KeyService:
             {
                 "ciphertext": text(wrapped),
                 "ciphertextCrc32c": str(crc32c(wrapped)),
-                "additionalAuthenticatedData": text(bound_to(context)),
+                "additionalAuthenticatedData": text(authenticated_data(context)),
             },
         )
         plain = base64.b64decode(answer.get("plaintext", ""))
@@ -54,7 +54,7 @@ class KeyService:
         return plain
 
 
-def bound_to(context: Mapping[str, str]) -> bytes:
+def authenticated_data(context: Mapping[str, str]) -> bytes:
     """Ciphertext can only be decrypted with the context that it was encrypted with."""
     return json.dumps(dict(context), sort_keys=True, separators=(",", ":")).encode()
 

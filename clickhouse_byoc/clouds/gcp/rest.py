@@ -48,12 +48,12 @@ class Api:
             with AuthorizedSession(self.credentials()) as session:
                 session.mount(url, HTTPAdapter(max_retries=RETRIES))
                 answer = session.request(method, url, json=body, timeout=TIMEOUT_S)
-                return understood(answer)
+                return parse_response(answer)
         except (GoogleAuthError, RequestException) as error:
             raise GoogleCallError(str(error)) from error
 
 
-def understood(answer: Response) -> Mapping[str, Any]:
+def parse_response(answer: Response) -> Mapping[str, Any]:
     try:
         document = answer.json()
     except ValueError:

@@ -15,14 +15,14 @@ def gcs_servers() -> ServerCloud:
     return ServerCloud(
         storage=ObjectStorage(
             endpoint=f"{'http' if emulator else 'https'}://{HOST}",
-            identity=(*identity, *(through(emulator) if emulator else ())),
+            identity=(*identity, *(emulator_settings(emulator) if emulator else ())),
         ),
         opener_options=("--cloud=gcp",),
         identity_check=("python", "-m", "control.clouds.gcp.identity_check"),
     )
 
 
-def through(emulator: str) -> tuple[tuple[str, DiskSetting], ...]:
+def emulator_settings(emulator: str) -> tuple[tuple[str, DiskSetting], ...]:
     """Servers use Google's protocol only with Google's host name, so the emulator is their proxy.
     Its pods have the address of their metadata server in a variable, as Google's libraries do."""
     return (("proxy", {"uri": emulator}), ("metadata_service", FromEnv("GCE_METADATA_HOST")))

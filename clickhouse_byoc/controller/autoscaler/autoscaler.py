@@ -38,7 +38,7 @@ from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.scaling import horizontal, vertical
 from clickhouse_byoc.scaling.precedence import By, TargetChange
 from clickhouse_byoc.warehouses.lifecycle.scaling_state import SCALED, memory_status, scaled_mark
-from clickhouse_byoc.warehouses.lifecycle.status import changed
+from clickhouse_byoc.warehouses.lifecycle.status import would_change
 
 EVENTS: Mapping[By, str] = {
     By.BOUNDS: "SizeInBounds",
@@ -216,7 +216,7 @@ class Autoscaler:
         after = recommendation_status(subject, ruling, now)
         memory = memory_status(ruling.memory)
         kept = dict(before.get("scaling") or {}) | {"checkedAt": memory["checkedAt"]}
-        if not needs_update(told, after, now) and not changed(kept, memory):
+        if not needs_update(told, after, now) and not would_change(kept, memory):
             return
         service = subject.service
         told_now = after | hourly_status(self.hourly_peaks(subject.key, now))

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from clickhouse_byoc.clouds.object_store import ObjectStore, StoreError
 from clickhouse_byoc.contract.backup import Place
-from clickhouse_byoc.warehouses.backups.completeness import unapplied, unmutated
+from clickhouse_byoc.warehouses.backups.completeness import describe_unapplied, unmutated_tables
 from clickhouse_byoc.warehouses.backups.definition import Definition
 from clickhouse_byoc.warehouses.backups.manifest import (
     DEFINITIONS,
@@ -37,7 +37,9 @@ class BackupFiles:
 
     def unapplied_mutations(self, parts: set[PartName]) -> list[str]:
         """The mutations that these parts of the backup have not had, by table."""
-        return [unapplied(table) for table in unmutated(self.read(MUTATIONS), parts)]
+        return [
+            describe_unapplied(table) for table in unmutated_tables(self.read(MUTATIONS), parts)
+        ]
 
     def read(self, names: bytes) -> list[tuple[tuple[str, str], str]]:
         """The table and the text of each file whose name matches."""

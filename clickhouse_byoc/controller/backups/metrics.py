@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 from prometheus_client import CollectorRegistry, Counter, Gauge
 
 from clickhouse_byoc.contract.backup import Backup
-from clickhouse_byoc.warehouses.backups.chain import finished
+from clickhouse_byoc.warehouses.backups.chain import finish_order
 
 RESULTS = ("done", "failed")
 """Exported as 0 from the start, because Prometheus sees no increase in the first sample."""
@@ -65,7 +65,7 @@ class BackupMetrics:
             self.forget(warehouse)
             return
         done = [backup for backup in backups if backup.good and not backup.deleting]
-        newest = max(done, key=finished, default=None)
+        newest = max(done, key=finish_order, default=None)
         moment = whole_at or (newest.started_at if newest else None) or made_at
         self.last.labels(warehouse).set(moment.timestamp())
         self.period.labels(warehouse).set(period.total_seconds())

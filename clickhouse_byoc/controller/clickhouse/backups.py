@@ -75,12 +75,12 @@ class SqlBackups:
     ) -> tuple[str, ...]:
         if not databases:
             return ()
-        asked = backup_statements.lagging(databases, int(age.total_seconds()))
+        asked = backup_statements.lagging_tables(databases, int(age.total_seconds()))
         return tuple(row["name"] for row in self.sql.rows(login, peer.address, asked))
 
     def tables_being_changed(self, login: Login, peer: Peer, backup: Backup) -> tuple[str, ...]:
         names = backup.all_databases
-        asked = completeness.changing(names)
+        asked = completeness.changing_tables(names)
         if backup.sent:
             asked = completeness.changed_since_start(names, backup.id)
         rows = self.sql.rows(login, peer.address, asked)
@@ -96,14 +96,14 @@ class SqlBackups:
         missing: list[str] = []
         notes: list[str] = []
         for peer in peers:
-            for row in self.sql.rows(login, peer.address, completeness.buffered(databases)):
+            for row in self.sql.rows(login, peer.address, completeness.buffer_tables(databases)):
                 try:
                     self.sql.run(login, peer.address, completeness.flush(**row))
                 except SqlError:
                     missing.append(f"the rows in the buffer {row['database']}.{row['table']}")
-            missing += self.texts(login, peer, completeness.unsaved(databases))
+            missing += self.texts(login, peer, completeness.unsaved_data(databases))
             try:
-                notes += self.texts(login, peer, completeness.unqueried(databases))
+                notes += self.texts(login, peer, completeness.unsaved_objects(databases))
             except SqlError:
                 notes.append(f"anything detached on replica {peer.rid}, which could not be listed")
         return LeftOut(missing=tuple(missing), notes=tuple(sorted(set(notes))))

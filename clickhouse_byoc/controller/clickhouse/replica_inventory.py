@@ -8,7 +8,13 @@ from dataclasses import dataclass
 from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.warehouses.server import inventory, inventory_statements
-from clickhouse_byoc.warehouses.server.inventory import Check, Finding, Stored, TableSeen, qualified
+from clickhouse_byoc.warehouses.server.inventory import (
+    Check,
+    Finding,
+    Stored,
+    TableSeen,
+    qualified_name,
+)
 from clickhouse_byoc.warehouses.server.statements import identifier
 
 NO_SURVIVOR = Finding(what="its data", way_out="no other replica is serving")
@@ -74,7 +80,7 @@ class ReplicaInventory:
 
     def waiting_rows(self) -> Iterator[Finding]:
         for row in self.rows(inventory_statements.UNSENT):
-            name = qualified(row["database"], row["table"])
+            name = qualified_name(row["database"], row["table"])
             yield Finding(
                 what=f"rows that table {name} has not sent yet",
                 way_out=f"SYSTEM FLUSH DISTRIBUTED {name}; to discard them, TRUNCATE TABLE {name}",
@@ -82,7 +88,7 @@ class ReplicaInventory:
             )
         for row in self.rows(inventory_statements.BUFFERED_INSERTS):
             yield Finding(
-                what=f"asynchronous inserts into {qualified(row['database'], row['table'])}",
+                what=f"asynchronous inserts into {qualified_name(row['database'], row['table'])}",
                 way_out=inventory_statements.FLUSH_INSERTS,
                 database=row["database"],
             )
@@ -220,7 +226,7 @@ class ReplicaInventory:
         names: list[str] = []
         for other in map(self.of, survivors):
             with suppress(SqlError):
-                rows = other.rows(inventory_statements.awaited_from(self.peer.rid))
+                rows = other.rows(inventory_statements.tables_awaiting_parts(self.peer.rid))
                 names = [row["name"] for row in rows]
                 if not names:
                     break

@@ -68,7 +68,7 @@ def detach_file_queues(work: Workspace) -> None:
     for row in work.rows(first, sql.OTHER_TABLES):
         work.note(f"{row['database']}.{row['name']}: {STATE_IN_KEEPER[row['engine']]}")
         if row["engine"] in sql.FILE_QUEUES:
-            table = sql.qualified(row["database"], row["name"])
+            table = sql.qualified_name(row["database"], row["name"])
             work.run(first, f"DETACH TABLE {table} PERMANENTLY", {"check_table_dependencies": 0})
 
 

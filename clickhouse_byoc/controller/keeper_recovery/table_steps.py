@@ -61,7 +61,7 @@ class TableRecovery:
         self.work.run(self.leader.peer, statement, settings)
 
     def twin(self, role: str | int) -> str:
-        return sql.qualified(self.work.scratch, f"{digest(self.path)}_{role}")
+        return sql.qualified_name(self.work.scratch, f"{digest(self.path)}_{role}")
 
     def create_twin(self, role: str | int, path: str) -> None:
         leader = self.leader

@@ -35,7 +35,7 @@ class TableReplica:
 
     @property
     def table(self) -> str:
-        return sql.qualified(self.database, self.name)
+        return sql.qualified_name(self.database, self.name)
 
     def __str__(self) -> str:
         return f"{self.database}.{self.name}"

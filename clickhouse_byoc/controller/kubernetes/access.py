@@ -16,7 +16,7 @@ from clickhouse_byoc.access.session import (
     account_manifest,
     binding_name,
     credentials_manifest,
-    encoded,
+    encode_base64,
     handover,
     role_bindings,
     sql_user,
@@ -104,7 +104,7 @@ class KubeAccess:
             for name, service in destination.services.items()
             if (found := self.kube.find("Service", destination.namespace, service))
         }
-        data = {"data": {TAILNET: encoded(json.dumps(addresses))}}
+        data = {"data": {TAILNET: encode_base64(json.dumps(addresses))}}
         self.kube.patch("Secret", ACCESS_NAMESPACE, request.name, data)
 
     def admit(self, request: AccessRequest) -> None:
@@ -121,7 +121,7 @@ class KubeAccess:
         token, expires_at = self.kube.request_token(ACCESS_NAMESPACE, request.name, remaining)
         if expires_at > until + TOLERANCE:
             raise KubeError(f"the API server issued a token until {expires_at}, beyond {until}")
-        data = {"data": {TOKEN: encoded(token)}}
+        data = {"data": {TOKEN: encode_base64(token)}}
         self.kube.patch("Secret", ACCESS_NAMESPACE, request.name, data)
         return min(expires_at, until)
 

@@ -21,12 +21,12 @@ from clickhouse_byoc.warehouses.backups.decision import Sleeping
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
 from clickhouse_byoc.warehouses.backups.isolation_record import (
     KEY,
-    isolated_in,
     isolation_secret,
+    read_isolated,
     secret_name,
 )
 from clickhouse_byoc.warehouses.lifecycle.idle_state import BACKUP_CALL
-from clickhouse_byoc.warehouses.lifecycle.status import changed
+from clickhouse_byoc.warehouses.lifecycle.status import would_change
 
 ACTIVE_RESTORE_PHASES = (RestorePhase.CHOSEN, RestorePhase.RESTORING)
 MAX_SECRET_BYTES = 1024**2
@@ -50,7 +50,7 @@ class KubeBackups:
     def report(self, backup: Backup) -> None:
         status = backup_status(backup, self.scheme)
         before = {name: backup.status.get(name) for name in status}
-        if changed(before, status):
+        if would_change(before, status):
             self.kube.patch_status(BACKUP, backup.namespace, backup.name, status)
 
     def set_finalizer(self, backup: Backup, *, present: bool) -> None:
@@ -96,7 +96,7 @@ class KubeBackups:
 
     def isolated_objects(self, warehouse: Warehouse) -> Sequence[Isolated] | None:
         found = self.kube.find("Secret", warehouse.namespace, secret_name(warehouse))
-        return isolated_in(found["data"]) if found else None
+        return read_isolated(found["data"]) if found else None
 
     def record_isolated(self, warehouse: Warehouse, isolated: Sequence[Isolated]) -> None:
         secret = isolation_secret(warehouse, isolated)

@@ -24,7 +24,7 @@ from clickhouse_byoc.controller.kubernetes.client import (
     kind_of,
     url_of,
 )
-from clickhouse_byoc.object_cache.informer import SILENT_FOR, Informer, Scope, Tell
+from clickhouse_byoc.object_cache.informer import READ_TIMEOUT, ChangeListener, Informer, Scope
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 
 DATA_KINDS = (WAREHOUSE, SERVICE, BACKUP)
@@ -42,7 +42,7 @@ CHILD_KINDS = (
 SECRET_TTL = timedelta(seconds=60)
 """Listing Secrets is not permitted, so each is read by name, and again after this time."""
 
-MAX_STALENESS = SILENT_FOR + timedelta(seconds=30)
+MAX_STALENESS = READ_TIMEOUT + timedelta(seconds=30)
 """Longer than it takes to detect and replace a dead connection."""
 
 
@@ -65,7 +65,7 @@ class CachedKube(KubeClient):
         super().__init__(client)
         self.clock = clock
         self.secrets: dict[tuple[str, str], tuple[datetime, Document | None]] = {}
-        self.listeners: list[Tell] = []
+        self.listeners: list[ChangeListener] = []
         self.http = connection_for(client)
         self.stores: dict[tuple[str, str], ObjectStore] = {}
         self.named: dict[tuple[str, str], frozenset[str]] = {}
@@ -81,7 +81,7 @@ class CachedKube(KubeClient):
             scope, store, self.http, url_of(scope.kind, scope.namespace), self.call_listeners
         )
 
-    def listen(self, listener: Tell) -> None:
+    def listen(self, listener: ChangeListener) -> None:
         """Registers a callback for all changes, except echoes of our own writes to parts."""
         self.listeners.append(listener)
 
@@ -151,7 +151,7 @@ class CachedKube(KubeClient):
     def refresh_cache(self, kind: str, namespace: str, labels: Mapping[str, str]) -> bool:
         store = self.stores[kind, namespace]
         present = [with_kind(kind, document) for document in super().list(kind, namespace, labels)]
-        for change in (store.wrote(document) for document in present):
+        for change in (store.record_write(document) for document in present):
             self.notify(change)
         names = {document["metadata"]["name"] for document in present}
         for document in store.select(labels):
@@ -198,7 +198,7 @@ class CachedKube(KubeClient):
         if store is None:
             return None
         left = super().find(kind, namespace, name)
-        return store.removed(name) if left is None else store.wrote(left)
+        return store.record_deletion(name) if left is None else store.record_write(left)
 
     def cache_written(self, kind: str, written: Document) -> Document:
         meta = written["metadata"]
@@ -206,7 +206,7 @@ class CachedKube(KubeClient):
             self.secrets.pop((meta["namespace"], meta["name"]), None)
         store = self.store_of(kind, meta["namespace"], meta["name"])
         if store is not None:
-            self.notify_own(store.wrote(written))
+            self.notify_own(store.record_write(written))
         return written
 
     def notify_own(self, change: Change | None) -> None:

@@ -9,7 +9,7 @@ from clickhouse_byoc.contract.names import WAREHOUSE_LABEL
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.scaling.database_catalog import Catalog, Change
 from clickhouse_byoc.scaling.replicas import DatabaseChanges
-from clickhouse_byoc.warehouses.manifests.parts import owned_by
+from clickhouse_byoc.warehouses.manifests.parts import owner_references
 
 FILE = "changes.json"
 
@@ -32,7 +32,7 @@ def record_changes(kube: KubeClient, warehouse: Warehouse, made: DatabaseChanges
         "name": name,
         "namespace": namespace,
         "labels": {WAREHOUSE_LABEL: warehouse.name},
-        "ownerReferences": owned_by(warehouse),
+        "ownerReferences": owner_references(warehouse),
     }
     kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})
 

@@ -17,7 +17,7 @@ from clickhouse_byoc.warehouses.manifests.request import (
     digest_of,
     has_fixed_passwords,
     request_in,
-    requested,
+    request_of,
 )
 
 UNKNOWN = "unknown"
@@ -42,7 +42,7 @@ def record_requests(
         files = kube.read("ConfigMap", service.namespace, name)
         if main is None or files is None:
             continue
-        request = requested(deployment, warehouse, service) | request_in(main, files)
+        request = request_of(deployment, warehouse, service) | request_in(main, files)
         if service.restart_token and not has_restarted(main, service, status):
             request["restart"] = ""
         notes = {

@@ -21,7 +21,7 @@ from clickhouse_byoc.warehouses.server.passwords import (
     collections_key,
     overlap_from,
     passwords_manifest,
-    recorded_in,
+    read_accepted,
     secret_of,
 )
 
@@ -39,7 +39,7 @@ class ServerPasswords:
         wanted = self.desired_secret(warehouse)
         if wanted is None:
             return
-        before, after = recorded_in(self.data(warehouse)), recorded_in(wanted["data"])
+        before, after = read_accepted(self.data(warehouse)), read_accepted(wanted["data"])
         if any(before[user].current != after[user].current for user in before):
             outdate_fixed_passwords(self.kube, warehouse)
         self.kube.apply(wanted)
@@ -55,7 +55,7 @@ class ServerPasswords:
         overlap = overlap_from(found["metadata"].get("annotations") or {})
         data = self.data(warehouse)
         try:
-            accepted = accepted_now(recorded_in(data), credentials, overlap, self.clock())
+            accepted = accepted_now(read_accepted(data), credentials, overlap, self.clock())
         except CredentialsError as error:
             name = f"{warehouse.namespace}/{warehouse.secret_name}"
             raise ClusterError(f"Secret {name}: {error}") from error

@@ -9,12 +9,12 @@ import structlog
 from clickhouse_byoc.access.decision import (
     AccessReason,
     decide,
-    look_again,
+    final_state,
     needs_credentials,
-    over,
+    next_check_delay,
 )
 from clickhouse_byoc.access.log import log_of
-from clickhouse_byoc.access.request import OPEN, AccessRequest, Phase, State
+from clickhouse_byoc.access.request import OPEN_PHASES, AccessRequest, Phase, State
 from clickhouse_byoc.contract.access_scopes import IN_SQL, roles_for
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import NAMESPACE
@@ -49,20 +49,20 @@ def reconcile_access(key: Key, world: World) -> timedelta | None:
     objects, now = world.access.objects, world.clock()
     policy, requests = objects.policy(), objects.requests()
     rulings = {request.name: decide(request, policy, now) for request in requests}
-    wanted = {r.uid for r in requests if rulings[r.name].state.phase in OPEN}
+    wanted = {r.uid for r in requests if rulings[r.name].state.phase in OPEN_PHASES}
     open_still = close_others(wanted, world)
     states = []
     for request in requests:
         ruling = rulings[request.name]
         state = ruling.state
-        if state.phase in OPEN:
+        if state.phase in OPEN_PHASES:
             state = try_open_session(request, state, world, now)
         elif request.uid in open_still:
             continue  # it is over only when nobody can use it
         objects.report(request, state, log_of(request, ruling, state, now))
         states.append(state)
     settled = not open_still and all(state.phase is not Phase.APPROVED for state in states)
-    delay = look_again(states, now)
+    delay = next_check_delay(states, now)
     return delay if settled else min(RETRY_DELAY, delay or RETRY_DELAY)
 
 
@@ -130,7 +130,7 @@ def maintain_session(request: AccessRequest, state: State, world: World, now: da
     if database is not None:
         user = world.access.objects.login(request)
         if (problem := exposure_problem(user, database, world)) is not None:
-            return over(state, Phase.ENDED, AccessReason.TOO_OPEN, now, problem)
+            return final_state(state, Phase.ENDED, AccessReason.TOO_OPEN, now, problem)
     if has_roles(request) and state.expires_at and needs_credentials(state, now):
         until = world.access.objects.renew_token(request, state.expires_at)
         return replace(state, message="", credentials_until=until)

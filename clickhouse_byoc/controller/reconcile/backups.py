@@ -21,7 +21,7 @@ from clickhouse_byoc.controller.reconcile.activation import (
 from clickhouse_byoc.controller.reconcile.restore import reconcile_restore
 from clickhouse_byoc.controller.reconcile.service import NOW, World
 from clickhouse_byoc.scaling.replicas import PodPhase
-from clickhouse_byoc.warehouses.backups.chain import bases, finished
+from clickhouse_byoc.warehouses.backups.chain import bases, finish_order
 from clickhouse_byoc.warehouses.backups.decision import (
     BackupAction,
     BackupsSeen,
@@ -29,16 +29,16 @@ from clickhouse_byoc.warehouses.backups.decision import (
     OnReplica,
     Progress,
     Sleeping,
+    backups_to_update,
     decide_backups,
     is_covered,
-    noted,
-    running,
+    running_backup,
 )
 from clickhouse_byoc.warehouses.backups.schedule import next_due
 from clickhouse_byoc.warehouses.backups.storage import backup_place
 from clickhouse_byoc.warehouses.backups.table_statistics import PartName
 from clickhouse_byoc.warehouses.lifecycle.idle_state import IdleMemory
-from clickhouse_byoc.warehouses.lifecycle.status import Reported, changed
+from clickhouse_byoc.warehouses.lifecycle.status import Reported, would_change
 
 QUIET_ACTIONS = (BackupAction.FOLLOW, BackupAction.WAIT, BackupAction.GUARD, BackupAction.WAKE)
 DELAYED_RECHECK_ACTIONS = (BackupAction.CANCEL, BackupAction.WAKE)
@@ -87,7 +87,7 @@ def reconcile_backups(key: Key, world: World) -> timedelta | None:
         return NOW
     now = world.clock()
     view = observe_backups(found, backups, key, world)
-    for backup in noted(view.seen, now):
+    for backup in backups_to_update(view.seen, now):
         tools.objects.report(backup)
     step = decide_backups(view.seen, now)
     take_step(step, view, key, tools)
@@ -127,7 +127,7 @@ def observe_backups(
         restoring=world.backups.objects.backups_in_use(key.namespace),
         limits=world.backups.limits,
     )
-    progress = progress_of(running(seen), observed, login, world.backups, world.clock())
+    progress = progress_of(running_backup(seen), observed, login, world.backups, world.clock())
     return BackupsPass(
         seen=replace(seen, progress=progress),
         warehouse=there,
@@ -352,14 +352,14 @@ def report_backups(view: BackupsPass, key: Key, world: World, now: datetime) -> 
     if warehouse is None or view.reported is None:
         return
     status = summary(seen, now)
-    if changed(view.reported.status.get("backups") or {}, status):
+    if would_change(view.reported.status.get("backups") or {}, status):
         world.cluster.report(warehouse, {"backups": status})
 
 
 def summary(seen: BackupsSeen, now: datetime) -> dict[str, Any]:
-    done = sorted((b for b in seen.backups if b.good and not b.deleting), key=finished)
+    done = sorted((b for b in seen.backups if b.good and not b.deleting), key=finish_order)
     latest = max(seen.backups, key=lambda b: (b.created_at, b.name), default=None)
-    current = running(seen)
+    current = running_backup(seen)
     newest = done[-1] if done else None
     scheduled = seen.plan is not None and seen.made_at is not None and seen.place is not None
     due = next_due(seen.plan, seen.made_at, seen.backups, now) if scheduled else None  # type: ignore[arg-type]

@@ -12,8 +12,8 @@ from clickhouse_byoc.scaling.copying import (
     Progress,
     advance,
     begin,
-    miss,
-    rest,
+    missing_contents,
+    pause_progress,
 )
 from clickhouse_byoc.scaling.replicas import ReplicaSeen, is_synced
 from clickhouse_byoc.scaling.time_limits import Limits
@@ -39,9 +39,11 @@ class CopyMeter:
         if before is None:
             return begin(seen or Measurement(source=source or Contents()), self.now)
         if seen is None:
-            return miss(before, self.limits, self.now, responds=replica.probe is not None)
+            return missing_contents(
+                before, self.limits, self.now, responds=replica.probe is not None
+            )
         if is_synced(replica, self.limits):
-            return rest(before, seen, self.now)
+            return pause_progress(before, seen, self.now)
         return advance(before, seen, self.limits, self.now)
 
     def measure(

@@ -16,7 +16,7 @@ from clickhouse_byoc.controller.parallel_queries import MapFunction
 from clickhouse_byoc.controller.reconcile.replica_steps import check_for, copy_target
 from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Comparison, Names
 from clickhouse_byoc.scaling.replicas import DatabasePlan, ObservedReplicas, PodPhase, ReplicaSeen
-from clickhouse_byoc.scaling.selection import able_to_wait, keepers
+from clickhouse_byoc.scaling.selection import able_to_wait, replicas_to_keep
 from clickhouse_byoc.warehouses.lifecycle.database_conditions import broken_tables
 from clickhouse_byoc.warehouses.server.inventory import Check
 from clickhouse_byoc.warehouses.server.statements import DEFAULT_DATABASE, database_uuid
@@ -50,7 +50,7 @@ class ReplicaReports:
         if self.login is None or self.service.read_only or self.service.deleting:
             return seen
         peers = {one.seen.rid: self.peer(one) for one in observed}
-        successors = [peers[r.rid] for r in keepers(seen) if r.probe is not None]
+        successors = [peers[r.rid] for r in replicas_to_keep(seen) if r.probe is not None]
         for old in (each for each in able_to_wait(seen) if not each.abandoned):
             found = self.databases.describe_data_at_risk(
                 self.login, peers[old.rid], successors, Check.DETACHED

@@ -30,11 +30,11 @@ from clickhouse_byoc.warehouses.backups.restore import (
     RestoreStep,
     choose,
     compare,
-    failed,
+    fail_or_retry,
     next_restore_step,
 )
 from clickhouse_byoc.warehouses.backups.table_statistics import databases_of
-from clickhouse_byoc.warehouses.lifecycle.status import changed
+from clickhouse_byoc.warehouses.lifecycle.status import would_change
 from clickhouse_byoc.warehouses.server.statements import database_uuid
 
 log = structlog.get_logger("controller")
@@ -67,7 +67,7 @@ def reconcile_restore(warehouse: Warehouse, world: World) -> timedelta:
     except (RefusedError, StoreError) as error:
         if step.action is not RestoreAction.SEND:
             raise
-        step = failed(view.seen, RestoreReason.STATEMENT_FAILED, str(error), now)
+        step = fail_or_retry(view.seen, RestoreReason.STATEMENT_FAILED, str(error), now)
         result = take_step(step, view, warehouse, world)
     report(warehouse, result, world)
     if step.action in REPORTED_ACTIONS:
@@ -283,7 +283,7 @@ def require_connection(view: RestoreView) -> tuple[Login, Peer]:
 def report(warehouse: Warehouse, restore: Restore, world: World) -> None:
     before = restore_status(warehouse.restore) if warehouse.restore else {}
     status = restore_status(restore)
-    if changed(before, status):
+    if would_change(before, status):
         world.cluster.report(warehouse, {"restore": status})
 
 

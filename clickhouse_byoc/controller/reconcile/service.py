@@ -37,20 +37,20 @@ from clickhouse_byoc.warehouses.lifecycle.idle_state import (
     IdleMemory,
     awake,
     falling_asleep,
-    noticed,
+    with_sleep_request,
 )
 from clickhouse_byoc.warehouses.lifecycle.maintenance import release_conditions, within_window
 from clickhouse_byoc.warehouses.lifecycle.service import Decision, ServiceSeen, decide, keeps_data
 from clickhouse_byoc.warehouses.lifecycle.sizing_conditions import sizing_conditions
 from clickhouse_byoc.warehouses.lifecycle.status import (
     Reported,
-    changed,
     idle_condition,
     service_conditions,
     service_status,
+    would_change,
 )
 from clickhouse_byoc.warehouses.manifests.replica import full_request, settings_digest, spec_hash
-from clickhouse_byoc.warehouses.manifests.request import digest_of, requested
+from clickhouse_byoc.warehouses.manifests.request import digest_of, request_of
 
 NOW = timedelta(0)
 DESTRUCTIVE_ACTIONS = frozenset(
@@ -182,7 +182,7 @@ def observe_service(
         data_stays=data_stays,
     )
     replicas = reports.replicas(observed, survivors)
-    memory = noticed(reported.idle, service.requests, now)
+    memory = with_sleep_request(reported.idle, service.requests, now)
     service = with_client_route(
         with_deployment_addresses(service, deployment), neighbours, memory, reported, replicas
     )
@@ -278,7 +278,7 @@ def desired_replicas(
         replicas=service.replicas,
         spec_hash=spec_hash(*made_of),
         units=service.size.units,
-        request=full_request(digest_of(requested(*made_of)), settings_digest(service)),
+        request=full_request(digest_of(request_of(*made_of)), settings_digest(service)),
     )
 
 
@@ -336,7 +336,7 @@ def report(
         before=reported.status,
         now=now,
     )
-    if changed(reported.status, status):
+    if would_change(reported.status, status):
         world.cluster.report(service, status)
 
 

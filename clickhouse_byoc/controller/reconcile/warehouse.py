@@ -34,8 +34,8 @@ from clickhouse_byoc.warehouses.keeper.recovery import KeeperData
 from clickhouse_byoc.warehouses.lifecycle.status import (
     Condition,
     Reported,
-    changed,
     warehouse_status,
+    would_change,
 )
 from clickhouse_byoc.warehouses.server.storage_profiles import missing_engine
 from clickhouse_byoc.warehouses.versions import next_images, upgrade_condition
@@ -268,7 +268,7 @@ def report(view: WarehousePass, reported: Reported, world: World) -> None:
         now=world.clock(),
     )
     own = {name: before.get(name) for name in status}
-    if changed(own, status):
+    if would_change(own, status):
         world.cluster.report(warehouse, status)
     if upgrade_wait_changed(before, current):
         world.journal.announce(

@@ -16,7 +16,7 @@ from clickhouse_byoc.warehouses.server.data_keys import (
     KeyStep,
     KeyTrouble,
     next_key_step,
-    wrapped_by,
+    wrapping_keys,
 )
 
 REASONS = {
@@ -96,7 +96,7 @@ def encryption_status(keyring: Keyring | None) -> dict[str, Any] | None:
     if keyring is None:
         return None
     count = max(len(keyring.seen.keys), keyring.seen.recorded)
-    return {"dataKeys": count, "kmsKeyArns": wrapped_by(keyring.seen)}
+    return {"dataKeys": count, "kmsKeyArns": wrapping_keys(keyring.seen)}
 
 
 def encrypted_condition(keyring: Keyring | None) -> list[Condition]:

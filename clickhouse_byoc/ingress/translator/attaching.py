@@ -30,7 +30,7 @@ async def check_current(
 ) -> None:
     """Before the statement. Raises StatementError."""
     for other in writers(client, directory) if own else ():
-        theirs = await detached_on(client, other.address, tables)
+        theirs = await detached_versions(client, other.address, tables)
         if newer := {key[1] for key, version in own.items() if theirs.get(key, -1) > version}:
             raise refusal(NO_SUCH_DATA_PART, explain(other, newer))
 
@@ -39,15 +39,15 @@ async def check_attached(
     client: Client, directory: Directory, tables: Sequence[Table], before: Versions
 ) -> None:
     """After the statement. `before` is what its replica had detached. Raises StatementError."""
-    if before != await detached_on(client, client.address, tables):
+    if before != await detached_versions(client, client.address, tables):
         return
     for other in writers(client, directory):
-        theirs = await detached_on(client, other.address, tables)
+        theirs = await detached_versions(client, other.address, tables)
         if elsewhere := {key[1] for key in theirs if key not in before}:
             raise refusal(NO_SUCH_DATA_PART, explain(other, elsewhere))
 
 
-async def detached_on(client: Client, address: str, tables: Sequence[Table]) -> Versions:
+async def detached_versions(client: Client, address: str, tables: Sequence[Table]) -> Versions:
     """None if the user may not see them."""
     found = {}
     for table in tables:

@@ -103,8 +103,8 @@ class Client:
 
     async def rows(self, query: bytes) -> list[dict[str, Any]]:
         """Our query in the client's session, with its query parameters."""
-        headers = only(self.headers, LOGIN_HEADERS + SESSION_HEADERS)
-        parameters = only(self.parameters, LOGIN_PARAMETERS + SESSION_PARAMETERS)
+        headers = filter_pairs(self.headers, LOGIN_HEADERS + SESSION_HEADERS)
+        parameters = filter_pairs(self.parameters, LOGIN_PARAMETERS + SESSION_PARAMETERS)
         parameters += self.query_parameters
         body = query + b" FORMAT JSONEachRow"
         answer = await self.post(self.address, headers, [*parameters, helper_id()], body)
@@ -115,9 +115,13 @@ class Client:
 
     async def ask(self, address: str, query: str, settings: Mapping[str, int]) -> Answer:
         """Our query on any replica, outside of the client's session."""
-        parameters = [*only(self.parameters, LOGIN_PARAMETERS), *self.query_parameters, helper_id()]
+        parameters = [
+            *filter_pairs(self.parameters, LOGIN_PARAMETERS),
+            *self.query_parameters,
+            helper_id(),
+        ]
         parameters += [(name.encode(), b"%d" % value) for name, value in settings.items()]
-        headers = only(self.headers, LOGIN_HEADERS)
+        headers = filter_pairs(self.headers, LOGIN_HEADERS)
         return await self.post(address, headers, parameters, query.encode())
 
     async def post(self, address: str, headers: Pairs, parameters: Pairs, body: bytes) -> Answer:
@@ -143,7 +147,7 @@ def new_transport() -> httpx.AsyncBaseTransport:
     return httpx.AsyncHTTPTransport(limits=limits, verify=False)  # it speaks no TLS
 
 
-def only(pairs: Pairs, names: Sequence[bytes]) -> list[tuple[bytes, bytes]]:
+def filter_pairs(pairs: Pairs, names: Sequence[bytes]) -> list[tuple[bytes, bytes]]:
     return [pair for pair in pairs if pair[0] in names]
 
 

@@ -5,7 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from clickhouse_byoc.ingress.directory import Directory
-from clickhouse_byoc.ingress.translator.attaching import check_attached, check_current, detached_on
+from clickhouse_byoc.ingress.translator.attaching import (
+    check_attached,
+    check_current,
+    detached_versions,
+)
 from clickhouse_byoc.ingress.translator.client import (
     SUCCESS,
     Answer,
@@ -27,7 +31,7 @@ from clickhouse_byoc.sql.databases import (
     EVERYWHERE,
     DatabaseStatement,
     database_statement,
-    everywhere,
+    on_all_replicas,
 )
 from clickhouse_byoc.sql.mutations import (
     SYNC_SETTINGS,
@@ -36,10 +40,10 @@ from clickhouse_byoc.sql.mutations import (
     is_mutation,
     reads_tables,
     uses_local_parts,
-    waiting_for_own_replica,
+    with_local_sync,
 )
 from clickhouse_byoc.sql.refusals import BAD_ARGUMENTS, Form, next_form
-from clickhouse_byoc.sql.statement import Statement, unquoted
+from clickhouse_byoc.sql.statement import Statement, unquote
 
 NOT_IN_CLUSTER, QUERY_IS_PROHIBITED, ACCESS_DENIED = "371", "392", "497"
 TABLE_CHANGES = (b"ALTER", b"DELETE", b"TRUNCATE", b"OPTIMIZE")
@@ -61,7 +65,7 @@ async def execute(client: Client, directory: Directory, text: bytes) -> Answer:
 
 async def change_table(client: Client, directory: Directory, typed: Statement) -> Answer:
     """Where the client wants to wait for every replica, it waits for the serving ones."""
-    statement = waiting_for_own_replica(typed)
+    statement = with_local_sync(typed)
     [chosen] = await client.rows(CHOSEN_SYNC)
     lowered = [name.encode() for name, value in chosen.items() if int(value) > 1]
     kept = [pair for pair in client.parameters if pair[0] not in lowered]
@@ -76,7 +80,7 @@ async def change_table(client: Client, directory: Directory, typed: Statement) -
 
 async def attach(client: Client, directory: Directory, statement: Statement) -> Answer:
     tables = await find_sources(client, statement)
-    before = await detached_on(client, client.address, tables)
+    before = await detached_versions(client, client.address, tables)
     await check_current(client, directory, tables, before)
     answer = await run_until_accepted(client, Form(statement.text))
     if answer.ok:
@@ -124,15 +128,15 @@ async def has_taken_effect(client: Client, database: DatabaseStatement) -> bool:
 async def for_all_replicas(client: Client, database: DatabaseStatement, text: bytes) -> bytes:
     """The client's replica decides whether the database exists. A replica that is still joining
     may not have it yet, and must neither create another one nor fail the statement."""
-    if database.verb in (b"DROP", b"RENAME") and unquoted(database.name_text) == b"default":
+    if database.verb in (b"DROP", b"RENAME") and unquote(database.name_text) == b"default":
         message = "The database `default` cannot be dropped or renamed: it defines the warehouse."
         raise refusal(BAD_ARGUMENTS, message)
     [row] = await client.rows(b"EXISTS DATABASE " + database.name_text)
     if row["result"] and database.verb == b"CREATE":
         return database.statement.text
     if row["result"] and database.verb == b"DROP":
-        return everywhere(database.if_exists())
-    return everywhere(text)
+        return on_all_replicas(database.if_exists())
+    return on_all_replicas(text)
 
 
 async def mutate(client: Client, directory: Directory, statement: Statement) -> Answer:

@@ -18,7 +18,7 @@ MAX_BODY_BYTES = 8 << 20
 LIMIT_EXCEEDED = "290"
 CONTINUE = b"HTTP/1.1 100 Continue\r\n\r\n"
 KEEP_ALIVE_S = 10
-FOR_ONE_CONNECTION = (
+HOP_BY_HOP_HEADERS = (
     b"connection", b"keep-alive", b"content-length", b"transfer-encoding", b"expect",
     ADDRESS_HEADER.encode(),
 )  # fmt: skip
@@ -49,7 +49,7 @@ async def serve_http(
     client = Client(
         transport=transport,
         address=fields[ADDRESS_HEADER.encode()].decode(),
-        headers=[pair for pair in headers if pair[0] not in FOR_ONE_CONNECTION],
+        headers=[pair for pair in headers if pair[0] not in HOP_BY_HOP_HEADERS],
         parameters=[pair for pair in parameters if pair[0] not in HANDLED_HERE],
         attachment=body if is_attached else None,
     )
@@ -79,16 +79,16 @@ def is_opaque(fields: dict[bytes, bytes], parameters: dict[bytes, bytes]) -> boo
 
 async def read_body(reader: asyncio.StreamReader, fields: dict[bytes, bytes]) -> bytes:
     if b"transfer-encoding" not in fields:
-        return await reader.readexactly(checked(int(fields.get(b"content-length", b"0"))))
+        return await reader.readexactly(check_body_size(int(fields.get(b"content-length", b"0"))))
     body = bytearray()
     while size := int((await reader.readline()).partition(b";")[0], 16):
-        checked(len(body) + size)
+        check_body_size(len(body) + size)
         body += await reader.readexactly(size)
         await reader.readline()
     return bytes(body)
 
 
-def checked(size: int) -> int:
+def check_body_size(size: int) -> int:
     if size > MAX_BODY_BYTES:
         message = f"The ingress accepts schema statements of up to {MAX_BODY_BYTES >> 20} MiB."
         raise refusal(LIMIT_EXCEEDED, message, httpx.codes.REQUEST_ENTITY_TOO_LARGE)
@@ -101,7 +101,7 @@ def response(answer: Answer) -> bytes:
         *(
             name + b": " + value
             for name, value in answer.headers.raw
-            if name.lower() not in FOR_ONE_CONNECTION
+            if name.lower() not in HOP_BY_HOP_HEADERS
         ),
         b"Content-Length: %d" % len(answer.body),
         b"Connection: close",

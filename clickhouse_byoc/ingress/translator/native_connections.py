@@ -24,7 +24,7 @@ from clickhouse_byoc.ingress.translator.keep_alive import with_keep_alive
 from clickhouse_byoc.ingress.translator.native_protocol import PacketReader, Query
 from clickhouse_byoc.sql.mutations import names_in
 from clickhouse_byoc.sql.refusals import SCHEMA_VERBS, Form
-from clickhouse_byoc.sql.statement import Statement, first_word, unquoted
+from clickhouse_byoc.sql.statement import Statement, first_word, unquote
 from clickhouse_byoc.warehouses.server.statements import identifier
 
 KEEP_ALIVE_S = 5
@@ -144,7 +144,7 @@ class Connection:
         name = words.index(b"TEMPORARY") + 2
         while statement.text_at(name).upper() in (b"IF", b"NOT", b"EXISTS"):
             name += 1
-        self.temporary_tables.add(unquoted(statement.text_at(name)))
+        self.temporary_tables.add(unquote(statement.text_at(name)))
         return False
 
     async def run(self, query: Query) -> Answer:
@@ -158,7 +158,7 @@ class Connection:
             *(named if self.session else database),
             (b"query_id", query.id),
             *query.settings,
-            *((b"param_" + name, unquoted(value)) for name, value in query.parameters),
+            *((b"param_" + name, unquote(value)) for name, value in query.parameters),
         ]
         return await execute(
             replace(self.client, parameters=parameters), self.directory, query.text

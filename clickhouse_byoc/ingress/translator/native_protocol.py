@@ -49,7 +49,7 @@ class PacketReader:
         self.read.clear()
         return taken
 
-    async def fixed(self, size: int) -> bytes:
+    async def read_bytes(self, size: int) -> bytes:
         content = await self.stream.readexactly(size)
         self.read += content
         return content
@@ -57,7 +57,7 @@ class PacketReader:
     async def number(self) -> int:
         value = 0
         for shift in range(0, 70, 7):
-            [byte] = await self.fixed(1)
+            [byte] = await self.read_bytes(1)
             value |= (byte & 0x7F) << shift
             if byte < 0x80:
                 return value
@@ -67,7 +67,7 @@ class PacketReader:
         size = await self.number()
         if size > MAX_STRING_BYTES:
             raise ProtocolError("a string is too long")
-        return await self.fixed(size)
+        return await self.read_bytes(size)
 
     async def skip(self, layout: str) -> None:
         """`s` stands for a string, `n` for a number."""
@@ -110,19 +110,19 @@ async def read_query(packets: PacketReader, revision: int) -> Query:
 
 
 async def skip_client_info(packets: PacketReader, revision: int) -> None:
-    if await packets.fixed(1) == b"\x00":
+    if await packets.read_bytes(1) == b"\x00":
         return
     await packets.skip("sss")
-    await packets.fixed(8 if revision >= WITH_START_TIME else 0)
-    if await packets.fixed(1) != b"\x01":
+    await packets.read_bytes(8 if revision >= WITH_START_TIME else 0)
+    if await packets.read_bytes(1) != b"\x01":
         raise ProtocolError("the query was forwarded from another interface")
     await packets.skip("sssnnn")
     for since, layout in ((WITH_QUOTA_KEY, "s"), (WITH_DEPTH, "n"), (WITH_PATCH, "n")):
         await packets.skip(layout if revision >= since else "")
-    if revision >= WITH_TRACING and await packets.fixed(1) != b"\x00":
-        await packets.fixed(24)
+    if revision >= WITH_TRACING and await packets.read_bytes(1) != b"\x00":
+        await packets.read_bytes(24)
         await packets.skip("s")
-        await packets.fixed(1)
+        await packets.read_bytes(1)
     await packets.skip("nnn" if revision >= WITH_PARALLEL_REPLICAS else "")
 
 
@@ -146,10 +146,10 @@ async def read_empty_block(packets: PacketReader, *, compressed: bool) -> bool:
     if await packets.number() != DATA or await packets.string():  # the name of an external table
         return False
     if not compressed:
-        await packets.fixed(10)
+        await packets.read_bytes(10)
     else:
-        size, content_size = struct.unpack("<17xII", await packets.fixed(25))
-        await packets.fixed(size - 9 if content_size == 10 else 0)
+        size, content_size = struct.unpack("<17xII", await packets.read_bytes(25))
+        await packets.read_bytes(size - 9 if content_size == 10 else 0)
     return ENDS_WITH_EMPTY_BLOCK.search(packets.read[-MAX_EMPTY_BLOCK_BYTES:]) is not None
 
 

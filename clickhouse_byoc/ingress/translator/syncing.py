@@ -104,7 +104,7 @@ def guard(synced: Sequence[Replica], tables: Sequence[Table], started_s: float) 
     """A condition that fails on a replica that lacks rows from before the mutation, such as one
     that is joining or waking up. That replica tries again, or fetches the result of another."""
     return GUARD.format(
-        synced=listed([each.name.encode() for each in synced]),
+        synced=sql_tuple([each.name.encode() for each in synced]),
         since=int(started_s) + CLOCK_SKEW_S,
         tables=", ".join(f"({literal(each.database)}, {literal(each.name)})" for each in tables),
     ).encode()
@@ -121,8 +121,8 @@ async def find_tables(client: Client, statement: Statement) -> tuple[Sequence[Ta
     names = names_in(statement) | parameter_names(client)
     while True:
         merges = not names.isdisjoint((b"merge", b"Merge"))  # it matches names with a pattern
-        chosen = "1" if merges else f"name IN {listed(names)}"
-        rows = await client.rows(TABLES.format(databases=listed(names), names=chosen).encode())
+        chosen = "1" if merges else f"name IN {sql_tuple(names)}"
+        rows = await client.rows(TABLES.format(databases=sql_tuple(names), names=chosen).encode())
         known = len(names)
         for row in rows:
             if not row["replicated"]:
@@ -173,10 +173,10 @@ async def sync_briefly(client: Client, address: str, table: Table) -> Answer:
 async def sync_schema(client: Client, directory: Directory, statement: Statement) -> None:
     """The server waits only for the replicas of the client's service. The statement has succeeded,
     so an error here is not reported: that replica applies it later."""
-    others = others_serving(client, directory)
+    others = other_serving_replicas(client, directory)
     if not others:
         return
-    names = listed(names_in(statement) | parameter_names(client))
+    names = sql_tuple(names_in(statement) | parameter_names(client))
     patience = {"receive_timeout": SYNC_TIMEOUT_S}
     try:
         databases = await client.rows(DATABASES.format(databases=names).encode())
@@ -192,7 +192,10 @@ async def sync_result(
 ) -> None:
     """Other replicas apply an ALTER from the queue of the table, not from that of the database. It
     has succeeded, so errors are not reported. That queue may also hold long merges and fetches."""
-    others, deadline_s = others_serving(client, directory), time.monotonic() + SYNC_TIMEOUT_S
+    others, deadline_s = (
+        other_serving_replicas(client, directory),
+        time.monotonic() + SYNC_TIMEOUT_S,
+    )
     with suppress(StatementError):
         for table in await find_sources(client, statement) if others else ():
             await asyncio.gather(
@@ -211,21 +214,21 @@ async def await_database(
     """ON CLUSTER does not wait for a replica that has not run such a statement before."""
     query, outdated = f"EXISTS DATABASE {name.decode(errors='replace')}", str(int(not exists))
     deadline_s = time.monotonic() + DATABASE_TIMEOUT_S
-    for replica in others_serving(client, directory):
+    for replica in other_serving_replicas(client, directory):
         while time.monotonic() < deadline_s:
             if (await client.ask(replica.address, query, {})).text != outdated:
                 break
             await asyncio.sleep(RETRY_S)
 
 
-def others_serving(client: Client, directory: Directory) -> Sequence[Replica]:
+def other_serving_replicas(client: Client, directory: Directory) -> Sequence[Replica]:
     own = directory.find(client.replica)
     return [r for r in directory.warehouse_of(own) if r.serving and r != own] if own else ()
 
 
 def writers(client: Client, directory: Directory) -> Sequence[Replica]:
     """The other serving replicas that may change data."""
-    return [each for each in others_serving(client, directory) if not each.read_only]
+    return [each for each in other_serving_replicas(client, directory) if not each.read_only]
 
 
 def parameter_names(client: Client) -> set[bytes]:
@@ -233,6 +236,6 @@ def parameter_names(client: Client) -> set[bytes]:
     return {part for _, value in client.query_parameters for part in (value, *value.split(b"."))}
 
 
-def listed(names: Collection[bytes]) -> str:
+def sql_tuple(names: Collection[bytes]) -> str:
     texts = [name.decode(errors="replace") for name in names if len(name) <= MAX_NAME_BYTES]
     return f"({', '.join(map(literal, ['', *sorted(texts)]))})"

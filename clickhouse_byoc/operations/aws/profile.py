@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from clickhouse_byoc.common.this_machine import in_home
+from clickhouse_byoc.common.this_machine import expand_home
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.access import profile as stack_profile
 from clickhouse_byoc.infra.aws.clients import FILES
@@ -63,7 +63,7 @@ def use_profile(deployment: Deployment, acting: Acting) -> None:
 
 def current(env: Mapping[str, str]) -> str:
     """The caller's AWS configuration, so that other profiles keep working."""
-    file = in_home(env.get(CONFIG_FILE) or DEFAULT_FILE, env)
+    file = expand_home(env.get(CONFIG_FILE) or DEFAULT_FILE, env)
     try:
         return file.read_text()
     except FileNotFoundError:

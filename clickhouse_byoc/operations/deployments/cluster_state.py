@@ -80,7 +80,7 @@ def read_cluster(cluster: Cluster) -> ClusterState:
         return ClusterState(server=cluster.server, reachable=False, problem=error.problem)
     readers = (nodes, workloads, warehouses, services)
     with ThreadPoolExecutor(len(readers)) as threads:
-        found = [threads.submit(known, partial(read, cluster)) for read in readers]
+        found = [threads.submit(read_or_none, partial(read, cluster)) for read in readers]
     return ClusterState(
         server=cluster.server,
         reachable=True,
@@ -92,7 +92,7 @@ def read_cluster(cluster: Cluster) -> ClusterState:
     )
 
 
-def known(read: Any) -> Any:
+def read_or_none(read: Any) -> Any:
     """None if reading fails, because a permission or the resource type is missing."""
     try:
         return tuple(read())

@@ -74,7 +74,7 @@ class Deployment:
     def edit_state(self, *arguments: str) -> None:
         """Runs a command of `pulumi state`."""
         command = ["state", *arguments, "--yes", "--stack", self.name]
-        with translated(self.name):
+        with translate_errors(self.name):
             pulumi_cli.read(command, self.project, self._variables())
 
     def cluster(self) -> Cluster:
@@ -92,7 +92,7 @@ def open_deployment(project: Path, stack: str, environment: Mapping[str, str]) -
     from pulumi.automation import Stack
 
     repair_state(environment, stack)
-    with translated(stack):
+    with translate_errors(stack):
         workspace, engine = open_workspace(project, environment)
         return Deployment(project=project, stack=Stack.select(stack, workspace), engine=engine)
 
@@ -102,7 +102,7 @@ def create_stack(
 ) -> None:
     """Does nothing if the backend has the stack. Adds how its secrets are encrypted to the stack
     file."""
-    with translated(stack):
+    with translate_errors(stack):
         workspace, _ = open_workspace(project, environment)
         if stack in (each.name for each in workspace.list_stacks()):
             return
@@ -112,7 +112,7 @@ def create_stack(
 
 def remove_stack(deployment: Deployment) -> None:
     """Deletes the record of a deployment that has no resources left."""
-    with translated(deployment.name):
+    with translate_errors(deployment.name):
         deployment.stack.workspace.remove_stack(deployment.name, preserve_config=True)
 
 
@@ -121,7 +121,7 @@ def recorded_state(
 ) -> dict[str, Any]:
     """The recorded state, from a single call of the Pulumi CLI."""
     repair_state(environment, stack)
-    with translated(stack):
+    with translate_errors(stack):
         options = ["--show-secrets"] if decrypted else []
         args = ["stack", "export", *options, "--stack", stack]
         text = pulumi_cli.read(args, project, environment)
@@ -161,14 +161,14 @@ def kubeconfig_of(
         return None
     if text := plain_kubeconfig(state):
         return text
-    with translated(stack):
+    with translate_errors(stack):
         args = ["stack", "output", KUBECONFIG, "--show-secrets", "--stack", stack]
         return pulumi_cli.read(args, project, environment)
 
 
 def stacks(project: Path, environment: Mapping[str, str]) -> dict[str, bool]:
     """The names of the backend's stacks, and whether each is the selected one."""
-    with translated():
+    with translate_errors():
         text = pulumi_cli.read(["stack", "ls", "--json"], project, environment)
     return {str(each["name"]): bool(each["current"]) for each in json.loads(text)}
 
@@ -186,7 +186,7 @@ def open_workspace(
 
 
 @contextmanager
-def translated(stack: str = "") -> Iterator[None]:
+def translate_errors(stack: str = "") -> Iterator[None]:
     """Converts errors of the Automation API to OperationError."""
     try:
         yield
@@ -215,13 +215,13 @@ def operation_error(error: Exception, stack: str) -> OperationError | None:
             return OperationError(str(error), pulumi_cli.NO_PULUMI)
         case CommandError():
             return OperationError(
-                f"Pulumi failed: {last_words(error)}",
+                f"Pulumi failed: {error_summary(error)}",
                 "Check the backend, its login and the passphrase: `pulumi about`.",
             )
     return None
 
 
-def last_words(error: Exception) -> str:
+def error_summary(error: Exception) -> str:
     """The CLI's stderr without its diagnostic notes."""
     text = str(error).rpartition("stderr:")[2]
     lines = [line.strip() for line in text.splitlines()]

@@ -41,7 +41,9 @@ def state_of(stack: str, deployment: ReadOnlyDocument) -> DeploymentState:
     return DeploymentState(
         stack=stack,
         layers={name: counts[name] for name in ORDER if counts[name]},
-        outputs={name: shown(value) for name, value in sorted(outputs_of(deployment).items())},
+        outputs={
+            name: mask_secrets(value) for name, value in sorted(outputs_of(deployment).items())
+        },
         changed_at=max(moments, default=None),
         pending=tuple(
             f"{each['type']} {resource_of(each['resource']['urn'])}"
@@ -88,12 +90,12 @@ def plain(value: Any) -> Any:
     return json.loads(value["plaintext"]) if is_secret else value
 
 
-def shown(value: Any) -> Any:
+def mask_secrets(value: Any) -> Any:
     """Masks secrets at every depth."""
     if isinstance(value, Mapping):
         if SECRET_MARK in value:
             return HIDDEN
-        return {name: shown(item) for name, item in value.items()}
+        return {name: mask_secrets(item) for name, item in value.items()}
     if isinstance(value, list):
-        return [shown(item) for item in value]
+        return [mask_secrets(item) for item in value]
     return value

@@ -35,15 +35,15 @@ def find_drift(
         return []
     recorded = {each["urn"]: each for each in deployment.state().get("resources") or ()}
     cloud = cloud_of_types(each["type"] for each in recorded.values())
-    return attributed(changed, recorded, cloud.audit_log(deployment.environment))
+    return attribute_changes(changed, recorded, cloud.audit_log(deployment.environment))
 
 
-def attributed(
+def attribute_changes(
     changed: Sequence[Changed], recorded: Mapping[str, Mapping[str, Any]], audit_log: AuditLog
 ) -> list[Drift]:
     return [
         Drift(
-            change=WORDS[each.change].said(Tense.DRIFT),
+            change=WORDS[each.change].in_tense(Tense.DRIFT),
             layer=each.resource.layer,
             type=each.resource.type,
             name=each.resource.name,

@@ -51,7 +51,7 @@ class Engine(PulumiCommand):
         # Files, not pipes: an engine that outlives this process must not fail on a broken pipe.
         with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
             process = subprocess.Popen(
-                [*ending_with_us(), self.command, *args, "--non-interactive"],
+                [*parent_death_prefix(), self.command, *args, "--non-interactive"],
                 cwd=cwd,
                 env=env,
                 stdin=subprocess.DEVNULL,
@@ -63,7 +63,7 @@ class Engine(PulumiCommand):
                 self._watch(process)
             code = process.wait()
             self._process = None
-            result = CommandResult(stdout=written(out), stderr=written(err), code=code)
+            result = CommandResult(stdout=read_output(out), stderr=read_output(err), code=code)
         if code:
             raise create_command_error(result)
         return result
@@ -93,14 +93,14 @@ def version_of(command: str, environment: Mapping[str, str]) -> str:
     return _versions[key]
 
 
-def ending_with_us() -> list[str]:
+def parent_death_prefix() -> list[str]:
     """A command prefix that makes the kernel interrupt the engine when this process dies. Empty if
     the system has none."""
     setpriv = shutil.which("setpriv")
     return [setpriv, "--pdeathsig", "INT", "--"] if setpriv else []
 
 
-def written(file: IO[bytes]) -> str:
+def read_output(file: IO[bytes]) -> str:
     file.seek(0)
     return file.read().decode(errors="replace").rstrip()
 

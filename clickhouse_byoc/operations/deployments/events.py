@@ -22,7 +22,7 @@ class Change(StrEnum):
     SAME = "same"
 
 
-COUNTED: Mapping[str, Change] = {
+CHANGE_BY_OPERATION: Mapping[str, Change] = {
     "create": Change.CREATE,
     "import": Change.CREATE,
     "update": Change.UPDATE,
@@ -40,13 +40,13 @@ NOISE = re.compile(r"using pulumi-[\w-]+ from \$PATH at ")
 
 
 @dataclass(frozen=True, kw_only=True)
-class Began:
+class StepStarted:
     resource: Resource
     operation: str
 
 
 @dataclass(frozen=True, kw_only=True)
-class Ended:
+class StepFinished:
     resource: Resource
     operation: str
     properties: tuple[str, ...] = ()
@@ -55,11 +55,11 @@ class Ended:
 
     @property
     def change(self) -> Change | None:
-        return COUNTED.get(self.operation)
+        return CHANGE_BY_OPERATION.get(self.operation)
 
 
 @dataclass(frozen=True, kw_only=True)
-class Broke:
+class StepFailed:
     resource: Resource
     operation: str
 
@@ -72,33 +72,33 @@ class Severity(StrEnum):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Said:
+class Diagnostic:
     severity: Severity
     message: str
     resource: Resource | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
-class Closed:
+class EngineFinished:
     """The engine's final event."""
 
     maybe_corrupt: bool = False
 
 
-Fact = Began | Ended | Broke | Said | Closed
+Fact = StepStarted | StepFinished | StepFailed | Diagnostic | EngineFinished
 
 
 def fact_of(event: EngineEvent) -> Fact | None:
     if event.resource_pre_event:
-        return began(event.resource_pre_event.metadata)
+        return step_started(event.resource_pre_event.metadata)
     if event.res_outputs_event:
-        return ended(event.res_outputs_event.metadata)
+        return step_finished(event.res_outputs_event.metadata)
     if event.res_op_failed_event:
         metadata = event.res_op_failed_event.metadata
-        return Broke(resource=resource_of(metadata.urn), operation=operation(metadata))
+        return StepFailed(resource=resource_of(metadata.urn), operation=operation(metadata))
     if event.diagnostic_event:
         diagnostic = event.diagnostic_event
-        return said(
+        return diagnostic_of(
             diagnostic.severity,
             diagnostic.message,
             urn=diagnostic.urn,
@@ -109,18 +109,18 @@ def fact_of(event: EngineEvent) -> Fact | None:
         mandatory = policy.enforcement_level == "mandatory"
         text = f"policy {policy.policy_name}: {policy.message}"
         severity = Severity.ERROR if mandatory else Severity.WARNING
-        return said(severity, text, urn=policy.resource_urn)
+        return diagnostic_of(severity, text, urn=policy.resource_urn)
     if event.summary_event:
-        return Closed(maybe_corrupt=event.summary_event.maybe_corrupt)
+        return EngineFinished(maybe_corrupt=event.summary_event.maybe_corrupt)
     return None
 
 
-def began(metadata: StepEventMetadata) -> Began:
-    return Began(resource=resource_of(metadata.urn), operation=operation(metadata))
+def step_started(metadata: StepEventMetadata) -> StepStarted:
+    return StepStarted(resource=resource_of(metadata.urn), operation=operation(metadata))
 
 
-def ended(metadata: StepEventMetadata) -> Ended:
-    return Ended(
+def step_finished(metadata: StepEventMetadata) -> StepFinished:
+    return StepFinished(
         resource=resource_of(metadata.urn),
         operation=operation(metadata),
         properties=tuple(metadata.diffs or ()),
@@ -132,7 +132,9 @@ def operation(metadata: StepEventMetadata) -> str:
     return str(metadata.op.value)
 
 
-def said(severity: str, message: str, *, urn: str | None, status: bool = False) -> Said | None:
+def diagnostic_of(
+    severity: str, message: str, *, urn: str | None, status: bool = False
+) -> Diagnostic | None:
     """None for noise and for debug messages, which contain whole properties, including secrets."""
     text = ANSI.sub("", message).strip()
     if severity == "debug" or not text or NOISE.match(text):
@@ -140,4 +142,4 @@ def said(severity: str, message: str, *, urn: str | None, status: bool = False) 
     kind = Severity(severity) if severity in set(Severity) else Severity.INFO
     if status:
         kind = Severity.STATUS
-    return Said(severity=kind, message=text, resource=resource_of(urn) if urn else None)
+    return Diagnostic(severity=kind, message=text, resource=resource_of(urn) if urn else None)

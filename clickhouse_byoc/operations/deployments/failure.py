@@ -8,15 +8,15 @@ from collections.abc import Mapping
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.infra.state_layers import STACK_TYPE, Resource
 from clickhouse_byoc.operations.clouds import CLOUDS
-from clickhouse_byoc.operations.deployments.deployment import last_words
+from clickhouse_byoc.operations.deployments.deployment import error_summary
 from clickhouse_byoc.operations.deployments.operation import Outcome, Result
 from clickhouse_byoc.operations.deployments.progress import Failure
 from clickhouse_byoc.operations.deployments.wording import sentence
 from clickhouse_byoc.operations.durations import duration
 from clickhouse_byoc.operations.redaction import redacted
 
-MOST_LINES = 15
-MOST_NAMED = 5
+MAX_LINES = 15
+MAX_NAMED_RESOURCES = 5
 ADVICE = (
     *(each for cloud in CLOUDS for each in cloud.advice),
     (
@@ -41,11 +41,11 @@ class DeploymentFailedError(OperationError):
     def __init__(self, outcome: Outcome, environment: Mapping[str, str]) -> None:
         """Removes the secrets in `environment` from the message."""
         self.outcome = outcome
-        problem = redacted(described(outcome), environment)
+        problem = redacted(describe_failure(outcome), environment)
         super().__init__(problem, "\n".join([*advice(problem), *next_steps(outcome)]))
 
 
-def described(outcome: Outcome) -> str:
+def describe_failure(outcome: Outcome) -> str:
     what = f"{outcome.operation.name} of {outcome.stack}"
     done = sentence(outcome.progress.counts, outcome.operation.tense)
     if outcome.result is Result.CANCELLED:
@@ -61,13 +61,13 @@ def described(outcome: Outcome) -> str:
 def failures(outcome: Outcome) -> list[Failure]:
     if outcome.progress.failures:
         return outcome.progress.failures
-    return [Failure(message=last_words(outcome.error))] if outcome.error else []
+    return [Failure(message=error_summary(outcome.error))] if outcome.error else []
 
 
 def paragraph(each: Failure) -> str:
     lines = each.message.splitlines()
-    if len(lines) > MOST_LINES:
-        lines = [*lines[:3], "…", *lines[4 - MOST_LINES :]]
+    if len(lines) > MAX_LINES:
+        lines = [*lines[:3], "…", *lines[4 - MAX_LINES :]]
     return "\n".join([f"  {place(each.resource)}", *(f"    {line}" for line in lines)])
 
 
@@ -91,7 +91,7 @@ def next_steps(outcome: Outcome) -> list[str]:
     steps = [f"Completed changes are kept. Run {again} to continue."]
     unknown = outcome.progress.unknown
     if unknown:
-        named = ", ".join(map(str, unknown[:MOST_NAMED]))
+        named = ", ".join(map(str, unknown[:MAX_NAMED_RESOURCES]))
         steps.insert(0, f"State unknown: {named}.")
         steps.append(
             f"Run `byoc refresh --stack {outcome.stack}` first to update the recorded state."

@@ -24,11 +24,11 @@ def folder(env: Mapping[str, str]) -> Path | None:
 def repair_state(env: Mapping[str, str], stack: str) -> None:
     """Safe while an engine runs, since it writes to the file that it already has open."""
     home = folder(env)
-    for file in torn(home, stack) if home else ():
+    for file in corrupt_attribute_files(home, stack) if home else ():
         file.unlink(missing_ok=True)
 
 
-def torn(home: Path, stack: str) -> Iterator[Path]:
+def corrupt_attribute_files(home: Path, stack: str) -> Iterator[Path]:
     for file in (home / "stacks").glob(f"**/{stack}.json*.attrs"):
         try:
             json.loads(file.read_text())

@@ -20,10 +20,10 @@ ANY = "*"
 
 
 def read_ignored(deployment: Deployment) -> Ignored:
-    return ignored_of(deployment.state().get("resources") or ())
+    return ignored_paths(deployment.state().get("resources") or ())
 
 
-def ignored_of(resources: Iterable[ReadOnlyDocument]) -> Ignored:
+def ignored_paths(resources: Iterable[ReadOnlyDocument]) -> Ignored:
     return {
         str(each["urn"]): tuple(each["ignoreChanges"])
         for each in resources

@@ -13,7 +13,7 @@ Resource = Mapping[str, Any]
 GRANTS = frozenset(type_ for cloud in CLOUDS for type_ in cloud.bucket_grant_types)
 
 
-def kept(resources: Iterable[Resource]) -> frozenset[str]:
+def retained_urns(resources: Iterable[Resource]) -> frozenset[str]:
     """URNs. Empty if no bucket is guarded."""
     held = {str(each["urn"]): each for each in resources if not each.get("delete")}
     guarded = {

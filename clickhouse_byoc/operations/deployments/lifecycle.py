@@ -20,16 +20,16 @@ from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
 from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.operation import Outcome, Result
 from clickhouse_byoc.operations.deployments.pending import settle_pending
-from clickhouse_byoc.operations.deployments.runs import DEFAULTS, Options, attempt, succeeded
+from clickhouse_byoc.operations.deployments.runs import DEFAULTS, Options, attempt, run_or_raise
 from clickhouse_byoc.operations.deployments.unrecorded import (
+    import_planned,
+    import_unrecorded,
     is_interrupted,
-    take_in_lost,
-    take_in_planned,
 )
 from clickhouse_byoc.operations.deployments.unrecorded_plan import FailedCreates, PlannedCreates
 
-MOST_ATTEMPTS = 3
-WAITING = "New permissions can take up to 10 minutes to take effect. Trying again."
+MAX_ATTEMPTS = 3
+PROPAGATION_NOTICE = "New permissions can take up to 10 minutes to take effect. Trying again."
 SILENT = Listener()
 
 
@@ -54,7 +54,7 @@ def preview(
     deployment: Deployment, options: Options = DEFAULTS, listener: Listener = SILENT
 ) -> Outcome:
     """What `up` would do. Changes nothing."""
-    return succeeded(operation.PREVIEW, deployment, options, listener)
+    return run_or_raise(operation.PREVIEW, deployment, options, listener)
 
 
 def prepare(
@@ -70,8 +70,8 @@ def prepare(
         "The last deployment did not finish. Checking for resources missing from the state:"
     )
     planned = PlannedCreates()
-    succeeded(operation.PREVIEW, deployment, options, listener, planned)
-    take_in_planned(deployment, planned.found, listener)
+    run_or_raise(operation.PREVIEW, deployment, options, listener, planned)
+    import_planned(deployment, planned.found, listener)
 
 
 def up(deployment: Deployment, options: Options = DEFAULTS, listener: Listener = SILENT) -> Outcome:
@@ -86,13 +86,13 @@ def up(deployment: Deployment, options: Options = DEFAULTS, listener: Listener =
         error = DeploymentFailedError(outcome, deployment.environment)
         if outcome.result is not Result.FAILED:
             raise error
-        adopted = bool(take_in_lost(deployment, failed.found, listener).taken_in)
+        adopted = bool(import_unrecorded(deployment, failed.found, listener).taken_in)
         adoptions += adopted
         if is_too_early(deployment, outcome, first_failure or datetime.now(UTC)):
             first_failure = first_failure or datetime.now(UTC)
-            listener.tell(f"{error.problem}\n{WAITING}")
+            listener.tell(f"{error.problem}\n{PROPAGATION_NOTICE}")
             time.sleep(propagation.PAUSE.total_seconds())
-        elif adopted and adoptions < MOST_ATTEMPTS:
+        elif adopted and adoptions < MAX_ATTEMPTS:
             listener.tell(f"{error.problem}\nIt was created anyway. Continuing with the rest.")
         else:
             raise error
@@ -113,11 +113,11 @@ def preview_refresh(
     deployment: Deployment, options: Options = DEFAULTS, listener: Listener = SILENT
 ) -> Outcome:
     """Differences between the recorded state and the cloud. Changes nothing."""
-    return succeeded(operation.PREVIEW_REFRESH, deployment, options, listener)
+    return run_or_raise(operation.PREVIEW_REFRESH, deployment, options, listener)
 
 
 def refresh(
     deployment: Deployment, options: Options = DEFAULTS, listener: Listener = SILENT
 ) -> Outcome:
     """Updates the recorded state to match the cloud."""
-    return succeeded(operation.REFRESH, deployment, options, listener)
+    return run_or_raise(operation.REFRESH, deployment, options, listener)

@@ -11,7 +11,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.operations.deployments.deployment import Deployment
-from clickhouse_byoc.operations.deployments.events import Fact, Said, Severity, fact_of
+from clickhouse_byoc.operations.deployments.events import Diagnostic, Fact, Severity, fact_of
 from clickhouse_byoc.operations.deployments.ignored_changes import Ignored
 from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.progress import Progress
@@ -162,4 +162,4 @@ class Call(threading.Thread):
 
 def is_aside(fact: Fact) -> bool:
     """After an interrupt, the program prints only its own stack trace."""
-    return isinstance(fact, Said) and fact.severity is not Severity.ERROR
+    return isinstance(fact, Diagnostic) and fact.severity is not Severity.ERROR

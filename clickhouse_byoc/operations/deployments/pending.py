@@ -13,8 +13,8 @@ from clickhouse_byoc.operations.deployments.listener import Listener
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.deployment import Deployment
 
-LOOK_EVERY_S = 5.0
-LONGEST_MAKING_S = 30 * 60.0
+POLL_INTERVAL_S = 5.0
+CREATION_TIMEOUT_S = 30 * 60.0
 """The longest that AWS takes to create a cluster or its nodes."""
 RECORD = "Record this in the state of {}? Nothing in the account is changed."
 NOBODY = Sight(fate=Fate.UNKNOWN, why="its type is not supported")
@@ -44,7 +44,7 @@ def settle_pending(
     listener.tell(
         f"An engine was killed while creating {len(creates)} {noun}. Checking what exists:"
     )
-    settling = once_made(deployment, creates, listener, leaving=leaving)
+    settling = wait_until_created(deployment, creates, listener, leaving=leaving)
     for line in lines(settling):
         listener.tell(line)
     if settling.refused:
@@ -62,15 +62,15 @@ def refuse_concurrent_engine(deployment: Deployment, listener: Listener) -> None
         release(deployment, found, listener)
 
 
-def once_made(
+def wait_until_created(
     deployment: Deployment, creates: Sequence[Pending], listener: Listener, *, leaving: bool
 ) -> Settling:
     from clickhouse_byoc.infra.pending.plan import settling, sight_text
 
     started_s, reported = time.monotonic(), set[str]()
     while True:
-        found = settling(looked(deployment, creates, leaving=leaving), leaving=leaving)
-        late = time.monotonic() - started_s > LONGEST_MAKING_S
+        found = settling(look_up(deployment, creates, leaving=leaving), leaving=leaving)
+        late = time.monotonic() - started_s > CREATION_TIMEOUT_S
         if not found.waiting:
             return found
         for urn, sight in found.waiting.items():
@@ -79,14 +79,14 @@ def once_made(
                 reported.add(urn)
         if late:
             raise OperationError(
-                f"Not ready within {LONGEST_MAKING_S / 60:.0f} minutes:"
+                f"Not ready within {CREATION_TIMEOUT_S / 60:.0f} minutes:"
                 f" {', '.join(str(each.id) for each in found.waiting.values())}.",
                 "Check them in the account, then run the same command to continue.",
             )
-        time.sleep(LOOK_EVERY_S)
+        time.sleep(POLL_INTERVAL_S)
 
 
-def looked(
+def look_up(
     deployment: Deployment, creates: Sequence[Pending], *, leaving: bool
 ) -> Mapping[str, Sight]:
     from clickhouse_byoc.infra.pending import find
@@ -96,7 +96,7 @@ def looked(
         find.sights(deployment.stack_file, creates, deployment.environment, leaving=leaving)
     )
     left = [each for each in creates if each.urn not in sights]
-    sights |= pending_objects.sights(deployment, left, leaving=leaving)
+    sights |= pending_objects.look_up_objects(deployment, left, leaving=leaving)
     return {each.urn: sights.get(each.urn, NOBODY) for each in creates}
 
 
@@ -118,10 +118,10 @@ def record(deployment: Deployment, seen: Mapping[str, Any], state: Mapping[str, 
     """Raises OperationError if the state has changed since `seen`."""
     from pulumi import automation
 
-    from clickhouse_byoc.operations.deployments.deployment import translated
+    from clickhouse_byoc.operations.deployments.deployment import translate_errors
     from clickhouse_byoc.operations.deployments.state_digest import state_digest
 
-    with translated(deployment.name):
+    with translate_errors(deployment.name):
         now = deployment.stack.export_stack()
         if state_digest(now.deployment or {}) != state_digest(seen):
             raise OperationError(

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 NOT_FOUND = 404
 
 
-def sights(
+def look_up_objects(
     deployment: Deployment, creates: Sequence[Pending], *, leaving: bool
 ) -> dict[str, Sight]:
     found: dict[str, Sight] = {}
@@ -37,7 +37,7 @@ def sights(
             gone = Sight(fate=Fate.ABSENT, why="or is deleted with its cluster")
             found[each.urn] = gone if leaving else Sight(fate=Fate.UNKNOWN, why=why)
             continue
-        found[each.urn] = judged(each, seen)
+        found[each.urn] = classify_object(each, seen)
     return found
 
 
@@ -93,7 +93,7 @@ def namespace(metadata: Mapping[str, Any]) -> str:
     return str(metadata.get("namespace") or "default")
 
 
-def judged(pending: Pending, seen: Document | None) -> Sight:
+def classify_object(pending: Pending, seen: Document | None) -> Sight:
     """An object is ours if it has every planned label, which include the deployment's name."""
     if seen is None:
         return Sight(fate=Fate.ABSENT)

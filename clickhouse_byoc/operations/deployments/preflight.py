@@ -82,7 +82,7 @@ def checks_in(each: AccountCheck) -> Iterator[Check]:
             action=each.action,
             group=each.group,
             allowed=verdict(each.results),
-            reason="; ".join(map(reason, telling(each.results))),
+            reason="; ".join(map(reason, decisive_results(each.results))),
         )
 
 
@@ -109,7 +109,7 @@ def verdict(results: Sequence[CheckResult]) -> bool | None:
     return None if Outcome.UNKNOWN in outcomes else True
 
 
-def telling(results: Sequence[CheckResult]) -> Sequence[CheckResult]:
+def decisive_results(results: Sequence[CheckResult]) -> Sequence[CheckResult]:
     """Those that decide the verdict."""
     for outcome in (Outcome.PROBLEM, Outcome.UNKNOWN):
         if found := [result for result in results if result.outcome is outcome]:

@@ -7,20 +7,20 @@ from dataclasses import dataclass, field
 
 from clickhouse_byoc.infra.state_layers import ORDER, Resource
 from clickhouse_byoc.operations.deployments.events import (
-    Began,
-    Broke,
     Change,
-    Closed,
-    Ended,
+    Diagnostic,
+    EngineFinished,
     Fact,
-    Said,
     Severity,
+    StepFailed,
+    StepFinished,
+    StepStarted,
 )
 from clickhouse_byoc.operations.deployments.ignored_changes import Ignored, all_ignored
 
 EMPTY_WORDS = ("update failed", "preview failed", "refresh failed", "destroy failed")
 
-LOOKING = ("same", "read", "refresh")
+READ_ONLY_OPERATIONS = ("same", "read", "refresh")
 
 
 @dataclass(kw_only=True)
@@ -81,15 +81,15 @@ class Progress:
 
     def take(self, fact: Fact, now_s: float) -> None:
         match fact:
-            case Began(resource=resource, operation=operation):
+            case StepStarted(resource=resource, operation=operation):
                 self._begin(resource, operation, now_s)
-            case Ended(resource=resource, properties=properties):
+            case StepFinished(resource=resource, properties=properties):
                 self._end(resource, self._change(fact), properties, now_s)
-            case Broke(resource=resource):
-                self._break(resource, now_s)
-            case Said():
-                self._hear(fact)
-            case Closed(maybe_corrupt=corrupt):
+            case StepFailed(resource=resource):
+                self._fail(resource, now_s)
+            case Diagnostic():
+                self._add_diagnostic(fact)
+            case EngineFinished(maybe_corrupt=corrupt):
                 self.maybe_corrupt, self.closed = corrupt, True
 
     def add_deletion(self, resource: Resource, now_s: float) -> None:
@@ -103,7 +103,7 @@ class Progress:
             running = Running(resource=resource, operation=operation, since_s=now_s)
             self._layer(resource.layer, now_s).running[resource.urn] = running
 
-    def _change(self, ended: Ended) -> Change | None:
+    def _change(self, ended: StepFinished) -> Change | None:
         ignored = self._ignored.get(ended.resource.urn, ())
         if ended.change is Change.UPDATE and all_ignored(ended.paths, ignored):
             return Change.SAME
@@ -126,7 +126,7 @@ class Progress:
         self._changed[resource.urn, change] = done
         layer.counts[change] += 1
 
-    def _break(self, resource: Resource, now_s: float) -> None:
+    def _fail(self, resource: Resource, now_s: float) -> None:
         if not resource.counts:
             return
         layer = self._layer(resource.layer, now_s)
@@ -134,9 +134,9 @@ class Progress:
         layer.failed = True
         self.broken.append(resource)
 
-    def _hear(self, said: Said) -> None:
+    def _add_diagnostic(self, said: Diagnostic) -> None:
         if said.severity is Severity.STATUS:
-            if said.resource and (running := self._running(said.resource)):
+            if said.resource and (running := self._find_running(said.resource)):
                 running.status = said.message.splitlines()[0]
         elif said.severity is Severity.ERROR:
             self._failures.append(Failure(message=said.message, resource=said.resource))
@@ -147,7 +147,7 @@ class Progress:
         else:
             self.notes.append(said.message)
 
-    def _running(self, resource: Resource) -> Running | None:
+    def _find_running(self, resource: Resource) -> Running | None:
         layer = self._layers.get(resource.layer)
         return layer.running.get(resource.urn) if layer else None
 
@@ -172,7 +172,9 @@ class Progress:
         lost = self.broken if self.maybe_corrupt else []
         if self.closed:
             return list(lost)
-        changing = [each.resource for each in self.running if each.operation not in LOOKING]
+        changing = [
+            each.resource for each in self.running if each.operation not in READ_ONLY_OPERATIONS
+        ]
         return [*lost, *changing]
 
     @property

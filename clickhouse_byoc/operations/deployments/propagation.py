@@ -10,7 +10,7 @@ from typing import Any
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.operations.clouds import CLOUDS
 
-LONGEST_PROPAGATION = timedelta(minutes=10)
+PROPAGATION_TIMEOUT = timedelta(minutes=10)
 """Google says: typically 2 minutes, possibly 7 or more. AWS names no limit."""
 PAUSE = timedelta(seconds=20)
 OF_CLOUDS = tuple(f"{cloud.name}:" for cloud in CLOUDS)
@@ -34,4 +34,4 @@ def is_propagating(
         if str(each["type"]).startswith(OF_CLOUDS)
     )
     latest = max(filter(None, changes), default=None)
-    return latest is not None and now - min(latest, first_failure) < LONGEST_PROPAGATION
+    return latest is not None and now - min(latest, first_failure) < PROPAGATION_TIMEOUT

@@ -19,7 +19,7 @@ from clickhouse_byoc.operations.deployments import lifecycle, operation
 from clickhouse_byoc.operations.deployments.acting import Acting
 from clickhouse_byoc.operations.deployments.data_at_stake import AtStake, at_stake
 from clickhouse_byoc.operations.deployments.deployment import Deployment, open_deployment
-from clickhouse_byoc.operations.deployments.kept_data import kept, with_needs
+from clickhouse_byoc.operations.deployments.kept_data import retained_urns, with_needs
 from clickhouse_byoc.operations.deployments.lifecycle import SILENT
 from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.operation import Operation, Outcome, Result
@@ -30,9 +30,9 @@ from clickhouse_byoc.operations.deployments.protection import (
     protected_keys,
     unprotect,
 )
-from clickhouse_byoc.operations.deployments.runs import DEFAULTS, Options, succeeded
+from clickhouse_byoc.operations.deployments.runs import DEFAULTS, Options, run_or_raise
 from clickhouse_byoc.operations.deployments.service_removal import (
-    take_down_services,
+    delete_services,
     warehouses_in_cluster,
 )
 
@@ -69,7 +69,7 @@ def unguard(
     """Makes guarded buckets deletable if the stack file has `storage.removal: disposable`. Changes
     nothing else."""
     deployment = lifecycle.open_checked(project, stack, environment)
-    if buckets := kept(deployment.state().get("resources") or ()):
+    if buckets := retained_urns(deployment.state().get("resources") or ()):
         deployment.set_variable(OPERATION, "unguard")
         lifecycle.up(deployment, Options(target=sorted(buckets)), listener)
 
@@ -80,7 +80,7 @@ def preview(
     """Keys stay protected, so the engine cannot plan their deletion. It is added to its plan."""
     resources = deployment.state().get("resources") or ()
     check_cluster(resources)
-    staying = kept(resources)
+    staying = retained_urns(resources)
     held = {str(each["urn"]): each for each in resources}
     unplanned = with_needs(protected_keys(resources), held) - staying
     skipped = staying | unplanned
@@ -95,9 +95,9 @@ def destroy(
 ) -> Outcome:
     """Deletes everything but guarded buckets and their keys. Callers ask first."""
     check_cluster(deployment.state().get("resources") or ())
-    take_down_services(deployment, listener)
+    delete_services(deployment, listener)
     resources = deployment.state().get("resources") or ()
-    staying = kept(resources)
+    staying = retained_urns(resources)
     unprotect(deployment, protected_keys(resources) - staying, listener)
     return delete(operation.DESTROY, deployment, resources, staying, options, listener)
 
@@ -122,7 +122,7 @@ def delete(
                 seconds=0,
             )
         chosen = replace(chosen, target=target)
-    return succeeded(wanted, deployment, chosen, listener)
+    return run_or_raise(wanted, deployment, chosen, listener)
 
 
 def leftovers(deployment: Deployment) -> Leftovers:

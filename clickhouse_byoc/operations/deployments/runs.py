@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from clickhouse_byoc.operations.deployments.deployment import Deployment, translated
+from clickhouse_byoc.operations.deployments.deployment import Deployment, translate_errors
 from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.operation import Operation, Outcome
 from clickhouse_byoc.operations.deployments.wording import Tense
@@ -75,7 +75,7 @@ def attempt(
     arguments = options.arguments(operation)
     outcome = run(operation, deployment, arguments, listener, watch, ignored)
     if isinstance(outcome.error, StackNotFoundError):
-        with translated(deployment.name):
+        with translate_errors(deployment.name):
             raise outcome.error
     if isinstance(outcome.error, ConcurrentUpdateError):
         release_stale(deployment, outcome.error, listener)
@@ -83,7 +83,7 @@ def attempt(
     return outcome
 
 
-def succeeded(
+def run_or_raise(
     operation: Operation,
     deployment: Deployment,
     options: Options,

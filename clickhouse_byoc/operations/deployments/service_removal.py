@@ -21,23 +21,23 @@ if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 SYSTEM, CONTROLLER = "byoc-system", "controller"
-LONGEST_REMOVAL_S = 20 * 60.0
+REMOVAL_TIMEOUT_S = 20 * 60.0
 """The time limit for services, which may wait for running queries."""
-LONGEST_RELEASE_S = 60.0
+RELEASE_TIMEOUT_S = 60.0
 
 
-def take_down_services(deployment: Deployment, listener: Listener) -> None:
+def delete_services(deployment: Deployment, listener: Listener) -> None:
     """Can be repeated at any time. Does nothing without a cluster."""
     from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE
 
-    cluster = cluster_that_answers(deployment, listener)
+    cluster = reachable_cluster(deployment, listener)
     if cluster is None:
         return
-    services = listed(cluster, SERVICE)
+    services = list_objects(cluster, SERVICE)
     secondaries = [each for each in services if each["spec"]["role"] != "primary"]
     remove(cluster, SERVICE, names(secondaries), listener)
     for kind in (SERVICE, WAREHOUSE, BACKUP):
-        remove(cluster, kind, names(listed(cluster, kind)), listener)
+        remove(cluster, kind, names(list_objects(cluster, kind)), listener)
 
 
 def warehouses_in_cluster(deployment: Deployment) -> list[str]:
@@ -45,12 +45,12 @@ def warehouses_in_cluster(deployment: Deployment) -> list[str]:
     from clickhouse_byoc.operations.cluster import WAREHOUSE
 
     try:
-        return names(listed(deployment.cluster(), WAREHOUSE))
+        return names(list_objects(deployment.cluster(), WAREHOUSE))
     except OperationError:
         return []
 
 
-def cluster_that_answers(deployment: Deployment, listener: Listener) -> Cluster | None:
+def reachable_cluster(deployment: Deployment, listener: Listener) -> Cluster | None:
     """None if the cluster does not exist or does not respond."""
     try:
         cluster = deployment.cluster()
@@ -61,7 +61,7 @@ def cluster_that_answers(deployment: Deployment, listener: Listener) -> Cluster 
     return cluster
 
 
-def listed(cluster: Cluster, kind: Kind) -> list[Document]:
+def list_objects(cluster: Cluster, kind: Kind) -> list[Document]:
     from clickhouse_byoc.errors import NotFoundError
 
     try:
@@ -89,7 +89,7 @@ def remove(cluster: Cluster, kind: Kind, wanted: list[str], listener: Listener) 
             cluster.delete(kind, name, NAMESPACE)
         except NotFoundError:
             continue
-    limit_s = LONGEST_RELEASE_S if kind is BACKUP else LONGEST_REMOVAL_S
+    limit_s = RELEASE_TIMEOUT_S if kind is BACKUP else REMOVAL_TIMEOUT_S
     left = wait_until_gone(cluster, kind, set(wanted), limit_s)
     if not left:
         return
@@ -105,7 +105,7 @@ def remove(cluster: Cluster, kind: Kind, wanted: list[str], listener: Listener) 
 def wait_until_gone(cluster: Cluster, kind: Kind, wanted: set[str], limit_s: float) -> list[str]:
     """The objects that still exist. Stops early without a controller to remove finalizers."""
     started_s = time.monotonic()
-    while left := sorted(wanted & set(names(listed(cluster, kind)))):
+    while left := sorted(wanted & set(names(list_objects(cluster, kind)))):
         spent_s = time.monotonic() - started_s
         if spent_s > limit_s or not controller_exists(cluster):
             break

@@ -26,7 +26,7 @@ class Holder:
     since: str
 
     @property
-    def gone(self) -> bool:
+    def is_gone(self) -> bool:
         """True only if the process was on this machine and no longer runs an engine."""
         return self.host == socket.gethostname() and not runs_pulumi(self.pid)
 
@@ -36,10 +36,10 @@ class Holder:
 
 def release_stale(deployment: Deployment, error: ConcurrentUpdateError, listener: Listener) -> None:
     """Releases the lock of a killed engine. Raises LockedError if its holder may still run."""
-    from clickhouse_byoc.operations.deployments.deployment import last_words
+    from clickhouse_byoc.operations.deployments.deployment import error_summary
 
     found = holders(deployment.environment, deployment.name)
-    release(deployment, found, listener, last_words(error))
+    release(deployment, found, listener, error_summary(error))
 
 
 def release(
@@ -48,9 +48,9 @@ def release(
     listener: Listener,
     unknown: str = "somebody",
 ) -> None:
-    from clickhouse_byoc.operations.deployments.deployment import translated
+    from clickhouse_byoc.operations.deployments.deployment import translate_errors
 
-    if not found or not all(holder.gone for holder in found):
+    if not found or not all(holder.is_gone for holder in found):
         who = "; ".join(map(str, found)) or unknown
         raise LockedError(
             f"Stack {deployment.name} is locked by another operation: {who}.",
@@ -58,7 +58,7 @@ def release(
             f" `pulumi cancel --stack {deployment.name}`.",
         )
     listener.tell(f"Releasing the lock of {deployment.name}: its engine was killed ({found[0]}).")
-    with translated(deployment.name):
+    with translate_errors(deployment.name):
         deployment.stack.cancel()
 
 

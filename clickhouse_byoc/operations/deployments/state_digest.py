@@ -9,28 +9,28 @@ from typing import Any
 
 from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK
 
-FLEETING = ("created", "modified", "ciphertext")
+VOLATILE_KEYS = ("created", "modified", "ciphertext")
 """The ciphertext of a secret changes every time it is written."""
 
 
 def state_digest(state: Mapping[str, Any]) -> str:
     """Covers resources and pending operations."""
     content = {
-        "resources": [settled(each) for each in state.get("resources") or ()],
-        "pending": [settled(each) for each in state.get("pending_operations") or ()],
+        "resources": [without_volatile_keys(each) for each in state.get("resources") or ()],
+        "pending": [without_volatile_keys(each) for each in state.get("pending_operations") or ()],
     }
     return hashlib.sha256(canonical(content)).hexdigest()
 
 
-def settled(value: Any) -> Any:
+def without_volatile_keys(value: Any) -> Any:
     if isinstance(value, Mapping):
         sealed = SECRET_MARK in value
         return {
-            key: settled(item)
+            key: without_volatile_keys(item)
             for key, item in value.items()
-            if key not in FLEETING or (key == "ciphertext" and not sealed)
+            if key not in VOLATILE_KEYS or (key == "ciphertext" and not sealed)
         }
-    return [settled(item) for item in value] if isinstance(value, list) else value
+    return [without_volatile_keys(item) for item in value] if isinstance(value, list) else value
 
 
 def canonical(value: Any) -> bytes:

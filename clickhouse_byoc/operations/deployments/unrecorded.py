@@ -12,8 +12,8 @@ from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.unrecorded_plan import (
     Create,
     as_pending,
+    creates_to_look_up,
     is_unfinished,
-    looked_for,
     not_before,
 )
 
@@ -22,24 +22,26 @@ if TYPE_CHECKING:
 
     from clickhouse_byoc.operations.deployments.deployment import Deployment
 
-ATTEMPTS_READ = 50
+MAX_ATTEMPTS_READ = 50
 HEAD = "Resources of a failed deployment, searched for by name or tags:"
 
 
-def take_in_lost(deployment: Deployment, creates: Sequence[Create], listener: Listener) -> Settling:
+def import_unrecorded(
+    deployment: Deployment, creates: Sequence[Create], listener: Listener
+) -> Settling:
     """Adds those resources to the state that already exist.
 
     Like `settle_pending`, this changes only the state, in one step. The engine creates the missing
     ones. Resources that belong to someone else are reported and left alone.
     """
     from clickhouse_byoc.infra.pending.plan import settled
-    from clickhouse_byoc.operations.deployments.pending import RECORD, once_made, record
+    from clickhouse_byoc.operations.deployments.pending import RECORD, record, wait_until_created
 
     state = deployment.decrypted_state()
     pending = as_pending(state, creates)
     since = not_before(attempts(deployment), state, otherwise=datetime.now(UTC))
-    wanted = looked_for(pending, since)
-    settling = once_made(deployment, wanted, listener, leaving=False)
+    wanted = creates_to_look_up(pending, since)
+    settling = wait_until_created(deployment, wanted, listener, leaving=False)
     for line in report_lines(settling):
         listener.tell(line)
     if settling.taken_in:
@@ -48,14 +50,14 @@ def take_in_lost(deployment: Deployment, creates: Sequence[Create], listener: Li
     return settling
 
 
-def take_in_planned(deployment: Deployment, creates: Sequence[Create], listener: Listener) -> None:
+def import_planned(deployment: Deployment, creates: Sequence[Create], listener: Listener) -> None:
     """Runs before a retry, which would create resources without a fixed name a second time.
 
     Raises OperationError if several candidates exist, since the retry would only add another.
     """
     from clickhouse_byoc.infra.pending.plan import sight_text
 
-    settling = take_in_lost(deployment, creates, listener)
+    settling = import_unrecorded(deployment, creates, listener)
     several = {urn: s for urn, s in settling.refused.items() if s.fate is Fate.SEVERAL}
     if several:
         lines = [sight_text("blocked", urn, sight) for urn, sight in several.items()]
@@ -72,10 +74,10 @@ def is_interrupted(deployment: Deployment, state: Mapping[str, Any]) -> bool:
 
 def attempts(deployment: Deployment) -> list[UpdateSummary]:
     """Newest first."""
-    from clickhouse_byoc.operations.deployments.deployment import translated
+    from clickhouse_byoc.operations.deployments.deployment import translate_errors
 
-    with translated(deployment.name):
-        return deployment.stack.history(page_size=ATTEMPTS_READ, show_secrets=False)
+    with translate_errors(deployment.name):
+        return deployment.stack.history(page_size=MAX_ATTEMPTS_READ, show_secrets=False)
 
 
 def report_lines(settling: Settling) -> list[str]:

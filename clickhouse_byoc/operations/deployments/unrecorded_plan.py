@@ -129,7 +129,7 @@ def is_recorded(create: Create, resources: Iterable[ReadOnlyDocument]) -> bool:
     )
 
 
-def looked_for(pending: ReadOnlyDocument, since: datetime) -> list[Pending]:
+def creates_to_look_up(pending: ReadOnlyDocument, since: datetime) -> list[Pending]:
     return [replace(each, not_before=since) for each in pending_creates(pending)]
 
 

@@ -24,7 +24,7 @@ class Words:
     done: str
     drift: str
 
-    def said(self, tense: Tense) -> str:
+    def in_tense(self, tense: Tense) -> str:
         return {Tense.PLANNED: self.planned, Tense.DONE: self.done, Tense.DRIFT: self.drift}[tense]
 
 
@@ -64,7 +64,7 @@ def present(operation: str) -> str:
 def sentence(counts: Mapping[Change, int], tense: Tense = Tense.DONE) -> str:
     """For example, `3 created, 1 deleted, 40 unchanged`, or `nothing`."""
     parts = [
-        f"{counts[change]} {words.said(tense)}"
+        f"{counts[change]} {words.in_tense(tense)}"
         for change, words in WORDS.items()
         if counts.get(change)
     ]

@@ -18,7 +18,7 @@ from fastapi import APIRouter, Depends, Query, Response
 from clickhouse_byoc.common.prometheus import Prometheus, Series
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.panels.deployment import DEPLOYMENT, NODES
-from clickhouse_byoc.panels.panel import SCRAPE, Board, Line, Panel, query
+from clickhouse_byoc.panels.panel import SCRAPE_INTERVAL, Board, Line, Panel, query
 from clickhouse_byoc.panels.service import SERVICE
 from clickhouse_byoc.panels.warehouse import KEEPERS, WAREHOUSE
 from clickhouse_byoc.server.api.access import (
@@ -52,7 +52,7 @@ BOARDS = {board.name: board for board in (DEPLOYMENT, NODES, WAREHOUSE, KEEPERS)
 """Of a whole infrastructure."""
 
 Moment = Annotated[datetime | None, Query()]
-Step = Annotated[int | None, Query(ge=int(SCRAPE.total_seconds()))]
+Step = Annotated[int | None, Query(ge=int(SCRAPE_INTERVAL.total_seconds()))]
 
 router = APIRouter()
 
@@ -172,7 +172,7 @@ def chart_range(
     length_s = (end - start).total_seconds()
     if not 0 < length_s <= LONGEST_RANGE.total_seconds():
         raise ApiError(Problem.BAD_REQUEST, "from, to: must be up to 31 days apart, in order")
-    shortest = int(SCRAPE.total_seconds())
+    shortest = int(SCRAPE_INTERVAL.total_seconds())
     step_s = step or max(math.ceil(length_s / USUAL_POINTS / shortest), 1) * shortest
     if length_s / step_s > MOST_POINTS:
         raise ApiError(

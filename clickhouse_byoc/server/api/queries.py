@@ -29,7 +29,7 @@ from clickhouse_byoc.server.database.tables.organization import ActorKind
 from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.server.services.service_state import ServiceState, signs_in, state_of
-from clickhouse_byoc.sql.databases import everywhere
+from clickhouse_byoc.sql.databases import on_all_replicas
 
 RUN = "/service/{service_id}/run"
 WAKE = "wake-service"
@@ -142,7 +142,7 @@ async def read_query(request: Request) -> Query:
     if most_rows := given.get("most_rows"):
         parameters |= cut_to(most_rows)
     return Query(
-        sql=everywhere(asked.sql.encode()),
+        sql=on_all_replicas(asked.sql.encode()),
         parameters=parameters,
         query_id=str(uuid4()),
         rows=in_url is not None,

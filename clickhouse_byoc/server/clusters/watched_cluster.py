@@ -157,12 +157,12 @@ class RememberingCluster(Cluster):
         if left := self.find(kind, name, namespace):
             self._remember(kind, left)
         else:
-            self._stores[kind.name].removed(name)
+            self._stores[kind.name].record_deletion(name)
             self._note()
 
     def _remember(self, kind: Kind, document: Document) -> Document:
         if kind in WATCHED:
-            self._stores[kind.name].wrote(document)
+            self._stores[kind.name].record_write(document)
             self._note()
         return document
 

@@ -23,7 +23,7 @@ from clickhouse_byoc.operations.deployments.deployment import (
     stack_file,
 )
 from clickhouse_byoc.operations.deployments.deployment_state import output_text
-from clickhouse_byoc.operations.deployments.environment import applied, read_environment
+from clickhouse_byoc.operations.deployments.environment import read_environment, with_variables
 from clickhouse_byoc.operations.projects import files
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.settings import Settings
@@ -87,7 +87,7 @@ class Projects:
 
 
 def environment_with(file: Path | None) -> Mapping[str, str]:
-    return applied(read_environment(file), os.environ) if file else dict(os.environ)
+    return with_variables(read_environment(file), os.environ) if file else dict(os.environ)
 
 
 def replace_file(file: Path, text: str) -> None:

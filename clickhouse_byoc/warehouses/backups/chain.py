@@ -19,7 +19,7 @@ def choose_base(
     here = [b for b in usable if b.place == place and b.warehouse == backup.warehouse]
     if not here:
         return None
-    newest = max(here, key=finished)
+    newest = max(here, key=finish_order)
     if newest.chain >= limits.longest_chain:
         return None
     below = bases(newest, by_name)
@@ -29,7 +29,7 @@ def choose_base(
     return newest if complete and young else None
 
 
-def finished(backup: Backup) -> tuple[datetime, str]:
+def finish_order(backup: Backup) -> tuple[datetime, str]:
     """Sort key for finished backups, by age."""
     return (backup.finished_at or backup.created_at, backup.name)
 

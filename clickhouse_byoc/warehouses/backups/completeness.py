@@ -61,11 +61,11 @@ class LeftOut:
     """What no query returns, or what is kept elsewhere."""
 
 
-def changing(databases: Iterable[str]) -> str:
+def changing_tables(databases: Iterable[str]) -> str:
     """Tables whose parts do not yet hold what a query returns."""
     chosen = among(databases)
     patched = PATCHED.format(among=chosen, since=JUST_NOW)
-    mutated = MUTATED.format(among=chosen, condition=f"(NOT is_done OR {altered(JUST_NOW)})")
+    mutated = MUTATED.format(among=chosen, condition=f"(NOT is_done OR {altered_since(JUST_NOW)})")
     return TABLES.format(tables=f"{patched} UNION ALL {mutated}")
 
 
@@ -74,15 +74,17 @@ def changed_since_start(databases: Iterable[str], identity: str) -> str:
     its reading the definition and the parts. Its files show all other mutations."""
     chosen, since = among(databases), STARTED.format(identity=literal(identity))
     patched = PATCHED.format(among=chosen, since=since)
-    mutated = MUTATED.format(among=chosen, condition=altered(since))
+    mutated = MUTATED.format(among=chosen, condition=altered_since(since))
     return TABLES.format(tables=f"{patched} UNION ALL {mutated}")
 
 
-def altered(since: str) -> str:
+def altered_since(since: str) -> str:
     return f"create_time >= {since} AND match(command, '^[(]?(RENAME|MODIFY|DROP) COLUMN')"
 
 
-def unmutated(mutations: Iterable[tuple[tuple[str, str], str]], parts: set[PartName]) -> list[str]:
+def unmutated_tables(
+    mutations: Iterable[tuple[tuple[str, str], str]], parts: set[PartName]
+) -> list[str]:
     """Tables with a part that is older than one of the mutations in the backup. RESTORE applies
     none of them. A backup also lists the last one that is finished."""
     oldest: dict[tuple[str, str], dict[str, int]] = {}
@@ -120,7 +122,7 @@ def apply_patches(database: str, table: str) -> str:
     return f"ALTER TABLE {name} APPLY PATCHES SETTINGS mutations_sync = 0, alter_sync = 0"
 
 
-def buffered(databases: Iterable[str]) -> str:
+def buffer_tables(databases: Iterable[str]) -> str:
     return BUFFERED.format(among=among(databases))
 
 
@@ -128,13 +130,13 @@ def flush(database: str, table: str) -> str:
     return f"OPTIMIZE TABLE {identifier(database)}.{identifier(table)}"
 
 
-def unsaved(databases: Iterable[str]) -> str:
+def unsaved_data(databases: Iterable[str]) -> str:
     return UNSAVED.format(among=among(databases))
 
 
-def unqueried(databases: Iterable[str]) -> str:
+def unsaved_objects(databases: Iterable[str]) -> str:
     return UNQUERIED.format(among=among(databases), ours=literal(AUTHENTICATION))
 
 
-def unapplied(table: str) -> str:
+def describe_unapplied(table: str) -> str:
     return f"unfinished mutations or updates of {table}"

@@ -15,9 +15,9 @@ from clickhouse_byoc.contract.backup import (
     Place,
 )
 from clickhouse_byoc.warehouses.backups.chain import choose_base, dependents
-from clickhouse_byoc.warehouses.backups.completeness import unapplied
+from clickhouse_byoc.warehouses.backups.completeness import describe_unapplied
 from clickhouse_byoc.warehouses.backups.limits import BackupLimits
-from clickhouse_byoc.warehouses.backups.retention import expired
+from clickhouse_byoc.warehouses.backups.retention import expired_backups
 from clickhouse_byoc.warehouses.backups.schedule import next_due
 
 
@@ -118,7 +118,7 @@ def decide_backups(seen: BackupsSeen, now: datetime) -> BackupStep:
     step = next((step for step in steps if step is not None and step.acts), None)
     if step is not None:
         return step
-    going = expired(seen.backups, seen.restoring, seen.limits, now)
+    going = expired_backups(seen.backups, seen.restoring, seen.limits, now)
     if going:
         return act(BackupAction.EXPIRE, BackupReason.EXPIRED, going[0])
     following = follow(seen, now)
@@ -160,12 +160,12 @@ def why_kept(backup: Backup, seen: BackupsSeen) -> str:
 
 
 def follow(seen: BackupsSeen, now: datetime) -> BackupStep | None:
-    backup, progress = running(seen), seen.progress
+    backup, progress = running_backup(seen), seen.progress
     if backup is None or progress is None:
         return None
     look, limits = seen.limits.poll, seen.limits
     if progress.state is not OnReplica.UNKNOWN:
-        backup = backup.lacking(map(unapplied, progress.changing))
+        backup = backup.lacking(map(describe_unapplied, progress.changing))
     match progress.state:
         case OnReplica.CREATED:
             return act(BackupAction.FINISH, BackupReason.DONE, finish(backup, progress, seen, now))
@@ -197,7 +197,7 @@ def send_when_caught_up(
 ) -> BackupStep:
     """One stuck table must not prevent all backups, so in the end an incomplete one is made."""
     missing = [f"the latest rows of {table}" for table in progress.lagging]
-    missing += map(unapplied, progress.changing)
+    missing += map(describe_unapplied, progress.changing)
     if missing and now - (backup.started_at or now) < limits.catch_up:
         message = f"replica {backup.rid} waits for {', '.join(missing)}"
         return follow_on(backup.because(BackupReason.STARTED, message), limits.poll)
@@ -248,9 +248,9 @@ def failure(
 def begin(seen: BackupsSeen, now: datetime) -> BackupStep | None:
     """One backup at a time, oldest first. Its operation ID is recorded before the statement is
     sent."""
-    if running(seen) is not None:
+    if running_backup(seen) is not None:
         return None
-    for backup in waiting(seen):
+    for backup in waiting_backups(seen):
         if why_waits(backup, seen, now) or seen.place is None:
             continue
         base = choose_base(backup, seen.backups, seen.place, seen.limits, now)
@@ -281,7 +281,7 @@ def choose_replica(backup: Backup, serving: Sequence[str]) -> str:
     return min(serving, key=lambda rid: (rid == backup.rid, rid))
 
 
-def waiting(seen: BackupsSeen) -> list[Backup]:
+def waiting_backups(seen: BackupsSeen) -> list[Backup]:
     return sorted((b for b in seen.backups if b.waits), key=lambda b: (b.created_at, b.name))
 
 
@@ -298,7 +298,7 @@ def why_waits(backup: Backup, seen: BackupsSeen, now: datetime) -> tuple[BackupR
         return BackupReason.ASLEEP, "the primary is asleep and is being woken for this backup"
     if not seen.serving:
         return BackupReason.NO_REPLICA, "no replica of the primary is serving; it may be asleep"
-    other = running(seen)
+    other = running_backup(seen)
     if other is not None:
         return (
             BackupReason.QUEUED,
@@ -326,7 +326,7 @@ def is_covered(seen: BackupsSeen) -> bool:
 
 def wake(seen: BackupsSeen, now: datetime) -> BackupStep | None:
     """Wake the primary for a requested backup, or for a scheduled one if there is new data."""
-    for backup in waiting(seen):
+    for backup in waiting_backups(seen):
         why = why_waits(backup, seen, now)
         if why is not None and why[0] is BackupReason.ASLEEP:
             poll = seen.limits.poll
@@ -336,7 +336,7 @@ def wake(seen: BackupsSeen, now: datetime) -> BackupStep | None:
     return None
 
 
-def noted(seen: BackupsSeen, now: datetime) -> list[Backup]:
+def backups_to_update(seen: BackupsSeen, now: datetime) -> list[Backup]:
     """Backups whose recorded status is out of date."""
     found = []
     for backup in seen.backups:
@@ -353,7 +353,7 @@ def noted(seen: BackupsSeen, now: datetime) -> list[Backup]:
     ]
 
 
-def running(seen: BackupsSeen) -> Backup | None:
+def running_backup(seen: BackupsSeen) -> Backup | None:
     return next((backup for backup in seen.backups if backup.running), None)
 
 

@@ -101,14 +101,14 @@ class Definition:
                 found.append([])
             else:
                 found[-1].append(item.text)
-        return [unquoted(words[0]) if len(words) == 1 else None for words in found]
+        return [unquote(words[0]) if len(words) == 1 else None for words in found]
 
     @property
     def target(self) -> tuple[str, str] | None:
         """The table after TO."""
         words = [item.text for item in self.head[-2:]]
         found = QUALIFIED.fullmatch(words[-1]) if words[:-1] == ["TO"] else None
-        return (unquoted(found[1]), unquoted(found[2])) if found else None
+        return (unquote(found[1]), unquote(found[2])) if found else None
 
     @property
     def schedule(self) -> list[Item]:
@@ -141,7 +141,7 @@ def items(text: str, start: int = 0) -> Iterator[Item]:
             yield Item(text[start : token.end()], start, token.end())
 
 
-def unquoted(word: str) -> str:
+def unquote(word: str) -> str:
     if word[0] not in "'`":
         return word
     return re.sub(r"\\(.)", lambda m: ESCAPES.get(m[1], m[1]), word[1:-1], flags=re.DOTALL)

@@ -4,7 +4,7 @@ import hashlib
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from clickhouse_byoc.warehouses.backups.definition import TOKEN, Definition, Item, items, unquoted
+from clickhouse_byoc.warehouses.backups.definition import TOKEN, Definition, Item, items, unquote
 from clickhouse_byoc.warehouses.backups.isolation import (
     MATERIALIZED_VIEW,
     Isolated,
@@ -38,7 +38,7 @@ AS_RESTORED = {
 }
 """CREATE accepts what RESTORE does."""
 QUEUES = ("Kafka", "S3Queue", "AzureQueue", "RabbitMQ", "NATS", "FileLog")
-SHORTEST_SECRET = 6
+MIN_SECRET_LENGTH = 6
 
 
 class Change(NamedTuple):
@@ -100,7 +100,7 @@ def activation(isolated: Sequence[Isolated], paused: Mapping[str, tuple[str, str
             Change(each, each.database, (create(each) if each.kind else each.text,))
             for each in in_order(withheld)
         ),
-        *(resumed(each, *paused[mark(each)]) for each in views if mark(each) in paused),
+        *(resume_view(each, *paused[mark(each)]) for each in views if mark(each) in paused),
     ]
 
 
@@ -125,7 +125,7 @@ def in_order(withheld: Sequence[Definition]) -> list[Definition]:
     return ordered
 
 
-def resumed(each: Definition, database: str, name: str) -> Change:
+def resume_view(each: Definition, database: str, name: str) -> Change:
     """The schedule comes last, because it removes the mark."""
     alter = f"ALTER TABLE {identifier(database)}.{identifier(name)} MODIFY"
     query, schedule = each.source_of(each.query), each.source_of(each.schedule)
@@ -136,7 +136,7 @@ def without_secrets(error: str, each: Definition) -> str:
     """The server may quote the statement, and any string in it may be a credential."""
     strings = {token for token in TOKEN.findall(each.text) if token.startswith("'")}
     for quoted in sorted(strings, key=len, reverse=True):
-        long = len(quoted) - 2 >= SHORTEST_SECRET
-        for form in (quoted[1:-1], unquoted(quoted)) if long else (quoted,):
+        long = len(quoted) - 2 >= MIN_SECRET_LENGTH
+        for form in (quoted[1:-1], unquote(quoted)) if long else (quoted,):
             error = error.replace(form, "[hidden]")
     return error

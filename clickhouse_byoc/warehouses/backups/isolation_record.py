@@ -33,7 +33,7 @@ def isolation_secret(warehouse: Warehouse, isolated: Iterable[Isolated]) -> Mani
     }
 
 
-def isolated_in(data: Mapping[str, str]) -> list[Isolated]:
+def read_isolated(data: Mapping[str, str]) -> list[Isolated]:
     return [
         Isolated(
             definition=Definition(database=database, table=table, text=text),

@@ -33,7 +33,7 @@ def choose(asked: RestoreFrom, backups: Iterable[Backup]) -> Restore:
         )
     by_name = {backup.name: backup for backup in backups}
     if asked.backup:
-        return chosen(asked.backup, by_name.get(asked.backup), by_name)
+        return restore_of(asked.backup, by_name.get(asked.backup), by_name)
     found = [b for b in by_name.values() if b.warehouse == asked.warehouse and b.done]
     found = [b for b in found if not b.deleting and not_after(b, asked.at)]
     if not found:
@@ -42,7 +42,7 @@ def choose(asked: RestoreFrom, backups: Iterable[Backup]) -> Restore:
         return Restore().because(RestoreReason.NO_BACKUP, text)
     whole = [b for b in found if b.good] or found
     newest = max(whole, key=lambda b: (b.started_at or b.created_at, b.name))
-    return chosen(newest.name, newest, by_name)
+    return restore_of(newest.name, newest, by_name)
 
 
 def not_after(backup: Backup, at: datetime | None) -> bool:
@@ -50,7 +50,7 @@ def not_after(backup: Backup, at: datetime | None) -> bool:
     return at is None or (backup.started_at or backup.created_at) <= at
 
 
-def chosen(name: str, backup: Backup | None, by_name: Mapping[str, Backup]) -> Restore:
+def restore_of(name: str, backup: Backup | None, by_name: Mapping[str, Backup]) -> Restore:
     if backup is None or backup.deleting:
         return Restore().because(RestoreReason.NO_BACKUP, f"backup {name!r} does not exist")
     if not backup.done:
@@ -204,12 +204,12 @@ def follow(seen: RestoreSeen, now: datetime) -> RestoreStep:
             return RestoreStep(action=RestoreAction.SEND, restore=sent)
         case OperationState.UNKNOWN:
             text = f"replica {restore.rid} was restarted during the restore"
-            return failed(seen, RestoreReason.REPLICA_LOST, text, now)
+            return fail_or_retry(seen, RestoreReason.REPLICA_LOST, text, now)
         case OperationState.LOST:
             text = f"replica {restore.rid} no longer exists"
-            return failed(seen, RestoreReason.REPLICA_LOST, text, now)
+            return fail_or_retry(seen, RestoreReason.REPLICA_LOST, text, now)
         case OperationState.FAILED:
-            return failed(seen, RestoreReason.STATEMENT_FAILED, seen.error, now)
+            return fail_or_retry(seen, RestoreReason.STATEMENT_FAILED, seen.error, now)
         case OperationState.DONE:
             return advance(seen)
         case _:
@@ -234,7 +234,9 @@ def advance(seen: RestoreSeen) -> RestoreStep:
     return RestoreStep(action=RestoreAction.ADVANCE, restore=further)
 
 
-def failed(seen: RestoreSeen, reason: RestoreReason, message: str, now: datetime) -> RestoreStep:
+def fail_or_retry(
+    seen: RestoreSeen, reason: RestoreReason, message: str, now: datetime
+) -> RestoreStep:
     """Retry only if that cannot duplicate data. Otherwise, the warehouse must be deleted and
     created again."""
     restore = seen.restore

@@ -5,11 +5,11 @@ from collections.abc import Collection, Iterable
 from datetime import datetime
 
 from clickhouse_byoc.contract.backup import Backup, BackupPhase
-from clickhouse_byoc.warehouses.backups.chain import bases, finished
+from clickhouse_byoc.warehouses.backups.chain import bases, finish_order
 from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 
 
-def expired(
+def expired_backups(
     backups: Iterable[Backup], restoring: Collection[str], limits: BackupLimits, now: datetime
 ) -> list[Backup]:
     """Increments come before their bases, so the remaining backups are always complete."""
@@ -17,7 +17,7 @@ def expired(
     needed = kept_names(present, restoring, now)
     going = [b for b in present if b.done and b.name not in needed]
     stale = [b for b in present if b.phase is BackupPhase.FAILED and is_stale(b, limits, now)]
-    return [*sorted(going, key=lambda b: (b.chain, finished(b)), reverse=True), *stale]
+    return [*sorted(going, key=lambda b: (b.chain, finish_order(b)), reverse=True), *stale]
 
 
 def kept_names(backups: Iterable[Backup], restoring: Collection[str], now: datetime) -> set[str]:
@@ -26,7 +26,7 @@ def kept_names(backups: Iterable[Backup], restoring: Collection[str], now: datet
     done = [backup for backup in present if backup.done]
     kept = [b for b in done if b.expires_at is None or b.expires_at > now or b.name in restoring]
     good = [backup for backup in done if backup.good]
-    kept += [max(some, key=finished) for some in (done, good) if some]
+    kept += [max(some, key=finish_order) for some in (done, good) if some]
     kept += [b for b in present if b.running]
     return {b.name for b in kept} | {base.name for b in kept for base in bases(b, by_name)}
 

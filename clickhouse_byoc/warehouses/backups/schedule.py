@@ -21,7 +21,7 @@ def next_due(
     if plan.start_hour is not None:
         return next_at_hour(plan, plan.start_hour, last, created_at, now)
     anchor = min(last or created_at, now)
-    return latest(anchor + plan.period, plan.period, now)
+    return latest_occurrence(anchor + plan.period, plan.period, now)
 
 
 def next_at_hour(
@@ -30,7 +30,7 @@ def next_at_hour(
     """The first start time after the last backup that is at least the period minus one day
     later."""
     after = min(created_at, now) if last is None else last + plan.period - DAY
-    return latest(next_hour(after, hour), plan.period, now)
+    return latest_occurrence(next_hour(after, hour), plan.period, now)
 
 
 def next_hour(moment: datetime, hour: int) -> datetime:
@@ -39,7 +39,7 @@ def next_hour(moment: datetime, hour: int) -> datetime:
     return same_day if same_day > moment else same_day + DAY
 
 
-def latest(first: datetime, period: timedelta, now: datetime) -> datetime:
+def latest_occurrence(first: datetime, period: timedelta, now: datetime) -> datetime:
     """The last of `first`, `first + period`, ... that is not in the future, otherwise `first`."""
     if first > now:
         return first

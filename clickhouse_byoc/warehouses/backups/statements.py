@@ -88,7 +88,7 @@ def restore_data(without: Tables, disk: str, path: str, identity: str) -> str:
 
 def restore_rewritten(tables: Tables, disk: str, path: str, identity: str) -> str:
     """The rows of tables that were created with another definition than in the backup."""
-    elements = ", ".join(f"TABLE {name}" for name in qualified(tables))
+    elements = ", ".join(f"TABLE {name}" for name in qualified_names(tables))
     settings = ", allow_different_table_def = 1, create_table = 'must-exist'"
     return restore(elements, disk, path, identity, settings)
 
@@ -101,11 +101,11 @@ def restore(elements: str, disk: str, path: str, identity: str, settings: str = 
 
 
 def all_except(tables: Tables) -> str:
-    names = ", ".join(qualified(tables))
+    names = ", ".join(qualified_names(tables))
     return f"ALL EXCEPT TABLES {names}" if names else "ALL"
 
 
-def qualified(tables: Tables) -> list[str]:
+def qualified_names(tables: Tables) -> list[str]:
     return [f"{identifier(database)}.{identifier(table)}" for database, table in tables]
 
 
@@ -140,7 +140,7 @@ def replication(databases: Iterable[str]) -> str:
     return f"{REPLICATION} WHERE {among(databases)} {JSON}"
 
 
-def lagging(databases: Iterable[str], age_s: int) -> str:
+def lagging_tables(databases: Iterable[str], age_s: int) -> str:
     """Some tables that may lack rows inserted at least that long ago. It does not ask Keeper."""
     late = f"(inserts_in_queue > 0 OR absolute_delay > 0) AND absolute_delay >= {age_s}"
     return (

@@ -11,7 +11,7 @@ from clickhouse_byoc.contract.backup import TableFigures
 CHECKSUM_BITS = 128
 FILE_NAME = re.compile(rb"<name>data/([^/<]+)/([^/<]+)/([^/<]+)/[^<]*</name>")
 DATABASE_NAME = re.compile(rb"<name>metadata/([^/<]+)\.sql</name>")
-LONGEST_NAME = 4096
+MAX_NAME_LENGTH = 4096
 ACCESS_DATABASE = "system"
 
 
@@ -45,7 +45,7 @@ def matches(pattern: re.Pattern[bytes], chunks: Iterable[bytes]) -> Iterator[re.
         for found in pattern.finditer(rest):
             end = found.end()
             yield found
-        rest = rest[max(end, len(rest) - LONGEST_NAME) :]
+        rest = rest[max(end, len(rest) - MAX_NAME_LENGTH) :]
 
 
 def figures(

@@ -78,7 +78,7 @@ def keeper_manifests(deployment: Deployment, warehouse: Warehouse) -> list[Manif
             "kind": "PodDisruptionBudget",
             "metadata": metadata(name, warehouse, labels),
             "spec": {
-                "minAvailable": indispensable(warehouse),
+                "minAvailable": min_available(warehouse),
                 # Pods that are not ready do not block the drain of their node.
                 "unhealthyPodEvictionPolicy": "AlwaysAllow",
                 "selector": {"matchLabels": keeper_selector(warehouse)},
@@ -92,7 +92,7 @@ def newcomers(warehouse: Warehouse) -> str:
     return "".join(f"{number}\n" for number in warehouse.ensemble.newcomers)
 
 
-def indispensable(warehouse: Warehouse) -> int:
+def min_available(warehouse: Warehouse) -> int:
     """Number of ready members that a node drain must leave: a majority, not counting new members.
 
     With two members, as during a change, both are needed. If that change is stuck, their nodes can
@@ -199,12 +199,12 @@ def keeper_pod(deployment: Deployment, warehouse: Warehouse) -> Manifest:
                 },
                 "securityContext": restricted_container(),
                 # Loading a large snapshot takes minutes.
-                "startupProbe": listening(period_s=1, failures=900),
+                "startupProbe": listening_probe(period_s=1, failures=900),
                 # A rolling update continues once this member has a leader and follows it.
                 "readinessProbe": probe(
                     {"httpGet": {"path": READY_PATH, "port": "control"}}, period_s=5, failures=3
                 ),
-                "livenessProbe": listening(period_s=15, failures=8),
+                "livenessProbe": listening_probe(period_s=15, failures=8),
                 "volumeMounts": [
                     config,
                     data,
@@ -219,7 +219,7 @@ def keeper_pod(deployment: Deployment, warehouse: Warehouse) -> Manifest:
     }
 
 
-def listening(*, period_s: int, failures: int) -> Manifest:
+def listening_probe(*, period_s: int, failures: int) -> Manifest:
     return probe({"tcpSocket": {"port": "client"}}, period_s=period_s, failures=failures)
 
 

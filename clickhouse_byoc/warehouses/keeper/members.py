@@ -83,15 +83,15 @@ class MemberStep:
 
 def next_member_step(seen: EnsembleSeen) -> MemberStep:
     rules = (
-        clearing,
-        founding,
-        leaving,
-        joining,
-        forgetting,
+        clear_volumes,
+        found_ensemble,
+        remove_member,
+        add_member,
+        forget_lost_member,
         dismissal,
-        preparing,
-        shrinking,
-        growing,
+        prepare_member,
+        shrink_ensemble,
+        grow_ensemble,
     )
     for rule in rules:
         step = rule(seen)
@@ -100,7 +100,7 @@ def next_member_step(seen: EnsembleSeen) -> MemberStep:
     return wait(seen, Reason.STEADY)
 
 
-def clearing(seen: EnsembleSeen) -> MemberStep | None:
+def clear_volumes(seen: EnsembleSeen) -> MemberStep | None:
     """A recovery has dismissed all members. The new ones start once no old volume is left."""
     if len(seen.ensemble.standing({Standing.DISMISSED})) < len(seen.ensemble.members):
         return None
@@ -112,18 +112,18 @@ def clearing(seen: EnsembleSeen) -> MemberStep | None:
     return MemberStep(reason=Reason.MEMBER_MADE, ensemble=first_members(seen.wanted))
 
 
-def founding(seen: EnsembleSeen) -> MemberStep | None:
+def found_ensemble(seen: EnsembleSeen) -> MemberStep | None:
     """All initial members must be ready at the same time before anything relies on them."""
     if seen.ensemble.founded:
         return None
     missing = [n for n in seen.ensemble.listed if not seen.of(n).ready]
     if missing:
-        return wait(seen, Reason.KEEPER_NOT_READY, f"{named(missing)} not ready yet")
+        return wait(seen, Reason.KEEPER_NOT_READY, f"{describe_members(missing)} not ready yet")
     ensemble = seen.ensemble.all_as(Standing.MEMBER, seen.now)
     return MemberStep(reason=Reason.KEEPER_FOUNDED, ensemble=ensemble)
 
 
-def leaving(seen: EnsembleSeen) -> MemberStep | None:
+def remove_member(seen: EnsembleSeen) -> MemberStep | None:
     member = first(seen, Standing.LEAVING)
     if member is None:
         return None
@@ -134,7 +134,7 @@ def leaving(seen: EnsembleSeen) -> MemberStep | None:
             seen, number, Standing.JOINING, Reason.MEMBER_JOINS, "needed again for a majority"
         )
     if missing:
-        return again(seen, member, Reason.MEMBER_LEAVES, missing)
+        return resend_configuration(seen, member, Reason.MEMBER_LEAVES, missing)
     surplus = number == seen.ensemble.largest and number > seen.wanted
     if seen.of(number).lost and not surplus:
         return become(
@@ -160,7 +160,7 @@ def is_needed(seen: EnsembleSeen, number: int) -> bool:
     )
 
 
-def joining(seen: EnsembleSeen) -> MemberStep | None:
+def add_member(seen: EnsembleSeen) -> MemberStep | None:
     member = first(seen, Standing.JOINING)
     if member is None:
         return None
@@ -174,10 +174,10 @@ def joining(seen: EnsembleSeen) -> MemberStep | None:
     given_up = number > seen.wanted or (bool(seen.lost) and not counted)
     if given_up and number == seen.ensemble.largest:
         return become(seen, number, Standing.LEAVING, Reason.MEMBER_GIVEN_UP)
-    return again(seen, member, Reason.MEMBER_CATCHING_UP, missing)
+    return resend_configuration(seen, member, Reason.MEMBER_CATCHING_UP, missing)
 
 
-def forgetting(seen: EnsembleSeen) -> MemberStep | None:
+def forget_lost_member(seen: EnsembleSeen) -> MemberStep | None:
     """A member that lost its volume is removed before it may start over under the same number."""
     if not seen.lost:
         return None
@@ -215,7 +215,7 @@ def dismissal(seen: EnsembleSeen) -> MemberStep | None:
     )
 
 
-def preparing(seen: EnsembleSeen) -> MemberStep | None:
+def prepare_member(seen: EnsembleSeen) -> MemberStep | None:
     member = first(seen, Standing.PREPARING)
     if member is None:
         return None
@@ -232,7 +232,7 @@ def preparing(seen: EnsembleSeen) -> MemberStep | None:
     return become(seen, number, Standing.JOINING, Reason.MEMBER_JOINS)
 
 
-def shrinking(seen: EnsembleSeen) -> MemberStep | None:
+def shrink_ensemble(seen: EnsembleSeen) -> MemberStep | None:
     """Remove the last member. If it is the leader, Keeper transfers the leadership first."""
     number = seen.ensemble.largest
     if number <= seen.wanted:
@@ -243,7 +243,7 @@ def shrinking(seen: EnsembleSeen) -> MemberStep | None:
     return become(seen, number, Standing.LEAVING, Reason.MEMBER_LEAVES)
 
 
-def growing(seen: EnsembleSeen) -> MemberStep | None:
+def grow_ensemble(seen: EnsembleSeen) -> MemberStep | None:
     number = seen.ensemble.largest + 1
     if number > seen.wanted:
         return None
@@ -269,7 +269,7 @@ def not_proven(seen: EnsembleSeen, listed: Collection[int], without: Collection[
     """Why these members are not one ensemble that is in sync; empty if they are."""
     silent = [n for n in listed if not seen.of(n).serves and n not in without]
     if silent:
-        return f"{named(silent)} not serving"
+        return f"{describe_members(silent)} not serving"
     if 2 * len(without) >= len(listed):
         return "too few members still have their data for a majority"
     if seen.rolling:
@@ -291,7 +291,9 @@ def not_counted(seen: EnsembleSeen, listed: Collection[int]) -> str:
     """Why none of these members leads exactly this ensemble; empty if one does."""
     leaders = leaders_of(seen, listed)
     if len(leaders) != 1:
-        return f"{named(leaders)} all leading" if leaders else "the ensemble has no leader"
+        return (
+            f"{describe_members(leaders)} all leading" if leaders else "the ensemble has no leader"
+        )
     leader = seen.of(leaders[0]).report
     if leader is None or leader.followers != len(listed) - 1:
         counts = leader.followers if leader else 0
@@ -305,7 +307,7 @@ def not_synced(seen: EnsembleSeen, listed: Collection[int], synced: int) -> str:
         return f"{leader.synced if leader else 0} of {synced} followers are in sync"
     reports = {n: seen.of(n).report for n in listed if seen.of(n).serves}
     behind = [n for n, report in reports.items() if report and 2 * report.znodes < leader.znodes]
-    return f"{named(behind)} missing nodes that the leader has" if behind else ""
+    return f"{describe_members(behind)} missing nodes that the leader has" if behind else ""
 
 
 def leaders_of(seen: EnsembleSeen, listed: Collection[int]) -> list[int]:
@@ -325,7 +327,9 @@ def become(
     return MemberStep(reason=reason, ensemble=seen.ensemble.with_one(changed), message=message)
 
 
-def again(seen: EnsembleSeen, member: Member, reason: Reason, missing: str) -> MemberStep:
+def resend_configuration(
+    seen: EnsembleSeen, member: Member, reason: Reason, missing: str
+) -> MemberStep:
     """Send the configuration again, because it may have arrived while there was no leader."""
     message = f"member {member.number}: {missing}"
     if member.since is not None and seen.now - member.since < RESEND_AFTER:
@@ -338,6 +342,6 @@ def wait(seen: EnsembleSeen, reason: Reason, message: str = "") -> MemberStep:
     return MemberStep(reason=reason, ensemble=seen.ensemble, message=message)
 
 
-def named(numbers: Collection[int]) -> str:
+def describe_members(numbers: Collection[int]) -> str:
     word = "member" if len(numbers) == 1 else "members"
     return f"{word} {', '.join(str(number) for number in sorted(numbers))}"

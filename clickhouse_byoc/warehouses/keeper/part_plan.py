@@ -9,10 +9,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import groupby
 
-from clickhouse_byoc.warehouses.server.parts import Part, part_from, uncovered
+from clickhouse_byoc.warehouses.server.parts import Part, part_from, uncovered_parts
 
 PATCH = "patch-"
-SHOWN = 3
+MAX_SHOWN = 3
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -82,7 +82,7 @@ def plan_parts(
         pieces=pieces_of(sources),
         leftovers={rid: leftovers_of(holding, kept) for rid, holding in holdings.items()},
         notes=[
-            f"parts {listed(names)} {why}; the originals are in system.detached_parts"
+            f"parts {format_names(names)} {why}; the originals are in system.detached_parts"
             for why, names in doubts.items()
             if names
         ],
@@ -141,7 +141,7 @@ def pending_patches(name: str, patches: Mapping[str, Mapping[str, Part]]) -> lis
 
 
 def lacks(holding: Holding, patches: Sequence[str]) -> int:
-    return len(uncovered(patches, filter(is_patch, holding.rows))) if patches else 0
+    return len(uncovered_parts(patches, filter(is_patch, holding.rows))) if patches else 0
 
 
 def pieces_of(sources: Mapping[str, str]) -> list[Piece]:
@@ -170,6 +170,6 @@ def leftovers_of(holding: Holding, kept: Sequence[str]) -> list[str]:
     )
 
 
-def listed(names: Sequence[str]) -> str:
-    more = f" and {len(names) - SHOWN} more" if len(names) > SHOWN else ""
-    return ", ".join(names[:SHOWN]) + more
+def format_names(names: Sequence[str]) -> str:
+    more = f" and {len(names) - MAX_SHOWN} more" if len(names) > MAX_SHOWN else ""
+    return ", ".join(names[:MAX_SHOWN]) + more

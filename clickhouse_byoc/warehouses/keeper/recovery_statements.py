@@ -62,7 +62,7 @@ WHERE match(name, '^allow_(suspicious|experimental)_') AND type = 'Bool' AND NOT
 HAS_PART_LOG = "SELECT 1 FROM system.tables WHERE database = 'system' AND name = 'part_log'"
 
 
-def qualified(database: str, name: str) -> str:
+def qualified_name(database: str, name: str) -> str:
     return f"{identifier(database)}.{identifier(name)}"
 
 

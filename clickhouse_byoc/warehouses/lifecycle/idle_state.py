@@ -7,7 +7,7 @@ from typing import Any
 
 from clickhouse_byoc.contract.model import Requests
 
-SLEEP_REQUEST_LASTS = timedelta(minutes=10)
+SLEEP_REQUEST_LIFETIME = timedelta(minutes=10)
 BACKUP_CALL = "backup-"
 """Prefix of wake requests made for a backup."""
 
@@ -34,12 +34,12 @@ class IdleMemory:
         return self.wake_seen.startswith(BACKUP_CALL)
 
 
-def noticed(memory: IdleMemory, requests: Requests, now: datetime) -> IdleMemory:
+def with_sleep_request(memory: IdleMemory, requests: Requests, now: datetime) -> IdleMemory:
     """Add a new sleep request, and drop one that has expired."""
     if requests.sleep not in ("", memory.sleep_seen):
         return replace(memory, sleep_seen=requests.sleep, asked_to_sleep_at=now)
     asked_at = memory.asked_to_sleep_at
-    if asked_at is not None and now - asked_at > SLEEP_REQUEST_LASTS:
+    if asked_at is not None and now - asked_at > SLEEP_REQUEST_LIFETIME:
         return replace(memory, asked_to_sleep_at=None)
     return memory
 

@@ -4,7 +4,7 @@ from datetime import datetime
 
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.moments import moment_text
-from clickhouse_byoc.scaling.renewal import defer, deferred, is_due
+from clickhouse_byoc.scaling.renewal import defer, deferred_replicas, is_due
 from clickhouse_byoc.scaling.replicas import ObservedReplicas
 from clickhouse_byoc.scaling.upgrading import Currency
 from clickhouse_byoc.warehouses.lifecycle.phases import ASLEEP, Phase
@@ -23,14 +23,14 @@ def within_window(
 def wakes_for_window(seen: ObservedReplicas, warehouse: Warehouse | None, now: datetime) -> bool:
     """Otherwise a service that always sleeps at that time would never get a new release."""
     window = warehouse.window if warehouse else None
-    return window is not None and window.is_open(now) and bool(deferred(seen))
+    return window is not None and window.is_open(now) and bool(deferred_replicas(seen))
 
 
 def release_conditions(
     seen: ObservedReplicas, warehouse: Warehouse | None, now: datetime
 ) -> list[Condition]:
     """Empty unless replicas wait for the window."""
-    window, waiting = warehouse.window if warehouse else None, deferred(seen)
+    window, waiting = warehouse.window if warehouse else None, deferred_replicas(seen)
     if window is None or not waiting:
         return []
     when = (

@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from clickhouse_byoc.scaling.replicas import ObservedReplicas
-from clickhouse_byoc.scaling.selection import capacity, matching
+from clickhouse_byoc.scaling.selection import capacity, matching_replicas
 
 
 class Phase(StrEnum):
@@ -29,7 +29,7 @@ ASLEEP = (Phase.STOPPED, Phase.IDLE, Phase.WAKING, Phase.STOPPING)
 def running_phase(seen: ObservedReplicas, previous: Phase | None) -> Phase:
     """Phase of a service that should be running."""
     up, wanted = capacity(seen), seen.wanted.replicas
-    same = matching(seen)
+    same = matching_replicas(seen)
     complete = len(same) == wanted == len(seen.replicas)
     if complete and all(replica.up for replica in same):
         return Phase.RUNNING

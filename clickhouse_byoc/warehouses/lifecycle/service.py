@@ -5,7 +5,7 @@ from datetime import datetime
 
 from clickhouse_byoc.contract.model import Desired, Retention, Service, Warehouse
 from clickhouse_byoc.scaling.database_changes import record_changes, tidy
-from clickhouse_byoc.scaling.removal import next_removal, parting
+from clickhouse_byoc.scaling.removal import next_drain_step, next_removal
 from clickhouse_byoc.scaling.replacement import next_step, record
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.selection import rids
@@ -70,10 +70,10 @@ def decide(seen: ServiceSeen, now: datetime) -> Decision:
         step = wait(Reason.KEEPER_NOT_READY, "waiting for a majority of Keeper members")
         return Decision(step=step, phase=Phase.PENDING, op=op)
     if service.desired is Desired.STOPPED and seen.stop_verdict.accepted:
-        return stopping(seen, now)
+        return decide_stopping(seen, now)
     if wakes_for_window(seen.replicas, seen.warehouse, now):
-        return running(seen, now)
-    return resting(seen) or running(seen, now)
+        return decide_running(seen, now)
+    return decide_at_rest(seen) or decide_running(seen, now)
 
 
 def before_objects(seen: ServiceSeen) -> Phase:
@@ -92,7 +92,7 @@ def without_keeper(seen: ServiceSeen) -> Phase:
     return Phase.DEGRADED if seen.previous else Phase.PENDING
 
 
-def resting(seen: ServiceSeen) -> Decision | None:
+def decide_at_rest(seen: ServiceSeen) -> Decision | None:
     rested = rest_step(seen.replicas, seen.rest, seen.previous)
     if rested is None:
         return None
@@ -101,7 +101,7 @@ def resting(seen: ServiceSeen) -> Decision | None:
     return Decision(step=step, phase=phase, op=seen.replicas.op, asleep=asleep)
 
 
-def running(seen: ServiceSeen, now: datetime) -> Decision:
+def decide_running(seen: ServiceSeen, now: datetime) -> Decision:
     waiting = wait_for_primary(seen.replicas, seen.rest)
     step = waiting or tidy(seen.replicas, resume(seen.replicas, next_step(seen.replicas, now)), now)
     return Decision(
@@ -112,7 +112,7 @@ def running(seen: ServiceSeen, now: datetime) -> Decision:
     )
 
 
-def stopping(seen: ServiceSeen, now: datetime) -> Decision:
+def decide_stopping(seen: ServiceSeen, now: datetime) -> Decision:
     """Replicas stay registered and keep their volumes. Replicas that are being removed are handled
     first."""
     op = seen.replicas.op
@@ -179,7 +179,7 @@ def give_up_replicas(seen: ServiceSeen, now: datetime) -> Step:
     if barred:
         return act(Action.STOP, Reason.DELETE_WANTED, barred)
     removal = next_removal(condemned, soon)
-    leading = record_changes(seen.replicas, now) or parting(seen.replicas, rest, now)
+    leading = record_changes(seen.replicas, now) or next_drain_step(seen.replicas, rest, now)
     if leading is not None and leading.acts:
         return leading
     return removal or leading or wait(Reason.POD_ENDING, look_again=soon)

@@ -131,7 +131,7 @@ def service_status(
         "idle": idle_status(idle, service.activator_port),
         "lastStartSeconds": last_start_seconds(phase, before, now),
         "since": since(phase, before, now),
-        "conditions": merged(conditions, before, service.generation, now),
+        "conditions": merge_conditions(conditions, before, service.generation, now),
     }
 
 
@@ -276,7 +276,7 @@ def warehouse_status(
         "services": services,
         "credentialsSecret": warehouse.secret_name,
         "since": since(phase, before, now),
-        "conditions": merged(conditions, before, warehouse.generation, now),
+        "conditions": merge_conditions(conditions, before, warehouse.generation, now),
     }
 
 
@@ -303,7 +303,7 @@ def since(phase: str, before: Mapping[str, Any], now: datetime) -> str:
     return moment_text(now)
 
 
-def merged(
+def merge_conditions(
     conditions: Sequence[Condition], before: Mapping[str, Any], generation: int, now: datetime
 ) -> list[Status]:
     """With the time at which the status of each condition last changed."""
@@ -329,7 +329,7 @@ def condition_status(
     }
 
 
-def changed(before: Mapping[str, Any], status: Mapping[str, Any]) -> bool:
+def would_change(before: Mapping[str, Any], status: Mapping[str, Any]) -> bool:
     """Whether writing would change anything; None stands for a missing field.
 
     Fields not in `status` belong to others and are ignored.

@@ -60,7 +60,7 @@ def keeper_selector(warehouse: Warehouse) -> dict[str, str]:
     return {APP_LABEL: KEEPER_APP, WAREHOUSE_LABEL: warehouse.name}
 
 
-def owned_by(owner: Service | Warehouse) -> list[Manifest]:
+def owner_references(owner: Service | Warehouse) -> list[Manifest]:
     """The garbage collector deletes the objects when their owner is gone."""
     return [
         {
@@ -84,7 +84,7 @@ def metadata(
         "name": name,
         "namespace": owner.namespace,
         "labels": dict(labels),
-        "ownerReferences": owned_by(owner),
+        "ownerReferences": owner_references(owner),
     }
     return described | ({"annotations": dict(annotations)} if annotations else {})
 

@@ -32,7 +32,7 @@ from clickhouse_byoc.warehouses.manifests.parts import (
     spread,
     volume_claim,
 )
-from clickhouse_byoc.warehouses.manifests.request import digest_of, requested
+from clickhouse_byoc.warehouses.manifests.request import digest_of, request_of
 from clickhouse_byoc.warehouses.manifests.security_context import (
     restricted_container,
     restricted_pod,
@@ -67,7 +67,7 @@ def replica_manifests(
     """In creation order: the StatefulSet comes last, because it starts the pod."""
     labels = replica_labels(deployment, warehouse, service, rid)
     name = service.replica_name(rid)
-    request = digest_of(requested(deployment, warehouse, service))
+    request = digest_of(request_of(deployment, warehouse, service))
     return [
         config_map(deployment, warehouse, service, rid),
         {

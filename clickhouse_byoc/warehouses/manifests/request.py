@@ -18,7 +18,7 @@ from clickhouse_byoc.warehouses.manifests.parts import Manifest
 Request = dict[str, Any]
 
 
-def requested(deployment: Deployment, warehouse: Warehouse, service: Service) -> Request:
+def request_of(deployment: Deployment, warehouse: Warehouse, service: Service) -> Request:
     """Everything in the definition of a replica that users can change."""
     place = backup_place(deployment, warehouse)
     access = (place.region, place.role_arn, place.role_session_name, place.secret) if place else ()

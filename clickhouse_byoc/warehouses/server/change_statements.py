@@ -19,7 +19,7 @@ FROM system.clusters WHERE startsWith(cluster, 'all_groups.') GROUP BY cluster F
 """
 
 
-def queued_for(rid: str) -> str:
+def queued_statements(rid: str) -> str:
     """Entries of the distributed DDL queue. A server runs them in order, so one before the last
     that it finished will never run."""
     return f"""
@@ -34,7 +34,7 @@ WHERE match(query, '{ABOUT_DATABASES}') ORDER BY entry FORMAT JSONEachRow
 """  # noqa: S608 - the id is quoted
 
 
-def created_by(statement: str) -> tuple[str, str] | None:
+def created_database(statement: str) -> tuple[str, str] | None:
     """The UUID and name of the replicated database that a queued statement creates."""
     found = CREATED.match(statement)
     if found is None:
@@ -42,19 +42,19 @@ def created_by(statement: str) -> tuple[str, str] | None:
     return found["uuid"], found["plain"] or re.sub(r"\\(.)", r"\1", found["quoted"])
 
 
-def dropped_at(name: str, since: datetime) -> str:
+def drop_time(name: str, since: datetime) -> str:
     """The time of the first DROP DATABASE in microseconds; no row if there was none."""
     kind = "query_kind = 'Drop' AND match(query, '(?is)DROP\\\\s+DATABASE')"
-    return logged(name, kind, int(since.timestamp()) * 1_000_000)
+    return first_logged_time(name, kind, int(since.timestamp()) * 1_000_000)
 
 
-def created_at(name: str, since_us: int) -> str:
-    """Like `dropped_at`, for a client's CREATE of the database or of anything in it."""
+def create_time(name: str, since_us: int) -> str:
+    """Like `drop_time`, for a client's CREATE of the database or of anything in it."""
     kind = "query_kind = 'Create' AND is_initial_query AND user NOT IN ('', 'byoc_operator')"
-    return logged(name, f"{kind} AND NOT startsWith(query, '/* ddl_entry')", since_us)
+    return first_logged_time(name, f"{kind} AND NOT startsWith(query, '/* ddl_entry')", since_us)
 
 
-def logged(name: str, kind: str, since_us: int) -> str:
+def first_logged_time(name: str, kind: str, since_us: int) -> str:
     return f"""
 WITH fromUnixTimestamp64Micro(toInt64({since_us})) AS since
 SELECT toUnixTimestamp64Micro(query_start_time_microseconds) AS at FROM system.query_log

@@ -22,7 +22,7 @@ from clickhouse_byoc.warehouses.server.shared_database import (
     DATABASE_SETTINGS,
     REPLICATED_TABLE_SETTINGS,
     TABLE_SETTINGS,
-    known_to,
+    supported_settings,
 )
 from clickhouse_byoc.warehouses.server.storage_profiles import (
     POLICY,
@@ -226,7 +226,7 @@ def tables(
         "old_parts_lifetime": int(MERGED_PARTS_KEPT.total_seconds()),
     }
     image = server_image(deployment, warehouse, service)
-    settings |= known_to(image, TABLE_SETTINGS)
+    settings |= supported_settings(image, TABLE_SETTINGS)
     settings |= dict(PROFILES[warehouse.profile].merge_tree)
     if service.read_only:
         settings |= {"always_fetch_merged_part": 1, "replicated_can_become_leader": 0}
@@ -237,8 +237,8 @@ def tables(
         "format_schema_path": "/var/lib/clickhouse/format_schemas/",
         "storage_configuration": storage_configuration(deployment, warehouse, rid),
         "merge_tree": settings,
-        "replicated_merge_tree": known_to(image, REPLICATED_TABLE_SETTINGS),
-        "database_replicated": known_to(image, DATABASE_SETTINGS)
+        "replicated_merge_tree": supported_settings(image, REPLICATED_TABLE_SETTINGS),
+        "database_replicated": supported_settings(image, DATABASE_SETTINGS)
         | {"collection_name": AUTHENTICATION},
         "default_replica_path": "/clickhouse/tables/{uuid}/{shard}",
         "default_replica_name": "{replica}",

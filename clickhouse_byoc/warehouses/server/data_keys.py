@@ -99,11 +99,11 @@ def key_summary(seen: KeysSeen) -> str:
     count = len(seen.keys)
     return (
         f"data key {count} encrypts new files; data keys are encrypted with"
-        f" {', '.join(wrapped_by(seen))}"
+        f" {', '.join(wrapping_keys(seen))}"
     )
 
 
-def wrapped_by(seen: KeysSeen) -> list[str]:
+def wrapping_keys(seen: KeysSeen) -> list[str]:
     return sorted({key.kms_key_arn for key in seen.keys})
 
 

@@ -8,10 +8,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
-from clickhouse_byoc.warehouses.server.parts import uncovered
+from clickhouse_byoc.warehouses.server.parts import uncovered_parts
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
-SHOWN = 3
+MAX_SHOWN = 3
 WITHOUT_LOCAL_ROWS = re.compile(
     "(Replicated|Shared).*MergeTree|KeeperMap"
     "|View|MaterializedView|Dictionary|TimeSeries|Null|Merge|Alias|Loop|GenerateRandom|Fuzz.*"
@@ -99,17 +99,17 @@ class Stored:
 
 
 def describe(findings: Sequence[Finding]) -> str:
-    more = f"; and {len(findings) - SHOWN} more" if len(findings) > SHOWN else ""
-    return "; ".join(map(str, findings[:SHOWN])) + more
+    more = f"; and {len(findings) - MAX_SHOWN} more" if len(findings) > MAX_SHOWN else ""
+    return "; ".join(map(str, findings[:MAX_SHOWN])) + more
 
 
-def qualified(database: str, table: str) -> str:
+def qualified_name(database: str, table: str) -> str:
     return ".".join(n if n.isidentifier() else identifier(n) for n in (database, table))
 
 
 def local_rows(tables: Iterable[TableSeen]) -> Iterator[Finding]:
     for table in tables:
-        name = qualified(table.database, table.name)
+        name = qualified_name(table.database, table.name)
         if table.has_rows is None:
             what = f"table {name} with engine {table.engine}, whose data cannot be checked"
             yield Finding(what=what, way_out=f"DROP TABLE {name}", database=table.database)
@@ -132,10 +132,10 @@ def missing_parts(leaving: Iterable[Stored], held: Iterable[Stored], rid: str) -
     """Tables are compared by UUID, because a name can refer to different tables."""
     there = {table.uuid: table.parts for table in held}
     for table in leaving:
-        if parts := uncovered(table.parts, there.get(table.uuid, ())):
-            name = qualified(table.database, table.table)
+        if parts := uncovered_parts(table.parts, there.get(table.uuid, ())):
+            name = qualified_name(table.database, table.table)
             yield Finding(
-                what=f"parts of {name}: {', '.join(parts[:SHOWN])}",
+                what=f"parts of {name}: {', '.join(parts[:MAX_SHOWN])}",
                 way_out=f"replica {rid} has not fetched them: see its system.replication_queue",
                 database=table.database,
             )
@@ -145,7 +145,7 @@ def detached_parts(leaving: Iterable[Stored], held: Iterable[Stored]) -> Iterato
     there = {(one.uuid, part) for one in held for part in one.parts}
     for one in leaving:
         if any((one.uuid, part) not in there for part in one.parts):
-            name = qualified(one.database, one.table)
+            name = qualified_name(one.database, one.table)
             which = f"PARTITION ID {literal(one.partition)}"
             if not one.partition:
                 which = f"PART {literal(one.parts[0])}"
@@ -161,7 +161,7 @@ def detached_tables(leaving: Iterable[Stored], held: Iterable[Stored]) -> Iterat
     there = {one.uuid for one in held}
     for one in leaving:
         if one.uuid not in there:
-            name = qualified(one.database, one.table)
+            name = qualified_name(one.database, one.table)
             yield Finding(
                 what=f"detached table {name}", way_out=f"ATTACH TABLE {name}", database=one.database
             )

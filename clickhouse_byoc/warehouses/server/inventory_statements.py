@@ -91,7 +91,7 @@ def flush_buffer(database: str, table: str) -> str:
     return f"OPTIMIZE TABLE {identifier(database)}.{identifier(table)}"
 
 
-def awaited_from(rid: str) -> str:
+def tables_awaiting_parts(rid: str) -> str:
     """Tables with parts that another replica has written, and that this one has yet to fetch."""
     return (
         "SELECT DISTINCT database || '.' || table AS name"  # noqa: S608 - the id is quoted

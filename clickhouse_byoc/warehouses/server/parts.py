@@ -39,7 +39,7 @@ def part_from(name: str) -> Part:
     )
 
 
-def uncovered(leaving: Iterable[str], held: Iterable[str]) -> list[str]:
+def uncovered_parts(leaving: Iterable[str], held: Iterable[str]) -> list[str]:
     """Parts of the departing replica that are not covered by any part on the other replica."""
     by_partition: dict[str, list[Part]] = {}
     exact = set(held)
@@ -47,9 +47,11 @@ def uncovered(leaving: Iterable[str], held: Iterable[str]) -> list[str]:
         part = part_from(name)
         by_partition.setdefault(part.partition, []).append(part)
     return [
-        name for name in leaving if name not in exact and not covered(part_from(name), by_partition)
+        name
+        for name in leaving
+        if name not in exact and not is_covered(part_from(name), by_partition)
     ]
 
 
-def covered(part: Part, by_partition: dict[str, list[Part]]) -> bool:
+def is_covered(part: Part, by_partition: dict[str, list[Part]]) -> bool:
     return any(other.covers(part) for other in by_partition.get(part.partition, ()))

@@ -126,7 +126,7 @@ def passwords_manifest(
     }
 
 
-def recorded_in(data: Mapping[str, str]) -> dict[str, Accepted]:
+def read_accepted(data: Mapping[str, str]) -> dict[str, Accepted]:
     found = json.loads(base64.b64decode(data.get(RECORD, "")) or "{}")
     return {user: Accepted(**one) for user, one in found.items()}
 

@@ -3,7 +3,7 @@
 from collections.abc import Collection
 
 from clickhouse_byoc.warehouses.keeper.part_plan import by_partition, is_patch, pending_patches
-from clickhouse_byoc.warehouses.server.parts import uncovered
+from clickhouse_byoc.warehouses.server.parts import uncovered_parts
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 # A delayed replica may be waiting for a part that only a lost replica has.
@@ -38,7 +38,7 @@ def is_unused(patch: str, holdings: Collection[Collection[str]]) -> bool:
 def has_applied(patch: str, parts: Collection[str]) -> bool:
     patches = by_partition([patch])
     older = {name for name in parts if not is_patch(name) and pending_patches(name, patches)}
-    return not uncovered([patch, *older], set(parts) - older)
+    return not uncovered_parts([patch, *older], set(parts) - older)
 
 
 def path_of_table(database: str, table: str) -> str:

@@ -65,7 +65,7 @@ DATABASE_SETTINGS = {
 }
 
 
-def known_to(image: str, settings: Mapping[str, Setting]) -> dict[str, Node]:
+def supported_settings(image: str, settings: Mapping[str, Setting]) -> dict[str, Node]:
     """An image whose tag is not a version counts as new."""
     release = release_of(image)
     return {

@@ -2,7 +2,7 @@
 
 import re
 
-from clickhouse_byoc.sql.refusals import keeping_repeats
+from clickhouse_byoc.sql.refusals import without_deduplication
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 ASIDE = re.compile(r" \(being shared [0-9a-f]{8}\)$")
@@ -59,7 +59,7 @@ def read_only_in(database: str) -> str:
     return f"SELECT table FROM system.replicas WHERE {where} FORMAT JSONEachRow"  # noqa: S608
 
 
-def running_for(seconds: float) -> str:
+def long_queries(seconds: float) -> str:
     """Queries of users that are at least this old, and our own moves, which outlive a timeout."""
     return f"""
 SELECT count() AS queries FROM system.processes
@@ -74,7 +74,7 @@ def set_aside(database: str, uuid: str) -> str:
     return f"{database} (being shared {uuid[:8]})"
 
 
-def moving(table: str, rid: str) -> str:
+def moving_name(table: str, rid: str) -> str:
     return f"{table} (moving from {rid})"
 
 
@@ -109,7 +109,7 @@ def table_in(database: str, name: str) -> str:
     return f"{identifier(database)}.{identifier(name)}"
 
 
-def replicated(definition: str) -> str:
+def replicated_definition(definition: str) -> str:
     """The definition that makes all replicas share the rows of the table, at a new Keeper path."""
 
     def engine(found: re.Match[str]) -> str:
@@ -118,7 +118,7 @@ def replicated(definition: str) -> str:
 
     found = MERGE_TREE.search(definition)
     shared = MERGE_TREE.sub(engine, definition, count=1)
-    return keeping_repeats(shared.encode()).decode() if found and found["plain"] else shared
+    return without_deduplication(shared.encode()).decode() if found and found["plain"] else shared
 
 
 def without_first_refresh(definition: str) -> str:

@@ -124,7 +124,7 @@ def sync_database(name: str) -> str:
     return f"SYSTEM SYNC DATABASE REPLICA {identifier(name)}"
 
 
-def registered_in(rid: str) -> str:
+def registered_databases(rid: str) -> str:
     """Databases in which a replica is still registered, according to another replica."""
     names = "SELECT DISTINCT replaceOne(cluster, 'all_groups.', '') AS name"
     here = f"FROM system.clusters WHERE database_replica_name = {literal(rid)}"

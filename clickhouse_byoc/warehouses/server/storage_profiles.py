@@ -79,7 +79,7 @@ def missing_engine(deployment: Deployment, warehouse: Warehouse) -> str:
 def storage_configuration(deployment: Deployment, warehouse: Warehouse, rid: str) -> Node:
     """Disks and the storage policy of tables. System tables stay on the replica's volume."""
     volume = encrypted_volume() if warehouse.encryption else {}
-    objects = object_disks(deployment, warehouse, rid) if bucketed(warehouse) else {}
+    objects = object_disks(deployment, warehouse, rid) if uses_bucket(warehouse) else {}
     disks = {**volume, **objects, **backup_disks(deployment, warehouse)}
     policies: dict[str, Node] = {POLICY: on_disk(tables_disk(warehouse))}
     if warehouse.encryption:
@@ -87,14 +87,14 @@ def storage_configuration(deployment: Deployment, warehouse: Warehouse, rid: str
     return ({"disks": disks} if disks else {}) | {"policies": policies}
 
 
-def bucketed(warehouse: Warehouse) -> bool:
+def uses_bucket(warehouse: Warehouse) -> bool:
     return warehouse.disk is Disk.OBJECT_STORAGE
 
 
 def tables_disk(warehouse: Warehouse) -> str:
     if warehouse.encryption:
-        return ENCRYPTED_OBJECTS if bucketed(warehouse) else ENCRYPTED_VOLUME
-    return "cached_objects" if bucketed(warehouse) else "default"
+        return ENCRYPTED_OBJECTS if uses_bucket(warehouse) else ENCRYPTED_VOLUME
+    return "cached_objects" if uses_bucket(warehouse) else "default"
 
 
 def on_disk(disk: str) -> Node:
@@ -106,11 +106,11 @@ def encrypted_volume() -> dict[str, Node]:
     encrypted."""
     return {
         "volume": {"type": "local", "path": "/var/lib/clickhouse/disks/volume/"},
-        ENCRYPTED_VOLUME: encrypted("volume"),
+        ENCRYPTED_VOLUME: encrypted_disk("volume"),
     }
 
 
-def encrypted(disk: str) -> Node:
+def encrypted_disk(disk: str) -> Node:
     """The keys are not in the configuration, but in the file that the init container decrypted."""
     return Including(
         name=KEYS_SECTION, content={"type": "encrypted", "disk": disk, "path": "encrypted/"}
@@ -140,7 +140,7 @@ def object_disks(deployment: Deployment, warehouse: Warehouse, rid: str) -> dict
         },
     }
     if warehouse.encryption:
-        disks[ENCRYPTED_OBJECTS] = encrypted("cached_objects")
+        disks[ENCRYPTED_OBJECTS] = encrypted_disk("cached_objects")
     return disks
 
 

@@ -14,7 +14,7 @@ from clickhouse_byoc.warehouses.server.shared_database import (
     DATABASE_SETTINGS,
     PINNED_SETTINGS,
     QUERY_SETTINGS,
-    known_to,
+    supported_settings,
 )
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
 from clickhouse_byoc.warehouses.server.xml_document import Node, xml_document
@@ -63,11 +63,11 @@ def profiles(profile: str, service: Service, image: str) -> dict[str, Node]:
     The server applies `default` below every other profile, so `internal` has to lift its
     restrictions, and the settings of the service.
     """
-    pinned = known_to(image, PINNED_SETTINGS)
+    pinned = supported_settings(image, PINNED_SETTINGS)
     settings = {**query_settings(profile, service.size), **pinned}
     chosen = dict(service.settings)
     fixed: dict[str, Node] = {name: {"const": ""} for name in pinned}
-    people: dict[str, Node] = {**settings, **known_to(image, QUERY_SETTINGS), **chosen}
+    people: dict[str, Node] = {**settings, **supported_settings(image, QUERY_SETTINGS), **chosen}
     controller: dict[str, Node] = {**own_defaults(list(chosen)), **settings}
     # A new replica creates all tables with this profile, also those of engine Distributed.
     controller |= ANY_ENGINE
@@ -84,7 +84,7 @@ def profiles(profile: str, service: Service, image: str) -> dict[str, Node]:
 def distributed_profile(image: str) -> dict[str, Node]:
     """The server counts Distributed among the unreplicated engines. Users may create such tables
     where it writes their rows once."""
-    return {DISTRIBUTED_PROFILE: ANY_ENGINE} if known_to(image, DATABASE_SETTINGS) else {}
+    return {DISTRIBUTED_PROFILE: ANY_ENGINE} if supported_settings(image, DATABASE_SETTINGS) else {}
 
 
 def query_settings(profile: str, size: Size) -> Mapping[str, Node]:

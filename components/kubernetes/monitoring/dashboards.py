@@ -7,7 +7,7 @@ from itertools import groupby
 from string import ascii_uppercase
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.panels.panel import SCRAPE, Board, Limit, Line, Panel, filled
+from clickhouse_byoc.panels.panel import SCRAPE_INTERVAL, Board, Limit, Line, Panel, fill_expression
 
 DATASOURCE = {"type": "prometheus", "uid": "prometheus"}
 GRID_WIDTH = 24
@@ -111,10 +111,10 @@ def target(board: Board, panel: Panel, line: Line) -> Document:
     legend = f"{{{{{told_apart_by}}}}} {line.name}" if told_apart_by else line.name
     document: Document = {
         "datasource": DATASOURCE,
-        "expr": filled(line, labels, "$__rate_interval"),
+        "expr": fill_expression(line, labels, "$__rate_interval"),
         "legendFormat": legend,
     }
-    if panel.sampled_every != SCRAPE:
+    if panel.sampled_every != SCRAPE_INTERVAL:
         # Grafana derives $__rate_interval from it.
         document["interval"] = f"{int(panel.sampled_every.total_seconds())}s"
     return document

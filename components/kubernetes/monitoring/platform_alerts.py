@@ -19,7 +19,7 @@ NODE_ALERTS = (
     Alert(
         name="NodeMemoryLow",
         expression="min by (node) (ClickHouseAsyncMetrics_OSMemoryAvailable"
-        f" / ClickHouseAsyncMetrics_OSMemoryTotal) < {limits.LEAST_NODE_MEMORY}",
+        f" / ClickHouseAsyncMetrics_OSMemoryTotal) < {limits.MIN_FREE_NODE_MEMORY_RATIO}",
         lasting=5 * MINUTE,
         severity=Severity.WARNING,
         summary="Node {{ $labels.node }} has almost no free memory, so processes may be killed.",
@@ -104,7 +104,7 @@ PLATFORM_ALERTS = (
     Alert(
         name="IngressFull",
         expression="haproxy_process_current_connections / haproxy_process_max_connections"
-        f" > {limits.FULL_INGRESS}",
+        f" > {limits.MAX_INGRESS_RATIO}",
         lasting=5 * MINUTE,
         severity=Severity.WARNING,
         summary="{{ $labels.pod }} has almost as many connections as it accepts. New clients"
@@ -114,7 +114,7 @@ PLATFORM_ALERTS = (
     Alert(
         name="IngressCertificateExpires",
         expression="byoc_ingress_certificate_expires_seconds - time()"
-        f" < {limits.LEAST_CERTIFICATE_DAYS} * 86400",
+        f" < {limits.MIN_CERTIFICATE_DAYS} * 86400",
         lasting=30 * MINUTE,
         severity=Severity.CRITICAL,
         summary="The certificate of the ingress is missing, or expires in less than 14 days.",
@@ -159,7 +159,7 @@ PLATFORM_ALERTS = (
         name="PrometheusMemoryHigh",
         expression='sum by (pod) (container_memory_working_set_bytes{container="prometheus"})'
         ' / sum by (pod) (container_spec_memory_limit_bytes{container="prometheus"})'
-        f" > {limits.FULL_MEMORY}",
+        f" > {limits.MAX_MEMORY_RATIO}",
         lasting=10 * MINUTE,
         severity=Severity.WARNING,
         summary="{{ $labels.pod }} is about to run out of memory. Metrics and alerts would stop.",

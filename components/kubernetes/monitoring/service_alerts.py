@@ -58,7 +58,7 @@ SERVICE_ALERTS = (
         " (rate(ClickHouseProfileEvents_ZooKeeperWaitMicroseconds[5m]))"
         " / (sum by (namespace, warehouse)"
         " (rate(ClickHouseProfileEvents_ZooKeeperTransactions[5m])) > 0)"
-        f" > {limits.SLOW_KEEPER_MS} * 1000",
+        f" > {limits.MAX_KEEPER_LATENCY_MS} * 1000",
         lasting=10 * MINUTE,
         severity=Severity.WARNING,
         summary="Keeper of {{ $labels.warehouse }} is slow, so inserts and changes of tables"
@@ -68,7 +68,7 @@ SERVICE_ALERTS = (
     Alert(
         name="DiskNearFull",
         expression='kubelet_volume_stats_available_bytes{namespace=~"clickhouse|byoc-.*"}'
-        f" / kubelet_volume_stats_capacity_bytes < {1 - limits.FULL_VOLUME:.2f}",
+        f" / kubelet_volume_stats_capacity_bytes < {1 - limits.MAX_VOLUME_RATIO:.2f}",
         lasting=10 * MINUTE,
         severity=Severity.WARNING,
         summary="Volume {{ $labels.persistentvolumeclaim }} has less than 15 % free space.",
@@ -78,7 +78,7 @@ SERVICE_ALERTS = (
         name="ServerDiskNearFull",
         expression=f'({DISK}Available{{disk="default"}} or {DISK}Available_default)'
         f' / ({DISK}Total{{disk="default"}} or {DISK}Total_default)'
-        f" < {1 - limits.FULL_SERVER_DISK:.2f}",
+        f" < {1 - limits.MAX_SERVER_DISK_RATIO:.2f}",
         lasting=5 * MINUTE,
         severity=Severity.CRITICAL,
         summary="The disk of {{ $labels.pod }} has less than 10 % free space.",
@@ -87,7 +87,7 @@ SERVICE_ALERTS = (
     ),
     Alert(
         name="ManyParts",
-        expression=f"ClickHouseAsyncMetrics_MaxPartCountForPartition > {limits.MANY_PARTS}",
+        expression=f"ClickHouseAsyncMetrics_MaxPartCountForPartition > {limits.MAX_PARTS}",
         lasting=10 * MINUTE,
         severity=Severity.WARNING,
         summary="A partition on {{ $labels.pod }} has {{ $value }} parts, so ClickHouse"
@@ -104,7 +104,7 @@ SERVICE_ALERTS = (
     ),
     Alert(
         name="ReplicationQueueLong",
-        expression=f"ClickHouseAsyncMetrics_ReplicasSumQueueSize > {limits.LONG_QUEUE}"
+        expression=f"ClickHouseAsyncMetrics_ReplicasSumQueueSize > {limits.MAX_QUEUE_LENGTH}"
         + UNLESS_COPYING,
         lasting=10 * MINUTE,
         severity=Severity.WARNING,
@@ -114,7 +114,7 @@ SERVICE_ALERTS = (
     ),
     Alert(
         name="ReplicationLag",
-        expression=f"ClickHouseAsyncMetrics_ReplicasMaxAbsoluteDelay > {limits.LONG_LAG_S}"
+        expression=f"ClickHouseAsyncMetrics_ReplicasMaxAbsoluteDelay > {limits.MAX_LAG_S}"
         + UNLESS_COPYING,
         lasting=5 * MINUTE,
         severity=Severity.WARNING,
@@ -165,7 +165,7 @@ SERVICE_ALERTS = (
     Alert(
         name="BackupTooOld",
         expression="time() - byoc_warehouse_last_backup_timestamp_seconds"
-        f" > byoc_warehouse_backup_period_seconds + {limits.BACKUP_MAY_TAKE_S}",
+        f" > byoc_warehouse_backup_period_seconds + {limits.MAX_BACKUP_DURATION_S}",
         lasting=10 * MINUTE,
         severity=Severity.CRITICAL,
         summary="The latest backup of {{ $labels.warehouse }} is older than its schedule allows.",

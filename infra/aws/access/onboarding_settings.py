@@ -7,8 +7,12 @@ from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.config.aws.access import RolesMadeBy
 from clickhouse_byoc.infra.config.stack import StackConfig
 from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature
-from clickhouse_byoc.permissions.aws.documents import selected
-from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan, Wanted, access_plan
+from clickhouse_byoc.permissions.aws.documents import select_rows
+from clickhouse_byoc.permissions.aws.onboarding.plan import (
+    AccessPlan,
+    OnboardingOptions,
+    access_plan,
+)
 from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
 from clickhouse_byoc.permissions.aws.rows import Grant
 
@@ -20,16 +24,16 @@ def planned(config: StackConfig) -> tuple[AccessPlan, tuple[Grant, ...]]:
         raise InvalidRequestError(
             "This stack has no operator access: byoc:access.operatorAccount is not set."
         )
-    return access_plan(choices), selected(OPERATOR_ROWS, choices.features, choices.phases)
+    return access_plan(choices), select_rows(OPERATOR_ROWS, choices.features, choices.phases)
 
 
-def wanted(config: StackConfig) -> Wanted | None:
+def wanted(config: StackConfig) -> OnboardingOptions | None:
     """None if nobody outside the account has access."""
     operator = scope.operator(config)
     if operator is None:
         return None
     by_onboarding = config.access.deployment_roles is RolesMadeBy.ONBOARDING
-    return Wanted(
+    return OnboardingOptions(
         scope=scope.scope(config),
         operator=operator,
         features=scope.operator_features(config),

@@ -12,7 +12,7 @@ from clickhouse_byoc.infra.aws.preflight.action_names import in_words
 from clickhouse_byoc.infra.config.stack import StackConfig
 from clickhouse_byoc.infra.preflight.account_check import CheckResult, Group, Permission
 from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
-from clickhouse_byoc.permissions.aws.documents import selected
+from clickhouse_byoc.permissions.aws.documents import select_rows
 from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
 from clickhouse_byoc.permissions.aws.operator.access_roles import phase_roles
@@ -68,7 +68,7 @@ def check_role(
     config: StackConfig, role_arn: str, phases: frozenset[Phase], client: ClientOf
 ) -> CheckResult:
     name = role_arn.rpartition("/")[2]
-    rows = selected(OPERATOR_ROWS, scope.operator_features(config), phases)
+    rows = select_rows(OPERATOR_ROWS, scope.operator_features(config), phases)
     actions = {row.action for row in rows}
     iam = client("iam")
     try:

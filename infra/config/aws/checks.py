@@ -31,7 +31,7 @@ from clickhouse_byoc.infra.config.section import Finding
 from clickhouse_byoc.infra.config.stack import StackConfig, check_onboarding
 from clickhouse_byoc.infra.config.tailscale import check_tailscale
 from clickhouse_byoc.infra.config.warehouses import check_warehouses
-from clickhouse_byoc.permissions.aws.names import longest_name
+from clickhouse_byoc.permissions.aws.names import max_name_length
 
 OWN_TAG_PREFIX = "clickhouse-byoc"
 MOST_OWNER_TAGS = 40
@@ -41,8 +41,8 @@ TAG_TEXT = re.compile(r"[\w\s.:/=+@-]*")
 def check_region(config: StackConfig) -> Iterator[Finding]:
     if config.region not in REGION_ZONES:
         yield Finding(("region",), "is not a public AWS region", nearest_regions(config.region))
-    elif len(config.name) > longest_name(config.region):
-        longest = longest_name(config.region)
+    elif len(config.name) > max_name_length(config.region):
+        longest = max_name_length(config.region)
         yield Finding(
             ("name",),
             f"is too long for {config.region}, because IAM role names have at most 64 characters",

@@ -20,15 +20,15 @@ from clickhouse_byoc.infra.config.section import AnyCase, Section, matching
 from clickhouse_byoc.infra.config.stack import Cloud, StackKind
 from clickhouse_byoc.infra.config.tailscale import TailscaleConfig
 from clickhouse_byoc.infra.config.warehouses import WarehouseConfig
-from clickhouse_byoc.permissions.gcp.names import LONGEST_NAME
+from clickhouse_byoc.permissions.gcp.names import MAX_NAME_LENGTH
 
 SpokenName = Annotated[
     str,
     AfterValidator(
         matching(
-            rf"(?!.*(google|g00gle))(?=.{{2,{LONGEST_NAME}}}$)[a-z][a-z0-9-]*[a-z0-9]",
+            rf"(?!.*(google|g00gle))(?=.{{2,{MAX_NAME_LENGTH}}}$)[a-z][a-z0-9-]*[a-z0-9]",
             "is not a valid deployment name",
-            f"Use 2 to {LONGEST_NAME} lower-case letters, digits and hyphens, beginning"
+            f"Use 2 to {MAX_NAME_LENGTH} lower-case letters, digits and hyphens, beginning"
             " with a letter, without the word google",
         )
     ),

@@ -5,7 +5,11 @@ from clickhouse_byoc.infra.config.gcp.access import Granted
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.gcp.scope import scope
 from clickhouse_byoc.permissions.gcp.ci import Pipelines
-from clickhouse_byoc.permissions.gcp.onboarding.plan import AccessAccount, Wanted, access_accounts
+from clickhouse_byoc.permissions.gcp.onboarding.plan import (
+    AccessAccount,
+    OnboardingOptions,
+    access_accounts,
+)
 from clickhouse_byoc.permissions.gcp.rows import Feature
 from clickhouse_byoc.permissions.phases import Phase
 
@@ -39,7 +43,7 @@ def pipelines(config: GcpStackConfig) -> Pipelines | None:
     )
 
 
-def wanted(config: GcpStackConfig) -> Wanted:
+def wanted(config: GcpStackConfig) -> OnboardingOptions:
     access = config.access
     chosen = {
         Feature.CORE: True,
@@ -50,7 +54,7 @@ def wanted(config: GcpStackConfig) -> Wanted:
         Feature.PEERING: access.peering,
         Feature.PRIVATE_SERVICE: access.private_service_connect,
     }
-    return Wanted(
+    return OnboardingOptions(
         scope=scope(config),
         operators=access.operators,
         readers=access.readers,

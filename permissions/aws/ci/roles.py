@@ -12,7 +12,7 @@ from clickhouse_byoc.permissions.aws.rows import Grant, grants
 from clickhouse_byoc.permissions.aws.trust import (
     Document,
     Operator,
-    joined,
+    combine_trust,
     operator_trust,
     own_role_trust,
     web_identity_trust,
@@ -68,7 +68,7 @@ def access_trust(
     theirs = operator_trust(operator, scope.partition)
     if pipelines is None or phase not in APPLIED_PHASES:
         return theirs
-    return joined(
+    return combine_trust(
         theirs, own_role_trust(scope, role_arn(CiRole.APPLY, scope), operator.external_id)
     )
 
@@ -84,7 +84,7 @@ def reading_trust(
     if pipelines is not None:
         preview = role_arn(CiRole.PREVIEW, scope)
         trusts.append(own_role_trust(scope, preview, operator.external_id))
-    return joined(*trusts) if trusts else None
+    return combine_trust(*trusts) if trusts else None
 
 
 def preview_rows(pipelines: Pipelines) -> tuple[Grant, ...]:

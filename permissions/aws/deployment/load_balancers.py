@@ -10,8 +10,8 @@ from clickhouse_byoc.permissions.aws.conditions import CARRIES_TAG, IN_REGION, e
 from clickhouse_byoc.permissions.aws.rows import Condition, Grant, grants
 
 CLUSTER_TAG = "elbv2.k8s.aws/cluster"
-ASKED = equals(f"aws:RequestTag/{CLUSTER_TAG}", "{cluster}")
-OWNED = equals(f"aws:ResourceTag/{CLUSTER_TAG}", "{cluster}")
+REQUESTS_CLUSTER_TAG = equals(f"aws:RequestTag/{CLUSTER_TAG}", "{cluster}")
+HAS_CLUSTER_TAG = equals(f"aws:ResourceTag/{CLUSTER_TAG}", "{cluster}")
 
 EC2 = "arn:{partition}:ec2:{region}:{account}:"
 ELB = "arn:{partition}:elasticloadbalancing:{region}:{account}:"
@@ -21,7 +21,9 @@ TARGETS = ELB + "targetgroup/*/*"
 LISTENER = ELB + "listener/net/*/*/*"
 
 
-def on(actions: str, *resources: str, conditions: tuple[Condition, ...]) -> tuple[Grant, ...]:
+def controller_grants(
+    actions: str, *resources: str, conditions: tuple[Condition, ...]
+) -> tuple[Grant, ...]:
     return tuple(
         grants(actions, *resources, component="load-balancer-controller", conditions=conditions)
     )
@@ -54,53 +56,60 @@ LOAD_BALANCER_CONTROLLER = (
         component="load-balancer-controller",
         conditions=(equals("iam:AWSServiceName", "elasticloadbalancing.amazonaws.com"),),
     ),
-    *on("ec2: CreateSecurityGroup", GROUP, conditions=(ASKED,)),
-    *on("ec2: CreateSecurityGroup", EC2 + "vpc/*", conditions=(CARRIES_TAG,)),
-    *on(
+    *controller_grants("ec2: CreateSecurityGroup", GROUP, conditions=(REQUESTS_CLUSTER_TAG,)),
+    *controller_grants("ec2: CreateSecurityGroup", EC2 + "vpc/*", conditions=(CARRIES_TAG,)),
+    *controller_grants(
         "ec2: CreateTags",
         GROUP,
-        conditions=(ASKED, equals("ec2:CreateAction", "CreateSecurityGroup")),
+        conditions=(REQUESTS_CLUSTER_TAG, equals("ec2:CreateAction", "CreateSecurityGroup")),
     ),
-    *on("ec2: CreateTags DeleteTags DeleteSecurityGroup", GROUP, conditions=(OWNED,)),
-    *on(
+    *controller_grants(
+        "ec2: CreateTags DeleteTags DeleteSecurityGroup", GROUP, conditions=(HAS_CLUSTER_TAG,)
+    ),
+    *controller_grants(
         "ec2: AuthorizeSecurityGroupIngress RevokeSecurityGroupIngress",
         GROUP,
-        conditions=(OWNED,),
+        conditions=(HAS_CLUSTER_TAG,),
     ),
-    *on(
+    *controller_grants(
         "ec2: AuthorizeSecurityGroupIngress RevokeSecurityGroupIngress",
         GROUP,
         conditions=(equals("aws:ResourceTag/aws:eks:cluster-name", "{cluster}"),),
     ),
-    *on(
+    *controller_grants(
         "elasticloadbalancing: CreateLoadBalancer CreateTargetGroup AddTags",
         BALANCER,
         TARGETS,
-        conditions=(ASKED,),
+        conditions=(REQUESTS_CLUSTER_TAG,),
     ),
-    *on("elasticloadbalancing: CreateListener AddTags", LISTENER, BALANCER, conditions=(OWNED,)),
-    *on(
+    *controller_grants(
+        "elasticloadbalancing: CreateListener AddTags",
+        LISTENER,
+        BALANCER,
+        conditions=(HAS_CLUSTER_TAG,),
+    ),
+    *controller_grants(
         "elasticloadbalancing: AddTags RemoveTags",
         BALANCER,
         TARGETS,
         LISTENER,
-        conditions=(OWNED,),
+        conditions=(HAS_CLUSTER_TAG,),
     ),
-    *on(
+    *controller_grants(
         "elasticloadbalancing: ModifyLoadBalancerAttributes SetIpAddressType SetSecurityGroups"
         " SetSubnets DeleteLoadBalancer",
         BALANCER,
-        conditions=(OWNED,),
+        conditions=(HAS_CLUSTER_TAG,),
     ),
-    *on(
+    *controller_grants(
         "elasticloadbalancing: ModifyTargetGroup ModifyTargetGroupAttributes DeleteTargetGroup"
         " RegisterTargets DeregisterTargets",
         TARGETS,
-        conditions=(OWNED,),
+        conditions=(HAS_CLUSTER_TAG,),
     ),
-    *on(
+    *controller_grants(
         "elasticloadbalancing: ModifyListener ModifyListenerAttributes DeleteListener",
         LISTENER,
-        conditions=(OWNED,),
+        conditions=(HAS_CLUSTER_TAG,),
     ),
 )

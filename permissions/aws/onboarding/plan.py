@@ -34,7 +34,7 @@ from clickhouse_byoc.permissions.phases import Phase
 
 
 @dataclass(frozen=True, kw_only=True)
-class Wanted:
+class OnboardingOptions:
     """The choices of the account's owner."""
 
     scope: Scope
@@ -93,7 +93,7 @@ class AccessPlan:
         return (*self.boundaries, *own)
 
 
-def access_plan(wanted: Wanted) -> AccessPlan:
+def access_plan(wanted: OnboardingOptions) -> AccessPlan:
     scope = wanted.scope
     return AccessPlan(
         boundaries=(
@@ -121,7 +121,7 @@ def access_plan(wanted: Wanted) -> AccessPlan:
     )
 
 
-def operator_roles(wanted: Wanted) -> Iterator[PlannedRole]:
+def operator_roles(wanted: OnboardingOptions) -> Iterator[PlannedRole]:
     scope = wanted.scope
     for role in phase_roles(scope):
         if role.phase not in wanted.phases:
@@ -145,7 +145,7 @@ def operator_roles(wanted: Wanted) -> Iterator[PlannedRole]:
         )
 
 
-def own_roles(wanted: Wanted) -> Iterator[PlannedRole]:
+def own_roles(wanted: OnboardingOptions) -> Iterator[PlannedRole]:
     if wanted.deployment_roles is None:
         return
     scope = wanted.scope
@@ -160,14 +160,14 @@ def own_roles(wanted: Wanted) -> Iterator[PlannedRole]:
         )
 
 
-def trust_of_readers(wanted: Wanted) -> Document | None:
+def trust_of_readers(wanted: OnboardingOptions) -> Document | None:
     """None if nobody needs read-only access, or if the operator's access was revoked."""
     if not wanted.phases:
         return None
     return reading_trust(wanted.operator, wanted.reading_principal, wanted.scope, wanted.pipelines)
 
 
-def reading_boundaries(wanted: Wanted) -> Iterator[PlannedPolicy]:
+def reading_boundaries(wanted: OnboardingOptions) -> Iterator[PlannedPolicy]:
     scope = wanted.scope
     if trust_of_readers(wanted) is not None:
         yield PlannedPolicy(
@@ -177,7 +177,7 @@ def reading_boundaries(wanted: Wanted) -> Iterator[PlannedPolicy]:
         )
 
 
-def reading_roles(wanted: Wanted) -> Iterator[PlannedRole]:
+def reading_roles(wanted: OnboardingOptions) -> Iterator[PlannedRole]:
     scope, trust = wanted.scope, trust_of_readers(wanted)
     if trust is not None:
         yield PlannedRole(
@@ -190,7 +190,7 @@ def reading_roles(wanted: Wanted) -> Iterator[PlannedRole]:
         )
 
 
-def ci_boundaries(wanted: Wanted) -> Iterator[PlannedPolicy]:
+def ci_boundaries(wanted: OnboardingOptions) -> Iterator[PlannedPolicy]:
     if wanted.pipelines is not None:
         yield PlannedPolicy(
             name=wanted.scope.ci_boundary_name,
@@ -199,7 +199,7 @@ def ci_boundaries(wanted: Wanted) -> Iterator[PlannedPolicy]:
         )
 
 
-def ci_roles(wanted: Wanted) -> Iterator[PlannedRole]:
+def ci_roles(wanted: OnboardingOptions) -> Iterator[PlannedRole]:
     if wanted.pipelines is None:
         return
     scope = wanted.scope
@@ -213,7 +213,7 @@ def ci_roles(wanted: Wanted) -> Iterator[PlannedRole]:
         )
 
 
-def ci_provider(wanted: Wanted) -> PlannedProvider | None:
+def ci_provider(wanted: OnboardingOptions) -> PlannedProvider | None:
     """An account can only have one per CI system, and another stack may have created it already."""
     pipelines = wanted.pipelines
     if pipelines is None or not pipelines.make_provider:

@@ -24,7 +24,7 @@ def terraform(plan: AccessPlan) -> Configuration:
     inline: Configuration = {}
     for role in plan.roles:
         resources["aws_iam_role"][label(role.name)] = iam_role(role, plan)
-        for name, arn in attached(role).items():
+        for name, arn in attached_policies(role).items():
             attachments[f"{label(role.name)}_{name}"] = {
                 "role": f"${{aws_iam_role.{label(role.name)}.name}}",
                 "policy_arn": arn,
@@ -94,7 +94,7 @@ def iam_role(role: PlannedRole, plan: AccessPlan) -> Configuration:
     }
 
 
-def attached(role: PlannedRole) -> dict[str, str]:
+def attached_policies(role: PlannedRole) -> dict[str, str]:
     own = {
         label(policy.name): f"${{aws_iam_policy.{label(policy.name)}.arn}}"
         for policy in role.own_policies

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from clickhouse_byoc.permissions.aws.documents import Document, documents_by_component, selected
+from clickhouse_byoc.permissions.aws.documents import Document, documents_by_component, select_rows
 from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
 from clickhouse_byoc.permissions.aws.rows import Feature, Grant
@@ -25,7 +25,7 @@ class PhaseRole:
     purpose: str
 
     def rows(self, features: frozenset[Feature]) -> tuple[Grant, ...]:
-        return selected(OPERATOR_ROWS, features, frozenset({self.phase}))
+        return select_rows(OPERATOR_ROWS, features, frozenset({self.phase}))
 
     def documents(self, features: frozenset[Feature], scope: Scope) -> dict[str, Document]:
         """By the name of the managed policy."""

@@ -5,7 +5,7 @@ from clickhouse_byoc.permissions.aws.rows import Grant, grants
 from clickhouse_byoc.permissions.phases import CHANGE, SET_UP
 
 
-def survey(actions: str, reason: str) -> tuple[Grant, ...]:
+def preflight_grants(actions: str, reason: str) -> tuple[Grant, ...]:
     return tuple(
         grants(
             actions,
@@ -19,20 +19,20 @@ def survey(actions: str, reason: str) -> tuple[Grant, ...]:
 
 
 PREFLIGHT = (
-    *survey(
+    *preflight_grants(
         "servicequotas: GetServiceQuota GetAWSDefaultServiceQuota",
         "Quotas are identified by service and code; the default values have no ARN.",
     ),
-    *survey(
+    *preflight_grants(
         "ec2: DescribeAvailabilityZones DescribeInstanceTypeOfferings DescribeDhcpOptions"
         " DescribeInstances DescribeVolumes",
         "Describe calls of EC2 do not support resources.",
     ),
-    *survey(
+    *preflight_grants(
         "eks: ListClusters DescribeClusterVersions DescribeAddonVersions",
         "These calls are about the region and do not support resources.",
     ),
-    *survey(
+    *preflight_grants(
         "elasticloadbalancing: DescribeLoadBalancers",
         "Describe calls of Elastic Load Balancing do not support resources.",
     ),

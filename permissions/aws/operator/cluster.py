@@ -33,7 +33,7 @@ TEMPLATE = EC2 + "launch-template/*"
 ADMIN_POLICY = "arn:{partition}:eks::aws:cluster-access-policy/AmazonEKSClusterAdminPolicy"
 
 
-def on(
+def cluster_grants(
     actions: str, *resources: str, phases: frozenset[Phase], conditions: tuple[Condition, ...] = ()
 ) -> tuple[Grant, ...]:
     return tuple(
@@ -41,56 +41,60 @@ def on(
     )
 
 
-def see(actions: str, *resources: str) -> tuple[Grant, ...]:
+def read_grants(actions: str, *resources: str) -> tuple[Grant, ...]:
     """A resource loses its tag while it is being deleted, so reading it is allowed by name."""
-    return on(actions, *resources, phases=ALWAYS, conditions=(IN_ACCOUNT,))
+    return cluster_grants(actions, *resources, phases=ALWAYS, conditions=(IN_ACCOUNT,))
 
 
-def own(actions: str, *resources: str, phases: frozenset[Phase]) -> tuple[Grant, ...]:
-    return on(actions, *resources, phases=phases, conditions=(CARRIES_TAG,))
+def tagged_grants(actions: str, *resources: str, phases: frozenset[Phase]) -> tuple[Grant, ...]:
+    return cluster_grants(actions, *resources, phases=phases, conditions=(CARRIES_TAG,))
 
 
 CLUSTER = (
-    *see("eks: DescribeCluster DescribeUpdate", CLUSTER_ARN),
-    *see("eks: DescribeNodegroup DescribeUpdate", NODE_GROUP),
-    *see("eks: DescribeAddon DescribeUpdate", ADDON),
-    *see("eks: DescribePodIdentityAssociation", IDENTITY),
-    *see("eks: ListPodIdentityAssociations", CLUSTER_ARN),
-    *see("eks: DescribeAccessEntry ListAssociatedAccessPolicies", ENTRY),
-    *on("eks: CreateCluster", CLUSTER_ARN, phases=SET_UP, conditions=(CREATED_WITH_TAG,)),
-    *on(
+    *read_grants("eks: DescribeCluster DescribeUpdate", CLUSTER_ARN),
+    *read_grants("eks: DescribeNodegroup DescribeUpdate", NODE_GROUP),
+    *read_grants("eks: DescribeAddon DescribeUpdate", ADDON),
+    *read_grants("eks: DescribePodIdentityAssociation", IDENTITY),
+    *read_grants("eks: ListPodIdentityAssociations", CLUSTER_ARN),
+    *read_grants("eks: DescribeAccessEntry ListAssociatedAccessPolicies", ENTRY),
+    *cluster_grants(
+        "eks: CreateCluster", CLUSTER_ARN, phases=SET_UP, conditions=(CREATED_WITH_TAG,)
+    ),
+    *cluster_grants(
         "eks: CreateNodegroup CreateAddon CreatePodIdentityAssociation CreateAccessEntry",
         CLUSTER_ARN,
         phases=CHANGE,
         conditions=(CREATED_WITH_TAG,),
     ),
-    *on(
+    *cluster_grants(
         "eks: TagResource",
         *EVERYTHING,
         phases=CHANGE,
         conditions=(CREATED_WITH_TAG,),
     ),
-    *on(
+    *cluster_grants(
         "eks: TagResource UntagResource",
         *EVERYTHING,
         phases=CHANGE,
         conditions=(CARRIES_TAG, KEEPS_TAG),
     ),
-    *own("eks: UpdateClusterConfig UpdateClusterVersion", CLUSTER_ARN, phases=CHANGE),
-    *own("eks: UpdateNodegroupConfig UpdateNodegroupVersion", NODE_GROUP, phases=CHANGE),
-    *own("eks: UpdateAddon", ADDON, phases=CHANGE),
-    *own("eks: UpdatePodIdentityAssociation", IDENTITY, phases=CHANGE),
-    *on(
+    *tagged_grants("eks: UpdateClusterConfig UpdateClusterVersion", CLUSTER_ARN, phases=CHANGE),
+    *tagged_grants("eks: UpdateNodegroupConfig UpdateNodegroupVersion", NODE_GROUP, phases=CHANGE),
+    *tagged_grants("eks: UpdateAddon", ADDON, phases=CHANGE),
+    *tagged_grants("eks: UpdatePodIdentityAssociation", IDENTITY, phases=CHANGE),
+    *cluster_grants(
         "eks: AssociateAccessPolicy",
         ENTRY,
         phases=CHANGE,
         conditions=(CARRIES_TAG, equals("eks:policyArn", ADMIN_POLICY)),
     ),
-    *own("eks: DisassociateAccessPolicy DeleteAccessEntry", ENTRY, phases=CHANGE_AND_TAKE_DOWN),
-    *own("eks: DeletePodIdentityAssociation", IDENTITY, phases=CHANGE_AND_TAKE_DOWN),
-    *own("eks: DeleteAddon", ADDON, phases=CHANGE_AND_TAKE_DOWN),
-    *own("eks: DeleteNodegroup", NODE_GROUP, phases=CHANGE_AND_TAKE_DOWN),
-    *own("eks: DeleteCluster", CLUSTER_ARN, phases=TAKE_DOWN),
+    *tagged_grants(
+        "eks: DisassociateAccessPolicy DeleteAccessEntry", ENTRY, phases=CHANGE_AND_TAKE_DOWN
+    ),
+    *tagged_grants("eks: DeletePodIdentityAssociation", IDENTITY, phases=CHANGE_AND_TAKE_DOWN),
+    *tagged_grants("eks: DeleteAddon", ADDON, phases=CHANGE_AND_TAKE_DOWN),
+    *tagged_grants("eks: DeleteNodegroup", NODE_GROUP, phases=CHANGE_AND_TAKE_DOWN),
+    *tagged_grants("eks: DeleteCluster", CLUSTER_ARN, phases=TAKE_DOWN),
     *grants(
         "ec2: DescribeLaunchTemplates DescribeLaunchTemplateVersions",
         "*",
@@ -98,10 +102,14 @@ CLUSTER = (
         conditions=(IN_REGION,),
         reason="Describe calls of EC2 do not support resources.",
     ),
-    *on("ec2: CreateLaunchTemplate", TEMPLATE, phases=CHANGE, conditions=(CREATED_WITH_TAG,)),
-    *own("ec2: CreateLaunchTemplateVersion ModifyLaunchTemplate", TEMPLATE, phases=CHANGE),
-    *own("ec2: DeleteLaunchTemplate", TEMPLATE, phases=CHANGE_AND_TAKE_DOWN),
-    *on(
+    *cluster_grants(
+        "ec2: CreateLaunchTemplate", TEMPLATE, phases=CHANGE, conditions=(CREATED_WITH_TAG,)
+    ),
+    *tagged_grants(
+        "ec2: CreateLaunchTemplateVersion ModifyLaunchTemplate", TEMPLATE, phases=CHANGE
+    ),
+    *tagged_grants("ec2: DeleteLaunchTemplate", TEMPLATE, phases=CHANGE_AND_TAKE_DOWN),
+    *cluster_grants(
         "ec2: RunInstances",
         EC2 + "instance/*",
         EC2 + "volume/*",
@@ -109,9 +117,13 @@ CLUSTER = (
         phases=CHANGE,
         conditions=(CREATED_WITH_TAG,),
     ),
-    *own("ec2: RunInstances", TEMPLATE, EC2 + "subnet/*", EC2 + "security-group/*", phases=CHANGE),
-    *on("ec2: RunInstances", EC2 + "security-group/*", phases=CHANGE, conditions=(OF_CLUSTER,)),
-    *on(
+    *tagged_grants(
+        "ec2: RunInstances", TEMPLATE, EC2 + "subnet/*", EC2 + "security-group/*", phases=CHANGE
+    ),
+    *cluster_grants(
+        "ec2: RunInstances", EC2 + "security-group/*", phases=CHANGE, conditions=(OF_CLUSTER,)
+    ),
+    *cluster_grants(
         "ec2: RunInstances",
         "arn:{partition}:ec2:{region}::image/*",
         phases=CHANGE,

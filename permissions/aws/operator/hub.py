@@ -1,7 +1,13 @@
 """Permissions to attach the VPC to an external transit gateway, whose owner must agree."""
 
 from clickhouse_byoc.permissions.aws.conditions import CREATED_WITH_TAG, IN_REGION
-from clickhouse_byoc.permissions.aws.operator.network import EC2, SUBNET, VPC, WHY_ALL, touch
+from clickhouse_byoc.permissions.aws.operator.network import (
+    EC2,
+    SUBNET,
+    VPC,
+    WHY_ALL,
+    modify_grants,
+)
 from clickhouse_byoc.permissions.aws.operator.roles import service_linked_role
 from clickhouse_byoc.permissions.aws.rows import Feature, Grant, grants
 from clickhouse_byoc.permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN, Phase
@@ -14,7 +20,7 @@ INVITATION = "arn:{partition}:ram:{region}:*:resource-share-invitation/*"
 SHARE = "arn:{partition}:ram:{region}:*:resource-share/*"
 
 
-def hub(
+def hub_grants(
     actions: str, *resources: str, phases: frozenset[Phase] = SET_UP, reason: str = ""
 ) -> tuple[Grant, ...]:
     return tuple(
@@ -39,27 +45,29 @@ HUB = (
         feature=Feature.HUB,
         phases=SET_UP,
     ),
-    *hub("ec2: CreateTransitGatewayVpcAttachment", GATEWAY),
-    *touch("ec2: CreateTransitGatewayVpcAttachment", VPC, SUBNET, feature=Feature.HUB),
-    *touch("ec2: ModifyTransitGatewayVpcAttachment", ATTACHMENT, SUBNET, feature=Feature.HUB),
-    *touch(
+    *hub_grants("ec2: CreateTransitGatewayVpcAttachment", GATEWAY),
+    *modify_grants("ec2: CreateTransitGatewayVpcAttachment", VPC, SUBNET, feature=Feature.HUB),
+    *modify_grants(
+        "ec2: ModifyTransitGatewayVpcAttachment", ATTACHMENT, SUBNET, feature=Feature.HUB
+    ),
+    *modify_grants(
         "ec2: DeleteTransitGatewayVpcAttachment",
         ATTACHMENT,
         phases=SET_UP_AND_TAKE_DOWN,
         feature=Feature.HUB,
     ),
-    *hub(
+    *hub_grants(
         "ec2: DescribeTransitGatewayVpcAttachments DescribeTransitGateways"
         " GetTransitGatewayRouteTableAssociations GetTransitGatewayRouteTablePropagations",
         "*",
         phases=SET_UP_AND_TAKE_DOWN,
         reason=WHY_ALL,
     ),
-    *hub("ec2: DescribeTags", "*", reason=WHY_ALL),
+    *hub_grants("ec2: DescribeTags", "*", reason=WHY_ALL),
     *service_linked_role("transitgateway.amazonaws.com", feature=Feature.HUB),
-    *hub("ram: AcceptResourceShareInvitation", INVITATION),
-    *hub("ram: DisassociateResourceShare", SHARE, phases=SET_UP_AND_TAKE_DOWN),
-    *hub(
+    *hub_grants("ram: AcceptResourceShareInvitation", INVITATION),
+    *hub_grants("ram: DisassociateResourceShare", SHARE, phases=SET_UP_AND_TAKE_DOWN),
+    *hub_grants(
         "ram: GetResourceShareInvitations GetResourceShares ListResources",
         "*",
         phases=SET_UP_AND_TAKE_DOWN,

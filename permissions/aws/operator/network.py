@@ -36,7 +36,7 @@ VPC, SUBNET, INTERNET_GATEWAY, NAT_GATEWAY, ADDRESS, ROUTE_TABLE, ENDPOINT, GROU
 )
 GROUP_RULE = f"{EC2}security-group-rule/*"
 
-MAKERS = (
+CREATE_ACTIONS = (
     "CreateVpc",
     "CreateSubnet",
     "CreateInternetGateway",
@@ -55,7 +55,9 @@ MAKERS = (
 )
 
 
-def make(actions: str, *made: str, feature: Feature = Feature.NETWORK_WRITE) -> tuple[Grant, ...]:
+def create_grants(
+    actions: str, *made: str, feature: Feature = Feature.NETWORK_WRITE
+) -> tuple[Grant, ...]:
     """Creation, for which AWS also checks permissions on every existing resource in the request."""
     return tuple(
         grants(
@@ -69,7 +71,7 @@ def make(actions: str, *made: str, feature: Feature = Feature.NETWORK_WRITE) -> 
     )
 
 
-def touch(
+def modify_grants(
     actions: str,
     *touched: str,
     phases: frozenset[Phase] = SET_UP,
@@ -134,33 +136,37 @@ NETWORK = (
     *READ,
     *PRIVATE_NAMES,
     *CLOSING,
-    *make("ec2: CreateVpc", VPC),
-    *make("ec2: CreateSubnet", SUBNET),
-    *make("ec2: CreateInternetGateway", INTERNET_GATEWAY),
-    *make("ec2: AllocateAddress", ADDRESS),
-    *make("ec2: CreateNatGateway", NAT_GATEWAY),
-    *make("ec2: CreateRouteTable", ROUTE_TABLE),
-    *make("ec2: CreateVpcEndpoint", ENDPOINT),
+    *create_grants("ec2: CreateVpc", VPC),
+    *create_grants("ec2: CreateSubnet", SUBNET),
+    *create_grants("ec2: CreateInternetGateway", INTERNET_GATEWAY),
+    *create_grants("ec2: AllocateAddress", ADDRESS),
+    *create_grants("ec2: CreateNatGateway", NAT_GATEWAY),
+    *create_grants("ec2: CreateRouteTable", ROUTE_TABLE),
+    *create_grants("ec2: CreateVpcEndpoint", ENDPOINT),
     # The API server has its own security group, also in a customer's VPC.
-    *make("ec2: CreateSecurityGroup", GROUP, feature=Feature.CORE),
-    *touch("ec2: CreateSecurityGroup", VPC, feature=Feature.CORE),
-    *touch("ec2: DeleteSecurityGroup", GROUP, phases=SET_UP_AND_TAKE_DOWN, feature=Feature.CORE),
-    *make("ec2: CreateFlowLogs", FLOW_LOG),
-    *touch("ec2: CreateSubnet CreateRouteTable CreateVpcEndpoint", VPC),
-    *touch("ec2: CreateFlowLogs ModifyVpcAttribute", VPC),
-    *touch("ec2: CreateNatGateway", SUBNET, ADDRESS),
-    *touch("ec2: CreateVpcEndpoint", SUBNET, ROUTE_TABLE, GROUP),
-    *touch("ec2: AttachInternetGateway", INTERNET_GATEWAY, VPC),
-    *touch("ec2: ModifySubnetAttribute", SUBNET, phases=SET_UP),
-    *touch("ec2: AssociateRouteTable ReplaceRouteTableAssociation", SUBNET, ROUTE_TABLE),
-    *touch("ec2: CreateRoute ReplaceRoute", ROUTE_TABLE, phases=SET_UP),
-    *touch("ec2: ModifyVpcEndpoint", ENDPOINT, ROUTE_TABLE, SUBNET, GROUP, phases=SET_UP),
-    *touch("ec2: DeleteVpc", VPC, phases=TAKE_DOWN),
+    *create_grants("ec2: CreateSecurityGroup", GROUP, feature=Feature.CORE),
+    *modify_grants("ec2: CreateSecurityGroup", VPC, feature=Feature.CORE),
+    *modify_grants(
+        "ec2: DeleteSecurityGroup", GROUP, phases=SET_UP_AND_TAKE_DOWN, feature=Feature.CORE
+    ),
+    *create_grants("ec2: CreateFlowLogs", FLOW_LOG),
+    *modify_grants("ec2: CreateSubnet CreateRouteTable CreateVpcEndpoint", VPC),
+    *modify_grants("ec2: CreateFlowLogs ModifyVpcAttribute", VPC),
+    *modify_grants("ec2: CreateNatGateway", SUBNET, ADDRESS),
+    *modify_grants("ec2: CreateVpcEndpoint", SUBNET, ROUTE_TABLE, GROUP),
+    *modify_grants("ec2: AttachInternetGateway", INTERNET_GATEWAY, VPC),
+    *modify_grants("ec2: ModifySubnetAttribute", SUBNET, phases=SET_UP),
+    *modify_grants("ec2: AssociateRouteTable ReplaceRouteTableAssociation", SUBNET, ROUTE_TABLE),
+    *modify_grants("ec2: CreateRoute ReplaceRoute", ROUTE_TABLE, phases=SET_UP),
+    *modify_grants("ec2: ModifyVpcEndpoint", ENDPOINT, ROUTE_TABLE, SUBNET, GROUP, phases=SET_UP),
+    *modify_grants("ec2: DeleteVpc", VPC, phases=TAKE_DOWN),
     # Changing the egress option deletes the resources of the previous one.
-    *touch("ec2: DetachInternetGateway", INTERNET_GATEWAY, VPC, phases=SET_UP_AND_TAKE_DOWN),
-    *touch("ec2: DeleteInternetGateway", INTERNET_GATEWAY, phases=SET_UP_AND_TAKE_DOWN),
-    *touch("ec2: DeleteNatGateway", NAT_GATEWAY, phases=SET_UP_AND_TAKE_DOWN),
-    *touch("ec2: ReleaseAddress DisassociateAddress", ADDRESS, phases=SET_UP_AND_TAKE_DOWN),
+    *modify_grants(
+        "ec2: DetachInternetGateway", INTERNET_GATEWAY, VPC, phases=SET_UP_AND_TAKE_DOWN
+    ),
+    *modify_grants("ec2: DeleteInternetGateway", INTERNET_GATEWAY, phases=SET_UP_AND_TAKE_DOWN),
+    *modify_grants("ec2: DeleteNatGateway", NAT_GATEWAY, phases=SET_UP_AND_TAKE_DOWN),
+    *modify_grants("ec2: ReleaseAddress DisassociateAddress", ADDRESS, phases=SET_UP_AND_TAKE_DOWN),
     *grants(  # network interfaces of NAT gateways have no tag, so the address is checked
         "ec2: DisassociateAddress",
         f"{EC2}network-interface/*",
@@ -169,11 +175,11 @@ NETWORK = (
         feature=Feature.NETWORK_WRITE,
         phases=SET_UP_AND_TAKE_DOWN,
     ),
-    *touch("ec2: DeleteSubnet", SUBNET, phases=SET_UP_AND_TAKE_DOWN),
-    *touch("ec2: DisassociateRouteTable", SUBNET, ROUTE_TABLE, phases=SET_UP_AND_TAKE_DOWN),
-    *touch("ec2: DeleteRouteTable DeleteRoute", ROUTE_TABLE, phases=SET_UP_AND_TAKE_DOWN),
-    *touch("ec2: DeleteVpcEndpoints", ENDPOINT, phases=SET_UP_AND_TAKE_DOWN),
-    *touch("ec2: DeleteFlowLogs", FLOW_LOG, phases=SET_UP_AND_TAKE_DOWN),
+    *modify_grants("ec2: DeleteSubnet", SUBNET, phases=SET_UP_AND_TAKE_DOWN),
+    *modify_grants("ec2: DisassociateRouteTable", SUBNET, ROUTE_TABLE, phases=SET_UP_AND_TAKE_DOWN),
+    *modify_grants("ec2: DeleteRouteTable DeleteRoute", ROUTE_TABLE, phases=SET_UP_AND_TAKE_DOWN),
+    *modify_grants("ec2: DeleteVpcEndpoints", ENDPOINT, phases=SET_UP_AND_TAKE_DOWN),
+    *modify_grants("ec2: DeleteFlowLogs", FLOW_LOG, phases=SET_UP_AND_TAKE_DOWN),
     # GuardDuty creates an endpoint and a security group in every VPC, which block the deletion of
     # the VPC.
     *grants(
@@ -192,8 +198,8 @@ NETWORK = (
         feature=Feature.NETWORK_WRITE,
         phases=TAKE_DOWN,
     ),
-    *touch("ec2: AuthorizeSecurityGroupIngress", GROUP, feature=Feature.CORE),
-    *touch(
+    *modify_grants("ec2: AuthorizeSecurityGroupIngress", GROUP, feature=Feature.CORE),
+    *modify_grants(
         "ec2: RevokeSecurityGroupIngress RevokeSecurityGroupEgress",
         GROUP,
         phases=SET_UP_AND_TAKE_DOWN,
@@ -210,7 +216,7 @@ NETWORK = (
         "ec2: CreateTags",
         f"{EC2}*/*",
         component="network",
-        conditions=(CREATED_WITH_TAG, equals("ec2:CreateAction", *MAKERS)),
+        conditions=(CREATED_WITH_TAG, equals("ec2:CreateAction", *CREATE_ACTIONS)),
         phases=SET_UP,
     ),
     *grants(

@@ -2,14 +2,14 @@
 balancer; the operator can only read it."""
 
 from clickhouse_byoc.permissions.aws.conditions import CREATED_WITH_TAG, IN_REGION
-from clickhouse_byoc.permissions.aws.operator.network import EC2, WHY_ALL, touch
+from clickhouse_byoc.permissions.aws.operator.network import EC2, WHY_ALL, modify_grants
 from clickhouse_byoc.permissions.aws.rows import Feature, Grant, grants
 from clickhouse_byoc.permissions.phases import ALWAYS, SET_UP, SET_UP_AND_TAKE_DOWN, Phase
 
 SERVICE = f"{EC2}vpc-endpoint-service/*"
 
 
-def look(actions: str, phases: frozenset[Phase], reason: str) -> tuple[Grant, ...]:
+def describe_grants(actions: str, phases: frozenset[Phase], reason: str) -> tuple[Grant, ...]:
     return tuple(
         grants(
             actions,
@@ -32,13 +32,13 @@ PRIVATE_LINK = (
         feature=Feature.PRIVATE_LINK,
         phases=SET_UP,
     ),
-    *touch(
+    *modify_grants(
         "ec2: ModifyVpcEndpointServiceConfiguration ModifyVpcEndpointServicePermissions"
         " StartVpcEndpointServicePrivateDnsVerification AcceptVpcEndpointConnections",
         SERVICE,
         feature=Feature.PRIVATE_LINK,
     ),
-    *touch(
+    *modify_grants(
         "ec2: RejectVpcEndpointConnections DeleteVpcEndpointServiceConfigurations",
         SERVICE,
         phases=SET_UP_AND_TAKE_DOWN,
@@ -52,14 +52,14 @@ PRIVATE_LINK = (
         feature=Feature.PRIVATE_LINK,
         phases=SET_UP,
     ),
-    *look(
+    *describe_grants(
         "ec2: DescribeVpcEndpointServiceConfigurations DescribeVpcEndpointServicePermissions"
         " DescribeVpcEndpointConnections",
         SET_UP_AND_TAKE_DOWN,
         WHY_ALL,
     ),
     # Every run of the program looks it up, with any role.
-    *look(
+    *describe_grants(
         "elasticloadbalancing: DescribeLoadBalancers DescribeTags DescribeLoadBalancerAttributes",
         ALWAYS,
         "Describe calls of Elastic Load Balancing do not support resources.",

@@ -17,7 +17,9 @@ from clickhouse_byoc.permissions.phases import CHANGE, SET_UP, SET_UP_AND_TAKE_D
 OWN_ROLES = "arn:{partition}:iam::{account}:role/{prefix}-*"
 
 
-def own(actions: str, phases: frozenset[Phase], *conditions: Condition) -> tuple[Grant, ...]:
+def own_role_grants(
+    actions: str, phases: frozenset[Phase], *conditions: Condition
+) -> tuple[Grant, ...]:
     return tuple(
         grants(
             actions,
@@ -80,17 +82,17 @@ ROLES = (
     *pass_role("*", CHANGE, "pods.eks.amazonaws.com"),
     *service_linked_role("eks.amazonaws.com"),
     *service_linked_role("eks-nodegroup.amazonaws.com"),
-    *own("iam: CreateRole", SET_UP, CREATED_WITH_TAG, UNDER_BOUNDARY),
-    *own("iam: PutRolePolicy", SET_UP, UNDER_BOUNDARY),
-    *own(
+    *own_role_grants("iam: CreateRole", SET_UP, CREATED_WITH_TAG, UNDER_BOUNDARY),
+    *own_role_grants("iam: PutRolePolicy", SET_UP, UNDER_BOUNDARY),
+    *own_role_grants(
         "iam: AttachRolePolicy",
         SET_UP,
         UNDER_BOUNDARY,
         arn_equals("iam:PolicyARN", *MANAGED_POLICIES),
     ),
-    *own("iam: TagRole UntagRole", SET_UP, CARRIES_TAG, KEEPS_TAG),
-    *own("iam: TagRole", SET_UP, CREATED_WITH_TAG),
-    *own("iam: UpdateAssumeRolePolicy UpdateRoleDescription", SET_UP, CARRIES_TAG),
-    *own("iam: DeleteRolePolicy DetachRolePolicy", SET_UP_AND_TAKE_DOWN, CARRIES_TAG),
-    *own("iam: DeleteRole", SET_UP_AND_TAKE_DOWN, CARRIES_TAG),
+    *own_role_grants("iam: TagRole UntagRole", SET_UP, CARRIES_TAG, KEEPS_TAG),
+    *own_role_grants("iam: TagRole", SET_UP, CREATED_WITH_TAG),
+    *own_role_grants("iam: UpdateAssumeRolePolicy UpdateRoleDescription", SET_UP, CARRIES_TAG),
+    *own_role_grants("iam: DeleteRolePolicy DetachRolePolicy", SET_UP_AND_TAKE_DOWN, CARRIES_TAG),
+    *own_role_grants("iam: DeleteRole", SET_UP_AND_TAKE_DOWN, CARRIES_TAG),
 )

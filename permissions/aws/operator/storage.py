@@ -35,7 +35,7 @@ DELETE = "s3: DeleteBucket DeleteBucketPolicy ListBucketVersions ListBucketMulti
 EMPTY = "s3: DeleteObjectVersion AbortMultipartUpload"
 
 
-def on(
+def bucket_grants(
     actions: str, *buckets: str, phases: frozenset[Phase], feature: Feature = Feature.CORE
 ) -> Iterator[Grant]:
     yield from grants(
@@ -49,21 +49,21 @@ def on(
 
 
 def settings(*buckets: str, feature: Feature = Feature.CORE) -> Iterator[Grant]:
-    yield from on(READ, *buckets, phases=SET_UP_AND_TAKE_DOWN, feature=feature)
-    yield from on(MAKE, *buckets, phases=SET_UP, feature=feature)
-    yield from on(SET, *buckets, phases=SET_UP_AND_TAKE_DOWN, feature=feature)
-    yield from on(DELETE, *buckets, phases=TAKE_DOWN, feature=feature)
+    yield from bucket_grants(READ, *buckets, phases=SET_UP_AND_TAKE_DOWN, feature=feature)
+    yield from bucket_grants(MAKE, *buckets, phases=SET_UP, feature=feature)
+    yield from bucket_grants(SET, *buckets, phases=SET_UP_AND_TAKE_DOWN, feature=feature)
+    yield from bucket_grants(DELETE, *buckets, phases=TAKE_DOWN, feature=feature)
 
 
 LOCK = "s3: PutBucketObjectLockConfiguration"
 
 STORAGE = (
     *settings(*BUCKETS),
-    *on(LOCK, BACKUP, phases=SET_UP_AND_TAKE_DOWN),
-    *on("s3: PutBucketLogging", *BUCKETS[:-1], phases=SET_UP_AND_TAKE_DOWN),
+    *bucket_grants(LOCK, BACKUP, phases=SET_UP_AND_TAKE_DOWN),
+    *bucket_grants("s3: PutBucketLogging", *BUCKETS[:-1], phases=SET_UP_AND_TAKE_DOWN),
     *settings(REPLICA, feature=Feature.BACKUP_REPLICA),
-    *on(LOCK, REPLICA, phases=SET_UP_AND_TAKE_DOWN, feature=Feature.BACKUP_REPLICA),
-    *on(
+    *bucket_grants(LOCK, REPLICA, phases=SET_UP_AND_TAKE_DOWN, feature=Feature.BACKUP_REPLICA),
+    *bucket_grants(
         "s3: PutReplicationConfiguration",
         BACKUP,
         phases=SET_UP_AND_TAKE_DOWN,
@@ -71,7 +71,7 @@ STORAGE = (
     ),
     # Only data and backups of warehouses, by prefix. Other objects remain, and so does the bucket.
     # The policy of a guarded bucket denies all of this.
-    *on(
+    *bucket_grants(
         EMPTY,
         f"{BUCKETS[0]}/{WAREHOUSE_PREFIX}",
         f"{BACKUP}/{WAREHOUSE_PREFIX}",

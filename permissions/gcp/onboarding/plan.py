@@ -55,7 +55,7 @@ class AccessAccount:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Wanted:
+class OnboardingOptions:
     scope: Scope
     operators: tuple[str, ...]
     readers: tuple[str, ...] = ()
@@ -64,7 +64,7 @@ class Wanted:
     pipelines: Pipelines | None = None
 
 
-def access_accounts(wanted: Wanted) -> tuple[AccessAccount, ...]:
+def access_accounts(wanted: OnboardingOptions) -> tuple[AccessAccount, ...]:
     rows = tuple(row for row in OPERATOR_ROWS if row.feature in wanted.features)
     accounts = [
         account(wanted.scope, phase.value, wanted.operators, (r for r in rows if phase in r.phases))

@@ -24,7 +24,7 @@ from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics
 from clickhouse_byoc.ingress.metrics import Metrics as IngressMetrics
 from clickhouse_byoc.local.prometheus.targets import pod_targets
 from clickhouse_byoc.panels.boards import BOARDS
-from clickhouse_byoc.panels.panel import filled
+from clickhouse_byoc.panels.panel import fill_expression
 from clickhouse_byoc.telemetry.program import Loop
 from clickhouse_byoc.telemetry.state_exporter import StateMetrics
 from clickhouse_byoc.telemetry.usage_scraper import UsageMetrics
@@ -137,7 +137,7 @@ def is_of_kubelet(name: str) -> bool:
 
 
 EXPRESSIONS = {rule.name: rule.expression for rule in (*ALERTS, *RECORDINGS)} | {
-    f"{board.name} {panel.name} {line.name}": filled(line, "", "5m")
+    f"{board.name} {panel.name} {line.name}": fill_expression(line, "", "5m")
     for board in BOARDS
     for panel in board.panels
     for line in panel.lines

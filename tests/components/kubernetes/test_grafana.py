@@ -14,7 +14,7 @@ from clickhouse_byoc.components.kubernetes.monitoring import GrafanaArgs
 from clickhouse_byoc.components.kubernetes.monitoring.dashboard_rows import DASHBOARDS
 from clickhouse_byoc.components.kubernetes.monitoring.dashboards import dashboard_document
 from clickhouse_byoc.panels.boards import BOARDS
-from clickhouse_byoc.panels.panel import filled
+from clickhouse_byoc.panels.panel import fill_expression
 from tests.components.kubernetes.baseline import (
     MONITORING,
     containers,
@@ -150,7 +150,7 @@ def test_expressions_of_dashboards_are_promql(tmp_path):
     rules = [
         {
             "record": f"x:{board.name}:{panel.name}:{number}",
-            "expr": filled(line, labels, "5m"),
+            "expr": fill_expression(line, labels, "5m"),
         }
         for board in BOARDS
         for labels in {"", ",".join(f'{name}=~".+"' for name in board.scope)}

@@ -62,7 +62,7 @@ def services(cluster: Cluster, kube_api: KubeApi) -> Iterator[Services]:
 
 
 def test_a_service_is_known_while_it_exists(cluster: Cluster, services: Services) -> None:
-    wait_for(lambda: services.known, within_s=60, what="the first lists")
+    wait_for(lambda: services.is_synced, within_s=60, what="the first lists")
     cluster.create(OURS, visitors())
     cluster.create(PLAIN, client_service("lake-visitors"))
     cluster.create(PLAIN, client_service("lake-visitors-replicas", clusterIP="None"))

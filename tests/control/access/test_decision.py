@@ -7,17 +7,17 @@ from itertools import product
 import pytest
 
 from clickhouse_byoc.access.decision import (
-    LOOK_AGAIN,
-    RENEWED_BEFORE,
-    SHORTEST_TOKEN,
-    UNDECIDED_FOR,
+    CHECK_INTERVAL,
+    DECISION_TIMEOUT,
+    MIN_TOKEN_LIFETIME,
+    RENEWAL_MARGIN,
     AccessReason,
     decide,
-    look_again,
     needs_credentials,
+    next_check_delay,
 )
 from clickhouse_byoc.access.policy import AccessPolicy
-from clickhouse_byoc.access.request import OVER, AccessRequest, End, Phase, State, Verdict
+from clickhouse_byoc.access.request import FINAL_PHASES, AccessRequest, End, Phase, State, Verdict
 from tests.control.access.samples import (
     ACTIVE,
     ACTIVE_IN_ADVANCE,
@@ -41,10 +41,10 @@ STOPPED = End(by=OWNER, reason="thank you")
 CASES = {
     "nobody has decided": (ASKED, NEVER, NOW, Phase.PENDING, AccessReason.WAITING),
     "nobody decides for a week": (
-        ASKED, NEVER, NOW + UNDECIDED_FOR, Phase.EXPIRED, AccessReason.NOT_DECIDED
+        ASKED, NEVER, NOW + DECISION_TIMEOUT, Phase.EXPIRED, AccessReason.NOT_DECIDED
     ),
     "a second less than a week": (
-        ASKED, NEVER, NOW + UNDECIDED_FOR - SECOND, Phase.PENDING, AccessReason.WAITING
+        ASKED, NEVER, NOW + DECISION_TIMEOUT - SECOND, Phase.PENDING, AccessReason.WAITING
     ),
     "the owner approves": (APPROVED, NEVER, NOW, Phase.APPROVED, AccessReason.APPROVED),
     "the owner denies": (DENIED, ALWAYS, NOW, Phase.DENIED, AccessReason.DENIED),
@@ -56,10 +56,10 @@ CASES = {
         replace(APPROVED, end=STOPPED), NEVER, NOW, Phase.ENDED, AccessReason.ENDED
     ),
     "the controller learns of the approval with 10 minutes left": (
-        APPROVED, NEVER, NOW + 2 * HOUR - SHORTEST_TOKEN, Phase.APPROVED, AccessReason.APPROVED
+        APPROVED, NEVER, NOW + 2 * HOUR - MIN_TOKEN_LIFETIME, Phase.APPROVED, AccessReason.APPROVED
     ),
     "the controller learns of the approval too late": (
-        APPROVED, NEVER, NOW + 2 * HOUR - SHORTEST_TOKEN + SECOND, Phase.EXPIRED,
+        APPROVED, NEVER, NOW + 2 * HOUR - MIN_TOKEN_LIFETIME + SECOND, Phase.EXPIRED,
         AccessReason.TOO_LATE
     ),
     "approved in advance at any time": (
@@ -77,7 +77,7 @@ CASES = {
     ),
     "before the window": (ASKED, WINDOW, NOW - SECOND, Phase.PENDING, AccessReason.WAITING),
     "the window is nearly over": (
-        ASKED, WINDOW, NOW + HOUR - SHORTEST_TOKEN + SECOND, Phase.PENDING, AccessReason.WAITING
+        ASKED, WINDOW, NOW + HOUR - MIN_TOKEN_LIFETIME + SECOND, Phase.PENDING, AccessReason.WAITING
     ),
     "active": (ACTIVE, NEVER, NOW + 2 * HOUR - SECOND, Phase.ACTIVE, ""),
     "at the moment of expiry": (ACTIVE, NEVER, NOW + 2 * HOUR, Phase.EXPIRED, AccessReason.EXPIRED),
@@ -139,20 +139,20 @@ def test_access_never_outlives_what_was_approved_and_what_is_over_stays_over(
             assert state.expires_at is not None
             assert now < state.expires_at <= max(now, NOW) + request_.duration
             assert state.decided_by not in ("", request_.requester)
-        over = over or state.phase in OVER
+        over = over or state.phase in FINAL_PHASES
         request_ = replace(request_, state=state)
 
 
 def test_a_token_that_ends_before_the_access_is_renewed_in_time() -> None:
     long = replace(ACTIVE.state, expires_at=NOW + 48 * HOUR, credentials_until=NOW + 24 * HOUR)
-    due = NOW + 24 * HOUR - RENEWED_BEFORE
+    due = NOW + 24 * HOUR - RENEWAL_MARGIN
     assert not needs_credentials(long, due - SECOND)
     assert needs_credentials(long, due)
-    assert not needs_credentials(ACTIVE.state, NOW + 2 * HOUR - SHORTEST_TOKEN)
+    assert not needs_credentials(ACTIVE.state, NOW + 2 * HOUR - MIN_TOKEN_LIFETIME)
     assert needs_credentials(replace(long, credentials_until=None), NOW)
 
 
 def test_the_next_look_is_at_the_expiry() -> None:
-    assert look_again([State(phase=Phase.ENDED)], NOW) is None
-    assert look_again([State()], NOW) == LOOK_AGAIN
-    assert look_again([ACTIVE.state], NOW + 2 * HOUR - SECOND) == SECOND
+    assert next_check_delay([State(phase=Phase.ENDED)], NOW) is None
+    assert next_check_delay([State()], NOW) == CHECK_INTERVAL
+    assert next_check_delay([ACTIVE.state], NOW + 2 * HOUR - SECOND) == SECOND

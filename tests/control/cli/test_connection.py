@@ -15,7 +15,7 @@ from clickhouse_byoc.cli import connection
 from clickhouse_byoc.cli.connection import connect
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.local_environment import find_local_environment
-from clickhouse_byoc.operations.deployments.environment import applied
+from clickhouse_byoc.operations.deployments.environment import with_variables
 from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 from clickhouse_byoc.operations.token_command import prepare_exec
 
@@ -162,11 +162,11 @@ def test_the_local_environment_stands_in_front_of_path_once(local: Path) -> None
     deeper.mkdir(parents=True)
     variables = find_local_environment(deeper)
     assert variables
-    once = applied(variables, {"PATH": "/usr/bin", "HOME": "/root"})
+    once = with_variables(variables, {"PATH": "/usr/bin", "HOME": "/root"})
     assert once["PATH"] == "/local/bin:/usr/bin"
     assert once["HOME"] == "/root"
     assert "PATH_PREFIX" not in once
-    assert applied(variables, once) == once
+    assert with_variables(variables, once) == once
 
 
 def test_a_broken_local_environment_is_told(local: Path) -> None:

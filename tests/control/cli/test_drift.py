@@ -15,7 +15,7 @@ from clickhouse_byoc.infra.state_layers import resource_of
 from clickhouse_byoc.operations.aws.audit_trail import Place, Trail, last_change, place_of
 from clickhouse_byoc.operations.clouds import cloud_of_types
 from clickhouse_byoc.operations.deployments.audit_log import Who
-from clickhouse_byoc.operations.deployments.drift import attributed
+from clickhouse_byoc.operations.deployments.drift import attribute_changes
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.progress import Changed
 
@@ -130,7 +130,7 @@ def test_each_difference_stands_beside_who_made_it() -> None:
         Changed(resource=resource_of(resource["urn"] + "2"), change=Change.DELETE),
     ]
     trail = Trail(Cloudtrail(events={"sg-1": [event(1)]}))
-    first, second = attributed(changes, {resource["urn"]: resource}, trail.who_changed)
+    first, second = attribute_changes(changes, {resource["urn"]: resource}, trail.who_changed)
     assert (first.name, first.properties, first.who.name) == ("thing", ("tags",), ALICE)
     assert str(first.who) == (f"{ALICE}, AuthorizeSecurityGroupIngress at 2026-11-20 09:00 UTC")
     assert second.who.name is None

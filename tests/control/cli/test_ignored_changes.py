@@ -6,7 +6,7 @@ import pytest
 from pulumi.automation import EngineEvent
 
 from clickhouse_byoc.operations.deployments.events import Change, fact_of
-from clickhouse_byoc.operations.deployments.ignored_changes import all_ignored, ignored_of
+from clickhouse_byoc.operations.deployments.ignored_changes import all_ignored, ignored_paths
 from clickhouse_byoc.operations.deployments.progress import Progress
 
 SIZE = ("scalingConfig.desiredSize",)
@@ -45,7 +45,7 @@ def seen(operation: str, *paths: str) -> Progress:
         "detailedDiff": {path: {"diffKind": "update"} for path in paths},
     }
     fact = fact_of(EngineEvent.from_json({"resOutputsEvent": {"metadata": metadata}}))
-    progress = Progress(ignored_of([{"urn": URN, "ignoreChanges": list(SIZE)}, {"urn": "u"}]))
+    progress = Progress(ignored_paths([{"urn": URN, "ignoreChanges": list(SIZE)}, {"urn": "u"}]))
     assert fact
     progress.take(fact, 1.0)
     return progress

@@ -9,7 +9,12 @@ from rich.console import Console
 
 from clickhouse_byoc.cli.deployments.live_view import LiveView, PlainView, view_for
 from clickhouse_byoc.infra.state_layers import resource_of
-from clickhouse_byoc.operations.deployments.events import Began, Ended, Said, Severity
+from clickhouse_byoc.operations.deployments.events import (
+    Diagnostic,
+    Severity,
+    StepFinished,
+    StepStarted,
+)
 from clickhouse_byoc.operations.deployments.progress import Progress
 from clickhouse_byoc.operations.deployments.wording import Tense
 from tests.control.cli.recordings import replayed
@@ -26,17 +31,17 @@ def lines(capsys: pytest.CaptureFixture[str]) -> list[str]:
 
 def test_plain_lines_tell_each_change_of_phase_once(capsys: pytest.CaptureFixture[str]) -> None:
     progress, view = Progress(), PlainView(Tense.DONE, 100.0)
-    progress.take(Began(resource=VPC, operation="create"), 100.5)
+    progress.take(StepStarted(resource=VPC, operation="create"), 100.5)
     view.show(progress, 100.5)
     view.show(progress, 100.6)
     assert lines(capsys) == ["0.5 s  network: started"]
-    progress.take(Ended(resource=VPC, operation="create"), 101.5)
+    progress.take(StepFinished(resource=VPC, operation="create"), 101.5)
     view.show(progress, 101.6)
     assert lines(capsys) == []
     view.show(progress, 104.0)
     view.show(progress, 104.1)
     assert lines(capsys) == ["4.0 s  network: 1 created in 1.0 s"]
-    progress.take(Began(resource=NODES, operation="create"), 105.0)
+    progress.take(StepStarted(resource=NODES, operation="create"), 105.0)
     view.show(progress, 105.0)
     view.close(progress, 106.0)
     assert lines(capsys) == ["5.0 s  cluster: started"]
@@ -44,10 +49,10 @@ def test_plain_lines_tell_each_change_of_phase_once(capsys: pytest.CaptureFixtur
 
 def test_what_lasts_is_told_every_half_minute(capsys: pytest.CaptureFixture[str]) -> None:
     progress, view = Progress(), PlainView(Tense.DONE, 0.0)
-    progress.take(Began(resource=NODES, operation="create"), 1.0)
-    said = Said(severity=Severity.STATUS, message="waiting for nodes\nmore", resource=NODES)
+    progress.take(StepStarted(resource=NODES, operation="create"), 1.0)
+    said = Diagnostic(severity=Severity.STATUS, message="waiting for nodes\nmore", resource=NODES)
     progress.take(said, 2.0)
-    progress.take(Began(resource=VPC, operation="update"), 3.0)
+    progress.take(StepStarted(resource=VPC, operation="update"), 3.0)
     for now_s in range(3, 70):
         view.show(progress, float(now_s))
     still = [line.split("  still ") for line in lines(capsys) if "still" in line]

@@ -16,8 +16,8 @@ from clickhouse_byoc.operations.deployments.unrecorded_plan import (
     FailedCreates,
     PlannedCreates,
     as_pending,
+    creates_to_look_up,
     is_unfinished,
-    looked_for,
     not_before,
 )
 
@@ -74,7 +74,7 @@ def test_a_component_is_made_by_nobody() -> None:
 
 def test_it_is_looked_for_by_its_provider_and_recorded_behind_all_that_was_there() -> None:
     pending = as_pending(STATE, failed(failing()))
-    [create] = looked_for(pending, NOW)
+    [create] = creates_to_look_up(pending, NOW)
     assert (create.provider, create.not_before) == ({"region": "x"}, NOW)
     there = {ROLE: Sight(fate=Fate.THERE, id="acme-worker")}
     made = settled(pending, settling(there, leaving=False))["resources"][-1]

@@ -8,7 +8,7 @@ from clickhouse_byoc.cli.deployments.outcome_json import document
 from clickhouse_byoc.cli.deployments.plan_view import print_plan
 from clickhouse_byoc.cli.errors import exit_code
 from clickhouse_byoc.infra.state_layers import resource_of
-from clickhouse_byoc.operations.deployments.events import Change, Said, Severity
+from clickhouse_byoc.operations.deployments.events import Change, Diagnostic, Severity
 from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
 from clickhouse_byoc.operations.deployments.operation import (
     DESTROY,
@@ -50,7 +50,7 @@ def ended(
 
 def failed_with(message: str) -> Outcome:
     progress = Progress()
-    progress.take(Said(severity=Severity.ERROR, message=message, resource=VPC), 1.0)
+    progress.take(Diagnostic(severity=Severity.ERROR, message=message, resource=VPC), 1.0)
     return ended(progress)
 
 
@@ -97,7 +97,7 @@ def test_a_long_message_keeps_its_beginning_and_its_end() -> None:
 
 def test_a_violated_policy_is_about_the_deployment_as_a_whole() -> None:
     progress = Progress()
-    said = Said(severity=Severity.ERROR, message="policy x: not allowed", resource=WHOLE)
+    said = Diagnostic(severity=Severity.ERROR, message="policy x: not allowed", resource=WHOLE)
     progress.take(said, 1.0)
     error = failure(ended(progress, operation=PREVIEW))
     assert "  whole deployment\n    policy x: not allowed" in error.problem

@@ -11,7 +11,7 @@ from lightkube import Client, KubeConfig
 from lightkube.resources.core_v1 import ConfigMap
 
 from clickhouse_byoc.infra.pending.plan import Fate, Pending
-from clickhouse_byoc.operations.deployments.pending_objects import sights
+from clickhouse_byoc.operations.deployments.pending_objects import look_up_objects
 from tests.kube_api import KubeApi
 
 pytestmark = pytest.mark.cluster
@@ -50,7 +50,7 @@ def api(kube_api: KubeApi) -> Iterator[KubeApi]:
 
 
 def fate(what: Pending, *, leaving: bool = False) -> tuple[Fate, str]:
-    found = sights(Unopened(), [what], leaving=leaving)[URN]  # type: ignore[arg-type]
+    found = look_up_objects(Unopened(), [what], leaving=leaving)[URN]  # type: ignore[arg-type]
     return found.fate, found.id
 
 

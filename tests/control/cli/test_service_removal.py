@@ -25,7 +25,7 @@ from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.service_removal import (
     CONTROLLER,
     SYSTEM,
-    take_down_services,
+    delete_services,
 )
 from tests.control.cli.play import Play, play_on
 from tests.kube_api import KubeApi
@@ -52,7 +52,7 @@ class Notes(Listener):
 def take_down(play: Play) -> list[str]:
     notes = Notes()
     deployment: Any = DeploymentSample(cluster=lambda: Cluster(play.client))
-    take_down_services(deployment, notes)
+    delete_services(deployment, notes)
     return notes.lines
 
 
@@ -110,7 +110,7 @@ def controller(play: Play) -> Iterator[None]:
 
 def acting(play: Play, told: list[tuple[str, bool]]) -> Callable[..., Any]:
     """Plays the controller at every look: it lets go of what is being deleted."""
-    real = service_removal.listed
+    real = service_removal.list_objects
 
     def look(cluster: Cluster, kind: Kind) -> Any:
         for each in real(cluster, kind):
@@ -127,7 +127,7 @@ def test_all_go_in_their_order_and_backups_keep_their_files(
     play: Play, controller: None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     told: list[tuple[str, bool]] = []
-    monkeypatch.setattr(service_removal, "listed", acting(play, told))
+    monkeypatch.setattr(service_removal, "list_objects", acting(play, told))
     take_down(play)
     assert told == [("shore", False), ("boats", False), ("lake", False), ("first", True)]
     assert [left(play, kind) for kind in (SERVICE, WAREHOUSE, BACKUP)] == [[], [], []]
@@ -144,7 +144,7 @@ def test_without_a_controller_nothing_is_waited_for(play: Play) -> None:
 def test_a_controller_that_does_not_get_on_is_no_reason_to_drop_services(
     play: Play, controller: None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(service_removal, "LONGEST_REMOVAL_S", 0.2)
+    monkeypatch.setattr(service_removal, "REMOVAL_TIMEOUT_S", 0.2)
     with pytest.raises(CliError, match="shore") as refused:
         take_down(play)
     assert "byoc service show shore" in refused.value.remedy
@@ -158,6 +158,6 @@ def test_a_deployment_without_a_cluster_is_left_to_the_engine(play: Play) -> Non
 
     notes = Notes()
     deployment: Any = DeploymentSample(cluster=away)
-    take_down_services(deployment, notes)
+    delete_services(deployment, notes)
     assert "so the engine deletes the services" in notes.lines[0]
     assert left(play, SERVICE) == ["boats", "shore"]

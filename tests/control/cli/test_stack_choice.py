@@ -157,5 +157,5 @@ def test_without_a_terminal_yes_must_be_said(project: Path, byoc: Byoc, command:
 def test_an_engine_of_another_generation_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     from pulumi.automation import InvalidVersionError
 
-    with pytest.raises(CliError, match="too old"), deployment.translated("acme"):
+    with pytest.raises(CliError, match="too old"), deployment.translate_errors("acme"):
         raise InvalidVersionError("too old")

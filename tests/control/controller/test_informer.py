@@ -10,7 +10,7 @@ import pytest
 
 from clickhouse_byoc.controller.kubernetes.cached_fields import keep_all
 from clickhouse_byoc.object_cache import informer as informers
-from clickhouse_byoc.object_cache.informer import LONGEST_PAUSE, Informer, Scope, pause_after
+from clickhouse_byoc.object_cache.informer import MAX_RETRY_DELAY, Informer, Scope, pause_after
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 from tests.control.controller.fake_watch_server import CLOSE, CUT, FakeWatchServer
 from tests.waiting import wait_for
@@ -40,7 +40,7 @@ class World:
 
 @pytest.fixture
 def world(monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
-    monkeypatch.setattr(informers, "FIRST_PAUSE", timedelta(milliseconds=1))
+    monkeypatch.setattr(informers, "MIN_RETRY_DELAY", timedelta(milliseconds=1))
     made = World()
     yield made
     made.informer.stop()
@@ -142,7 +142,7 @@ def test_a_list_that_fails_at_first_is_tried_again(world: World) -> None:
 
 
 def test_pages_that_expire_are_begun_anew(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(informers, "PAGE", 2)
+    monkeypatch.setattr(informers, "PAGE_SIZE", 2)
     for name in "abcde":
         world.server.put(name)
     listed, broken = world.server.listed, [410]
@@ -209,5 +209,5 @@ def test_a_quiet_watch_that_ends_in_order_is_no_failure(world: World) -> None:
 
 
 def test_it_waits_longer_each_time_up_to_a_limit() -> None:
-    assert pause_after(0) < pause_after(1) < pause_after(3) <= LONGEST_PAUSE
-    assert pause_after(50) == LONGEST_PAUSE
+    assert pause_after(0) < pause_after(1) < pause_after(3) <= MAX_RETRY_DELAY
+    assert pause_after(50) == MAX_RETRY_DELAY

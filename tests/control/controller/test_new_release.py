@@ -13,7 +13,7 @@ from clickhouse_byoc.contract.model import Deployment, Disk, Encryption, Service
 from clickhouse_byoc.contract.names import GROUP, REPLICA_LABEL, REQUEST, SPEC_HASH_LABEL
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.warehouses.manifests import replica
-from clickhouse_byoc.warehouses.manifests.request import digest_of, requested
+from clickhouse_byoc.warehouses.manifests.request import digest_of, request_of
 from clickhouse_byoc.warehouses.server.inventory import Check
 from tests.control.controller.stage import PRIMARY, Stage
 from tests.control.controller.test_upgrades import TUESDAY, UNTIL_TUESDAY, rounds
@@ -232,7 +232,7 @@ def test_a_new_password_replaces_only_replicas_that_cannot_reload_it(
 
 
 def test_the_digest_of_a_request_is_the_same_in_every_release() -> None:
-    assert digest_of(requested(DEPLOYMENT, LAKE, MAIN)) == "51c686e116"
+    assert digest_of(request_of(DEPLOYMENT, LAKE, MAIN)) == "51c686e116"
 
 
 NOT_REQUESTED = {
@@ -268,4 +268,4 @@ def test_whatever_users_can_change_in_a_replica_is_part_of_the_request() -> None
         lambda *of: (replica.config_files(*of, "r"), replica.pod_spec(*of, "r"))
     )
     fixed = {(kind, name) for kind, names in NOT_REQUESTED.items() for name in names}
-    assert built_from - fields_read_by(requested) - fixed == set()
+    assert built_from - fields_read_by(request_of) - fixed == set()

@@ -21,7 +21,7 @@ def document(name: str, version: int, uid: str = "", **labels: str) -> dict[str,
 def store(*documents: dict[str, Any]) -> ObjectStore:
     made = ObjectStore(kind="Pod", keep=keep_all)
     for one in documents:
-        made.heard("ADDED", one)
+        made.apply_event("ADDED", one)
     return made
 
 
@@ -33,32 +33,32 @@ def version(made: ObjectStore, name: str) -> str:
 
 def test_a_write_is_seen_before_the_watch_tells_of_it() -> None:
     made = store(document("a", 5))
-    assert made.wrote(document("a", 8)) is not None
+    assert made.record_write(document("a", 8)) is not None
     assert version(made, "a") == "8"
 
 
 def test_older_news_and_echoes_change_nothing() -> None:
     made = store(document("a", 5))
-    made.wrote(document("a", 8))
-    assert made.heard("MODIFIED", document("a", 6)) is None
-    assert made.heard("MODIFIED", document("a", 8)) is None
+    made.record_write(document("a", 8))
+    assert made.apply_event("MODIFIED", document("a", 6)) is None
+    assert made.apply_event("MODIFIED", document("a", 8)) is None
     assert version(made, "a") == "8"
-    assert made.heard("MODIFIED", document("a", 9)) is not None
+    assert made.apply_event("MODIFIED", document("a", 9)) is not None
 
 
 def test_what_we_deleted_does_not_come_back_with_old_news() -> None:
     made = store(document("a", 5, uid="first"))
-    made.removed("a")
-    assert made.heard("MODIFIED", document("a", 6, uid="first")) is None
+    made.record_deletion("a")
+    assert made.apply_event("MODIFIED", document("a", 6, uid="first")) is None
     assert made.get("a") is None
-    made.wrote(document("a", 9, uid="second"))
-    assert made.heard("DELETED", document("a", 8, uid="first")) is None
+    made.record_write(document("a", 9, uid="second"))
+    assert made.apply_event("DELETED", document("a", 8, uid="first")) is None
     assert version(made, "a") == "9"
 
 
 def test_a_list_takes_away_what_is_gone_and_leaves_what_was_written_since() -> None:
     made = store(document("gone", 2), document("old", 3))
-    made.wrote(document("new", 12))
+    made.record_write(document("new", 12))
     changes = made.replace([document("old", 7), document("more", 9)], 10)
     assert {(c.event, c.document["metadata"]["name"]) for c in changes} == {
         ("ADDED", "old"),
@@ -70,22 +70,22 @@ def test_a_list_takes_away_what_is_gone_and_leaves_what_was_written_since() -> N
 
 def test_a_list_made_before_a_deletion_brings_nothing_back() -> None:
     made = store(document("a", 2))
-    made.removed("a")
+    made.record_deletion("a")
     assert made.replace([document("a", 2)], 3) == []
 
 
 def test_the_answer_to_the_last_write_of_an_object_comes_after_its_end() -> None:
     made = store(document("a", 2))
-    made.heard("DELETED", document("a", 4))
-    assert made.wrote(document("a", 3)) is None
+    made.apply_event("DELETED", document("a", 4))
+    assert made.record_write(document("a", 3)) is None
     assert made.get("a") is None
 
 
 def test_not_all_the_dead_are_remembered(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(object_store, "REMEMBERED_DEAD", 2)
+    monkeypatch.setattr(object_store, "MAX_TOMBSTONES", 2)
     made = store()
     for name in ("a", "b", "c"):
-        made.heard("DELETED", document(name, 2))
+        made.apply_event("DELETED", document(name, 2))
     assert list(made.gone) == ["b", "c"]
 
 
@@ -95,9 +95,9 @@ def test_objects_are_found_by_their_labels_also_after_these_changed() -> None:
     made = store(document("a", 1, **main), document("b", 2, **main), document("c", 3, **lake))
     assert [d["metadata"]["name"] for d in made.select(lake)] == ["a", "b", "c"]
     assert [d["metadata"]["name"] for d in made.select(main)] == ["a", "b"]
-    made.heard("MODIFIED", document("b", 4, **lake))
+    made.apply_event("MODIFIED", document("b", 4, **lake))
     assert [d["metadata"]["name"] for d in made.select(main)] == ["a"]
-    made.heard("DELETED", document("a", 5, **main))
+    made.apply_event("DELETED", document("a", 5, **main))
     assert made.select(main) == []
     assert made.select({SERVICE_LABEL: "nobody"}) == []
     assert len(made.select({})) == 2

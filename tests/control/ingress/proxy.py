@@ -23,7 +23,7 @@ from clickhouse_byoc.contract.ingress import IngressFiles
 from clickhouse_byoc.contract.ports import HTTP_PORT, INGRESS_HEALTH_PORT, TCP_PORT
 from clickhouse_byoc.ingress.host_names import HostNames
 from clickhouse_byoc.ingress.metrics import Metrics
-from clickhouse_byoc.ingress.routes import RoutedService, admitted_by
+from clickhouse_byoc.ingress.routes import RoutedService, address_prefixes
 from clickhouse_byoc.ingress.runtime_api import RuntimeApi
 from clickhouse_byoc.ingress.services import Services
 from clickhouse_byoc.ingress.updater import Updater
@@ -164,7 +164,7 @@ def wait_for(socket_file: Path, process: subprocess.Popen[bytes], log: Path) -> 
 
 
 def service(name: str, *allowlist: str) -> RoutedService:
-    admitted = tuple(begin for cidr in allowlist for begin in admitted_by(cidr))
+    admitted = tuple(begin for cidr in allowlist for begin in address_prefixes(cidr))
     return RoutedService(name=name, client_service=f"lake-{name}", admitted=admitted or ("",))
 
 

@@ -13,7 +13,7 @@ from clickhouse_byoc.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOU
 from clickhouse_byoc.ingress.host_names import HostNames
 from clickhouse_byoc.ingress.routes import (
     RoutedService,
-    admitted_by,
+    address_prefixes,
     routed_service,
     running_replica,
     tables,
@@ -45,7 +45,7 @@ def as_the_proxy_writes_it(client: str) -> str:
 )
 def test_a_network_admits_exactly_its_addresses(cidr: str, client: str) -> None:
     network, address = ipaddress.ip_network(cidr, strict=False), ipaddress.ip_address(client)
-    begins = any(as_the_proxy_writes_it(client).startswith(each) for each in admitted_by(cidr))
+    begins = any(as_the_proxy_writes_it(client).startswith(each) for each in address_prefixes(cidr))
     assert begins == (address in network)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from clickhouse_byoc.operations.deployments.kept_data import kept
+from clickhouse_byoc.operations.deployments.kept_data import retained_urns
 
 
 def resource(name: str, type_: str, *needs: str, **more: Any) -> dict[str, Any]:
@@ -24,15 +24,18 @@ AROUND = (
 
 def test_a_guarded_bucket_keeps_its_settings_and_its_key() -> None:
     bucket = resource("data", "aws:s3/bucket:Bucket", "key", **GUARDED)
-    assert kept((*AROUND, bucket)) == {"data", "policy", "key", "stack"}
+    assert retained_urns((*AROUND, bucket)) == {"data", "policy", "key", "stack"}
 
 
 def test_nothing_stays_without_a_guarded_bucket() -> None:
-    assert kept((*AROUND, resource("data", "aws:s3/bucket:Bucket", "key", **DISPOSABLE))) == set()
+    assert (
+        retained_urns((*AROUND, resource("data", "aws:s3/bucket:Bucket", "key", **DISPOSABLE)))
+        == set()
+    )
 
 
 def test_access_of_accounts_ends_on_google_cloud() -> None:
     bucket = resource("data", "gcp:storage/bucket:Bucket", **GUARDED)
     grant = resource("grant", "gcp:storage/bucketIAMMember:BucketIAMMember", "data", "account")
     account = resource("account", "gcp:serviceaccount/account:Account")
-    assert kept((bucket, grant, account)) == {"data"}
+    assert retained_urns((bucket, grant, account)) == {"data"}

@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from clickhouse_byoc.operations.deployments.propagation import LONGEST_PROPAGATION, is_propagating
+from clickhouse_byoc.operations.deployments.propagation import PROPAGATION_TIMEOUT, is_propagating
 
 NOW = datetime(2026, 12, 1, 12, tzinfo=UTC)
 JUST, NONE = timedelta(seconds=5), timedelta()
@@ -20,9 +20,9 @@ CASES = {
     "another failure beside it": ([KEY, QUOTA], JUST, NONE, False),
     "no error of the engine": ([], JUST, NONE, False),
     "a permission that the operator lacks": (["AccessDenied: s3:CreateBucket"], JUST, NONE, False),
-    "nearly too long after the grant": ([KEY], LONGEST_PROPAGATION - JUST, NONE, True),
-    "too long after the grant": ([KEY], LONGEST_PROPAGATION, NONE, False),
-    "every attempt changes something": ([KEY], JUST, LONGEST_PROPAGATION, False),
+    "nearly too long after the grant": ([KEY], PROPAGATION_TIMEOUT - JUST, NONE, True),
+    "too long after the grant": ([KEY], PROPAGATION_TIMEOUT, NONE, False),
+    "every attempt changes something": ([KEY], JUST, PROPAGATION_TIMEOUT, False),
 }
 
 

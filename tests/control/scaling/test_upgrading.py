@@ -6,7 +6,7 @@ import pytest
 
 from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel, Images, Release, Window
 from clickhouse_byoc.contract.scaling import Weekday
-from clickhouse_byoc.scaling.upgrading import LAG, Currency, Upgrade, decide, newer, offered
+from clickhouse_byoc.scaling.upgrading import LAG, Currency, Upgrade, decide, newer, offered_version
 
 SUNDAY_MORNING = Window(weekday=Weekday.SUNDAY, start_hour=6)
 OPENING = datetime(2026, 1, 11, 6, tzinfo=UTC)
@@ -92,19 +92,19 @@ def test_a_window_is_open_for_six_hours_of_each_week() -> None:
 @pytest.mark.parametrize("channel", Channel)
 def test_a_version_reaches_a_channel_so_long_after_its_release(channel: Channel) -> None:
     arrives = RELEASED + LAG[channel]
-    assert offered(RELEASES, channel, "26.9", arrives - SECOND) == "26.9"
-    assert offered(RELEASES, channel, "26.9", arrives) == "26.10"
-    assert offered(RELEASES, channel, "", arrives) == "26.10"
+    assert offered_version(RELEASES, channel, "26.9", arrives - SECOND) == "26.9"
+    assert offered_version(RELEASES, channel, "26.9", arrives) == "26.10"
+    assert offered_version(RELEASES, channel, "", arrives) == "26.10"
 
 
 def test_a_slower_channel_never_leads_back() -> None:
-    assert offered(RELEASES, Channel.SLOW, "26.10", RELEASED) == "26.10"
-    assert offered(RELEASES, Channel.SLOW, "26.9.4.2", RELEASED) == "26.9.4.2"
+    assert offered_version(RELEASES, Channel.SLOW, "26.10", RELEASED) == "26.10"
+    assert offered_version(RELEASES, Channel.SLOW, "26.9.4.2", RELEASED) == "26.9.4.2"
 
 
 def test_a_deployment_that_lists_no_release_offers_none() -> None:
-    assert offered((), Channel.FAST, "26.9", RELEASED) == ""
-    assert offered(RELEASES[1:], Channel.SLOW, "26.9", RELEASED) == ""
+    assert offered_version((), Channel.FAST, "26.9", RELEASED) == ""
+    assert offered_version(RELEASES[1:], Channel.SLOW, "26.9", RELEASED) == ""
 
 
 ORDER = {

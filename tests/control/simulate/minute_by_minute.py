@@ -15,7 +15,7 @@ from clickhouse_byoc.scaling.sizing import GIB, UNIT_BYTES, WindowSummary
 from clickhouse_byoc.simulate.load import Load
 from clickhouse_byoc.simulate.replay import Outcome
 from clickhouse_byoc.simulate.setting import Policy, Setting
-from clickhouse_byoc.simulate.sizing_decisions import Known, Played, Size
+from clickhouse_byoc.simulate.sizing_decisions import PolicyWindows, SimulatedService, Size
 
 SERVICE = Key("", "main")
 SAME_CRASH_MINUTES = 10
@@ -27,7 +27,7 @@ class Service:
     def __init__(self, load: Load, setting: Setting) -> None:
         first = Size(units=setting.first_units, replicas=setting.replicas)
         self.load, self.setting = load, setting
-        self.played = Played(setting=setting, size=first, wanted=first)
+        self.played = SimulatedService(setting=setting, size=first, wanted=first)
         self.store = WindowStore(columns=1)
         self.store.keep([SERVICE])
         self.throttled = self.killed = self.resizes = self.crashed_bytes = 0
@@ -63,9 +63,11 @@ class Service:
             resident_kib=np.array([np.ceil(min(used, limit) / 1024)], dtype=np.int32),
         )
 
-    def known(self, minute: int) -> Known:
+    def known(self, minute: int) -> PolicyWindows:
         lengths = BY_COUNT if self.setting.policy is Policy.HORIZONTAL else BY_SIZE
-        return Known(**{name: self.window(length, minute) for name, length in lengths.items()})
+        return PolicyWindows(
+            **{name: self.window(length, minute) for name, length in lengths.items()}
+        )
 
     def window(self, length: timedelta, minute: int) -> WindowSummary:
         minutes = int(length.total_seconds()) // 60

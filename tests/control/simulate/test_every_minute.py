@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from clickhouse_byoc.simulate.load import HOUR, Load, Pattern, generated
+from clickhouse_byoc.simulate.load import HOUR, Load, Pattern, generate_load
 from clickhouse_byoc.simulate.replay import Outcome, replay
 from clickhouse_byoc.simulate.setting import Policy, Setting
 from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
@@ -29,7 +29,7 @@ def assert_same(found: Outcome, expected: Outcome) -> None:
 @pytest.mark.parametrize("policy", Policy)
 @pytest.mark.parametrize("calendar", [(), CALENDAR], ids=["no rules", "rules"])
 def test_two_days_of_noise_and_idling(policy: Policy, calendar: tuple[dict[str, object]]) -> None:
-    load = generated(Pattern.SPIKY, hours=36, cpu_cores=9, memory_gib=30, seed=3)
+    load = generate_load(Pattern.SPIKY, hours=36, cpu_cores=9, memory_gib=30, seed=3)
     load.cpu_cores[20 * HOUR : 31 * HOUR] = load.memory_gib[20 * HOUR : 31 * HOUR] = 0
     setting = Setting(policy=policy, schedule=tuple(map(entry_from, calendar)), min_replicas=1)
     expected = minute_by_minute(load, setting)

@@ -10,7 +10,7 @@ from typer.testing import CliRunner
 
 from clickhouse_byoc.cli.root import app
 from clickhouse_byoc.simulate.chart import draw
-from clickhouse_byoc.simulate.load import Load, Pattern, fleet, generated
+from clickhouse_byoc.simulate.load import Load, Pattern, fleet, generate_load
 from clickhouse_byoc.simulate.replay import replay
 from clickhouse_byoc.simulate.setting import Policy, Setting
 from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
@@ -47,7 +47,7 @@ def test_a_fleet_is_the_same_for_the_same_seed() -> None:
 
 
 def test_a_picture_is_drawn_in_both_formats(tmp_path: Path) -> None:
-    load = generated(Pattern.DAILY, hours=2, cpu_cores=4, memory_gib=8)
+    load = generate_load(Pattern.DAILY, hours=2, cpu_cores=4, memory_gib=8)
     outcomes = [replay(load, Setting(policy=policy)) for policy in Policy]
     files = [tmp_path / "one.png", tmp_path / "one.svg"]
     draw(load, outcomes, files, title="daily", replicas=3)

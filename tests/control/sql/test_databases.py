@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from clickhouse_byoc.sql.databases import everywhere
+from clickhouse_byoc.sql.databases import on_all_replicas
 
 ALL = "ON CLUSTER 'all_groups.default'"
 CHANGED = {
@@ -44,9 +44,9 @@ SAME = (
 
 @pytest.mark.parametrize(("typed", "sent"), CHANGED.items())
 def test_a_plain_statement_is_meant_for_all(typed: str, sent: str) -> None:
-    assert everywhere(typed.encode()).decode() == sent
+    assert on_all_replicas(typed.encode()).decode() == sent
 
 
 @pytest.mark.parametrize("typed", SAME)
 def test_others_stay_as_they_are(typed: str) -> None:
-    assert everywhere(typed.encode()).decode() == typed
+    assert on_all_replicas(typed.encode()).decode() == typed

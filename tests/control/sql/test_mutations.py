@@ -7,8 +7,8 @@ from clickhouse_byoc.sql.mutations import (
     names_in,
     reads_tables,
     uses_local_parts,
-    waiting_for_own_replica,
     with_condition,
+    with_local_sync,
 )
 from clickhouse_byoc.sql.statement import Statement
 
@@ -63,7 +63,7 @@ def test_statements_that_see_the_parts_of_one_replica_are_recognized(text, expec
 )
 def test_a_wait_for_all_replicas_is_lowered_and_columns_are_left_alone(marked):
     typed = Statement.parse(marked.replace("?", "2").encode())
-    assert waiting_for_own_replica(typed).text == marked.replace("?", "1").encode()
+    assert with_local_sync(typed).text == marked.replace("?", "1").encode()
 
 
 def test_names_are_found_however_they_are_quoted():

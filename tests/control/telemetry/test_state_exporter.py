@@ -7,7 +7,7 @@ from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.clouds.destination import TelemetryError
 from clickhouse_byoc.telemetry.program import Cluster, Loop
-from clickhouse_byoc.telemetry.state_exporter import REPEAT, StateExporter, StateMetrics
+from clickhouse_byoc.telemetry.state_exporter import HEARTBEAT_INTERVAL, StateExporter, StateMetrics
 from tests.control.controller.stage import PRIMARY, READER, Stage
 
 NOW = datetime(2026, 1, 5, 12, tzinfo=UTC)
@@ -49,13 +49,13 @@ def test_nothing_but_the_listed_fields_leaves(lake: Stage) -> None:
 def test_an_unchanged_state_is_sent_only_as_a_sign_of_life(lake: Stage) -> None:
     sent: list[dict[str, Any]] = []
     one = exporter(lake, sent)
-    for after in (timedelta(0), timedelta(seconds=10), REPEAT - timedelta(seconds=1)):
+    for after in (timedelta(0), timedelta(seconds=10), HEARTBEAT_INTERVAL - timedelta(seconds=1)):
         one.one_pass(NOW + after)
     assert len(sent) == 1
-    one.one_pass(NOW + REPEAT)
+    one.one_pass(NOW + HEARTBEAT_INTERVAL)
     assert len(sent) == 2
     lake.edit("main", replicas=3)
-    one.one_pass(NOW + REPEAT + timedelta(seconds=10))
+    one.one_pass(NOW + HEARTBEAT_INTERVAL + timedelta(seconds=10))
     assert sent[2]["warehouses"][0]["services"][0]["replicas"] == 3
 
 
@@ -71,7 +71,7 @@ def test_a_program_is_unhealthy_when_its_passes_keep_failing() -> None:
         raise TelemetryError("no queue")
 
     loop = Loop(one_pass=fails, interval=timedelta(seconds=10), registry=CollectorRegistry())
-    loop.once(NOW)
+    loop.run_once(NOW)
     assert loop.problem(NOW + timedelta(seconds=100)) is None
     problem = loop.problem(NOW + timedelta(seconds=101))
     assert problem == "no pass has succeeded since 2026-01-05T12:00:00+00:00"

@@ -16,8 +16,8 @@ from clickhouse_byoc.warehouses.backups.decision import (
     BackupsSeen,
     OnReplica,
     Progress,
+    backups_to_update,
     decide_backups,
-    noted,
 )
 from tests.control.warehouses.backup_samples import (
     HOUR,
@@ -248,11 +248,11 @@ def test_it_is_kept_as_long_as_was_asked_for() -> None:
 
 def test_those_that_wait_say_why() -> None:
     first = replace(RUNNING, name="first")
-    told = noted(seen(WAITING, first, state=OnReplica.WRITING), NOW)
+    told = backups_to_update(seen(WAITING, first, state=OnReplica.WRITING), NOW)
     assert [(b.name, b.reason) for b in told] == [("asked", BackupReason.QUEUED)]
     assert "first" in told[0].message
-    assert noted(seen(told[0], first, state=OnReplica.WRITING), NOW) == []
-    kept = noted(seen(DELETING, CHILD), NOW)
+    assert backups_to_update(seen(told[0], first, state=OnReplica.WRITING), NOW) == []
+    kept = backups_to_update(seen(DELETING, CHILD), NOW)
     assert [(b.name, b.reason) for b in kept] == [("new", BackupReason.NEEDED)]
     assert "child" in kept[0].message
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from clickhouse_byoc.warehouses.backups.completeness import unmutated
+from clickhouse_byoc.warehouses.backups.completeness import unmutated_tables
 from clickhouse_byoc.warehouses.backups.definition import Definition
 from clickhouse_byoc.warehouses.backups.inactive_objects import (
     activation,
@@ -116,5 +116,5 @@ MUTATED = {
 
 @pytest.mark.parametrize(("text", "parts", "pending"), MUTATED.values(), ids=MUTATED.keys())
 def test_pending_mutations(text: str, parts: list[str], pending: bool) -> None:
-    found = unmutated([(("db", "t"), text)], {PartName("db", "t", part) for part in parts})
+    found = unmutated_tables([(("db", "t"), text)], {PartName("db", "t", part) for part in parts})
     assert found == (["db.t"] if pending else [])

@@ -5,8 +5,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from clickhouse_byoc.contract.backup import Backup, BackupPhase
-from clickhouse_byoc.warehouses.backups.chain import bases, finished
-from clickhouse_byoc.warehouses.backups.retention import expired
+from clickhouse_byoc.warehouses.backups.chain import bases, finish_order
+from clickhouse_byoc.warehouses.backups.retention import expired_backups
 from tests.control.warehouses.backup_samples import HOUR, LIMITS, NOW, RUNNING, WAITING, done
 
 OLD = done("old", 30)
@@ -55,7 +55,7 @@ CASES: dict[str, tuple[list[Backup], set[str], list[str]]] = {
 
 @pytest.mark.parametrize(("backups", "restoring", "names"), CASES.values(), ids=CASES.keys())
 def test_expired(backups: list[Backup], restoring: set[str], names: list[str]) -> None:
-    assert [b.name for b in expired(backups, restoring, LIMITS, NOW)] == names
+    assert [b.name for b in expired_backups(backups, restoring, LIMITS, NOW)] == names
 
 
 @st.composite
@@ -76,15 +76,15 @@ def histories(draw: st.DrawFn) -> list[Backup]:
 def test_what_is_left_is_whole_at_every_moment(history: list[Backup], pick: int) -> None:
     restoring = {f"b{pick}"}
     left = {backup.name: backup for backup in history}
-    while going := expired(left.values(), restoring, LIMITS, NOW):
+    while going := expired_backups(left.values(), restoring, LIMITS, NOW):
         left.pop(going[0].name)
         for backup in left.values():
             assert len(bases(backup, left)) == backup.chain - 1
     if history:
-        assert max(history, key=finished).name in left
+        assert max(history, key=finish_order).name in left
     kept = {b.name for b in history if b.expires_at and b.expires_at > NOW}
     assert kept | (restoring & {b.name for b in history}) <= set(left)
     needed = {base.name for name in left for base in bases(left[name], left)}
     good = {b.name for b in left.values() if b.expires_at and b.expires_at > NOW}
-    newest = {max(history, key=finished).name} if history else set()
+    newest = {max(history, key=finish_order).name} if history else set()
     assert set(left) <= good | needed | newest | restoring, "nothing stays without a reason"

@@ -1,6 +1,6 @@
 import pytest
 
-from clickhouse_byoc.warehouses.server.parts import part_from, uncovered
+from clickhouse_byoc.warehouses.server.parts import part_from, uncovered_parts
 
 CASES = {
     "nothing to hold": ([], [], []),
@@ -17,7 +17,7 @@ CASES = {
 
 @pytest.mark.parametrize(("leaving", "held", "missing"), CASES.values(), ids=CASES.keys())
 def test_uncovered(leaving: list[str], held: list[str], missing: list[str]) -> None:
-    assert uncovered(leaving, held) == missing
+    assert uncovered_parts(leaving, held) == missing
 
 
 def test_a_name_that_is_none_is_refused() -> None:

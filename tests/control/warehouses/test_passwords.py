@@ -15,7 +15,7 @@ from clickhouse_byoc.warehouses.server.passwords import (
     hash_in,
     overlap_from,
     passwords_manifest,
-    recorded_in,
+    read_accepted,
     users_file,
 )
 from tests.control.warehouses.samples import LAKE
@@ -93,8 +93,8 @@ def test_both_files_hold_the_current_password() -> None:
 
 def test_what_is_accepted_is_read_back_from_the_secret() -> None:
     accepted = {"default": Accepted(current=NEW, previous=OLD, until="2026-12-01T13:00:00Z")}
-    assert recorded_in(passwords_manifest(LAKE, accepted, "5a")["data"]) == accepted
-    assert recorded_in({}) == {}
+    assert read_accepted(passwords_manifest(LAKE, accepted, "5a")["data"]) == accepted
+    assert read_accepted({}) == {}
 
 
 def test_an_overlap_that_is_no_number_is_an_hour() -> None:

@@ -13,11 +13,11 @@ from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Probe, 
 from clickhouse_byoc.scaling.steps import Action, Reason, WantedReplicas
 from clickhouse_byoc.warehouses.lifecycle.client_routing import activator_port, front_of
 from clickhouse_byoc.warehouses.lifecycle.idle_state import (
-    SLEEP_REQUEST_LASTS,
+    SLEEP_REQUEST_LIFETIME,
     IdleMemory,
     awake,
     falling_asleep,
-    noticed,
+    with_sleep_request,
 )
 from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 from clickhouse_byoc.warehouses.lifecycle.sleep_steps import (
@@ -124,11 +124,11 @@ def test_a_request_is_heard_once() -> None:
 
 
 def test_a_wish_to_sleep_has_its_time() -> None:
-    asked = noticed(IdleMemory(), Requests(sleep="a"), NOW)
+    asked = with_sleep_request(IdleMemory(), Requests(sleep="a"), NOW)
     assert asked.asked_to_sleep_at == NOW
-    assert noticed(asked, Requests(sleep="a"), NOW + SLEEP_REQUEST_LASTS) == asked
-    late = NOW + SLEEP_REQUEST_LASTS + timedelta(seconds=1)
-    assert noticed(asked, Requests(sleep="a"), late).asked_to_sleep_at is None
+    assert with_sleep_request(asked, Requests(sleep="a"), NOW + SLEEP_REQUEST_LIFETIME) == asked
+    late = NOW + SLEEP_REQUEST_LIFETIME + timedelta(seconds=1)
+    assert with_sleep_request(asked, Requests(sleep="a"), late).asked_to_sleep_at is None
 
 
 SLEEPY = replace(READER, idle=Idle(enabled=True), activator_port=20_000)

@@ -6,7 +6,10 @@ from clickhouse_byoc.warehouses.server.sharing_plan import (
     PartSeen,
     partitions_left,
 )
-from clickhouse_byoc.warehouses.server.sharing_statements import replicated, without_first_refresh
+from clickhouse_byoc.warehouses.server.sharing_statements import (
+    replicated_definition,
+    without_first_refresh,
+)
 
 ENGINES = {
     "MergeTree": "ReplicatedMergeTree",
@@ -20,7 +23,7 @@ ENGINES = {
 @pytest.mark.parametrize(("engine", "expected"), ENGINES.items())
 def test_a_shared_table_is_replicated_at_a_new_path(engine: str, expected: str) -> None:
     definition = "CREATE TABLE a.t (`n` UInt8) ENGINE = {} ORDER BY n"
-    shared = replicated(definition.format(engine))
+    shared = replicated_definition(definition.format(engine))
     keeps_repeats = " SETTINGS replicated_deduplication_window = 0"
     assert shared.replace(keeps_repeats, "") == definition.format(expected)
     assert (keeps_repeats in shared) == ("Replicated" not in engine and "MergeTree" in engine)

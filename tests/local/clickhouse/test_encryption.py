@@ -18,7 +18,7 @@ from clickhouse_byoc.clouds.aws.key_opener import KmsOpener
 from clickhouse_byoc.clouds.aws.servers import s3_servers
 from clickhouse_byoc.contract.backup import BackupPlan
 from clickhouse_byoc.contract.model import Deployment, Disk, Encryption
-from clickhouse_byoc.data_keys.opener import opened, write_opened
+from clickhouse_byoc.data_keys.opener import open_keys, write_keys
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.backups.statements import SELF_CONTAINED
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks, backup_place
@@ -74,8 +74,8 @@ class Vault:
         self.keys.append(maker.make(len(self.keys) + 1, arn, self.context))
 
     def open(self) -> None:
-        write_opened(
-            opened(self.keys, KmsOpener(self.client("kms")), self.context), self.opened_file
+        write_keys(
+            open_keys(self.keys, KmsOpener(self.client("kms")), self.context), self.opened_file
         )
 
     def objects(self, bucket: str) -> dict[str, bytes]:
@@ -180,7 +180,7 @@ def nothing_is_in_the_clear(vault: Vault, server: Server) -> None:
     objects = vault.objects("data")
     assert objects
     assert all(content.startswith(CIPHERED) for content in objects.values())
-    plain = opened(vault.keys, KmsOpener(vault.client("kms")), vault.context)
+    plain = open_keys(vault.keys, KmsOpener(vault.client("kms")), vault.context)
     secrets = [PLAINTEXT.encode(), *plain.values(), *(k.hex().encode() for k in plain.values())]
     files = [file for file in server.config_file.parent.rglob("*") if file.is_file()]
     on_volume = [file.read_bytes() for file in files if file != server.log_file]

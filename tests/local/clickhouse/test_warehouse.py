@@ -11,8 +11,8 @@ import pytest
 from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Login, Peer
-from clickhouse_byoc.sql.databases import everywhere
-from clickhouse_byoc.warehouses.backups.statements import lagging
+from clickhouse_byoc.sql.databases import on_all_replicas
+from clickhouse_byoc.warehouses.backups.statements import lagging_tables
 from clickhouse_byoc.warehouses.server.log_statements import REMOTE_SETTINGS, copy
 from tests.local.clickhouse.documents import DEFAULT_DATABASE
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, QueryError, Server
@@ -75,10 +75,10 @@ def test_a_backup_sees_that_its_replica_lacks_older_rows(joined: Warehouse) -> N
     seen(joined["b"], "EXISTS TABLE late", "1")
     operator(joined["b"], "SYSTEM STOP FETCHES late")
     joined["a"].query("INSERT INTO late VALUES (1)")
-    seen(joined["b"], lagging(["default"], age_s=1), '{"name":"default.late"}')
-    seen(joined["b"], lagging(["default"], age_s=3600), "")
+    seen(joined["b"], lagging_tables(["default"], age_s=1), '{"name":"default.late"}')
+    seen(joined["b"], lagging_tables(["default"], age_s=3600), "")
     operator(joined["b"], "SYSTEM START FETCHES late")
-    seen(joined["b"], lagging(["default"], age_s=0), "")
+    seen(joined["b"], lagging_tables(["default"], age_s=0), "")
     joined["a"].query("DROP TABLE late SYNC")
 
 
@@ -291,11 +291,11 @@ def test_a_read_only_service_takes_merged_parts_and_merges_none(
 
 def test_a_database_is_made_and_dropped_on_all_replicas(joined: Warehouse) -> None:
     there = "SELECT count() FROM system.databases WHERE name = 'shop' AND engine = 'Replicated'"
-    joined["a"].query(everywhere(b"CREATE DATABASE shop").decode())
+    joined["a"].query(on_all_replicas(b"CREATE DATABASE shop").decode())
     for rid in ("a", "b", "c"):
         seen(joined[rid], there, "1")
     joined["b"].query("CREATE TABLE shop.orders (n UInt64) ORDER BY n")
     seen(joined["a"], "EXISTS TABLE shop.orders", "1")
-    joined["b"].query(everywhere(b"DROP DATABASE shop").decode())
+    joined["b"].query(on_all_replicas(b"DROP DATABASE shop").decode())
     for rid in ("a", "b", "c"):
         seen(joined[rid], there, "0")

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.infra.state_layers import Resource, resource_of
-from clickhouse_byoc.operations.deployments.events import COUNTED, Change
+from clickhouse_byoc.operations.deployments.events import CHANGE_BY_OPERATION, Change
 
 if TYPE_CHECKING:
     from pulumi.automation.events import EngineEvent, StepEventMetadata, StepEventStateMetadata
@@ -59,7 +59,7 @@ def step_of(event: EngineEvent) -> Step | None:
     if not event.resource_pre_event:
         return None
     metadata = event.resource_pre_event.metadata
-    change = COUNTED.get(str(metadata.op.value))
+    change = CHANGE_BY_OPERATION.get(str(metadata.op.value))
     if change is None:
         return None
     step = build_step(metadata, change)

@@ -11,7 +11,7 @@ from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.warehouses.server import statements
 from clickhouse_byoc.warehouses.server.sharing_plan import HIDDEN
-from clickhouse_byoc.warehouses.server.sharing_statements import replicated, settings_for
+from clickhouse_byoc.warehouses.server.sharing_statements import replicated_definition, settings_for
 
 TABLE_DATABASE_ENGINES = ("Atomic", "Ordinary", "Memory", "Lazy")
 """Database engines whose tables belong to ClickHouse itself. Others show external tables."""
@@ -94,7 +94,7 @@ class DatabaseCopier:
     def definitions_from(rows: Sequence[Row]) -> Definitions:
         return {
             row["name"]: Definition(
-                statement=replicated(row["definition"]),
+                statement=replicated_definition(row["definition"]),
                 engine=row["engine"].removeprefix("Replicated"),
             )
             for row in rows

@@ -17,10 +17,10 @@ class DatabaseFollower:
     login: Login
 
     def queued_statements(self, peer: Peer) -> QueuedStatements:
-        rows = self.rows(peer, change_statements.queued_for(peer.rid))
+        rows = self.rows(peer, change_statements.queued_statements(peer.rid))
         created = {}
         for row in rows:
-            if row["done"] and (found := change_statements.created_by(row["query"])):
+            if row["done"] and (found := change_statements.created_database(row["query"])):
                 created[found[0]] = (found[1], datetime.fromtimestamp(row["at"], UTC))
         return QueuedStatements(pending=any(row["pending"] for row in rows), created=created)
 
@@ -46,7 +46,7 @@ class DatabaseFollower:
         self, peer: Peer, name: str, since: datetime, witnesses: Mapping[Peer, str]
     ) -> bool:
         """`witnesses` still have the database, each under the name given."""
-        logged = self.rows(peer, change_statements.dropped_at(name, since))
+        logged = self.rows(peer, change_statements.drop_time(name, since))
         if not witnesses:
             return bool(logged)
         if set(witnesses.values()) != {name}:
@@ -64,7 +64,7 @@ class DatabaseFollower:
         """A client that creates the database again may reach a replica that still has the old one.
         It then holds the client's new tables."""
         self.sql.run(self.login, witness.address, change_statements.FLUSH_LOGS)
-        return bool(self.rows(witness, change_statements.created_at(name, since_us)))
+        return bool(self.rows(witness, change_statements.create_time(name, since_us)))
 
     def follow(self, peer: Peer, changes: DatabaseChanges) -> None:
         """Drops come first, because they free names. All renames go through a private name, which

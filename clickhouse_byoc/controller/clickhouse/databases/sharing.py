@@ -26,7 +26,7 @@ from clickhouse_byoc.warehouses.server import (
     sharing_statements,
     statements,
 )
-from clickhouse_byoc.warehouses.server.parts import uncovered
+from clickhouse_byoc.warehouses.server.parts import uncovered_parts
 from clickhouse_byoc.warehouses.server.sharing_plan import (
     LocalTable,
     NotShareableError,
@@ -134,7 +134,7 @@ class DatabaseSharing:
 
     def check_quiet(self, originals: Sequence[Original], seconds: float) -> None:
         for one in originals:
-            if self.rows(one.peer, sharing_statements.running_for(seconds))[0]["queries"]:
+            if self.rows(one.peer, sharing_statements.long_queries(seconds))[0]["queries"]:
                 raise NotYetError(f"queries are running on replica {one.peer.rid}")
 
     def await_queries(self, originals: Sequence[Original]) -> None:
@@ -246,11 +246,11 @@ class DatabaseSharing:
             )
         held = [part.name for part in self.parts(source) if part.active]
         for table in (table for table in copies if table is not source):
-            if uncovered((part.name for part in self.parts(table) if part.active), held):
+            if uncovered_parts((part.name for part in self.parts(table) if part.active), held):
                 raise SqlError(f"replica {source.rid} lacks parts of table {source.name}")
 
     def mark(self, table: LocalTable, source: LocalTable) -> LocalTable:
-        peer, marked = self.peer_of(table), sharing_statements.moving(table.name, source.rid)
+        peer, marked = self.peer_of(table), sharing_statements.moving_name(table.name, source.rid)
         self.run(peer, sharing_statements.stop_merges(table.database, table.stored_as))
         if table.stored_as != marked:
             statement = sharing_statements.rename_table(table.database, table.stored_as, marked)
@@ -294,7 +294,7 @@ class DatabaseSharing:
                 stored_as=row["name"],
                 engine=row["engine"],
                 uuid=row["uuid"],
-                definition=sharing_statements.replicated(row["definition"]).replace(
+                definition=sharing_statements.replicated_definition(row["definition"]).replace(
                     f"{theirs}.", f"{plain}."
                 ),
                 rows=row["rows"],

@@ -178,7 +178,7 @@ class SqlDatabases:
 
     def evict_by(self, login: Login, rid: str, survivor: Peer) -> None:
         self.sql.run(login, survivor.address, statements.drop_table_replicas(rid))
-        for row in self.sql.rows(login, survivor.address, statements.registered_in(rid)):
+        for row in self.sql.rows(login, survivor.address, statements.registered_databases(rid)):
             statement = statements.drop_database_replica(row["name"], rid)
             self.sql.run(login, survivor.address, statement)
 

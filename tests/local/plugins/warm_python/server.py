@@ -17,7 +17,7 @@ import threading
 import traceback
 from pathlib import Path
 
-from clickhouse_byoc.common.garbage_collection import NEW_OBJECTS
+from clickhouse_byoc.common.garbage_collection import GC_THRESHOLD
 
 ALWAYS = (
     "pulumi",
@@ -31,7 +31,7 @@ SIGNALLED = 128
 
 
 def main(listener: socket.socket) -> None:
-    gc.set_threshold(NEW_OBJECTS)
+    gc.set_threshold(GC_THRESHOLD)
     needed = Path("needed").absolute()
     needed.touch()
     with needed.open() as names:
