@@ -6,24 +6,14 @@ import base64
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import timedelta
+from functools import cached_property
 from itertools import filterfalse
-from pathlib import Path
 from threading import Lock
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, cast
 
 import httpx
-from lightkube import Client
-from lightkube.core.exceptions import ApiError, ConfigError
-from lightkube.core.resource_registry import resource_registry
-from lightkube.generic_resource import (
-    GenericGlobalResource,
-    GenericNamespacedResource,
-    create_global_resource,
-    create_namespaced_resource,
-)
-from lightkube.types import CascadeType, PatchType
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import GROUP, VERSION
@@ -36,13 +26,23 @@ from clickhouse_byoc.errors import (
     OperationError,
     UnreachableError,
 )
-from clickhouse_byoc.operations.kube_client import accept_older_certificates, create_client
+from clickhouse_byoc.operations.kube_auth import BearerToken, KubeconfigError
+from clickhouse_byoc.operations.kube_client import (
+    AUTHORITY,
+    Connection,
+    connection_of,
+    lightkube_client,
+)
 
-Resource = type[GenericNamespacedResource] | type[GenericGlobalResource]
+if TYPE_CHECKING:
+    from lightkube import Client
+    from lightkube.generic_resource import GenericGlobalResource, GenericNamespacedResource
+
+    Resource = type[GenericNamespacedResource] | type[GenericGlobalResource]
+
 
 MANAGER = "byoc"
 REGISTERING = Lock()
-TIMEOUT = httpx.Timeout(10, connect=5)
 EVERYWHERE = "*"
 NO_FIELD = "<nil>"
 UNAUTHORIZED, FORBIDDEN, NOT_FOUND, CONFLICT, INVALID = 401, 403, 404, 409, 422
@@ -67,11 +67,21 @@ class Kind:
         """The subcommand of `byoc` that shows one object."""
         return self.command or f"{self.name.lower()} show"
 
+    @property
+    def api_version(self) -> str:
+        return f"{self.group}/{self.version}" if self.group else self.version
+
+    def with_type(self, document: Document) -> Document:
+        """The items of a list have no apiVersion and kind."""
+        return {"apiVersion": self.api_version, "kind": self.name, **document}
+
     def resource(self) -> Resource:
-        """Created once per process: the client library rejects duplicates in the core group."""
-        version = f"{self.group}/{self.version}" if self.group else self.version
+        """For lightkube. Created once per process: it rejects duplicates in the core group."""
+        from lightkube.core.resource_registry import resource_registry
+        from lightkube.generic_resource import create_global_resource, create_namespaced_resource
+
         with REGISTERING:
-            known: Any = resource_registry.get(version, self.name)
+            known: Any = resource_registry.get(self.api_version, self.name)
             if known is not None:
                 return cast("Resource", known)
             create = create_namespaced_resource if self.namespaced else create_global_resource
@@ -102,40 +112,35 @@ DAEMON_SET = Kind(group="apps", version="v1", name="DaemonSet", plural="daemonse
 
 
 class Cluster:
-    def __init__(self, client: Client, headers: Sequence[tuple[str, str]] = ()) -> None:
+    def __init__(
+        self, client: Client | Connection, headers: Sequence[tuple[str, str]] = ()
+    ) -> None:
         """`headers` are sent with every request."""
-        self._client = client
+        self.connection = client if isinstance(client, Connection) else connection_of(client)
         self._headers = httpx.Headers(list(headers))
-        if headers:
-            self._requests.headers.update(self._headers)
+        self.connection.requests.headers.update(self._headers)
 
     def acting_as(self, user: str, groups: Sequence[str] = ()) -> Cluster:
         """The same cluster as another user. The API server logs both, and requires the permission
         to impersonate."""
-        made = create_client(config=self._client.config, timeout=TIMEOUT, field_manager=MANAGER)
         headers = [("Impersonate-User", user), *(("Impersonate-Group", each) for each in groups)]
-        return Cluster(made, headers)
+        return Cluster(replace(self.connection, requests=self.connection.new_client()), headers)
 
-    @property
+    @cached_property
     def client(self) -> Client:
-        return self._client
+        """For programs that want lightkube's typed objects."""
+        return lightkube_client(self.connection, MANAGER)
 
     @property
     def server(self) -> str:
-        return str(self._client.config.cluster.server)
+        return self.connection.context.server
 
     def address(self) -> Document:
         """The cluster's section in a kubeconfig, with the certificate itself instead of a file."""
-        config = self._client.config
-        found = config.cluster
-        if found.certificate_auth_data:
-            authority = {"certificate-authority-data": found.certificate_auth_data}
-        elif found.certificate_auth:
-            content = Path(config.abs_file(found.certificate_auth)).read_bytes()
-            authority = {"certificate-authority-data": base64.b64encode(content).decode()}
-        else:
-            authority = {}
-        return {"server": str(found.server), **authority}
+        context = self.connection.context
+        content = context.pem(context.cluster, AUTHORITY)
+        authority = {f"{AUTHORITY}-data": base64.b64encode(content).decode()} if content else {}
+        return {"server": self.server, **authority}
 
     def user(self) -> str:
         """The name by which the API server knows the caller."""
@@ -154,9 +159,7 @@ class Cluster:
 
     def get(self, kind: Kind, name: str, namespace: str | None = None) -> Document:
         with translated(f"read {kind.name} {name}"):
-            where = {"namespace": namespace} if kind.namespaced else {}
-            found: Any = self._client.get(kind.resource(), name, **where)
-            return dict(found)
+            return self._send("GET", f"{self._path(kind, namespace)}/{name}")
 
     def find(self, kind: Kind, name: str, namespace: str | None = None) -> Document | None:
         try:
@@ -172,21 +175,19 @@ class Cluster:
         labels: Mapping[str, str] | None = None,
         fields: Mapping[str, str] | None = None,
     ) -> list[Document]:
+        selectors = {"labelSelector": labels, "fieldSelector": fields}
+        params = {name: selector(pairs) for name, pairs in selectors.items() if pairs}
         with translated(f"list {kind.plural}"):
-            where: dict[str, Any] = {"namespace": namespace} if kind.namespaced else {}
-            where |= {"labels": dict(labels)} if labels else {}
-            where |= {"fields": dict(fields)} if fields else {}
-            found: Any = self._client.list(kind.resource(), **where)
-            return [dict(item) for item in found]
+            found = self._send("GET", self._path(kind, namespace), params=params)
+            return [kind.with_type(item) for item in found["items"]]
 
     def create(self, kind: Kind, document: Document) -> Document:
         name, namespace = document["metadata"]["name"], document["metadata"]["namespace"]
         with translated(f"create {kind.name} {name}"):
-            made: Any = kind.resource().from_dict(document)
             try:
-                return dict(self._client.create(made, namespace=namespace, field_manager=MANAGER))
-            except ApiError as error:
-                if error.status.reason != ALREADY_EXISTS:
+                return self._write("POST", self._path(kind, namespace), kind.with_type(document))
+            except httpx.HTTPStatusError as error:
+                if status_of(error).get("reason") != ALREADY_EXISTS:
                     raise
                 raise AlreadyExistsError(
                     f"The {kind.name.lower()} {name} already exists.", "Choose another name."
@@ -195,21 +196,13 @@ class Cluster:
     def patch(self, kind: Kind, name: str, namespace: str, change: Document) -> Document:
         """Applies a merge patch."""
         with translated(f"change {kind.name} {name}"):
-            resource: Any = kind.resource()
-            changed: Any = self._client.patch(
-                resource,
-                name,
-                change,
-                namespace=namespace,
-                patch_type=PatchType.MERGE,
-                field_manager=MANAGER,
-            )
-            return dict(changed)
+            path = f"{self._path(kind, namespace)}/{name}"
+            return self._write("PATCH", path, change, "application/merge-patch+json")
 
     def delete(self, kind: Kind, name: str, namespace: str) -> None:
         with translated(f"delete {kind.name} {name}"):
-            resource: Any = kind.resource()
-            self._client.delete(resource, name, namespace=namespace, cascade=CascadeType.BACKGROUND)
+            path = f"{self._path(kind, namespace)}/{name}"
+            self._send("DELETE", path, params={"propagationPolicy": "Background"})
 
     def logs(
         self,
@@ -240,29 +233,42 @@ class Cluster:
 
     def http(self) -> httpx.Client:
         """A client for other requests to the API server, with the same identity."""
-        from lightkube.config import client_adapter
-
-        params = client_adapter.ConnectionParams(timeout=httpx.Timeout(10, read=None))
-        client = client_adapter.Client(self._client.config, params)
-        accept_older_certificates(client)
+        client = self.connection.new_client(httpx.Timeout(10, read=None))
         client.headers.update(self._headers)
-        if self.auth is not None:
-            client.auth = self.auth
         return client
 
     @property
-    def auth(self) -> httpx.Auth | None:
+    def auth(self) -> httpx.Auth:
         """Reuses the token of other requests, since creating one takes longer than a request."""
-        return getattr(self._requests, "auth", None)
+        return self.connection.auth
 
     def start_with(self, token: str) -> None:
         """The kubeconfig's command then runs only when the API server rejects this token."""
-        self._requests.auth._last_bearer = f"Bearer {token}"  # lightkube has no public way
+        if isinstance(self.auth, BearerToken):
+            self.auth.token = token
 
-    @property
-    def _requests(self) -> Any:
-        """The HTTP client inside lightkube's."""
-        return getattr(getattr(self._client, "_client", None), "_client", None)
+    def _path(self, kind: Kind, namespace: str | None) -> str:
+        root = f"/{'apis' if kind.group else 'api'}/{kind.api_version}"
+        if not kind.namespaced or namespace == EVERYWHERE:
+            return f"{root}/{kind.plural}"
+        name = self.connection.context.namespace if namespace is None else namespace
+        return f"{root}/namespaces/{name}/{kind.plural}"
+
+    def _write(
+        self, method: str, path: str, body: Document, content_type: str = "application/json"
+    ) -> Document:
+        params = {"fieldManager": MANAGER} | ({"dryRun": "All"} if self.connection.dry_run else {})
+        headers = {"Content-Type": content_type}
+        return self._send(method, path, params=params, headers=headers, json=body)
+
+    def _send(self, method: str, path: str, **options: Any) -> Document:
+        response = self.connection.requests.request(method, path, auth=self.auth, **options)
+        document: Document = response.raise_for_status().json()
+        return document
+
+
+def selector(pairs: Mapping[str, str]) -> str:
+    return ",".join(f"{key}={value}" for key, value in pairs.items())
 
 
 @contextmanager
@@ -270,27 +276,35 @@ def translated(doing: str) -> Iterator[None]:
     """Converts API and connection errors to OperationError."""
     try:
         yield
-    except ApiError as error:
-        if error.status.code == FORBIDDEN and POLICY_DENIAL in (error.status.message or ""):
-            raise ForbiddenError(f"Cannot {doing}: {message_of(error)}") from error
-        raise refusal(doing, error.status.code or 0, message_of(error)) from error
     except httpx.HTTPStatusError as error:
-        raise refusal(doing, error.response.status_code, status_message(error)) from error
+        status, code = status_of(error), error.response.status_code
+        message = message_of(status) or error.response.reason_phrase
+        if code == FORBIDDEN and POLICY_DENIAL in status.get("message", ""):
+            raise ForbiddenError(f"Cannot {doing}: {message}") from error
+        raise refusal(doing, code, message) from error
     except httpx.HTTPError as error:
         raise UnreachableError(
             f"Cannot {doing}: the API server does not respond ({error or type(error).__name__}).",
             "Check the network path to the cluster. For the local cloud, use `byoc local status`.",
         ) from error
-    except ConfigError as error:
+    except KubeconfigError as error:
         raise OperationError(f"Cannot {doing}: {error}", "Check the kubeconfig.") from error
 
 
-def message_of(error: ApiError) -> str:
+def status_of(error: httpx.HTTPStatusError) -> Document:
+    """Empty if something else than the API server has answered, such as a proxy."""
+    try:
+        status = error.response.json()
+    except ValueError:
+        return {}
+    return status if isinstance(status, dict) else {}
+
+
+def message_of(status: Document) -> str:
     """One line per invalid field, if the API server lists them."""
-    details: Any = error.status.details
-    causes = getattr(details, "causes", None) or ()
-    lines = [plain_cause(cause.field or NO_FIELD, cause.message or "") for cause in causes]
-    return "\n  ".join(filterfalse(NOISE.search, lines)) or error.status.message or ""
+    causes = (status.get("details") or {}).get("causes") or ()
+    lines = [plain_cause(each.get("field") or NO_FIELD, each.get("message", "")) for each in causes]
+    return "\n  ".join(filterfalse(NOISE.search, lines)) or str(status.get("message", ""))
 
 
 def plain_cause(field: str, message: str) -> str:
@@ -298,13 +312,6 @@ def plain_cause(field: str, message: str) -> str:
     text = FRAMING.sub("", message).replace(f"{field} in body ", "")
     name = "" if field in (NO_FIELD, "spec") else field.removeprefix("spec.")
     return f"{name}: {text}" if name else text
-
-
-def status_message(error: httpx.HTTPStatusError) -> str:
-    try:
-        return str(error.response.json()["message"])
-    except (ValueError, KeyError, TypeError):
-        return error.response.reason_phrase
 
 
 def refusal(doing: str, code: int, message: str) -> OperationError:

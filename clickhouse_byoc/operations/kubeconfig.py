@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-import os
+import binascii
 import ssl
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from lightkube import KubeConfig
-
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.cluster import MANAGER, TIMEOUT, Cluster, translated
-from clickhouse_byoc.operations.kube_client import create_client
-from clickhouse_byoc.operations.token_command import isolate_exec, prepare_exec
+from clickhouse_byoc.operations.cluster import Cluster, translated
+from clickhouse_byoc.operations.kube_auth import KubeconfigError
+from clickhouse_byoc.operations.kube_client import Context, connection_to
 
 
 def cluster_in(
@@ -21,23 +19,33 @@ def cluster_in(
 ) -> Cluster:
     """`environment` has the credentials to sign in with. Default: those of this process."""
     try:
-        for user in document.get("users") or ():
-            prepare_exec(user.get("user") or {})
-            if environment is not None and dict(environment) != dict(os.environ):
-                isolate_exec(user.get("user") or {}, environment)
-        config = KubeConfig.from_dict(document, fname=file)
+        with translated("read the kubeconfig"):
+            return Cluster(connection_to(current_context(document, file), environment))
     except (KeyError, TypeError, AttributeError) as error:
         raise OperationError(
             f"The kubeconfig {file or 'of the stack'} is incomplete: {error!r}.",
             "It must have clusters, contexts, users and a current context.",
         ) from error
-    try:
-        with translated("read the kubeconfig"):
-            return Cluster(create_client(config=config, timeout=TIMEOUT, field_manager=MANAGER))
-    except ssl.SSLError as error:
+    except (ssl.SSLError, binascii.Error) as error:
         raise OperationError(
             f"The kubeconfig {file or 'of the stack'} has an invalid certificate: {error}."
         ) from error
+
+
+def current_context(document: Any, file: Path | None) -> Context:
+    clusters = {each["name"]: each["cluster"] for each in document["clusters"]}
+    contexts = {each["name"]: each["context"] for each in document["contexts"]}
+    users = {each["name"]: each["user"] for each in document.get("users") or ()}
+    name = document.get("current-context")
+    if name not in contexts:
+        raise KubeconfigError(f"Context {name!r} not found" if name else "No current context set")
+    context = contexts[name]
+    return Context(
+        cluster=clusters[context["cluster"]],
+        user=users[context["user"]] if context.get("user") else {},
+        namespace=context.get("namespace") or "default",
+        file=file,
+    )
 
 
 def cluster_from_text(

@@ -18,6 +18,7 @@ from clickhouse_byoc.operations.durations import duration
 from clickhouse_byoc.operations.sql.target import Target
 
 PIPE_FORMAT = "TabSeparated"
+TABLE_FORMAT = "JSONCompactStringsEachRowWithNamesAndTypes"
 FORMAT_HEADER = "x-clickhouse-format"
 SUMMARY_HEADER = "x-clickhouse-summary"
 EXCEPTION_HEADER = "x-clickhouse-exception-code"
@@ -75,8 +76,6 @@ def send(client: httpx.Client, target: Target, request: Request) -> None:
 
 
 def parameters(request: Request, query_id: str, *, table: bool) -> dict[str, str]:
-    from clickhouse_byoc.cli.sql.rows import TABLE_FORMAT
-
     asked = request.format or (TABLE_FORMAT if table else PIPE_FORMAT)
     return {**request.parameters, "default_format": asked, "query_id": query_id}
 
@@ -112,13 +111,13 @@ def server_error(text: str) -> str | None:
 
 def print_answer(response: httpx.Response, *, table: bool) -> int | None:
     """Returns the number of rows if they are printed as a table."""
-    from clickhouse_byoc.cli.sql.rows import TABLE_FORMAT, print_rows
-
     # The statement may set its own format.
     if not table or response.headers.get(FORMAT_HEADER, TABLE_FORMAT) != TABLE_FORMAT:
         copy(response)
         return None
     from rich.console import Console
+
+    from clickhouse_byoc.cli.sql.rows import print_rows
 
     return print_rows(response.iter_lines(), Console(highlight=False))
 

@@ -12,14 +12,13 @@ from rich.text import Text
 
 from clickhouse_byoc.cli.errors import CliError
 
-TABLE_FORMAT = "JSONCompactStringsEachRowWithNamesAndTypes"
 ROWS_AT_A_TIME = 200
 NULL = "ᴺᵁᴸᴸ"
 NUMBER_PREFIXES = ("Int", "UInt", "Float", "Decimal", "Nullable(Int", "Nullable(UInt")
 
 
 def print_rows(lines: Iterable[str], console: Console) -> int:
-    """`lines` are in TABLE_FORMAT; returns the number of rows."""
+    """`lines` are JSON arrays of names, types and rows; returns the number of rows."""
     rows = (parsed(line) for line in lines if line)
     names = next(rows, None)
     types = next(rows, None)

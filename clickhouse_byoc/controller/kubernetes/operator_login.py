@@ -2,14 +2,14 @@
 
 import base64
 
+from clickhouse_byoc.contract.credentials import OPERATOR_USER, PASSWORD_KEYS, password_in
 from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
-from clickhouse_byoc.warehouses.server.passwords import KEYS, OPERATOR_USER, password_in
 
 
 def operator_login(kube: KubeClient, namespace: str, secret: str) -> Login | None:
     """None until the Secret of the warehouse has the password."""
     data = (kube.find("Secret", namespace, secret) or {}).get("data") or {}
-    key = KEYS[OPERATOR_USER]
+    key = PASSWORD_KEYS[OPERATOR_USER]
     password = password_in({key: base64.b64decode(data.get(key, "")).decode()}, key)
     return Login(user=OPERATOR_USER, password=password) if password else None

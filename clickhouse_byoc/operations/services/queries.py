@@ -5,6 +5,7 @@ from __future__ import annotations
 from contextlib import closing
 from datetime import timedelta
 
+from clickhouse_byoc.contract.credentials import OPERATOR_USER
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.services.query_shapes import COLUMNS, Order, QueryShape
@@ -17,7 +18,6 @@ from clickhouse_byoc.operations.sql.target import (
     find_target,
     kept_password,
 )
-from clickhouse_byoc.warehouses.server.passwords import OPERATOR_USER
 from clickhouse_byoc.warehouses.server.query_log_statements import SHAPES
 
 

@@ -13,6 +13,7 @@ from enum import StrEnum
 
 import httpx
 
+from clickhouse_byoc.contract.credentials import OPERATOR_USER
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.services.view import ServiceView
@@ -24,7 +25,6 @@ from clickhouse_byoc.operations.sql.target import (
     kept_password,
 )
 from clickhouse_byoc.sql.refusals import EXCEPTION_CODE
-from clickhouse_byoc.warehouses.server.passwords import OPERATOR_USER
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 from clickhouse_byoc.warehouses.server.users import PRIVATE_NETWORKS
 

@@ -9,6 +9,8 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from clickhouse_byoc.contract.credentials import PASSWORD_KEYS as PASSWORD_KEYS
+from clickhouse_byoc.contract.credentials import password_in
 from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services.view import ServiceView
@@ -21,7 +23,6 @@ if TYPE_CHECKING:
 
 HTTP = "http"
 HTTP_PORT = 8123
-PASSWORD_KEYS = {"default": "default_password", "byoc_operator": "operator_password"}
 
 WOKEN_BY_CLIENTS = ("Idle", "Waking")
 
@@ -177,7 +178,6 @@ def is_reachable(address: str) -> bool:
 def kept_password(cluster: Cluster, view: ServiceView, key: str) -> str:
     from clickhouse_byoc.operations.cluster import SECRET, WAREHOUSE
     from clickhouse_byoc.operations.warehouses.view import warehouse_view
-    from clickhouse_byoc.warehouses.server.passwords import password_in
 
     warehouse = warehouse_view(cluster.get(WAREHOUSE, view.warehouse, view.namespace))
     secret = cluster.get(SECRET, warehouse.credentials_secret, view.namespace)

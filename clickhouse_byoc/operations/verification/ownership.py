@@ -60,7 +60,7 @@ class RunCluster(Cluster):
     """Labels what operations create through it, and refuses to write any other object."""
 
     def __init__(self, cluster: Cluster, run: str) -> None:
-        super().__init__(cluster.client, cluster._headers.multi_items())
+        super().__init__(cluster.connection, cluster._headers.multi_items())
         self._run = run
 
     def create(self, kind: Kind, document: Document) -> Document:

@@ -139,7 +139,7 @@ class RememberingCluster(Cluster):
     def __init__(
         self, cluster: Cluster, stores: Mapping[str, ObjectStore], note: Callable[[], None]
     ) -> None:
-        super().__init__(cluster.client)
+        super().__init__(cluster.connection)
         self._stores = stores
         self._note = note
 

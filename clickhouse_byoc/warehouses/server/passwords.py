@@ -13,17 +13,18 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.contract.credentials import (
+    PASSWORD_KEYS,
+    password_in,
+)
 from clickhouse_byoc.contract.model import Warehouse, release_of
 from clickhouse_byoc.contract.moments import moment_from, moment_text
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.warehouses.manifests.parts import Manifest, metadata, warehouse_labels
 from clickhouse_byoc.warehouses.server.xml_document import Node, xml_document
 
-DEFAULT_USER = "default"
-OPERATOR_USER = "byoc_operator"
-KEYS = {DEFAULT_USER: "default_password", OPERATOR_USER: "operator_password"}
-"""Keys in the credentials Secret. The hash is stored under the same key with this suffix."""
 HASH_ENDING = "_sha256"
+"""The hash of a password is stored under the password's key with this suffix."""
 
 OVERLAP = timedelta(hours=1)
 OVERLAP_MINUTES = f"{GROUP}/previous-password-minutes"
@@ -49,11 +50,6 @@ class Accepted:
     until: str = ""
 
 
-def password_in(credentials: Mapping[str, str], key: str) -> str:
-    """Without the line ending that `kubectl create secret --from-file` keeps."""
-    return credentials.get(key, "").removesuffix("\n").removesuffix("\r")
-
-
 def hash_in(credentials: Mapping[str, str], key: str) -> str:
     """The password takes precedence over its hash, so changing the password alone is enough."""
     password = password_in(credentials, key)
@@ -73,7 +69,7 @@ def accepted_now(
 ) -> dict[str, Accepted]:
     return {
         user: next_accepted(before.get(user), hash_in(credentials, key), overlap, now)
-        for user, key in KEYS.items()
+        for user, key in PASSWORD_KEYS.items()
     }
 
 

@@ -5,10 +5,10 @@ The passwords are in a separate file, which follows a Secret.
 
 from collections.abc import Mapping
 
+from clickhouse_byoc.contract.credentials import DEFAULT_USER, OPERATOR_USER
 from clickhouse_byoc.contract.model import Service, Size
 from clickhouse_byoc.contract.query_settings import own_defaults
 from clickhouse_byoc.sql.refusals import DISTRIBUTED_PROFILE
-from clickhouse_byoc.warehouses.server.passwords import DEFAULT_USER, OPERATOR_USER
 from clickhouse_byoc.warehouses.server.query_limits import query_limits
 from clickhouse_byoc.warehouses.server.shared_database import (
     DATABASE_SETTINGS,

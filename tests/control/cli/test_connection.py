@@ -17,7 +17,6 @@ from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.local_environment import find_local_environment
 from clickhouse_byoc.operations.deployments.environment import with_variables
 from clickhouse_byoc.operations.kubeconfig import cluster_from_text
-from clickhouse_byoc.operations.token_command import prepare_exec
 
 
 def kubeconfig(server: str) -> str:
@@ -113,20 +112,6 @@ def test_a_bad_kubeconfig_is_named(
         (folder / "bad").write_text(content)
     with pytest.raises(CliError, match="kubeconfig"):
         connect(None)
-
-
-def test_tokens_come_from_this_very_program() -> None:
-    user: dict[str, Any] = {
-        "exec": {
-            "apiVersion": "client.authentication.k8s.io/v1",
-            "command": "byoc",
-            "args": ["kube-token"],
-        }
-    }
-    prepare_exec(user)
-    assert user["exec"]["apiVersion"] == "client.authentication.k8s.io/v1beta1"
-    assert Path(user["exec"]["command"]).is_absolute()
-    assert Path(user["exec"]["command"]).name == "byoc"
 
 
 def test_tokens_of_another_environment_see_nothing_of_this_one(

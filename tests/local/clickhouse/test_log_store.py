@@ -9,13 +9,13 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.components.kubernetes.logs.collector_config import log_store
+from clickhouse_byoc.contract.credentials import OPERATOR_USER
 from clickhouse_byoc.log_store.table import create_agent
 from clickhouse_byoc.operations.log_store import lines_from, parameters_of
 from clickhouse_byoc.operations.pod_logs import LogQuery
 from clickhouse_byoc.operations.sql.console import Console, ConsoleRole
 from clickhouse_byoc.operations.sql.target import Target
 from clickhouse_byoc.warehouses.server.credentials import sha256
-from clickhouse_byoc.warehouses.server.passwords import OPERATOR_USER
 from tests.control.operations.test_log_store import VIEW
 from tests.local.clickhouse.collected import AGENT_PASSWORD, Kube, agent_of, manager_of, pod_log
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, QueryError, Server

@@ -8,6 +8,7 @@ from datetime import timedelta
 import httpx
 import pytest
 
+from clickhouse_byoc.contract.credentials import OPERATOR_USER
 from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Login, Peer
@@ -15,7 +16,6 @@ from clickhouse_byoc.operations.services.queries import parameters
 from clickhouse_byoc.operations.services.query_shapes import Order, QueryShape
 from clickhouse_byoc.operations.sql.reading import read_rows
 from clickhouse_byoc.operations.sql.target import Target
-from clickhouse_byoc.warehouses.server.passwords import OPERATOR_USER
 from clickhouse_byoc.warehouses.server.query_log_statements import SHAPES
 from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, QueryError, Server
