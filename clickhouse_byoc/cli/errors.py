@@ -3,14 +3,33 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 
 FAILED = 1
 BAD_USAGE = 2
+INTERRUPTED = 130
 
 CliError = OperationError
 UsageError = InvalidRequestError
+
+
+@contextmanager
+def exit_on_error() -> Iterator[None]:
+    try:
+        yield
+    except CliError as error:
+        report(error)
+        sys.exit(exit_code(error))
+    except ModuleNotFoundError as error:
+        from clickhouse_byoc.cli.extras import missing_extra
+
+        if (missing := missing_extra(error.name or "")) is None:
+            raise
+        report(missing)
+        sys.exit(exit_code(missing))
 
 
 def exit_code(error: OperationError) -> int:

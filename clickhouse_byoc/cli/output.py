@@ -1,4 +1,7 @@
-"""Prints results to stdout as tables, lines or JSON."""
+"""Prints results to stdout as tables, lines or JSON.
+
+typer and rich are imported where they are used, since `byoc sql` usually needs neither.
+"""
 
 from __future__ import annotations
 
@@ -11,8 +14,6 @@ from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from enum import Enum
 from typing import Any
-
-import typer
 
 from clickhouse_byoc.operations.services.view import UNKNOWN as UNKNOWN
 
@@ -47,11 +48,15 @@ def column(title: str, *, right: bool = False) -> Column:
 
 def say(text: str = "") -> None:
     """Prints progress and advice to stderr."""
+    import typer
+
     typer.echo(text, err=True)
 
 
 def print_line(text: str = "") -> None:
     """Prints a result to stdout."""
+    import typer
+
     typer.echo(text)
 
 
@@ -84,6 +89,8 @@ def print_table(columns: Sequence[Column], rows: Sequence[Sequence[str]]) -> Non
 
 def print_facts(facts: Mapping[str, str]) -> None:
     """Prints one name and value per line, wrapped on a terminal."""
+    import typer
+
     width = max(map(len, facts), default=0)
     for name, value in facts.items():
         first, *more = folded(value, width + 2)
@@ -101,6 +108,8 @@ def folded(value: str, indent: int) -> list[str]:
 
 
 def heading(text: str) -> None:
+    import typer
+
     print_line()
     print_line(typer.style(text, bold=True))
 

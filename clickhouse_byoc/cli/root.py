@@ -10,7 +10,7 @@ from typing import Any
 import typer
 from typer.core import TyperGroup
 
-from clickhouse_byoc.cli.errors import CliError, exit_code, report
+from clickhouse_byoc.cli.errors import exit_on_error
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -169,18 +169,8 @@ class Commands(TyperGroup):
             formatter.write_dl(rows)
 
     def invoke(self, ctx: Any) -> Any:
-        try:
+        with exit_on_error():
             return super().invoke(ctx)
-        except CliError as error:
-            report(error)
-            raise typer.Exit(exit_code(error)) from None
-        except ModuleNotFoundError as error:
-            from clickhouse_byoc.cli.extras import missing_extra
-
-            if (missing := missing_extra(error.name or "")) is None:
-                raise
-            report(missing)
-            raise typer.Exit(exit_code(missing)) from None
 
 
 def built(command: Command) -> Any:

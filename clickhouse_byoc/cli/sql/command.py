@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from functools import partial
 from typing import Annotated
 
 import typer
 
 from clickhouse_byoc.cli.options import NamespaceOption
 from clickhouse_byoc.cli.sql.argument import SqlCommand
+from clickhouse_byoc.cli.sql.call import SqlCall, run
 from clickhouse_byoc.cli.stack import StackOption
-from clickhouse_byoc.contract.names import NAMESPACE
 
 sql = typer.Typer(add_completion=False, rich_markup_mode=None)
 
@@ -43,7 +42,7 @@ def send_sql(
             show_default=False,
         ),
     ] = None,
-    user: Annotated[str, typer.Option("--user", "-u", metavar="NAME", help="User.")] = "default",
+    user: Annotated[str, typer.Option("--user", "-u", metavar="NAME", help="User.")] = SqlCall.user,
     rows: Annotated[
         str | None,
         typer.Option(
@@ -69,27 +68,14 @@ def send_sql(
         ),
     ] = None,
     stack: StackOption = None,
-    namespace: NamespaceOption = NAMESPACE,
+    namespace: NamespaceOption = SqlCall.namespace,
 ) -> None:
     """Run SQL on a service and print the rows.
 
     All statements share one session, so USE, SET and temporary tables apply to the following ones.
     """
-    from clickhouse_byoc.cli.connection import services_of
-    from clickhouse_byoc.cli.sql.input import STDIN, RowSource, wanted
-    from clickhouse_byoc.cli.sql.password import password
-    from clickhouse_byoc.cli.sql.session import send_all
-    from clickhouse_byoc.operations.sql.target import client_for, find_target, replica_target
-
-    found = wanted(query, rows)
-    with RowSource(found, file=rows, stdin=query not in (None, STDIN)) as source:
-        services = services_of(stack, namespace)
-        cluster, view = services.cluster, services.get(service)
-        secret = partial(password, cluster, view, user)
-        if replica is None:
-            database = database or "default"
-            target = find_target(cluster, view, user, secret, direct=direct, stay=len(found) > 1)
-        else:  # a replica that is being removed may have dropped `default`
-            target = replica_target(cluster, view, replica, user, secret, direct=direct)
-        with client_for(cluster, target) as client:
-            send_all(client, target, found, source, database=database, output_format=output_format)
+    run(
+        SqlCall(
+            service, query, output_format, database, user, rows, direct, replica, stack, namespace
+        )
+    )

@@ -22,6 +22,8 @@ def password(cluster: Cluster, view: ServiceView, user: str) -> str:
     if sys.stdin.isatty():
         import typer
 
-        typed: str = typer.prompt(f"Password of {user}", hide_input=True, err=True)
-        return typed
+        try:
+            return str(typer.prompt(f"Password of {user}", hide_input=True, err=True))
+        except typer.Abort:
+            sys.exit("Aborted!")  # as typer does, which may not have started this command
     raise UsageError(f"There is no password for {user!r}.", f"Set {PASSWORD_VARIABLE}.")

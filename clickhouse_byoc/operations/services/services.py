@@ -19,7 +19,8 @@ from clickhouse_byoc.errors import (
     NotFoundError,
     OperationError,
 )
-from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster, Kind
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.existing_objects import existing_object as existing_object
 from clickhouse_byoc.operations.services import state as service_state
 from clickhouse_byoc.operations.services.changes import (
     Memory,
@@ -236,21 +237,3 @@ def request(annotation: str) -> Document:
 
 def new_token() -> str:
     return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
-
-
-def existing_object(cluster: Cluster, kind: Kind, name: str, namespace: str) -> Document:
-    """Raises NotFoundError with the names of the existing objects."""
-    found = cluster.find(kind, name, namespace)
-    if found is None:
-        names = sorted(map(name_of, cluster.list(kind, namespace)))
-        raise NotFoundError(
-            f"There is no {kind.name.lower()} {name!r} in namespace {namespace}.",
-            f"Existing ones: {', '.join(names) or 'none'}.",
-        )
-    return found
-
-
-def name_of(document: Document) -> str:
-    """The name, with the display name if it has one."""
-    name, given = str(document["metadata"]["name"]), document["spec"].get("displayName")
-    return f"{name} ({given})" if given not in (None, name) else name

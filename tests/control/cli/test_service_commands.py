@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.waiting import StateLines
 from clickhouse_byoc.contract.names import (
     REPLICA_LABEL,
     SERVICE_LABEL,
@@ -289,11 +290,14 @@ def test_delete_asks_for_the_name_and_says_what_becomes_of_the_data(
     assert play.generation("primary") == 0
 
 
-def test_interrupted_waiting_says_that_the_change_goes_on(play: Play, byoc: Byoc) -> None:
+def test_interrupted_waiting_says_that_the_change_goes_on(
+    play: Play, byoc: Byoc, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    is_waiting = threading.Event()
+    monkeypatch.setattr(StateLines, "show", lambda *_: is_waiting.set())
+
     def interrupt() -> None:
-        wait_for(
-            lambda: play.read("primary")["spec"]["replicas"] == 5, within_s=20, what="the wish"
-        )
+        wait_for(is_waiting.is_set, within_s=20, what="the first progress line")
         os.kill(os.getpid(), signal.SIGINT)
 
     hand = threading.Thread(target=interrupt)

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import io
-import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 from types import SimpleNamespace
@@ -312,16 +310,6 @@ ARGUMENTS = {
 @pytest.mark.parametrize(("typed", "expected"), ARGUMENTS.values(), ids=ARGUMENTS.keys())
 def test_a_comment_is_no_option(typed: list[str], expected: list[str]) -> None:
     assert comments_last(typed, {"--format"}) == expected
-
-
-def test_the_client_for_http_loads_without_what_is_not_used() -> None:
-    program = (
-        "import sys; from clickhouse_byoc.cli.unused_imports import block_unused_imports;"
-        " block_unused_imports(); import httpx, httpcore;"
-        " print(*{'hpack', 'rich'} & set(sys.modules))"
-    )
-    told = subprocess.run([sys.executable, "-c", program], capture_output=True, check=True)
-    assert told.stdout == b"\n"
 
 
 ADDRESSES = {

@@ -15,9 +15,10 @@ from typing import Any
 import pytest
 from lightkube import Client, KubeConfig
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.errors import OperationError, UnreachableError
 from clickhouse_byoc.local.pki import Authority, Identity, write_pair
-from clickhouse_byoc.operations.cluster import POD, Cluster, Document
+from clickhouse_byoc.operations.cluster import POD, Cluster
 from clickhouse_byoc.operations.kube_auth import program
 from clickhouse_byoc.operations.kubeconfig import cluster_in
 
