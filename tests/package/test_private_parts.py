@@ -1,0 +1,44 @@
+"""Private parts of a library can change in any release, so a library is pinned if we use them."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+import tomllib
+from importlib.metadata import version
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).parents[2]
+PINNED = {
+    "clickhouse_byoc/cli/unused_imports.py": "httpx",
+    "clickhouse_byoc/operations/deployments/engine.py": "pulumi",
+    "clickhouse_byoc/operations/kube_client.py": "lightkube",
+    "clickhouse_byoc/operations/sql/tunnel.py": "httpx",
+    "infra/images/registry.py": "python-dxf",
+    "policies/serving.py": "pulumi-policy",
+}
+OTHERS = {
+    "clickhouse_byoc/operations/verification/ownership.py",  # parts of our own class
+    "infra/preview_speed.py",  # tests/infra/test_preview_speed.py
+}
+FOLDERS = ("clickhouse_byoc", "components", "infra", "permissions", "policies")
+
+
+@pytest.mark.parametrize(("file", "library"), PINNED.items())
+def test_the_library_is_pinned_to_the_tested_version(file: str, library: str) -> None:
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
+    assert (ROOT / file).is_file()
+    assert f"{library}=={version(library)}" in project["dependencies"]
+
+
+def test_no_other_file_uses_private_parts() -> None:
+    """ruff does not see those of a base class, or names in strings."""
+    rules = ["--preview", "--select=SLF001,PLC2701", "--output-format=json", "--exit-zero"]
+    command = [sys.executable, "-m", "ruff", "check", "--no-cache", *rules, *FOLDERS]
+    found = json.loads(subprocess.check_output(command, cwd=ROOT))
+    files = {Path(each["filename"]).resolve().relative_to(ROOT.resolve()) for each in found}
+    assert "policies/serving.py" in map(str, files)
+    assert set(map(str, files)) - PINNED.keys() - OTHERS == set()
