@@ -14,7 +14,6 @@ import pytest
 ROOT = Path(__file__).parents[2]
 PINNED = {
     "clickhouse_byoc/cli/unused_imports.py": "httpx",
-    "clickhouse_byoc/operations/deployments/engine.py": "pulumi",
     "clickhouse_byoc/operations/kube_client.py": "lightkube",
     "clickhouse_byoc/operations/sql/tunnel.py": "httpx",
     "infra/images/registry.py": "python-dxf",
@@ -22,7 +21,7 @@ PINNED = {
 }
 OTHERS = {
     "clickhouse_byoc/operations/verification/ownership.py",  # parts of our own class
-    "infra/preview_speed.py",  # tests/infra/test_preview_speed.py
+    "infra/preview_speed.py",  # falls back, because we accept a range of Pulumi SDKs
 }
 FOLDERS = ("clickhouse_byoc", "components", "infra", "permissions", "policies")
 

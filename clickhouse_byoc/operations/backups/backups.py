@@ -20,8 +20,9 @@ from clickhouse_byoc.operations.backups.view import (
     sized,
 )
 from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.services.changes import object_document
-from clickhouse_byoc.operations.services.services import Services, existing_object, request
+from clickhouse_byoc.operations.services.services import Services, request
 from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
 
 REFUSED = ("NoWarehouse", "NoBackupBucket")

@@ -11,14 +11,21 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import IO, Any
 
-from pulumi.automation import CommandResult, LocalWorkspace, OutputMap, OutputValue, PulumiCommand
-from pulumi.automation._cmd import _parse_and_validate_pulumi_version
-from pulumi.automation._minimum_version import _MINIMUM_VERSION
+from pulumi.automation import (
+    CommandResult,
+    InvalidVersionError,
+    LocalWorkspace,
+    OutputMap,
+    OutputValue,
+    PulumiCommand,
+)
 from pulumi.automation.errors import create_command_error
+from semver import Version
 
 OnOutput = Callable[[str], Any]
 HIDDEN = "[secret]"
 SKIP_VERSION_CHECK = "PULUMI_AUTOMATION_API_SKIP_VERSION_CHECK"
+CLI_MAJOR_VERSION = 3
 INTERRUPTIBLE = ("up", "preview", "refresh", "destroy")
 _versions: dict[tuple[str, int], str] = {}
 
@@ -33,11 +40,7 @@ class Engine(PulumiCommand):
         self.command = "pulumi"
         self._process: subprocess.Popen[bytes] | None = None
         self._interrupted = False
-        self.version = _parse_and_validate_pulumi_version(
-            min_version=_MINIMUM_VERSION,
-            current_version=version_of(self.command, environment),
-            opt_out=SKIP_VERSION_CHECK in environment,
-        )
+        self.version = check_version(version_of(self.command, environment), environment)
 
     def run(
         self,
@@ -80,6 +83,14 @@ class Engine(PulumiCommand):
             process.send_signal(signal.SIGINT)
 
 
+def check_version(printed: str, environment: Mapping[str, str]) -> Version | None:
+    """The SDK's own check is private, and we accept a range of SDKs."""
+    version = Version.parse(printed) if Version.is_valid(printed) else None
+    if SKIP_VERSION_CHECK in environment or (version and version.major == CLI_MAJOR_VERSION):
+        return version
+    raise InvalidVersionError(f"The Pulumi CLI has version {printed!r}, not {CLI_MAJOR_VERSION}.x.")
+
+
 def version_of(command: str, environment: Mapping[str, str]) -> str:
     """Asks each executable once, because it takes half a second to start."""
     path = shutil.which(command, path=os.pathsep.join(os.get_exec_path(environment)))
@@ -114,7 +125,9 @@ class ProjectWorkspace(LocalWorkspace):
     def stack_outputs(self, stack_name: str) -> OutputMap:
         import json
 
-        result = self._run_pulumi_cmd_sync(["stack", "output", "--json", "--stack", stack_name])
+        home = {"PULUMI_HOME": self.pulumi_home} if self.pulumi_home else {}
+        arguments = ["stack", "output", "--json", "--stack", stack_name]
+        result = self.pulumi_command.run(arguments, self.work_dir, {**home, **self.env_vars})
         values: dict[str, Any] = json.loads(result.stdout or "{}")
         return {
             name: OutputValue(value=value, secret=value == HIDDEN) for name, value in values.items()

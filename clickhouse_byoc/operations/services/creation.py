@@ -28,11 +28,12 @@ from clickhouse_byoc.errors import (
     UnreachableError,
 )
 from clickhouse_byoc.operations.cluster import SECRET, SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.services.allowlist import Network, allowlist
 from clickhouse_byoc.operations.services.changes import new_spec, object_document
 from clickhouse_byoc.operations.services.names import object_name
 from clickhouse_byoc.operations.services.scaling import Scaling, clamped
-from clickhouse_byoc.operations.services.services import Services, existing_object
+from clickhouse_byoc.operations.services.services import Services
 from clickhouse_byoc.operations.warehouses.warehouses import AS_NEW
 from clickhouse_byoc.warehouses.server.credentials import credentials_manifest
 

@@ -20,7 +20,7 @@ from clickhouse_byoc.errors import (
     OperationError,
 )
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
-from clickhouse_byoc.operations.existing_objects import existing_object as existing_object
+from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.services import state as service_state
 from clickhouse_byoc.operations.services.changes import (
     Memory,

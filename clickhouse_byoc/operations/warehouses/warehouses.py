@@ -15,8 +15,8 @@ from clickhouse_byoc.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMES
 from clickhouse_byoc.contract.warehouse_schema import MOST_DATA_KEYS, SPEC
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, SECRET, SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.services.changes import object_document
-from clickhouse_byoc.operations.services.services import existing_object
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
 from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, WarehouseView, warehouse_view

@@ -154,8 +154,11 @@ def test_without_a_terminal_yes_must_be_said(project: Path, byoc: Byoc, command:
     assert (answer.code, "--yes" in answer.err) == (2, True)
 
 
-def test_an_engine_of_another_generation_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
-    from pulumi.automation import InvalidVersionError
+@pytest.mark.parametrize("version", ["2.25.2", "4.0.0", "unknown"])
+def test_an_engine_of_another_generation_is_refused(version: str) -> None:
+    from clickhouse_byoc.operations.deployments.engine import SKIP_VERSION_CHECK, check_version
 
-    with pytest.raises(CliError, match="too old"), deployment.translate_errors("acme"):
-        raise InvalidVersionError("too old")
+    assert str(check_version("3.255.0", {})) == "3.255.0"
+    check_version(version, {SKIP_VERSION_CHECK: "true"})
+    with pytest.raises(CliError, match=f"'{version}', not 3"), deployment.translate_errors("acme"):
+        check_version(version, {})
