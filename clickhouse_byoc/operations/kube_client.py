@@ -103,7 +103,8 @@ def tls_context(context: Context) -> ssl.SSLContext:
 
 def connection_of(client: Client) -> Connection:
     """Requests keep the client's own options, such as a proxy, which lightkube does not expose."""
-    config, inner = client.config, client._client
+    config: Any = client.config
+    inner = client._client
     context = Context(
         cluster={"server": config.cluster.server, **config.cluster.to_dict()},
         user=config.user.to_dict() if config.user else {},
@@ -122,15 +123,16 @@ def connection_of(client: Client) -> Connection:
 def lightkube_client(connection: Connection, field_manager: str) -> Client:
     """Sends its requests through the connection, and so with the same identity."""
     from lightkube import Client, KubeConfig
-    from lightkube.config import models
 
     context = connection.context
-    config = KubeConfig.from_one(
-        cluster=models.Cluster.from_dict(dict(context.cluster), lazy=False),
-        user=models.User.from_dict(dict(context.user), lazy=False),
-        namespace=context.namespace,
-        fname=context.file,
-    )
+    current = {"cluster": "own", "user": "own", "namespace": context.namespace}
+    document = {
+        "clusters": [{"name": "own", "cluster": context.cluster}],
+        "users": [{"name": "own", "user": context.user}],
+        "contexts": [{"name": "own", "context": current}],
+        "current-context": "own",
+    }
+    config = KubeConfig.from_dict(document, fname=context.file)
     client = Client(config=config, field_manager=field_manager, dry_run=connection.dry_run)
     client._client._client = connection.requests
     return client
