@@ -75,14 +75,14 @@ def by_pulumi(document: Document) -> Onboarded:
 
 def onboarded(cloud: Cloud) -> Onboarded:
     return Onboarded(
-        services={entry.name for entry in cloud.store.of(services.COLLECTION)},
+        services={entry.name for entry in cloud.store.entries_of(services.COLLECTION)},
         accounts=existing(cloud, service_accounts.COLLECTION),
         roles=existing(cloud, roles.COLLECTION),
         pools=existing(cloud, workload_identity.POOLS)
         | existing(cloud, workload_identity.PROVIDERS),
         grants={
             (entry.name, role, condition, member)
-            for entry in cloud.store.of("policies")
+            for entry in cloud.store.entries_of("policies")
             for role, condition, member in grants(plain(entry.document))
             if not member.startswith("deleted:")
         },
@@ -92,7 +92,7 @@ def onboarded(cloud: Cloud) -> Onboarded:
 def existing(cloud: Cloud, collection: str) -> dict[str, Document]:
     return {
         entry.document["name"]: plain(entry.document)
-        for entry in cloud.store.of(collection)
+        for entry in cloud.store.entries_of(collection)
         if not entry.document.get("deleted") and entry.document.get("state") != "DELETED"
     }
 

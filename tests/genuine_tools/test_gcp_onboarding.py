@@ -233,5 +233,5 @@ def add_what_gke_creates(cloud: Cloud, of: Scope) -> None:
     disk = {"name": "pvc-1", "labels": {OF_CLUSTER: of.cluster_name}}
     post(cloud, f"compute/v1/{zone}/disks", disk)
     post(cloud, f"compute/v1/{zone}/networkEndpointGroups", {"name": "k8s-1", "network": network})
-    [balancer] = cloud.store.of("compute.forwardingRules")
+    [balancer] = cloud.store.entries_of("compute.forwardingRules")
     balancer.document["network"] = network

@@ -172,7 +172,7 @@ def change_by_hand(engine: Engine, owner: Google) -> None:
 
 
 def put_objects(cloud: Cloud) -> None:
-    for bucket in list(cloud.store.of("storage.buckets")):
+    for bucket in list(cloud.store.entries_of("storage.buckets")):
         url = f"{ROOT}/upload/storage/v1/b/{bucket.document['name']}/o?name=part&uploadType=media"
         answer = Session(cloud).request("POST", url, json={})
         assert answer.ok, answer

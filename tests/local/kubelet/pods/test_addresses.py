@@ -14,8 +14,8 @@ def file(tmp_path):
 
 
 def test_a_pod_keeps_its_address_also_over_a_restart(file):
-    first = Addresses(NETWORK, file).of("a")
-    assert Addresses(NETWORK, file).of("a") == first == "127.1.64.1"
+    first = Addresses(NETWORK, file).allocate("a")
+    assert Addresses(NETWORK, file).allocate("a") == first == "127.1.64.1"
 
 
 def test_an_address_rests_after_its_pod(file):
@@ -49,5 +49,5 @@ def test_no_address_ends_in_0_or_255(file):
 
 
 def test_another_network_starts_anew(file):
-    Addresses(NETWORK, file).of("a")
-    assert Addresses(IPv4Network("127.2.64.0/29"), file).of("a") == "127.2.64.1"
+    Addresses(NETWORK, file).allocate("a")
+    assert Addresses(IPv4Network("127.2.64.0/29"), file).allocate("a") == "127.2.64.1"
