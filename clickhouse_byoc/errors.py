@@ -32,6 +32,10 @@ class ChangedMeanwhileError(OperationError):
     """Someone else changed the object between its read and the write."""
 
 
+class UnreadableObjectError(OperationError):
+    """A stored object lacks a required field, or has a value that this release does not know."""
+
+
 class UnreachableError(OperationError):
     """The cluster does not respond."""
 

@@ -17,9 +17,10 @@ from clickhouse_byoc.contract.backup import (
     TableFigures,
     Trigger,
 )
-from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.documents import DRAFT, ReadOnlyDocument
 from clickhouse_byoc.contract.moments import moment_from, moment_text, optional_text
 from clickhouse_byoc.contract.names import API_VERSION, FINALIZER, KEEP_FILES, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.unreadable import parser
 
 Status = dict[str, Any]
 LONGEST_MESSAGE = 1000
@@ -30,7 +31,7 @@ def plan_from(section: ReadOnlyDocument) -> BackupPlan:
     start = section.get("startTime")
     own = section.get("bucket")
     return BackupPlan(
-        enabled=section.get("enabled", True),
+        enabled=section.get("enabled", BackupPlan.enabled),
         period_hours=section.get("periodHours", BackupPlan.period_hours),
         retention_hours=section.get("retentionHours", BackupPlan.retention_hours),
         start_hour=int(start[:2]) if start else None,
@@ -49,8 +50,14 @@ def own_bucket_from(section: ReadOnlyDocument) -> OwnBucket:
     )
 
 
+def requested_backup(document: ReadOnlyDocument) -> Backup:
+    """Without the controller's records, in which a newer release may use unknown words."""
+    return backup_from({**document, "status": None})
+
+
+@parser
 def backup_from(document: ReadOnlyDocument) -> Backup:
-    meta, spec = document["metadata"], document["spec"]
+    meta, spec = DRAFT | document["metadata"], document["spec"]
     status: ReadOnlyDocument = document.get("status") or {}
     retention = spec.get("retentionHours")
     return Backup(
@@ -63,8 +70,8 @@ def backup_from(document: ReadOnlyDocument) -> Backup:
         finalizing=FINALIZER in meta.get("finalizers", ()),
         keep_files=KEEP_FILES in (meta.get("annotations") or {}),
         warehouse=spec["warehouse"],
-        requested_type=RequestedType(spec.get("type", RequestedType.AUTO)),
-        trigger=Trigger(spec.get("trigger", Trigger.ON_DEMAND)),
+        requested_type=RequestedType(spec.get("type", Backup.requested_type)),
+        trigger=Trigger(spec.get("trigger", Backup.trigger)),
         scheduled_for=moment_in(spec, "scheduledFor"),
         retention=timedelta(hours=retention) if retention else None,
         **recorded(status),

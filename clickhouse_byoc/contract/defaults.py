@@ -7,8 +7,8 @@ from clickhouse_byoc.contract.schema_parts import Schema
 
 
 def with_defaults(schema: Schema, value: Mapping[str, Any]) -> dict[str, Any]:
-    """Fills in the defaults, like the API server does."""
-    found = dict(value)
+    """Drops nulls and fills in the defaults, like the API server does."""
+    found = {name: each for name, each in value.items() if each is not None}
     for name, field in schema.get("properties", {}).items():
         if name not in found and "default" in field:
             found[name] = field["default"]

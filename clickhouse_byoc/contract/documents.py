@@ -5,3 +5,5 @@ from typing import Any
 
 Document = dict[str, Any]
 ReadOnlyDocument = Mapping[str, Any]
+DRAFT = {"name": "", "namespace": "", "uid": "", "creationTimestamp": "9999-01-01T00:00:00Z"}
+"""Metadata of an object that is not stored yet. It will be newer than all existing ones."""

@@ -20,6 +20,7 @@ from clickhouse_byoc.contract.limits import (
 )
 from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
 from clickhouse_byoc.contract.restore import Restore, RestoreFrom
+from clickhouse_byoc.contract.scaling import Autoscaling, ScheduleRule
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 GIB = 1024**3
@@ -118,6 +119,14 @@ class Tls:
     secret: str
     hosts: tuple[str, ...] = ()
     """Host names that clients use, besides those inside the cluster."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class AllowedNetwork:
+    cidr: str
+    address: str = ""
+    """What the user wrote, if that was not `cidr`."""
+    description: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -263,14 +272,21 @@ class Service:
     smallest: Size
     largest: Size
     created_at: datetime
+    asked_size: Size | None = None
+    """As last requested. `size` is this within the bounds, or else the smallest."""
+    display_name: str = ""
+    tags: tuple[tuple[str, str], ...] = ()
     generation: int = 1
     access: Access = Access.READ_WRITE
     desired: Desired = Desired.RUNNING
     image: str = ""
     restart_token: str = ""
-    schedule: str = ""
-    """Schedule rules as JSON."""
-    allowlist: tuple[str, ...] = ()
+    autoscaling: Autoscaling = field(default_factory=Autoscaling)
+    schedule: tuple[ScheduleRule, ...] = ()
+    schedule_id: str = ""
+    """Changes whenever the schedule does. The status records it, so releases must agree on it."""
+    allowlist: tuple[AllowedNetwork, ...] = ()
+    private_endpoint_ids: tuple[str, ...] = ()
     admits_all_pods: bool = False
     """The allow-list includes all pods, and network policies need a selector to match them."""
     settings: tuple[tuple[str, str | int], ...] = ()
@@ -292,6 +308,18 @@ class Service:
     @property
     def read_only(self) -> bool:
         return self.access is Access.READ_ONLY
+
+    @property
+    def stop_wanted(self) -> bool:
+        return self.desired is Desired.STOPPED
+
+    @property
+    def shown_name(self) -> str:
+        return self.display_name or self.name
+
+    @property
+    def allowed_cidrs(self) -> tuple[str, ...]:
+        return tuple(each.cidr for each in self.allowlist)
 
     @property
     def full_name(self) -> str:

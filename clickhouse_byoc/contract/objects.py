@@ -1,19 +1,20 @@
 """Convert Kubernetes documents to the model."""
 
+import hashlib
 import json
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime, timedelta
-from typing import Any
 
 from clickhouse_byoc.contract import service_schema, warehouse_schema
 from clickhouse_byoc.contract.backup_record import plan_from
 from clickhouse_byoc.contract.defaults import with_defaults
-from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.documents import DRAFT, ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_ensemble import ensemble_from
 from clickhouse_byoc.contract.keeper_recovery import recovery_from
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import (
     Access,
+    AllowedNetwork,
     Deployment,
     Desired,
     Disk,
@@ -32,15 +33,30 @@ from clickhouse_byoc.contract.model import (
 from clickhouse_byoc.contract.moments import moment_from as moment_from
 from clickhouse_byoc.contract.moments import moment_text as moment_text
 from clickhouse_byoc.contract.names import ACTIVATE, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
+from clickhouse_byoc.contract.outline import tags_from
 from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
 from clickhouse_byoc.contract.restore import recorded_restore, restore_from_section
-from clickhouse_byoc.contract.scaling import WEEKDAYS
+from clickhouse_byoc.contract.scaling import (
+    WEEKDAYS,
+    Autoscaling,
+    Horizontal,
+    Mode,
+    Policy,
+    ScheduleRule,
+)
 from clickhouse_byoc.contract.server_cloud import ServerCloud
+from clickhouse_byoc.contract.unreadable import parser
 from clickhouse_byoc.contract.verification import run_of
 
 
+def requested_warehouse(document: ReadOnlyDocument) -> Warehouse:
+    """Without the controller's records, in which a newer release may use unknown words."""
+    return warehouse_from({**document, "status": None})
+
+
+@parser
 def warehouse_from(document: ReadOnlyDocument) -> Warehouse:
-    meta = document["metadata"]
+    meta = DRAFT | document.get("metadata", {})
     spec = with_defaults(warehouse_schema.SPEC, document.get("spec") or {})
     status: ReadOnlyDocument = document.get("status") or {}
     keeper, volume = spec["keeper"], spec["replicaVolume"]
@@ -107,8 +123,14 @@ def images_from(status: ReadOnlyDocument) -> Images:
     return Images(server=status.get("image", ""), keeper=keeper.get("image", ""))
 
 
+def draft_service(spec: ReadOnlyDocument) -> Service:
+    """For a spec without its object."""
+    return service_from({"spec": spec})
+
+
+@parser
 def service_from(document: ReadOnlyDocument) -> Service:
-    meta = document["metadata"]
+    meta = DRAFT | document.get("metadata", {})
     spec = with_defaults(service_schema.SPEC, document["spec"])
     memory = spec["memory"]
     return Service(
@@ -125,10 +147,16 @@ def service_from(document: ReadOnlyDocument) -> Service:
         size=Size(units=within_bounds(memory) // UNIT_GIB),
         smallest=Size(units=memory["minGib"] // UNIT_GIB),
         largest=Size(units=memory["maxGib"] // UNIT_GIB),
+        asked_size=Size(units=memory["gib"] // UNIT_GIB) if "gib" in memory else None,
+        display_name=spec.get("displayName", ""),
+        tags=tags_from(spec),
         image=spec.get("image", ""),
         restart_token=spec.get("restartToken", ""),
-        schedule=schedule_text(spec.get("schedule") or []),
-        allowlist=tuple(entry["cidr"] for entry in spec.get("allowlist") or ()),
+        autoscaling=autoscaling_from(spec["scaling"]),
+        schedule=tuple(map(rule_from, spec.get("schedule", ()))),
+        schedule_id=schedule_id(spec.get("schedule", ())),
+        allowlist=allowlist_from(spec.get("allowlist", ())),
+        private_endpoint_ids=tuple(each["id"] for each in spec.get("privateEndpoints", ())),
         settings=tuple(sorted((spec.get("settings") or {}).items())),
         tls=tls_from(spec.get("tls")),
         idle=idle_from(spec["idle"]),
@@ -145,8 +173,46 @@ def within_bounds(memory: ReadOnlyDocument) -> int:
     return int(min(max(wanted, memory["minGib"]), memory["maxGib"]))
 
 
-def schedule_text(rules: Sequence[Mapping[str, Any]]) -> str:
-    return json.dumps(list(rules), sort_keys=True) if rules else ""
+def autoscaling_from(scaling: ReadOnlyDocument) -> Autoscaling:
+    """With an unknown mode or policy, autoscaling is off and the service keeps running."""
+    band = scaling.get("horizontal")
+    known = scaling["mode"] in tuple(Mode) and scaling["policy"] in tuple(Policy)
+    return Autoscaling(
+        mode=Mode(scaling["mode"]) if known else Mode.OFF,
+        policy=Policy(scaling["policy"]) if known else Autoscaling.policy,
+        horizontal=Horizontal(min_replicas=band["minReplicas"], max_replicas=band["maxReplicas"])
+        if band
+        else None,
+    )
+
+
+def rule_from(rule: ReadOnlyDocument) -> ScheduleRule:
+    return ScheduleRule(
+        name=rule["name"],
+        at=rule["at"],
+        until=rule.get("until") or "",
+        zone=rule.get("timeZone", ScheduleRule.zone),
+        days=tuple(rule.get("days") or ScheduleRule.days),
+        replicas=rule.get("replicas"),
+        memory_gib=rule.get("memoryGib"),
+    )
+
+
+def schedule_id(rules: Sequence[ReadOnlyDocument]) -> str:
+    if not rules:
+        return ""
+    return hashlib.sha256(json.dumps(list(rules), sort_keys=True).encode()).hexdigest()[:16]
+
+
+def allowlist_from(entries: Sequence[ReadOnlyDocument]) -> tuple[AllowedNetwork, ...]:
+    return tuple(
+        AllowedNetwork(
+            cidr=each["cidr"],
+            address=each.get("address", ""),
+            description=each.get("description", ""),
+        )
+        for each in entries
+    )
 
 
 def idle_from(idle: ReadOnlyDocument) -> Idle:

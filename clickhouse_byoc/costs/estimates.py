@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any
 
+from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.costs.prices import CloudRates, Rates
 
 PLATFORM_MEMORY_GIB = 32
@@ -65,14 +64,12 @@ def cost_of_deployment(zones: int, cloud: CloudRates) -> HourlyCost:
     return HourlyCost(cloud=(hourly, hourly), fee=(0, 0))
 
 
-def size_of(spec: Mapping[str, Any]) -> Size:
-    """The bounds in a Service object."""
-    memory, idle = spec["memory"], spec.get("idle") or {}
-    band = (spec.get("scaling") or {}).get("horizontal") or {}
+def size_of(service: Service) -> Size:
+    band = service.autoscaling.horizontal
     return Size(
-        min_gib=memory["minGib"],
-        max_gib=memory["maxGib"],
-        min_replicas=band.get("minReplicas", spec["replicas"]),
-        max_replicas=band.get("maxReplicas", spec["replicas"]),
-        sleeps=bool(idle.get("enabled")),
+        min_gib=service.smallest.memory_gib,
+        max_gib=service.largest.memory_gib,
+        min_replicas=band.min_replicas if band else service.replicas,
+        max_replicas=band.max_replicas if band else service.replicas,
+        sleeps=service.idle.enabled,
     )

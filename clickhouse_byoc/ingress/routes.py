@@ -9,8 +9,9 @@ from dataclasses import dataclass
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.ingress import Table, host_name
-from clickhouse_byoc.contract.model import Access
 from clickhouse_byoc.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.outline import outline_from
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.ingress.directory import Replica
 from clickhouse_byoc.ingress.host_names import HostNames
 
@@ -29,18 +30,18 @@ class RoutedService:
 
 
 def routed_service(document: ReadOnlyDocument) -> RoutedService | None:
-    """From a Service object of ours. A service that is being deleted gets no new clients."""
-    meta, spec = document["metadata"], document["spec"]
-    if "deletionTimestamp" in meta:
+    """From a Service object of ours. A service gets no new clients while it is being deleted, or
+    while its allow-list cannot be read."""
+    service = next(iter(parse_readable(outline_from, [document])), None)
+    if service is None or service.deleting:
         return None
-    allowlist = [entry["cidr"] for entry in spec.get("allowlist") or ()]
     return RoutedService(
-        name=meta["name"],
-        client_service=f"{spec['warehouse']}-{meta['name']}",
-        admitted=tuple(begin for cidr in allowlist for begin in address_prefixes(cidr))
-        if allowlist
+        name=service.name,
+        client_service=f"{service.warehouse}-{service.name}",
+        admitted=tuple(begin for cidr in service.allowed_cidrs for begin in address_prefixes(cidr))
+        if service.allowed_cidrs
         else ("",),
-        read_only=spec.get("access") == Access.READ_ONLY,
+        read_only=service.read_only,
     )
 
 

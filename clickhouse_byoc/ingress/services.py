@@ -15,6 +15,11 @@ import httpx
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import APP_LABEL, GROUP, SERVICE_LABEL, VERSION
+from clickhouse_byoc.contract.outline import ROUTING_FIELDS
+from clickhouse_byoc.contract.stored_spec import (
+    stored_fields,
+    stored_spec,
+)
 from clickhouse_byoc.ingress.directory import Replica
 from clickhouse_byoc.ingress.routes import RoutedService, routed_service, running_replica
 from clickhouse_byoc.object_cache.informer import Informer, Scope
@@ -132,7 +137,7 @@ def change_entry(entries: dict[str, T], name: str, value: T | None) -> bool:
 
 
 def trim_own_service(document: Document) -> Document:
-    spec = {key: document["spec"].get(key) for key in ("warehouse", "allowlist", "access")}
+    spec = stored_fields(stored_spec(document), ROUTING_FIELDS)
     return {"metadata": kept_metadata(document), "spec": spec}
 
 

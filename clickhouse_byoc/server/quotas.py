@@ -12,6 +12,8 @@ from uuid import UUID
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.objects import draft_service
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.control_plane import ControlPlane
@@ -88,13 +90,14 @@ def refuse_growth_beyond_quotas(
 ) -> None:
     """Call it before the spec of a service is changed. A lowered limit does not affect what exists,
     so a service may always shrink. Raises ApiError."""
-    replicas = largest_replicas(after)
-    if after.get("schedule") != before.get("schedule"):
-        replicas = max([replicas, *(each.get("replicas", 0) for each in after["schedule"])])
-    growth = replicas - largest_replicas(before)
+    old, new = draft_service(before), draft_service(after)
+    replicas = largest_replicas(new)
+    if new.schedule_id != old.schedule_id:
+        replicas = max([replicas, *(each.replicas or 0 for each in new.schedule)])
+    growth = replicas - largest_replicas(old)
     if growth > 0:
         services = plane.clusters.services(infrastructure.organization_id)
-        used = replicas_by_warehouse(services)[infrastructure.id, before["warehouse"]]
+        used = replicas_by_warehouse(services)[infrastructure.id, old.warehouse]
         refuse_beyond_quota(plane.settings, QuotaCode.REPLICAS, used + growth)
 
 
@@ -124,12 +127,11 @@ def replicas_by_warehouse(services: Iterable[KnownService]) -> Counter[tuple[UUI
     """By infrastructure and name."""
     used: Counter[tuple[UUID, str]] = Counter()
     for each in services:
-        spec = each.document["spec"]
-        used[each.infrastructure.id, spec["warehouse"]] += largest_replicas(spec)
+        used[each.infrastructure.id, each.warehouse_name] += largest_replicas(each.spec)
     return used
 
 
-def largest_replicas(spec: Mapping[str, Any]) -> int:
-    """Of a service: the number that horizontal scaling may reach."""
-    bounds = (spec.get("scaling") or {}).get("horizontal") or {}
-    return max(int(spec["replicas"]), int(bounds.get("maxReplicas", 0)))
+def largest_replicas(service: Service) -> int:
+    """The number that horizontal scaling may reach."""
+    band = service.autoscaling.horizontal
+    return max(service.replicas, band.max_replicas if band else 0)

@@ -4,8 +4,9 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
-from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.objects import moment_text
+from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.objects import moment_text, requested_warehouse, service_from
+from clickhouse_byoc.contract.unreadable import parse_readable
 
 SCHEMA = 1
 
@@ -16,47 +17,48 @@ def deployment_state(
     services: Sequence[ReadOnlyDocument],
 ) -> dict[str, Any]:
     """Only these fields leave the deployment: no addresses, messages, queries or data."""
+    states = parse_readable(
+        lambda each: (service_from(each).warehouse, service_state(each)), by_name(services)
+    )
     return {
         "schema": SCHEMA,
         "deployment": facts.get("deployment", ""),
         "cloud": facts.get("cloud", ""),
         "region": facts.get("region", ""),
         "account": facts.get("account", ""),
-        "warehouses": [warehouse_state(w, services) for w in by_name(warehouses)],
+        "warehouses": parse_readable(
+            lambda each: warehouse_state(each, states), by_name(warehouses)
+        ),
     }
 
 
 def warehouse_state(
-    warehouse: ReadOnlyDocument, services: Sequence[ReadOnlyDocument]
+    document: ReadOnlyDocument, services: Sequence[tuple[str, Document]]
 ) -> dict[str, Any]:
-    status = warehouse.get("status") or {}
-    name = warehouse["metadata"]["name"]
+    """`services` are the states of all services, each with the name of its warehouse."""
+    warehouse, status = requested_warehouse(document), document.get("status") or {}
     keeper = status.get("keeper") or {}
     return {
-        "name": name,
+        "name": warehouse.name,
         "phase": status.get("phase", "Pending"),
         "version": status.get("version", ""),
-        "storageProfile": warehouse.get("spec", {}).get("storageProfile", ""),
+        "storageProfile": warehouse.profile,
         "keeperMembers": keeper.get("members", 0),
         "keeperReady": keeper.get("ready", 0),
-        "services": [
-            service_state(service)
-            for service in by_name(services)
-            if service["spec"]["warehouse"] == name
-        ],
+        "services": [state for name, state in services if name == warehouse.name],
     }
 
 
-def service_state(service: ReadOnlyDocument) -> dict[str, Any]:
-    spec, status = service["spec"], service.get("status") or {}
+def service_state(document: ReadOnlyDocument) -> dict[str, Any]:
+    service, status = service_from(document), document.get("status") or {}
     op = status.get("op") or {}
     return {
-        "name": service["metadata"]["name"],
-        "role": spec["role"],
-        "access": spec.get("access", "readWrite"),
+        "name": service.name,
+        "role": service.role.value,
+        "access": service.access.value,
         "phase": status.get("phase", "Pending"),
         "version": status.get("version", ""),
-        "replicas": spec["replicas"],
+        "replicas": service.replicas,
         "readyReplicas": status.get("readyReplicas", 0),
         "memoryGib": status.get("memoryGib", 0),
         "operation": op.get("state", ""),

@@ -12,6 +12,7 @@ import structlog
 from prometheus_client import CollectorRegistry, Counter, Gauge
 
 from clickhouse_byoc.clouds.destination import Destination, Send
+from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.telemetry.deployment_state import deployment_state, with_timestamp
 from clickhouse_byoc.telemetry.program import Cluster, Loop, cloud_of_pod, run_program
 
@@ -62,7 +63,7 @@ class StateMetrics:
         self.copying.clear()
         self.given_up.clear()
         for service in services:
-            names = (service["spec"]["warehouse"], service["metadata"]["name"])
+            names = (warehouse_name_of(service), service["metadata"]["name"])
             status = service.get("status") or {}
             op = status.get("op") or {}
             self.given_up.labels(*names).set(op.get("state") == "Failed" and not op.get("retryAt"))

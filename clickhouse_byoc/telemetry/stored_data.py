@@ -10,6 +10,7 @@ import structlog
 
 from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.telemetry.hourly_usage import ServiceName, StoredBytes
 from clickhouse_byoc.telemetry.program import Cluster
 
@@ -66,7 +67,7 @@ def stored_bytes(
     shared = {each["metadata"]["name"] for each in warehouses if shares_data(each)}
     data: dict[str, int] = defaultdict(int)
     for service in services:
-        warehouse, name = service["spec"]["warehouse"], service["metadata"]["name"]
+        warehouse, name = warehouse_name_of(service), service["metadata"]["name"]
         if warehouse in shared:
             size = sizes.get("max", {}).get((warehouse, name), 0)
             data[warehouse] = max(data[warehouse], size)
@@ -76,7 +77,7 @@ def stored_bytes(
     for backup in backups:
         status = backup.get("status") or {}
         if status.get("phase") in COUNTED_PHASES:
-            kept[backup["spec"]["warehouse"]] += status.get("sizeBytes", 0)
+            kept[warehouse_name_of(backup)] += status.get("sizeBytes", 0)
     return {
         name: StoredBytes(data=data.get(name, 0), backups=kept.get(name, 0))
         for name in sorted({*data, *kept})

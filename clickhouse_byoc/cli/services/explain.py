@@ -26,6 +26,7 @@ from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
     from clickhouse_byoc.contract.documents import Document
+    from clickhouse_byoc.contract.model import Service
 
 TICKS = "▁▂▃▄▅▆▇█"
 NOTHING_KNOWN = "·"
@@ -78,24 +79,25 @@ def explain(
 
 
 def explanation(document: Document) -> Explanation:
-    spec, status = document["spec"], document.get("status") or {}
-    scaling, memory = spec.get("scaling") or {}, spec["memory"]
+    from clickhouse_byoc.contract.objects import service_from
+
+    service, status = service_from(document), document.get("status") or {}
+    name, scaling = service.name, service.autoscaling
     recommendation = status.get("recommendation")
-    name = document["metadata"]["name"]
     if not recommendation:
         raise CliError(
             f"Service {name!r} has no autoscaling result: its scaling.mode is"
-            f" {scaling.get('mode', 'off')!r} and no scheduled rule has run.",
+            f" {scaling.mode.value!r} and no scheduled rule has run.",
             "Set spec.scaling.mode to recommend or apply. The first result takes up to a minute.",
         )
     figures = recommendation.get("figures") or {}
-    units = memory.get("gib", memory["minGib"]) // UNIT_GIB
+    units = (service.asked_size or service.smallest).units
     return Explanation(
         service=name,
         mode=recommendation["mode"],
-        policy="horizontal" if scaling.get("horizontal") else scaling.get("policy", "classic"),
-        size=f"{spec['replicas']} replicas of {size_text(units)}",
-        bounds=bounds_text(spec),
+        policy="horizontal" if scaling.horizontal else scaling.policy.value,
+        size=f"{service.replicas} replicas of {size_text(units)}",
+        bounds=bounds_text(service),
         recommended=f"{recommendation['replicas']} replicas"
         if recommendation.get("replicas")
         else size_text(recommendation["units"]),
@@ -106,15 +108,15 @@ def explanation(document: Document) -> Explanation:
         if recommendation.get("advisoryUnits")
         else "",
         held=held_text(status.get("scaling") or {}),
-        figures=tuple(figures_of(spec, units, figures)) if figures else (),
+        figures=tuple(figures_of(service, units, figures)) if figures else (),
         known=known_text(figures),
         hourly_cpu_millicores=tuple(recommendation.get("hourlyCpuMillicores") or ()),
         hourly_memory_mib=tuple(recommendation.get("hourlyMemoryMib") or ()),
     )
 
 
-def figures_of(spec: Mapping[str, Any], units: int, figures: Mapping[str, Any]) -> list[Figure]:
-    if (spec.get("scaling") or {}).get("horizontal"):
+def figures_of(service: Service, units: int, figures: Mapping[str, Any]) -> list[Figure]:
+    if service.autoscaling.horizontal:
         used = figures.get("utilisationPercent")
         measured = UNKNOWN if used is None else f"{used} %"
         return [
@@ -122,15 +124,13 @@ def figures_of(spec: Mapping[str, Any], units: int, figures: Mapping[str, Any]) 
                 name="busiest replica", measured=measured, grows_above="80 %", shrinks_below="45 %"
             )
         ]
-    return [cpu_figure(spec, units, figures), *memory_figures(units, figures)]
+    return [cpu_figure(service, units, figures), *memory_figures(units, figures)]
 
 
-def cpu_figure(spec: Mapping[str, Any], units: int, figures: Mapping[str, Any]) -> Figure:
-    from clickhouse_byoc.contract.scaling import Policy
+def cpu_figure(service: Service, units: int, figures: Mapping[str, Any]) -> Figure:
     from clickhouse_byoc.scaling.sizing import edges
 
-    policy = Policy((spec.get("scaling") or {}).get("policy", Policy.CLASSIC))
-    band = edges(policy, units=units, replicas=spec["replicas"])
+    band = edges(service.autoscaling.policy, units=units, replicas=service.replicas)
     return Figure(
         name="CPU per replica",
         measured=cores(figures["cpuPeakMillicores"]),
@@ -204,12 +204,11 @@ def sparkline(values: Sequence[int]) -> str:
     )
 
 
-def bounds_text(spec: Mapping[str, Any]) -> str:
-    counted = (spec.get("scaling") or {}).get("horizontal")
+def bounds_text(service: Service) -> str:
+    counted = service.autoscaling.horizontal
     if counted:
-        return f"{counted['minReplicas']} to {counted['maxReplicas']} replicas"
-    memory = spec["memory"]
-    return f"{memory['minGib']} to {memory['maxGib']} GiB"
+        return f"{counted.min_replicas} to {counted.max_replicas} replicas"
+    return f"{service.smallest.memory_gib} to {service.largest.memory_gib} GiB"
 
 
 def held_text(memory: Mapping[str, Any]) -> str:

@@ -12,6 +12,7 @@ from lightkube.core.exceptions import ApiError
 from lightkube.types import PatchType
 
 from clickhouse_byoc.contract.names import WAKE
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.controller.activator.directory import Directory
 from clickhouse_byoc.controller.activator.target import target_from
 from clickhouse_byoc.controller.cluster import Key
@@ -61,7 +62,7 @@ class Kubernetes:
     async def _follow_services(self, directory: Directory) -> None:
         resource = RESOURCES[SERVICE]
         listed = self.client.list(resource, namespace=self.namespace)
-        directory.replace([target_from(document) async for document in listed])
+        directory.replace(parse_readable(target_from, [document async for document in listed]))
         watched = self.client.watch(
             resource,
             namespace=self.namespace,
@@ -69,11 +70,10 @@ class Kubernetes:
             server_timeout=WATCH_TIMEOUT_S,
         )
         async for event, document in watched:
-            target = target_from(document)
-            if event == "DELETED":
-                directory.drop(target.key)
+            if event != "DELETED" and (targets := parse_readable(target_from, [document])):
+                directory.put(targets[0])
             else:
-                directory.put(target)
+                directory.drop(Key(document["metadata"]["namespace"], document["metadata"]["name"]))
 
     async def _follow_ingress(self, directory: Directory) -> None:
         listed = self.client.list(

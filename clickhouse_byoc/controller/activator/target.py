@@ -7,6 +7,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
 
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.warehouses.manifests.service import TLS_PORTS
 
@@ -42,7 +44,7 @@ class Target:
 
 
 def target_from(document: Mapping[str, Any]) -> Target:
-    meta, spec = document["metadata"], document["spec"]
+    service = service_from(document)
     status: Mapping[str, Any] = document.get("status") or {}
     idle: Mapping[str, Any] = status.get("idle") or {}
     addresses = tuple(
@@ -51,32 +53,28 @@ def target_from(document: Mapping[str, Any]) -> Target:
         if replica.get("serving") and replica.get("phase") == "Serving" and replica.get("address")
     )
     return Target(
-        key=Key(meta["namespace"], meta["name"]),
-        state=state_of(document, bool(idle.get("sleep")), addresses),
+        key=Key(service.namespace, service.name),
+        state=state_of(service, bool(idle.get("sleep")), addresses),
         sleep=idle.get("sleep", ""),
-        port=idle.get("port"),
-        hosts=frozenset(tls_names(spec, status)),
-        allowlist=tuple(
-            ipaddress.ip_network(entry["cidr"], strict=False)
-            for entry in spec.get("allowlist") or ()
-        ),
+        port=service.activator_port,
+        hosts=frozenset(tls_names(service, status)),
+        allowlist=tuple(ipaddress.ip_network(cidr, strict=False) for cidr in service.allowed_cidrs),
         addresses=addresses,
     )
 
 
-def state_of(document: Mapping[str, Any], sleeps: bool, addresses: tuple[str, ...]) -> State:
-    going = "deletionTimestamp" in document["metadata"]
-    if going or document["spec"].get("desired", "Running") == "Stopped":
+def state_of(service: Service, sleeps: bool, addresses: tuple[str, ...]) -> State:
+    if service.deleting or service.stop_wanted:
         return State.STOPPED
     if sleeps:
         return State.ASLEEP
     return State.SERVING if addresses else State.WAKING
 
 
-def tls_names(spec: Mapping[str, Any], status: Mapping[str, Any]) -> set[str]:
+def tls_names(service: Service, status: Mapping[str, Any]) -> set[str]:
     """Empty if the replicas have no TLS, because such clients could never be served."""
     spoken = [each for each in status.get("endpoints") or () if each["name"] in TLS_PORTS]
-    own = (spec.get("tls") or {}).get("hosts") or ()
+    own = service.tls.hosts if service.tls else ()
     return names([each["host"] for each in spoken] + (list(own) if spoken else []))
 
 

@@ -15,6 +15,7 @@ import structlog
 from clickhouse_byoc.common.prometheus import MetricsError
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.scaling import Mode
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.controller.autoscaler.crashes import crashes_by_service
 from clickhouse_byoc.controller.autoscaler.decision import (
     SCHEDULE_BEGAN,
@@ -86,7 +87,7 @@ class Autoscaler:
         started_s = time.perf_counter()
         now = self.clock()
         documents = self.kube.list(SERVICE, self.namespace, {})
-        subjects = [sizing_from(document, self.most) for document in documents]
+        subjects = parse_readable(lambda each: sizing_from(each, self.most), documents)
         known = self.read(subjects, now)
         concerned = [subject for subject in subjects if subject.needs_evaluation]
         crashed = crashes_by_service(self.kube, self.namespace) if concerned else {}

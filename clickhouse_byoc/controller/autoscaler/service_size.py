@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.scaling import Mode
@@ -52,8 +51,7 @@ class ServiceSizing:
 
     @property
     def out_of_bounds(self) -> bool:
-        gib = self.document["spec"]["memory"].get("gib")
-        return gib is not None and gib // UNIT_GIB != self.service.size.units
+        return self.service.asked_size not in (None, self.service.size)
 
     @property
     def is_running(self) -> bool:
@@ -129,13 +127,13 @@ class ServiceSizing:
         )
 
 
-def sizing_from(document: Mapping[str, Any], max_replicas: Mode) -> ServiceSizing:
-    status = document.get("status") or {}
+def sizing_from(document: Mapping[str, Any], max_mode: Mode) -> ServiceSizing:
+    service, status = service_from(document), document.get("status") or {}
     return ServiceSizing(
         document=document,
-        service=service_from(document),
+        service=service,
         reported=reported_from(status),
-        settings=scaling_settings_from(document["spec"], max_replicas),
+        settings=scaling_settings_from(service, max_mode),
         memory=memory_from(status),
         mark=mark_from(document["metadata"].get("annotations") or {}),
     )

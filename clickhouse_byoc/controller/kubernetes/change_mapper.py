@@ -13,6 +13,7 @@ from clickhouse_byoc.contract.names import (
     WAKE,
     WAREHOUSE_LABEL,
 )
+from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.client import (
     ACCESS_POLICY,
@@ -65,7 +66,7 @@ class ChangeMapper:
         return items_for_child(change.document) if change.kind in WATCHED_CHILD_KINDS else set()
 
     def items_for_service(self, event: str | None, document: ReadOnlyDocument) -> set[WorkItem]:
-        key, warehouse = key_of(document), document["spec"]["warehouse"]
+        key, warehouse = key_of(document), warehouse_name_of(document)
         before = self.services.get(key)
         if event == "DELETED":
             self.services.pop(key, None)
@@ -96,7 +97,7 @@ class ChangeMapper:
             return set()
         else:
             self.backups[key] = now
-        return {WorkItem(WorkKind.BACKUPS, Key(key.namespace, document["spec"]["warehouse"]))}
+        return {WorkItem(WorkKind.BACKUPS, Key(key.namespace, warehouse_name_of(document)))}
 
     def all_items_of(self, namespace: str, warehouse: str) -> set[WorkItem]:
         services = {

@@ -250,7 +250,7 @@ def with_deployment_addresses(service: Service, deployment: Deployment) -> Servi
     """Adds what follows from the deployment's host names and addresses."""
     general = host_name(deployment.host_pattern, service.name)
     own = deployment.hosts.get(f"{service.namespace}/{service.full_name}")
-    all_pods = includes_all_pods(service.allowlist, deployment.unmatched_pod_cidr)
+    all_pods = includes_all_pods(service.allowed_cidrs, deployment.unmatched_pod_cidr)
     return replace(service, outer_host=own or general, admits_all_pods=all_pods)
 
 

@@ -10,6 +10,15 @@ from clickhouse_byoc.contract.backup_record import backup_document
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import MIN_MEMORY_GIB, MIN_PRIMARY_REPLICAS
 from clickhouse_byoc.contract.names import ACTIVATE, KEEP_FILES, NAMESPACE
+from clickhouse_byoc.contract.objects import requested_warehouse
+from clickhouse_byoc.contract.outline import outline_from, warehouse_name_of
+from clickhouse_byoc.contract.stored_spec import (
+    drill_warehouse_spec,
+    restored_warehouse_spec,
+    stored_fields,
+    stored_spec,
+)
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
 from clickhouse_byoc.operations.backups.restore_source import check_names, check_source
 from clickhouse_byoc.operations.backups.view import (
@@ -26,20 +35,9 @@ from clickhouse_byoc.operations.services.services import Services, request
 from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
 
 REFUSED = ("NoWarehouse", "NoBackupBucket")
-SHARED = (
-    *("version", "image", "storageProfile", "acceptExperimental", "disk", "replicaVolume"),
-    # The identity that can read the source's backups may only write to the source's buckets.
-    *("dataBucket", "serviceAccount"),
-)
-KEPT = ("keeper", "dataRetention", "systemTables")
 SMALLEST: Document = {
     "replicas": MIN_PRIMARY_REPLICAS,
     "memory": {"minGib": MIN_MEMORY_GIB, "maxGib": MIN_MEMORY_GIB},
-}
-FOR_A_DRILL: Document = {
-    "keeper": {"replicas": 1},
-    "dataRetention": "delete",
-    "backup": {"enabled": False},
 }
 
 
@@ -76,7 +74,7 @@ class Backups:
 
     def all(self, warehouse: str | None = None) -> list[BackupView]:
         """Newest first."""
-        found = [backup_view(each) for each in self.cluster.list(BACKUP, self.namespace)]
+        found = parse_readable(backup_view, self.cluster.list(BACKUP, self.namespace))
         return sorted(
             (each for each in found if warehouse in (None, each.warehouse)),
             key=lambda each: (each.created_at or datetime.min.replace(tzinfo=UTC), each.name),
@@ -114,7 +112,9 @@ class Backups:
         """Creates a warehouse like the original, with a primary of the same size."""
         origin = self.origin_of(source)
         services = self.cluster.list(SERVICE, self.namespace)
-        primary = next((each["spec"] for each in services if is_primary(each, origin)), SMALLEST)
+        primary = next(
+            (stored_spec(each) for each in services if is_primary(each, origin)), SMALLEST
+        )
         spec = self.spec_like(origin, encrypted=encrypted)
         return self.create_restored(source, warehouse, service, spec, primary)
 
@@ -130,17 +130,12 @@ class Backups:
         return source.warehouse or self.get(str(source.backup)).warehouse
 
     def spec_like(self, origin: str, *, encrypted: bool) -> Document:
-        spec = self.spec_of(origin)
-        kept: Document = {key: spec[key] for key in KEPT if key in spec}
-        if own := backup_bucket(spec):
-            kept = {**kept, "backup": own}
-        return {**shared(spec), **kept, **({"encryption": {}} if encrypted else {})}
+        spec = restored_warehouse_spec(self.spec_of(origin))
+        return {**spec, "encryption": {}} if encrypted else spec
 
     def drill(self, source: Source, origin: str, name: str) -> RestoreView:
         """Restores into a warehouse that is as small as possible."""
-        source_spec = self.spec_of(origin)
-        backup = {**FOR_A_DRILL["backup"], **backup_bucket(source_spec)}
-        spec = {**shared(source_spec), **FOR_A_DRILL, "backup": backup}
+        spec = drill_warehouse_spec(self.spec_of(origin))
         return self.create_restored(replace(source, drill=True), name, name, spec, SMALLEST)
 
     def create_restored(
@@ -156,7 +151,7 @@ class Backups:
                 "Warehouse", warehouse, self.namespace, {**spec, "restoreFrom": section}
             ),
         )
-        size = {key: primary[key] for key in ("replicas", "memory")}
+        size = stored_fields(primary, ("replicas", "memory"))
         wanted = {"warehouse": warehouse, "role": "primary", **size}
         try:
             Services(cluster=self.cluster, namespace=self.namespace).add(
@@ -171,7 +166,7 @@ class Backups:
         """Raises OperationError if the warehouse cannot be activated."""
         document = existing_object(self.cluster, WAREHOUSE, warehouse, self.namespace)
         view = restore_view(document)
-        if "restoreFrom" not in document["spec"]:
+        if requested_warehouse(document).restore_from is None:
             raise OperationError(f"Warehouse {warehouse} was not restored from a backup.")
         if view.drill:
             raise OperationError(
@@ -221,8 +216,7 @@ class Backups:
 
     def spec_of(self, warehouse: str) -> Document:
         """Empty if the warehouse no longer exists."""
-        found = self.cluster.find(WAREHOUSE, warehouse, self.namespace) or {}
-        return dict(found.get("spec") or {})
+        return stored_spec(self.cluster.find(WAREHOUSE, warehouse, self.namespace) or {})
 
     def wait(self, name: str, timeout: timedelta, progress: Progress = no_progress) -> BackupView:
         """Raises OperationError if the backup fails or is incomplete."""
@@ -321,19 +315,5 @@ def describe_restore(view: RestoreView) -> str:
     return ", ".join(part for part in (view.phase, view.step, view.backup, message) if part)
 
 
-def shared(source: Document) -> Document:
-    """The fields that the data depends on. An encrypted warehouse gets its own data key."""
-    spec = {key: source[key] for key in SHARED if key in source}
-    return spec | ({"encryption": {}} if "encryption" in source else {})
-
-
-def backup_bucket(source: Document) -> Document:
-    """Servers do not start if their identity cannot access the bucket for backups. A per-warehouse
-    identity can access only its own bucket."""
-    bucket = source.get("backup", {}).get("bucket")
-    return {"bucket": bucket} if bucket and "serviceAccount" in source else {}
-
-
 def is_primary(service: Document, warehouse: str) -> bool:
-    spec = service["spec"]
-    return bool(spec["warehouse"] == warehouse and spec["role"] == "primary")
+    return warehouse_name_of(service) == warehouse and outline_from(service).is_primary

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.errors import OperationError
 
 if TYPE_CHECKING:
@@ -49,6 +50,6 @@ def check_names(cluster: Cluster, namespace: str, warehouse: str, service: str) 
     found = cluster.find(SERVICE, service, namespace)
     if found:
         raise OperationError(
-            f"Service {service!r} already exists, in warehouse {found['spec']['warehouse']}.",
+            f"Service {service!r} already exists, in warehouse {warehouse_name_of(found)}.",
             "Choose a name for the new primary with --service NAME.",
         )

@@ -5,8 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
+from clickhouse_byoc.contract.backup_record import requested_backup
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.objects import requested_warehouse
+from clickhouse_byoc.contract.unreadable import parser
 
 UNITS = ("B", "KiB", "MiB", "GiB", "TiB")
 
@@ -74,16 +77,17 @@ class RestoreView:
     activation_error: str
 
 
+@parser
 def backup_view(document: ReadOnlyDocument) -> BackupView:
-    meta, spec = document["metadata"], document["spec"]
+    backup = requested_backup(document)
     status: ReadOnlyDocument = document.get("status") or {}
     phase = status.get("phase", "Pending")
     return BackupView(
-        name=meta["name"],
-        namespace=meta["namespace"],
-        warehouse=spec["warehouse"],
-        trigger=spec.get("trigger", "onDemand"),
-        phase="Deleting" if "deletionTimestamp" in meta else phase,
+        name=backup.name,
+        namespace=backup.namespace,
+        warehouse=backup.warehouse,
+        trigger=backup.trigger.value,
+        phase="Deleting" if backup.deleting else phase,
         reason=status.get("reason", ""),
         message=status.get("message", ""),
         attempt=status.get("attempt", 0),
@@ -105,13 +109,14 @@ def backup_view(document: ReadOnlyDocument) -> BackupView:
         tables=tuple(BackedUpTable(**table) for table in status.get("tables") or ()),
         tables_omitted=status.get("tablesOmitted", 0),
         not_included=tuple(status.get("notIncluded") or ()),
-        created_at=optional_moment(meta.get("creationTimestamp")),
+        created_at=optional_moment(document["metadata"].get("creationTimestamp")),
     )
 
 
 def restore_view(document: ReadOnlyDocument) -> RestoreView:
     """The progress of a restore, read from its target warehouse."""
     restore: ReadOnlyDocument = (document.get("status") or {}).get("restore") or {}
+    source = requested_warehouse(document).restore_from
     return RestoreView(
         warehouse=document["metadata"]["name"],
         phase=restore.get("phase", "Pending"),
@@ -127,7 +132,7 @@ def restore_view(document: ReadOnlyDocument) -> RestoreView:
         not_restored=tuple(restore.get("notRestored") or ()),
         inactive=tuple(restore.get("inactive") or ()),
         inactive_count=restore.get("inactiveCount", 0),
-        drill=(document["spec"].get("restoreFrom") or {}).get("drill", False),
+        drill=source is not None and source.drill,
         activation_seen=restore.get("activationSeen", ""),
         activation_error=restore.get("activationError", ""),
     )

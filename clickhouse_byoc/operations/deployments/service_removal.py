@@ -11,6 +11,8 @@ import time
 from typing import TYPE_CHECKING
 
 from clickhouse_byoc.contract.names import KEEP_FILES, NAMESPACE
+from clickhouse_byoc.contract.outline import outline_from
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations import waiting
 from clickhouse_byoc.operations.deployments.listener import Listener
@@ -34,8 +36,8 @@ def delete_services(deployment: Deployment, listener: Listener) -> None:
     if cluster is None:
         return
     services = list_objects(cluster, SERVICE)
-    secondaries = [each for each in services if each["spec"]["role"] != "primary"]
-    remove(cluster, SERVICE, names(secondaries), listener)
+    found = parse_readable(outline_from, services)
+    remove(cluster, SERVICE, sorted(each.name for each in found if not each.is_primary), listener)
     for kind in (SERVICE, WAREHOUSE, BACKUP):
         remove(cluster, kind, names(list_objects(cluster, kind)), listener)
 

@@ -11,6 +11,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from clickhouse_byoc.contract.model import AllowedNetwork
+from clickhouse_byoc.contract.objects import allowlist_from
 from clickhouse_byoc.errors import InvalidRequestError
 
 Entry = dict[str, Any]
@@ -45,12 +47,16 @@ def cidr_of(source: str) -> str:
 
 
 def networks(entries: Sequence[Entry] | None) -> list[Network]:
-    if not entries:
+    return shown_networks(allowlist_from(entries or ()))
+
+
+def shown_networks(allowed: Sequence[AllowedNetwork]) -> list[Network]:
+    if not allowed:
         return [Network(source=ANYWHERE)]
     return [
-        Network(source=each.get("address") or each["cidr"], description=each.get("description", ""))
-        for each in entries
-        if each != NOBODY
+        Network(source=each.address or each.cidr, description=each.description)
+        for each in allowed
+        if each != AllowedNetwork(**NOBODY)
     ]
 
 
@@ -63,7 +69,13 @@ def allowlist(admitted: Iterable[Network]) -> list[Entry]:
 def changed_allowlist(
     entries: Sequence[Entry] | None, add: Iterable[Network], remove: Iterable[str]
 ) -> list[Entry]:
+    return allowlist_after(allowlist_from(entries or ()), add, remove)
+
+
+def allowlist_after(
+    allowed: Sequence[AllowedNetwork], add: Iterable[Network], remove: Iterable[str]
+) -> list[Entry]:
     """Removing an absent network changes nothing."""
     removed = {cidr_of(each) for each in remove}
-    kept = [each for each in networks(entries) if cidr_of(each.source) not in removed]
+    kept = [each for each in shown_networks(allowed) if cidr_of(each.source) not in removed]
     return allowlist([*kept, *add])

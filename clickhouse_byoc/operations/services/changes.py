@@ -9,10 +9,12 @@ from typing import Any
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import CLI_REPLICAS, MIN_MEMORY_GIB
 from clickhouse_byoc.contract.names import API_VERSION
+from clickhouse_byoc.contract.objects import draft_service
+from clickhouse_byoc.contract.outline import outline_from
 from clickhouse_byoc.contract.scaling import Mode, Policy
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.services.allowlist import Network, allowlist
-from clickhouse_byoc.operations.services.scaling import Scaling, scaling_patch
+from clickhouse_byoc.operations.services.scaling import Scaling, scaling_change
 
 MODES, POLICIES = tuple(each.value for each in Mode), tuple(each.value for each in Policy)
 
@@ -79,7 +81,7 @@ def new_spec(warehouse: str, role: str, scaling: Scaling, *, read_only: bool) ->
         "replicas": CLI_REPLICAS[role],
         "memory": dict.fromkeys(("minGib", "maxGib", "gib"), MIN_MEMORY_GIB),
     }
-    return apply_patch(spec, scaling_patch({"spec": spec}, scaling)["spec"])
+    return apply_patch(spec, scaling_change(draft_service(spec), scaling))
 
 
 def object_document(kind: str, name: str, namespace: str, spec: Document) -> Document:
@@ -102,8 +104,7 @@ def apply_patch(document: Mapping[str, Any], patch: Mapping[str, Any]) -> Docume
 
 def role_for(siblings: Sequence[Mapping[str, Any]]) -> str:
     """The first service of a warehouse is its primary."""
-    roles = [sibling["spec"]["role"] for sibling in siblings]
-    return "secondary" if "primary" in roles else "primary"
+    return "secondary" if any(outline_from(each).is_primary for each in siblings) else "primary"
 
 
 def tls_of(secret: str | None, hosts: Sequence[str]) -> Document | None:

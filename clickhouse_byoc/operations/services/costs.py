@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any
 
+from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.names import FACTS, SYSTEM_NAMESPACE
+from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.costs.estimates import HourlyCost, cost_of_service, size_of
 from clickhouse_byoc.costs.prices import Prices
 from clickhouse_byoc.errors import OperationError
@@ -37,18 +37,18 @@ def price_of_scaling(
 ) -> PriceChange:
     current = services.document(name)
     wanted = apply_patch(current, scaling_patch(current, resize_request(replicas, memory)))
-    return price_change(services.cluster, name, current["spec"], wanted["spec"], prices)
+    return price_change(services.cluster, name, service_from(current), service_from(wanted), prices)
 
 
 def price_of_creation(services: Services, new: NewService, prices: Prices) -> PriceChange:
-    return price_change(services.cluster, new.name, None, services.draft(new)["spec"], prices)
+    return price_change(services.cluster, new.name, None, service_from(services.draft(new)), prices)
 
 
 def price_change(
     cluster: Cluster,
     name: str,
-    current: Mapping[str, Any] | None,
-    wanted: Mapping[str, Any],
+    current: Service | None,
+    wanted: Service,
     prices: Prices,
 ) -> PriceChange:
     facts = (cluster.get(CONFIG_MAP, FACTS, SYSTEM_NAMESPACE).get("data")) or {}

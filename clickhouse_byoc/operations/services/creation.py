@@ -22,6 +22,7 @@ from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import API_REPLICAS
 from clickhouse_byoc.contract.names import GROUP, NAMESPACE
 from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.contract.outline import outline_from, warehouse_name_of
 from clickhouse_byoc.errors import (
     AlreadyExistsError,
     OperationError,
@@ -102,7 +103,7 @@ class ServiceCreation:
             }
             found = self.without_remains(asked.display_name, services.documents(), names)
             taken = names | {each["metadata"]["name"] for each in found}
-            taken |= {each["spec"]["warehouse"] for each in found}
+            taken |= {warehouse_name_of(each) for each in found}
             name = object_name(asked.display_name, taken)
             spec = service_spec(asked, asked.warehouse or name)
             document = object_document("Service", name, self.namespace, spec)
@@ -121,12 +122,12 @@ class ServiceCreation:
         """Deletes what an interrupted request for the same service has left."""
         kept = []
         for each in services:
-            meta, spec = each["metadata"], each["spec"]
+            meta, service = each["metadata"], outline_from(each)
             unfinished = WITH_WAREHOUSE in (meta.get("annotations") or {})
             if (
                 unfinished
-                and spec.get("displayName") == display_name
-                and spec["warehouse"] not in warehouses
+                and service.display_name == display_name
+                and service.warehouse not in warehouses
             ):
                 self.cluster.delete(SERVICE, meta["name"], self.namespace)
             else:

@@ -9,43 +9,37 @@ from collections.abc import Sequence
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.objects import service_from, warehouse_from
+from clickhouse_byoc.contract.outline import outline_from, warehouse_name_of
 from clickhouse_byoc.errors import AlreadyExistsError, InvalidRequestError, OperationError
 from clickhouse_byoc.warehouses.admission import admit_among, admit_stop, is_older
 
-NOT_CREATED = {"uid": "", "creationTimestamp": "9999-01-01T00:00:00Z"}
-"""Metadata of an object that will be newer than all existing ones."""
-
 
 def check_creation(service: Document, warehouse: Document, services: Sequence[Document]) -> None:
-    name, spec = service["metadata"]["name"], service["spec"]
-    if any(each["metadata"]["name"] == name for each in services):
-        raise AlreadyExistsError(f"The service {name} already exists.", "Choose another name.")
+    new, shared = service_from(service), warehouse_from(warehouse)
+    existing = [service_from(each) for each in services]
+    if any(each.name == new.name for each in existing):
+        raise AlreadyExistsError(f"The service {new.name} already exists.", "Choose another name.")
     check_name(service, services)
-    if spec["role"] == "primary" and spec.get("access") == "readOnly":
+    if new.is_primary and new.read_only:
         raise InvalidRequestError(
             "The first service of a warehouse cannot be read-only.",
             "Name a warehouse that has a primary, or create a service that writes.",
         )
-    primaries = [each for each in siblings(service, services) if each["spec"]["role"] == "primary"]
-    if any(map(is_deleting, (warehouse, *primaries))):
-        raise OperationError(f"Warehouse {spec['warehouse']} or its primary is being deleted.")
-    verdict = admit_among(
-        service_from(service | {"metadata": service["metadata"] | NOT_CREATED}),
-        warehouse_from(warehouse | {"metadata": NOT_CREATED | warehouse["metadata"]}),
-        list(map(service_from, services)),
-    )
+    primaries = [each for each in existing if each.warehouse == new.warehouse and each.is_primary]
+    if shared.deleting or any(each.deleting for each in primaries):
+        raise OperationError(f"Warehouse {new.warehouse} or its primary is being deleted.")
+    verdict = admit_among(new, shared, existing)
     if not verdict.accepted:
-        raise OperationError(f"Cannot create {name}: {verdict.message}.")
+        raise OperationError(f"Cannot create {new.name}: {verdict.message}.")
 
 
 def check_name(service: Document, services: Sequence[Document]) -> None:
-    own = service["metadata"]["name"]
-    shown = service["spec"].get("displayName", own)
-    for other in services:
-        name, spec = other["metadata"]["name"], other["spec"]
-        if name != own and shown in (name, spec.get("displayName")):
+    own = outline_from(service)
+    for other in map(outline_from, services):
+        if other.name != own.name and own.shown_name in (other.name, other.display_name):
             raise AlreadyExistsError(
-                f"The service {name} of warehouse {spec['warehouse']} is already called {shown}.",
+                f"The service {other.name} of warehouse {other.warehouse} is already called"
+                f" {own.shown_name}.",
                 "Choose another name.",
             )
 
@@ -82,9 +76,5 @@ def is_deleting(document: Document) -> bool:
 
 def siblings(service: Document, services: Sequence[Document]) -> list[Document]:
     """The other services of its warehouse."""
-    return [
-        each
-        for each in services
-        if each["spec"]["warehouse"] == service["spec"]["warehouse"]
-        and each["metadata"]["name"] != service["metadata"]["name"]
-    ]
+    others = (each for each in services if each["metadata"]["name"] != service["metadata"]["name"])
+    return [each for each in others if warehouse_name_of(each) == warehouse_name_of(service)]

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from typing import Any
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
 
-from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.limits import (
     MAX_MEMORY_GIB,
     MAX_REPLICAS,
@@ -15,7 +14,9 @@ from clickhouse_byoc.contract.limits import (
     MIN_PRIMARY_REPLICAS,
     UNIT_GIB,
 )
-from clickhouse_byoc.contract.scaling import Autoscaling, Mode
+from clickhouse_byoc.contract.model import Service, Size
+from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.errors import InvalidRequestError
 
 Range = tuple[int, int]
@@ -86,15 +87,17 @@ def problems(asked: Scaling) -> Iterator[str]:
         yield f"A service sleeps after {MIN_IDLE_MINUTES} minutes or more."
 
 
-def scaling_patch(service: Mapping[str, Any], asked: Scaling) -> Document:
+def scaling_patch(document: ReadOnlyDocument, asked: Scaling) -> Document:
     """A merge patch for a Service. Raises InvalidRequestError."""
-    spec = service["spec"]
-    change: Document = {}
-    if asked.schedule is not None:
-        change["schedule"] = list(asked.schedule)
-        if spec.get("schedule") and not asked.schedule:
-            spec = spec | sizes_before_rule(service)
-    memory, band = memory_after(spec["memory"], asked), range_after(spec, asked)
+    service = service_from(document)
+    if service.schedule and asked.schedule is not None and not asked.schedule:
+        service = service_before_rule(service, document.get("status") or {})
+    return {"spec": scaling_change(service, asked)}
+
+
+def scaling_change(service: Service, asked: Scaling) -> Document:
+    """The fields of the spec to change."""
+    memory, band = memory_after(service, asked), range_after(service, asked)
     memory_varies = memory["minGib"] != memory["maxGib"]
     if band and memory_varies:
         raise InvalidRequestError(
@@ -105,42 +108,40 @@ def scaling_patch(service: Mapping[str, Any], asked: Scaling) -> Document:
     asks_range = (memory_varies and (asked.min_gib or asked.max_gib)) or (
         band and (asked.horizontal or asked.range or asked.replicas)
     )
-    is_off = (spec.get("scaling") or {}).get("mode", Autoscaling.mode) == Mode.OFF
-    if asks_range and is_off and not (mode or asked.keeps_mode):
+    if asks_range and service.autoscaling.mode is Mode.OFF and not (mode or asked.keeps_mode):
         mode = "apply"
     horizontal = {"minReplicas": band[0], "maxReplicas": band[1]} if band else None
-    change |= {
-        "replicas": replicas_after(spec, asked, band),
+    return given(schedule=None if asked.schedule is None else list(asked.schedule)) | {
+        "replicas": replicas_after(service, asked, band),
         "memory": memory,
         "scaling": given(mode=mode, policy=asked.policy) | {"horizontal": horizontal},
         "idle": given(enabled=asked.sleeps, timeoutMinutes=asked.idle_minutes),
     }
-    return {"spec": change}
 
 
-def sizes_before_rule(service: Mapping[str, Any]) -> Document:
-    """Replicas and memory from before the active rule of the schedule, as far as they are still
-    allowed. Empty if no rule is active."""
-    spec, kept = service["spec"], (service.get("status") or {}).get("scaling") or {}
-    found: Document = {}
+def service_before_rule(service: Service, status: ReadOnlyDocument) -> Service:
+    """With the replicas and memory from before the active rule of the schedule, as far as they are
+    still allowed."""
+    kept = status.get("scaling") or {}
     if kept.get("ruleEnds") and (replicas := kept.get("replicasBefore")):
-        found["replicas"] = max(replicas, fewest_replicas(spec))
+        service = replace(service, replicas=max(replicas, fewest_replicas(service)))
     if kept.get("ruleEnds") and (gib := kept.get("gibBefore")):
-        memory = spec["memory"]
-        found["memory"] = memory | {"gib": clamped(gib, memory["minGib"], memory["maxGib"])}
-    return found
+        size = Size(units=clamped(gib // UNIT_GIB, service.smallest.units, service.largest.units))
+        service = replace(service, size=size, asked_size=size)
+    return service
 
 
-def memory_after(before: Mapping[str, int], asked: Scaling) -> Document:
+def memory_after(service: Service, asked: Scaling) -> Document:
     """A bound that was not given moves if the other one passes it."""
+    low, high = service.smallest.memory_gib, service.largest.memory_gib
+    before = (service.asked_size or service.smallest).memory_gib
     if not (asked.min_gib or asked.max_gib or asked.present_gib):
-        return dict(before)
-    low, high = before["minGib"], before["maxGib"]
+        return given(minGib=low, maxGib=high, gib=before if service.asked_size else None)
     if asked.present_gib and low == high:
         low = high = asked.present_gib
     low = asked.min_gib or min(low, asked.max_gib or low)
     high = asked.max_gib or max(high, low)
-    gib = asked.present_gib or clamped(before.get("gib", before["minGib"]), low, high)
+    gib = asked.present_gib or clamped(before, low, high)
     if not low <= gib <= high:
         raise InvalidRequestError(
             f"{gib} GiB is outside the memory limits of {low} to {high} GiB.",
@@ -149,9 +150,9 @@ def memory_after(before: Mapping[str, int], asked: Scaling) -> Document:
     return {"minGib": low, "maxGib": high, "gib": gib}
 
 
-def range_after(spec: Mapping[str, Any], asked: Scaling) -> Range | None:
+def range_after(service: Service, asked: Scaling) -> Range | None:
     """The bounds of horizontal autoscaling; None without it."""
-    before = (spec.get("scaling") or {}).get("horizontal")
+    before = service.autoscaling.horizontal
     if not (before if asked.horizontal is None else asked.horizontal):
         if asked.range and asked.fixed_replicas is None:
             raise InvalidRequestError(
@@ -161,15 +162,15 @@ def range_after(spec: Mapping[str, Any], asked: Scaling) -> Range | None:
         return None
     if asked.range:
         return asked.range
-    if before and not asked.replicas and before["minReplicas"] != before["maxReplicas"]:
-        return before["minReplicas"], before["maxReplicas"]
-    kept = before["minReplicas"] if before else spec["replicas"]
+    if before and not asked.replicas and before.min_replicas != before.max_replicas:
+        return before.min_replicas, before.max_replicas
+    kept = before.min_replicas if before else service.replicas
     number = asked.replicas or asked.present_replicas or kept
     return number, number
 
 
-def replicas_after(spec: Mapping[str, Any], asked: Scaling, band: Range | None) -> int:
-    number: int = asked.present_replicas or asked.fixed_replicas or spec["replicas"]
+def replicas_after(service: Service, asked: Scaling, band: Range | None) -> int:
+    number = asked.present_replicas or asked.fixed_replicas or service.replicas
     if band and asked.present_replicas and not band[0] <= number <= band[1]:
         raise InvalidRequestError(
             f"Autoscaling keeps the number of replicas between {band[0]} and {band[1]}, so it"
@@ -177,7 +178,7 @@ def replicas_after(spec: Mapping[str, Any], asked: Scaling, band: Range | None) 
             "Change that range first, or remove it.",
         )
     number = clamped(number, *band) if band else number
-    if number < fewest_replicas(spec):
+    if number < fewest_replicas(service):
         raise InvalidRequestError(
             "The number of replicas cannot be 1: a primary needs at least 2, and a service with"
             " several replicas cannot be reduced to one."
@@ -185,8 +186,8 @@ def replicas_after(spec: Mapping[str, Any], asked: Scaling, band: Range | None) 
     return number
 
 
-def fewest_replicas(spec: Mapping[str, Any]) -> int:
-    return MIN_PRIMARY_REPLICAS if spec["role"] == "primary" or spec["replicas"] > 1 else 1
+def fewest_replicas(service: Service) -> int:
+    return MIN_PRIMARY_REPLICAS if service.is_primary or service.replicas > 1 else 1
 
 
 def clamped(value: int, smallest: int, largest: int) -> int:

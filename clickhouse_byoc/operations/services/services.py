@@ -14,6 +14,16 @@ from functools import cache
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE, SLEEP, WAKE
+from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.outline import (
+    display_name_of,
+    warehouse_name_of,
+)
+from clickhouse_byoc.contract.stored_spec import (
+    stored_fields,
+    stored_spec,
+)
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.errors import (
     ChangedMeanwhileError,
     NotFoundError,
@@ -39,6 +49,7 @@ from clickhouse_byoc.operations.warehouses.view import warehouse_view
 
 ATTEMPTS = 10
 """Every status that the controller writes is a new version of the object."""
+STOP = {"desired": "Stopped"}
 Reached = Callable[[ServiceView | None], bool]
 
 
@@ -50,7 +61,7 @@ class Services:
     """The caller's own limits, such as quotas. Gets the spec before and after a change."""
 
     def all(self) -> list[ServiceView]:
-        found = [service_view(each) for each in self.documents()]
+        found = parse_readable(service_view, self.documents())
         return sorted(found, key=lambda each: (each.warehouse, each.role, each.name))
 
     def get(self, name: str) -> ServiceView:
@@ -72,7 +83,7 @@ class Services:
 
     def draft(self, new: NewService) -> Document:
         """By default, the first service of a warehouse becomes its primary."""
-        siblings = [each for each in self.documents() if each["spec"]["warehouse"] == new.warehouse]
+        siblings = [each for each in self.documents() if warehouse_name_of(each) == new.warehouse]
         return service_document(new, new.role or role_for(siblings), self.namespace)
 
     def add(self, service: Document, warehouse: Document) -> Document:
@@ -98,7 +109,7 @@ class Services:
 
     def stop(self, name: str) -> None:
         """The data is kept."""
-        self.change(name, {"spec": {"desired": "Stopped"}})
+        self.change(name, {"spec": STOP})
 
     def start(self, name: str) -> None:
         self.change(name, {"spec": {"desired": "Running"}})
@@ -113,7 +124,7 @@ class Services:
 
     def wake(self, name: str) -> None:
         def patch_for(service: Document) -> Document:
-            if service["spec"].get("desired") == "Stopped":
+            if service_from(service).stop_wanted:
                 raise OperationError(
                     f"{name} is stopped, not asleep.", f"Start it with `byoc service start {name}`."
                 )
@@ -123,7 +134,7 @@ class Services:
 
     def sleep(self, name: str) -> None:
         """Takes effect at once, unless a query or other work keeps the service awake."""
-        if not (self.document(name)["spec"].get("idle") or {}).get("enabled"):
+        if not service_from(self.document(name)).idle.enabled:
             raise OperationError(
                 f"{name} never sleeps: spec.idle.enabled is false.",
                 "Set it to true, or stop the service with `byoc service stop`.",
@@ -135,7 +146,7 @@ class Services:
 
     def edit(self, name: str, edited: Callable[[Document], Document]) -> Document:
         """`edited` gets the present spec and returns the changed fields."""
-        return self.update(name, lambda service: {"spec": edited(service["spec"])})
+        return self.update(name, lambda service: {"spec": edited(stored_spec(service))})
 
     def update(self, name: str, patch_for: Callable[[Document], Document]) -> Document:
         """Checks the merge patch for the present object, and writes it only to that version. After
@@ -147,14 +158,14 @@ class Services:
             found = self.document(name)
             patch = patch_for(found)
             wanted = apply_patch(found, patch)
-            if wanted["spec"].get("displayName") != found["spec"].get("displayName"):
+            if display_name_of(wanted) != display_name_of(found):
                 check_name(wanted, services())
-            if patch.get("spec", {}).get("desired") == "Stopped":
+            if stored_fields(stored_spec(patch), STOP) == STOP:
                 check_stop(wanted, services())
             if wanted == found:
                 return found
             if self.check_spec is not None:
-                self.check_spec(found["spec"], wanted["spec"])
+                self.check_spec(stored_spec(found), stored_spec(wanted))
             version = {"resourceVersion": found["metadata"]["resourceVersion"]}
             guarded = patch | {"metadata": patch.get("metadata", {}) | version}
             try:
@@ -183,7 +194,7 @@ class Services:
         check_deletion(service, services)
         if owns_warehouse(service, services):
             with suppress(NotFoundError):
-                self.cluster.delete(WAREHOUSE, service["spec"]["warehouse"], self.namespace)
+                self.cluster.delete(WAREHOUSE, warehouse_name_of(service), self.namespace)
         self.cluster.delete(SERVICE, name, self.namespace)
 
     def data_after_deletion(self, view: ServiceView) -> str:

@@ -7,6 +7,8 @@ from datetime import datetime
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.unreadable import parser
 
 UNKNOWN = "unknown"
 
@@ -103,29 +105,28 @@ class ServiceView:
         return next((each for each in self.conditions if each.type == kind), None)
 
 
+@parser
 def service_view(document: ReadOnlyDocument) -> ServiceView:
-    meta, spec = document["metadata"], document["spec"]
+    service = service_from(document)
     status: ReadOnlyDocument = document.get("status") or {}
-    memory = spec["memory"]
-    gib = memory.get("gib", memory["minGib"])
     operation = status.get("op")
     return ServiceView(
-        name=meta["name"],
-        namespace=meta["namespace"],
-        display_name=spec.get("displayName") or meta["name"],
-        warehouse=spec["warehouse"],
-        role=spec["role"],
-        access=spec.get("access", "readWrite"),
-        desired=spec.get("desired", "Running"),
-        phase="Deleting" if "deletionTimestamp" in meta else status.get("phase", UNKNOWN),
+        name=service.name,
+        namespace=service.namespace,
+        display_name=service.shown_name,
+        warehouse=service.warehouse,
+        role=service.role.value,
+        access=service.access.value,
+        desired=service.desired.value,
+        phase="Deleting" if service.deleting else status.get("phase", UNKNOWN),
         ready_replicas=status.get("readyReplicas"),
-        wanted_replicas=spec["replicas"],
-        size=status.get("size") or f"{gib // 4} CPU, {gib} GiB",
-        memory_gib=(memory["minGib"], memory["maxGib"]),
+        wanted_replicas=service.replicas,
+        size=status.get("size") or str(service.asked_size or service.smallest),
+        memory_gib=(service.smallest.memory_gib, service.largest.memory_gib),
         version=status.get("version") or UNKNOWN,
-        generation=meta.get("generation", 1),
+        generation=service.generation,
         observed_generation=status.get("observedGeneration", 0),
-        created_at=optional_moment(meta.get("creationTimestamp")),
+        created_at=optional_moment(document["metadata"].get("creationTimestamp")),
         endpoints=tuple(endpoint_view(each) for each in status.get("endpoints") or ()),
         operation=operation_view(operation) if operation else None,
         replicas=tuple(replica_view(each) for each in status.get("replicas") or ()),

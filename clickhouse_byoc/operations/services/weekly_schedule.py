@@ -12,7 +12,8 @@ from datetime import date
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.scaling import DAYS
+from clickhouse_byoc.contract.objects import draft_service, rule_from
+from clickhouse_byoc.contract.scaling import DAYS, ScheduleRule
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.scaling.schedule import problems
 from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
@@ -60,7 +61,8 @@ def rule(entry: WeeklyEntry) -> Document:
 
 def sizes_out_of_bounds(entries: Sequence[WeeklyEntry], spec: Mapping[str, Any]) -> Iterator[str]:
     """The controller would adjust them, because bounds take precedence over the schedule."""
-    low, high = spec["memory"]["minGib"], spec["memory"]["maxGib"]
+    service = draft_service(spec)
+    low, high = service.smallest.memory_gib, service.largest.memory_gib
     for each in entries:
         if each.memory_gib is not None and not low <= each.memory_gib <= high:
             yield (
@@ -70,20 +72,21 @@ def sizes_out_of_bounds(entries: Sequence[WeeklyEntry], spec: Mapping[str, Any])
 
 
 def weekly_entries(schedule: Sequence[Mapping[str, Any]]) -> list[WeeklyEntry]:
-    return [
-        WeeklyEntry(
-            name=each["name"],
-            weekdays=tuple(sorted(SUNDAY_FIRST.index(day) for day in each.get("days") or DAYS)),
-            start_hour=int(each["at"][:2]),
-            end_hour=end_hour(each),
-            memory_gib=each.get("memoryGib"),
-            replicas=each.get("replicas"),
-        )
-        for each in schedule
-    ]
+    return [weekly_entry(rule_from(each)) for each in schedule]
 
 
-def end_hour(rule: Mapping[str, Any]) -> int:
-    until = str(rule.get("until") or rule["at"])
+def weekly_entry(rule: ScheduleRule) -> WeeklyEntry:
+    return WeeklyEntry(
+        name=rule.name,
+        weekdays=tuple(sorted(SUNDAY_FIRST.index(day) for day in rule.days)),
+        start_hour=int(rule.at[:2]),
+        end_hour=end_hour(rule),
+        memory_gib=rule.memory_gib,
+        replicas=rule.replicas,
+    )
+
+
+def end_hour(rule: ScheduleRule) -> int:
+    until = rule.until or rule.at
     hour = int(until[:2]) + (until[3:] != "00")
     return hour or MIDNIGHT

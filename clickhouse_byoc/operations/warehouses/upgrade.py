@@ -8,6 +8,8 @@ from datetime import timedelta
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.contract.releases import WINDOW_HOURS
 from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
@@ -117,7 +119,7 @@ def upgrade_view(cluster: Cluster, warehouse: Document) -> UpgradeView:
     found = [
         each
         for each in cluster.list(SERVICE, meta["namespace"])
-        if each["spec"]["warehouse"] == meta["name"] and not each["spec"].get("image")
+        if warehouse_name_of(each) == meta["name"] and not service_from(each).image
     ]
     return view_of(warehouse, status, found)
 

@@ -8,6 +8,8 @@ from datetime import datetime
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_recovery import Recovery, recovery_from
 from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.objects import requested_warehouse
+from clickhouse_byoc.contract.unreadable import parser
 from clickhouse_byoc.operations.services.view import UNKNOWN, ConditionView, conditions_of
 
 NOT_HEARD = "the controller has not seen the change yet"
@@ -63,34 +65,31 @@ class WarehouseView:
         return f"{known}/{self.keeper_members}"
 
 
+@parser
 def warehouse_view(document: ReadOnlyDocument) -> WarehouseView:
-    meta = document["metadata"]
-    spec: ReadOnlyDocument = document.get("spec") or {}
+    warehouse = requested_warehouse(document)
     status: ReadOnlyDocument = document.get("status") or {}
     keeper: ReadOnlyDocument = status.get("keeper") or {}
     storage: ReadOnlyDocument = status.get("storage") or {}
     encryption: ReadOnlyDocument = status.get("encryption") or {}
     conditions = conditions_of(status)
-    members = (spec.get("keeper") or {}).get("replicas", 3)
     return WarehouseView(
-        name=meta["name"],
-        namespace=meta["namespace"],
-        phase="Deleting" if "deletionTimestamp" in meta else status.get("phase", UNKNOWN),
-        version=status.get("version") or spec.get("version") or UNKNOWN,
-        profile=spec.get("storageProfile", "replicated"),
+        name=warehouse.name,
+        namespace=warehouse.namespace,
+        phase="Deleting" if warehouse.deleting else status.get("phase", UNKNOWN),
+        version=status.get("version") or warehouse.version or UNKNOWN,
+        profile=warehouse.profile,
         shared_bytes=storage.get("sharedBytes"),
         production=storage.get("production"),
-        disk=spec.get("disk", "objectStorage"),
+        disk=warehouse.disk.value,
         keeper_ready=keeper.get("ready"),
-        keeper_members=keeper.get("members", members),
+        keeper_members=keeper.get("members", warehouse.keeper.replicas),
         services=status.get("services"),
-        data_retention=spec.get("dataRetention", "retain"),
-        credentials_secret=status.get("credentialsSecret")
-        or spec.get("credentialsSecret")
-        or f"{meta['name']}-credentials",
-        data_keys=encryption.get("dataKeys", 0) if "encryption" in spec else None,
+        data_retention=warehouse.retention.value,
+        credentials_secret=status.get("credentialsSecret") or warehouse.secret_name,
+        data_keys=encryption.get("dataKeys", 0) if warehouse.encryption else None,
         kms_keys=tuple(encryption.get("kmsKeyArns") or ()),
-        created_at=optional_moment(meta.get("creationTimestamp")),
+        created_at=optional_moment(document["metadata"].get("creationTimestamp")),
         conditions=conditions,
         keeper_data_lost=keeper.get("dataLost", False),
         recovery=recovery_from(status.get("recovery")),

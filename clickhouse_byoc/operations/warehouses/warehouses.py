@@ -12,6 +12,8 @@ from clickhouse_byoc.contract.defaults import field_of
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import KEEPER_MEMBERS, NEW_SYSTEM_TABLES
 from clickhouse_byoc.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMESPACE
+from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.contract.warehouse_schema import MOST_DATA_KEYS, SPEC
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, SECRET, SERVICE, WAREHOUSE, Cluster
@@ -37,7 +39,7 @@ class Warehouses:
     namespace: str = NAMESPACE
 
     def all(self) -> list[WarehouseView]:
-        found = [warehouse_view(each) for each in self.cluster.list(WAREHOUSE, self.namespace)]
+        found = parse_readable(warehouse_view, self.cluster.list(WAREHOUSE, self.namespace))
         return sorted(found, key=lambda each: each.name)
 
     def get(self, name: str) -> WarehouseView:
@@ -207,20 +209,19 @@ def describe_members(view: WarehouseView) -> str:
 
 def next_data_key(name: str, found: Document) -> int:
     """Until the new key exists, another request returns the same number."""
-    spec: Document = found.get("spec") or {}
-    if "encryption" not in spec:
+    warehouse = warehouse_from(found)
+    if warehouse.encryption is None:
         raise OperationError(
             f"Warehouse {name} is not encrypted, and encryption is fixed at creation.",
             f"Restore a backup of {name} into a new warehouse with --tde.",
         )
-    profile = spec.get("storageProfile", "replicated")
+    profile = warehouse.profile
     if profile != "replicated":
         raise OperationError(
             f"Warehouse {name} has the storage profile {profile}: its replicas share files, so they"
             " cannot change their data key one by one."
         )
-    made = ((found.get("status") or {}).get("encryption") or {}).get("dataKeys", 0)
-    wanted: int = spec["encryption"].get("dataKeys", 1)
+    made, wanted = warehouse.encryption.made, warehouse.encryption.wanted
     if made >= MOST_DATA_KEYS:
         raise OperationError(
             f"Warehouse {name} has {made} data keys, which is the maximum.",

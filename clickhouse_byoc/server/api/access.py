@@ -60,8 +60,7 @@ class ServiceAccess(OrganizationAccess):
 
     def activity(self, type_: str, **fields: Any) -> Activity:
         """With the name of the service, which cannot be looked up after its deletion."""
-        name = self.service.document["spec"].get("displayName") or self.service.name
-        return super().activity(type_, serviceName=name, **fields)
+        return super().activity(type_, serviceName=self.service.spec.shown_name, **fields)
 
 
 def plane_of(request: Request) -> ControlPlane:

@@ -10,10 +10,11 @@ from uuid import UUID
 from fastapi import APIRouter, Response
 from pydantic import field_validator
 
-from clickhouse_byoc.contract.backup import BackupPhase
-from clickhouse_byoc.contract.backup_record import plan_from
+from clickhouse_byoc.contract.backup import BackupPhase, BackupPlan
+from clickhouse_byoc.contract.backup_record import plan_from, requested_backup
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import PERIOD_HOURS, PERIOD_HOURS_WITH_START, RETENTION_HOURS
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.operations.backups.backups import Backups
 from clickhouse_byoc.operations.backups.view import BackupView, backup_view
 from clickhouse_byoc.operations.cluster import BACKUP
@@ -88,7 +89,7 @@ def create(known: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)
     """Not in the cloud's API: starts a backup now."""
     refuse_secondary(known)
     cluster = known.plane.clusters.cluster(known.service.infrastructure)
-    made = Backups(cluster=cluster).create(known.service.document["spec"]["warehouse"], full=False)
+    made = Backups(cluster=cluster).create(known.service.warehouse_name, full=False)
     known.record("backup_create", service_id=known.service_id, after={"name": made.name})
     created = cluster.get(BACKUP, made.name, made.namespace)
     return success(known.request, document(known, created))
@@ -108,7 +109,9 @@ def delete(
 
 @router.get(SERVICE_PATH + "/backupConfiguration")
 def configuration(known: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)]) -> Response:
-    return success(known.request, configuration_document(section_of(known.service.warehouse)))
+    return success(
+        known.request, configuration_document(section_of(known.service.warehouse_spec.backup))
+    )
 
 
 @router.patch(SERVICE_PATH + "/backupConfiguration")
@@ -116,9 +119,9 @@ def configure(
     known: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)], body: Configuration
 ) -> Response:
     refuse_secondary(known)
-    before = section_of(known.service.warehouse)
+    before = section_of(known.service.warehouse_spec.backup)
     change = schedule_change(before, body.given())
-    name = known.service.document["spec"]["warehouse"]
+    name = known.service.warehouse_name
     cluster = known.plane.clusters.cluster(known.service.infrastructure)
     Warehouses(cluster=cluster).change(name, {"backup": change})
     after = {key: value for key, value in (before | change).items() if value is not None}
@@ -133,16 +136,15 @@ def configure(
 
 def found_backups(known: ServiceAccess) -> list[Document]:
     """Newest first."""
-    spec, state = known.service.document["spec"], known.service.state
-    if spec["role"] != "primary":
+    service = known.service
+    if not service.spec.is_primary:
         return []
-    found = [
-        each
-        for each in state.all(BACKUP)
-        if each["spec"]["warehouse"] == spec["warehouse"]
-        and "deletionTimestamp" not in each["metadata"]
+    backups = parse_readable(lambda each: (requested_backup(each), each), service.state.all(BACKUP))
+    return [
+        found
+        for backup, found in sorted(backups, key=lambda each: each[0].created_at, reverse=True)
+        if backup.warehouse == service.warehouse_name and not backup.deleting
     ]
-    return sorted(found, key=lambda each: str(each["metadata"]["creationTimestamp"]), reverse=True)
 
 
 def existing(known: ServiceAccess, backup_id: UUID) -> Document:
@@ -153,7 +155,7 @@ def existing(known: ServiceAccess, backup_id: UUID) -> Document:
 
 
 def refuse_secondary(known: ServiceAccess) -> None:
-    if known.service.document["spec"]["role"] != "primary":
+    if not known.service.spec.is_primary:
         raise ApiError(
             Problem.BAD_REQUEST,
             "Backups belong to the primary service of the warehouse. Use its id.",
@@ -194,9 +196,13 @@ def own_bucket(view: BackupView, found: Document) -> dict[str, Any] | None:
     }
 
 
-def section_of(warehouse: Document | None) -> dict[str, Any]:
-    """Empty, which means the defaults, until the warehouse is known."""
-    return dict((warehouse or {}).get("spec", {}).get("backup") or {})
+def section_of(plan: BackupPlan) -> dict[str, Any]:
+    """The fields of the backup section that the API can change."""
+    return {
+        "periodHours": plan.period_hours,
+        "retentionHours": plan.retention_hours,
+        "startTime": None if plan.start_hour is None else f"{plan.start_hour:02}:00",
+    }
 
 
 def configuration_document(section: Mapping[str, Any]) -> dict[str, Any]:

@@ -162,7 +162,7 @@ def subject(known: OrganizationAccess, body: EstimateBody) -> tuple[Infrastructu
         service = known.plane.clusters.service(known.organization_id, body.service_id)
         if service is None or not known.may(Permission.VIEW_SERVICE, body.service_id):
             raise ApiError(Problem.NOT_FOUND, f"There is no service {body.service_id}.")
-        return service.infrastructure, size_of(service.document["spec"])
+        return service.infrastructure, size_of(service.spec)
     for each in known.plane.clusters.infrastructures(known.organization_id):
         if each.id == body.byoc_id:
             return each, None

@@ -10,6 +10,7 @@ from fastapi import APIRouter, Response
 from pydantic import Field, model_validator
 from pydantic.alias_generators import to_camel
 
+from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.operations.cluster import SERVICE
 from clickhouse_byoc.operations.deployments.preflight import Check, Preflight
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
@@ -244,8 +245,9 @@ def refuse_with_services(known: OrganizationAccess, found: Infrastructure) -> No
 
 def refuse_with_private_endpoints(known: OrganizationAccess, found: Infrastructure) -> None:
     services = known.plane.clusters.state(found).all(SERVICE)
-    using = [each for each in services if each["spec"].get("privateEndpoints")]
-    if names := sorted(each["metadata"]["name"] for each in using):
+    if names := sorted(
+        each.name for each in map(service_from, services) if each.private_endpoint_ids
+    ):
         text = f"enablePrivateLink: these services have private endpoints: {', '.join(names)}."
         raise ApiError(Problem.BAD_REQUEST, text)
 

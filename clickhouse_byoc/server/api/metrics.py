@@ -17,6 +17,7 @@ from fastapi import APIRouter, Depends, Query, Response
 
 from clickhouse_byoc.common.prometheus import Prometheus, Series
 from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import SERVICE as SERVICE_KIND
 from clickhouse_byoc.panels.deployment import DEPLOYMENT, NODES
 from clickhouse_byoc.panels.panel import SCRAPE_INTERVAL, Board, Line, Panel, query
 from clickhouse_byoc.panels.service import SERVICE
@@ -121,7 +122,7 @@ def infrastructure_charts(
     found = known.plane.infrastructures.find(known.organization_id, infrastructure_id)
     if board not in BOARDS:
         raise ApiError(Problem.BAD_REQUEST, f"board: {board!r} is not one of {', '.join(BOARDS)}")
-    if len(visible(known)) < len(list(known.plane.clusters.services(known.organization_id))):
+    if not may_view_all(known):
         raise ApiError(Problem.FORBIDDEN, "This needs permission to view all services.")
     return drawn(known, found, BOARDS[board], {}, chart_range(from_, to, step))
 
@@ -215,6 +216,16 @@ def panel_document(
     }
 
 
+def may_view_all(known: OrganizationAccess) -> bool:
+    """Also those that this release cannot read."""
+    clusters = known.plane.clusters
+    return all(
+        known.may(Permission.VIEW_SERVICE, uid_of(each))
+        for infrastructure in clusters.recent_infrastructures(known.organization_id)
+        for each in clusters.state(infrastructure).all(SERVICE_KIND)
+    )
+
+
 def visible(known: OrganizationAccess) -> list[KnownService]:
     return [
         each
@@ -244,17 +255,16 @@ def exposition(
 
 
 def names_of(service: KnownService) -> tuple[str, str]:
-    return service.document["spec"]["warehouse"], service.document["metadata"]["name"]
+    return service.warehouse_name, service.name
 
 
 def service_labels(known: OrganizationAccess, service: KnownService) -> ServiceLabels:
-    status = service.document.get("status") or {}
     return ServiceLabels(
         organization_id=known.organization_id,
         service_id=uid_of(service.document),
-        name=display_name(service),
-        state=state_of(signs_in(service.document)),
-        version=".".join(str(status.get("version", "")).split(".")[:2]),
+        name=service.spec.shown_name,
+        state=state_of(signs_in(service.spec, service.status)),
+        version=".".join(str(service.status.get("version", "")).split(".")[:2]),
     )
 
 
@@ -269,16 +279,12 @@ def discovery_labels(
         "__param_filtered_metrics": str(filtered).lower(),
         "clickhouse_org_id": str(known.organization_id),
         "clickhouse_service_id": str(service_id),
-        "clickhouse_discovery_service_name": display_name(service),
+        "clickhouse_discovery_service_name": service.spec.shown_name,
         "__meta_clickhouse_region": service.infrastructure.region_id,
         "__meta_clickhouse_provider": service.infrastructure.cloud_provider,
     }
-    for tag in service.document["spec"].get("tags") or ():
-        key = re.sub(r"\W", "_", tag["key"], flags=re.ASCII)
-        labels[f"__meta_clickhouse_tag_{key}"] = tag.get("value", "")
+    for name, value in service.spec.tags:
+        key = re.sub(r"\W", "_", name, flags=re.ASCII)
+        labels[f"__meta_clickhouse_tag_{key}"] = value
         labels[f"__meta_clickhouse_tagpresent_{key}"] = "true"
     return labels
-
-
-def display_name(service: KnownService) -> str:
-    return str(service.document["spec"].get("displayName") or service.document["metadata"]["name"])

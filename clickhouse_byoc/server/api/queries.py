@@ -73,7 +73,7 @@ async def run(request: Request, service_id: UUID) -> Response:
     admission = await run_in_threadpool(admitted, known, service_id, endpoint)
     if request.query_params.get("role") == ConsoleRole.READ_ONLY:
         admission = replace(admission, role=ConsoleRole.READ_ONLY)
-    state = state_of(signs_in(admission.service.document))
+    state = state_of(signs_in(admission.service.spec, admission.service.status))
     text = ASLEEP.get(state)
     if text and not (state is ServiceState.IDLE and request.headers.get(WAKE)):
         return json_response({"data": text}, 206, allowed)

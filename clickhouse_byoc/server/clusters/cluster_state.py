@@ -10,6 +10,9 @@ from typing import Any
 from uuid import UUID
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Kind
 
 WATCHED = (WAREHOUSE, SERVICE, BACKUP)
@@ -30,6 +33,11 @@ class Documents(dict[str, Sequence[Document]]):
         return {
             (kind, each["metadata"]["name"]): each for kind, found in self.items() for each in found
         }
+
+    @cached_property
+    def services(self) -> Sequence[tuple[Service, Document]]:
+        """The readable ones, each with its document."""
+        return parse_readable(lambda each: (service_from(each), each), self.get(SERVICE.name, ()))
 
 
 @dataclass(frozen=True, kw_only=True)

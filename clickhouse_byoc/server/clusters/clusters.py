@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from uuid import UUID
@@ -15,6 +15,8 @@ from sqlalchemy import Select, select
 from sqlalchemy.exc import SQLAlchemyError
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.objects import requested_warehouse, service_from
 from clickhouse_byoc.errors import UnreachableError
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.server.api.problems import ApiError, Problem
@@ -45,16 +47,26 @@ Connect = Callable[[Infrastructure], Cluster]
 class KnownService:
     infrastructure: Infrastructure
     state: ClusterState
+    spec: Service
     document: Document
     warehouse: Document | None
 
     @property
     def name(self) -> str:
-        return str(self.document["metadata"]["name"])
+        return self.spec.name
+
+    @property
+    def status(self) -> Document:
+        return self.document.get("status") or {}
 
     @property
     def warehouse_name(self) -> str:
-        return str(self.document["spec"]["warehouse"])
+        return self.spec.warehouse
+
+    @property
+    def warehouse_spec(self) -> Warehouse:
+        """The defaults until the warehouse exists."""
+        return requested_warehouse(self.warehouse or {})
 
 
 class Clusters:
@@ -117,19 +129,14 @@ class Clusters:
         """All services of an organization."""
         for infrastructure in self.recent_infrastructures(organization_id):
             state = self.state(infrastructure)
-            warehouses = {each["metadata"]["name"]: each for each in state.all(WAREHOUSE)}
-            for document in state.all(SERVICE):
-                yield known(infrastructure, state, document, warehouses)
+            for spec, document in state.documents.services:
+                yield known(infrastructure, state, spec, document)
 
     def service(self, organization_id: UUID, service_id: UUID) -> KnownService | None:
         for infrastructure in self.recent_infrastructures(organization_id):
             state = self.state(infrastructure)
             if document := state.find(SERVICE, service_id):
-                name = document["spec"]["warehouse"]
-                warehouse = state.named(WAREHOUSE, name)
-                return known(
-                    infrastructure, state, document, {name: warehouse} if warehouse else {}
-                )
+                return known(infrastructure, state, service_from(document), document)
         if unseen := self.unseen(organization_id):
             # Clients take "not found" for deleted, and repeat requests after this error.
             problem = f"The services of {unseen.display_name} are not known yet."
@@ -228,14 +235,12 @@ def of_organization(organization_id: UUID) -> Select[Infrastructure]:
 
 
 def known(
-    infrastructure: Infrastructure,
-    state: ClusterState,
-    document: Document,
-    warehouses: Mapping[str, Document],
+    infrastructure: Infrastructure, state: ClusterState, spec: Service, document: Document
 ) -> KnownService:
     return KnownService(
         infrastructure=infrastructure,
         state=state,
+        spec=spec,
         document=document,
-        warehouse=warehouses.get(document["spec"]["warehouse"]),
+        warehouse=state.named(WAREHOUSE, spec.warehouse),
     )

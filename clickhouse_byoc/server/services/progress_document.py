@@ -4,25 +4,24 @@ from __future__ import annotations
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import UNIT_GIB
+from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.operations.backups.view import restore_view
 from clickhouse_byoc.operations.services.copy_progress import describe_slowest
-from clickhouse_byoc.operations.services.view import ServiceView, service_view
+from clickhouse_byoc.operations.services.view import ServiceView
 from clickhouse_byoc.server.services.service_state import ServiceState
 
 AT_REST = (ServiceState.IDLE, ServiceState.STOPPING, ServiceState.STOPPED)
 
 
-def progress_document(service: Document, state: ServiceState) -> Document:
+def progress_document(service: Service, view: ServiceView, state: ServiceState) -> Document:
     """The state stays `running` during a resize, as clients of the cloud's API expect."""
-    view, memory = service_view(service), service["spec"]["memory"]
     wants_replicas = state not in (*AT_REST, ServiceState.TERMINATING)
     units = [each.size.partition("u")[0] for each in view.replicas if each.phase == "Serving"]
-    gib = min(max(memory.get("gib", 0), memory["minGib"]), memory["maxGib"])
     found: Document = {
         "readyReplicas": view.ready_replicas or 0,
         "readyMemoryGb": sorted(int(each) * UNIT_GIB for each in units if each.isdecimal()),
         "wantedReplicas": view.wanted_replicas if wants_replicas else 0,
-        "wantedMemoryGb": gib,
+        "wantedMemoryGb": service.size.memory_gib,
     }
     return found if state in AT_REST else found | activity(view, state)
 
@@ -46,9 +45,7 @@ def activity(view: ServiceView, state: ServiceState) -> Document:
     return {}
 
 
-def restore_document(warehouse: Document | None) -> Document | None:
-    if warehouse is None or "restoreFrom" not in warehouse.get("spec", {}):
-        return None
+def restore_document(warehouse: Document) -> Document:
     view = restore_view(warehouse)
     return {
         "state": {"Done": "done", "Failed": "failed"}.get(view.phase, "in_progress"),

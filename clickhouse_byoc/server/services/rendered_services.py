@@ -11,6 +11,9 @@ from typing import Any
 from uuid import UUID
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
@@ -19,6 +22,7 @@ from clickhouse_byoc.server.services.service_document import service_document
 
 @dataclass(frozen=True, eq=False)
 class RenderedService:
+    spec: Service
     service: Document
     warehouse: Document | None
     document: dict[str, Any]
@@ -33,7 +37,7 @@ class RenderedService:
 
     @cached_property
     def tags(self) -> dict[str, str]:
-        return {each["key"]: each["value"] for each in self.document["tags"]}
+        return dict(self.spec.tags)
 
 
 @dataclass(frozen=True, eq=False)
@@ -79,16 +83,25 @@ def rendered(
     before: RenderedCluster | None,
 ) -> RenderedCluster:
     known = before.by_id if before else {}
-    warehouses = {each["metadata"]["name"]: each for each in state.all(WAREHOUSE)}
-    services = []
-    for service in sorted(state.all(SERVICE), key=age):
-        warehouse = warehouses.get(service["spec"]["warehouse"])
+
+    def reuse_or_render(service: Document) -> RenderedService:
         same = known.get(UUID(service["metadata"]["uid"]))
-        if same is None or same.service is not service or same.warehouse is not warehouse:
-            document = service_document(infrastructure, service, warehouse)
-            same = RenderedService(service, warehouse, document)
-        services.append(same)
+        unchanged = same is not None and same.service is service
+        if same and unchanged and same.warehouse is state.named(WAREHOUSE, same.spec.warehouse):
+            return same
+        return render_service(infrastructure, state, service)
+
+    services = parse_readable(reuse_or_render, sorted(state.all(SERVICE), key=age))
     return RenderedCluster(state.documents, place, services)
+
+
+def render_service(
+    infrastructure: Infrastructure, state: ClusterState, service: Document
+) -> RenderedService:
+    spec = service_from(service)
+    warehouse = state.named(WAREHOUSE, spec.warehouse)
+    document = service_document(infrastructure, service, warehouse)
+    return RenderedService(spec, service, warehouse, document)
 
 
 def age(service: Document) -> tuple[str, str]:

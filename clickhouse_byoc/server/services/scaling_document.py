@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import timedelta
 from typing import Any
 from uuid import UUID, uuid5
 
-from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry, weekly_entries
+from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry, weekly_entry
 
 VERTICAL, HORIZONTAL = "vertical", "horizontal"
 
@@ -30,39 +32,37 @@ class Sizes:
     idle_minutes: int
 
 
-def base_sizes(document: Mapping[str, Any]) -> Sizes:
+def base_sizes(service: Service, status: ReadOnlyDocument) -> Sizes:
     """In effect while no entry of the schedule is active."""
-    spec, before = document["spec"], active_rule(document)
-    memory, idle = spec["memory"], spec.get("idle") or {}
-    band = (spec.get("scaling") or {}).get("horizontal")
-    replicas = before.get("replicasBefore") or spec["replicas"]
+    band = service.autoscaling.horizontal
+    replicas = active_rule(status).get("replicasBefore") or service.replicas
     return Sizes(
         mode=HORIZONTAL if band else VERTICAL,
-        min_gib=memory["minGib"],
-        max_gib=memory["maxGib"],
-        min_replicas=band["minReplicas"] if band else replicas,
-        max_replicas=band["maxReplicas"] if band else replicas,
-        sleeps=idle.get("enabled", False),
-        idle_minutes=idle.get("timeoutMinutes", 15),
+        min_gib=service.smallest.memory_gib,
+        max_gib=service.largest.memory_gib,
+        min_replicas=band.min_replicas if band else replicas,
+        max_replicas=band.max_replicas if band else replicas,
+        sleeps=service.idle.enabled,
+        idle_minutes=service.idle.after // timedelta(minutes=1),
     )
 
 
-def active_rule(document: Mapping[str, Any]) -> Mapping[str, Any]:
+def active_rule(status: ReadOnlyDocument) -> Mapping[str, Any]:
     """The state kept for the active rule; empty if none is active."""
-    kept: Mapping[str, Any] = (document.get("status") or {}).get("scaling") or {}
+    kept: Mapping[str, Any] = status.get("scaling") or {}
     return kept if kept.get("ruleEnds") else {}
 
 
-def scaling_fields(document: Mapping[str, Any]) -> Document:
+def scaling_fields(service: Service, status: ReadOnlyDocument) -> Document:
     """The part of a service's document that is about its size."""
-    base = base_sizes(document)
+    base = base_sizes(service, status)
     fields: Document = {
         "minReplicaMemoryGb": base.min_gib,
         "maxReplicaMemoryGb": base.max_gib,
         "autoscalingMode": base.mode,
         "idleScaling": base.sleeps,
         "idleTimeoutMinutes": base.idle_minutes,
-        "currentScaling": current_scaling(document, base),
+        "currentScaling": current_scaling(service, status, base),
     }
     if base.mode == HORIZONTAL:
         fields |= {
@@ -72,16 +72,16 @@ def scaling_fields(document: Mapping[str, Any]) -> Document:
         }
     else:
         fields["numReplicas"] = base.min_replicas
-    if document["spec"].get("schedule"):
-        fields["scalingSchedule"] = schedule_document(document)
+    if service.schedule:
+        fields["scalingSchedule"] = schedule_document(service, status)
     return fields
 
 
-def current_scaling(document: Mapping[str, Any], base: Sizes) -> Document:
-    spec, rule = document["spec"], active_rule(document)
-    entry = next((each for each in entries_of(document) if each.name == rule.get("rule")), None)
-    gib = entry.memory_gib and spec["memory"].get("gib") if entry else None
-    replicas = spec["replicas"] if entry and entry.replicas else None
+def current_scaling(service: Service, status: ReadOnlyDocument, base: Sizes) -> Document:
+    rule, asked = active_rule(status), service.asked_size
+    entry = next((each for each in entries_of(service) if each.name == rule.get("rule")), None)
+    gib = asked.memory_gib if entry and entry.memory_gib and asked else None
+    replicas = service.replicas if entry and entry.replicas else None
     found = {
         "effectiveAutoscalingMode": base.mode,
         "effectiveMinReplicaMemoryGb": gib or base.min_gib,
@@ -91,14 +91,14 @@ def current_scaling(document: Mapping[str, Any], base: Sizes) -> Document:
         "effectiveIdleScaling": base.sleeps,
         "effectiveIdleTimeoutMinutes": base.idle_minutes,
     }
-    return found | ({"activeEntryId": entry_id(document, entry.name)} if entry else {})
+    return found | ({"activeEntryId": entry_id(service, entry.name)} if entry else {})
 
 
-def schedule_document(document: Mapping[str, Any]) -> Document:
-    base, active = base_sizes(document), active_rule(document).get("rule")
-    entries = entries_of(document)
+def schedule_document(service: Service, status: ReadOnlyDocument) -> Document:
+    base, active = base_sizes(service, status), active_rule(status).get("rule")
+    entries = entries_of(service)
     found: Document = {
-        "entries": [entry_document(document, each, base, active) for each in entries],
+        "entries": [entry_document(service, each, base, active) for each in entries],
         "baseConfig": {
             "autoscalingMode": base.mode,
             "minReplicaMemoryGb": base.min_gib,
@@ -110,15 +110,15 @@ def schedule_document(document: Mapping[str, Any]) -> Document:
         },
     }
     if any(each.name == active for each in entries):
-        found["activeEntryId"] = entry_id(document, active)
+        found["activeEntryId"] = entry_id(service, active)
     return found
 
 
 def entry_document(
-    document: Mapping[str, Any], entry: WeeklyEntry, base: Sizes, active: str | None
+    service: Service, entry: WeeklyEntry, base: Sizes, active: str | None
 ) -> Document:
     found: Document = {
-        "id": entry_id(document, entry.name),
+        "id": entry_id(service, entry.name),
         "name": entry.name,
         "weekdays": list(entry.weekdays),
         "startHourUtc": entry.start_hour,
@@ -133,10 +133,10 @@ def entry_document(
     return found
 
 
-def entries_of(document: Mapping[str, Any]) -> list[WeeklyEntry]:
-    return weekly_entries(document["spec"].get("schedule") or ())
+def entries_of(service: Service) -> list[WeeklyEntry]:
+    return [weekly_entry(each) for each in service.schedule]
 
 
-def entry_id(document: Mapping[str, Any], name: str | None) -> str:
+def entry_id(service: Service, name: str | None) -> str:
     """Stays the same when the schedule is replaced."""
-    return str(uuid5(UUID(document["metadata"]["uid"]), name or ""))
+    return str(uuid5(UUID(service.uid), name or ""))

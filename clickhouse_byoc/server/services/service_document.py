@@ -6,7 +6,9 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.operations.services.allowlist import networks
+from clickhouse_byoc.contract.objects import requested_warehouse, service_from
+from clickhouse_byoc.operations.services.allowlist import shown_networks
+from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.services.progress_document import progress_document, restore_document
 from clickhouse_byoc.server.services.scaling_document import scaling_fields
@@ -27,39 +29,36 @@ def service_document(
     infrastructure: Infrastructure, service: Document, warehouse: Document | None
 ) -> Document:
     """Fields without a value are left out."""
-    meta, spec = service["metadata"], service["spec"]
+    spec, shared = service_from(service), requested_warehouse(warehouse or {})
     status: Document = service.get("status") or {}
-    shared: Document = (warehouse or {}).get("spec") or {}
-    state = state_of(signs_in(service))
+    state = state_of(signs_in(spec, status))
     found: Document = {
-        "id": meta["uid"],
-        "name": spec.get("displayName") or meta["name"],
-        "objectName": meta["name"],  # not in the cloud's API: for commands
+        "id": spec.uid,
+        "name": spec.shown_name,
+        "objectName": spec.name,  # not in the cloud's API: for commands
         "provider": infrastructure.cloud_provider,
         "region": infrastructure.region_id,
         "byocId": str(infrastructure.id),
         "state": state.value,
-        "progress": progress_document(service, state),
-        "restore": restore_document(warehouse),
+        "progress": progress_document(spec, service_view(service), state),
+        "restore": restore_document(warehouse) if warehouse and shared.restore_from else None,
         "clickhouseVersion": status.get("version"),
         "endpoints": list(endpoints(status)),
-        "createdAt": meta["creationTimestamp"],
-        "isPrimary": spec["role"] == "primary",
-        "isReadonly": spec.get("access") == "readOnly",
-        "dataWarehouseId": warehouse["metadata"]["uid"] if warehouse else None,
-        "releaseChannel": shared.get("channel", "default"),
-        "hasTransparentDataEncryption": "encryption" in shared,
+        "createdAt": service["metadata"]["creationTimestamp"],
+        "isPrimary": spec.is_primary,
+        "isReadonly": spec.read_only,
+        "dataWarehouseId": shared.uid or None,
+        "releaseChannel": shared.channel.value,
+        "hasTransparentDataEncryption": shared.encryption is not None,
         "enableCoreDumps": False,
         "ipAccessList": [
             {"source": each.source, "description": each.description}
-            for each in networks(spec.get("allowlist"))
+            for each in shown_networks(spec.allowlist)
         ],
-        "privateEndpointIds": [each["id"] for each in spec.get("privateEndpoints") or ()],
+        "privateEndpointIds": list(spec.private_endpoint_ids),
         "availablePrivateEndpointIds": [],
-        "tags": [
-            {"key": each["key"], "value": each.get("value", "")} for each in spec.get("tags") or ()
-        ],
-        **scaling_fields(service),
+        "tags": [{"key": key, "value": value} for key, value in spec.tags],
+        **scaling_fields(spec, status),
     }
     return {name: value for name, value in found.items() if value is not None}
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
 
-from clickhouse_byoc.contract.names import WAKE
+from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.warehouses.admission import Refusal
 from clickhouse_byoc.warehouses.lifecycle.phases import RESTORE_FAILED, Phase
 
@@ -69,23 +69,27 @@ def state_of(signs: Signs) -> ServiceState:
     return ServiceState.RUNNING
 
 
-def signs_in(document: Mapping[str, Any]) -> Signs:
-    meta, spec = document["metadata"], document["spec"]
-    status: Mapping[str, Any] = document.get("status") or {}
-    phase = status.get("phase")
-    wake = (meta.get("annotations") or {}).get(WAKE, "")
+def signs_in(service: Service, status: Mapping[str, Any]) -> Signs:
+    wake = service.requests.wake
     return Signs(
-        phase=Phase(phase) if phase else None,
-        deleting="deletionTimestamp" in meta,
-        stop_wanted=spec.get("desired") == "Stopped",
+        phase=phase_from(status.get("phase")),
+        deleting=service.deleting,
+        stop_wanted=service.stop_wanted,
         wake_wanted=bool(wake) and wake != (status.get("idle") or {}).get("wakeSeen"),
-        sleeps=bool((spec.get("idle") or {}).get("enabled")),
+        sleeps=service.idle.enabled,
         ready_replicas=status.get("readyReplicas") or 0,
         refusal=refusal_in(status),
         restore_failed=any(
             c.get("reason") == RESTORE_FAILED for c in status.get("conditions") or ()
         ),
     )
+
+
+def phase_from(text: str | None) -> Phase | None:
+    """A phase of a newer release counts as degraded, so that the ready replicas decide."""
+    if not text:
+        return None
+    return Phase(text) if text in tuple(Phase) else Phase.DEGRADED
 
 
 def refusal_in(status: Mapping[str, Any]) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date
 from typing import Any
@@ -11,6 +10,8 @@ from uuid import UUID, uuid5
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from clickhouse_byoc.contract.outline import ServiceOutline, outline_from
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState, uid_of
 from clickhouse_byoc.server.database.tables.usage import DailyCost
@@ -33,10 +34,8 @@ class KnownNames:
     def __init__(self, infrastructure_id: UUID, state: ClusterState) -> None:
         self.infrastructure_id = infrastructure_id
         self.warehouses = {each["metadata"]["name"]: each for each in state.all(WAREHOUSE)}
-        self.services = {
-            (each["spec"]["warehouse"], each["metadata"]["name"]): each
-            for each in state.all(SERVICE)
-        }
+        services = parse_readable(outline_from, state.all(SERVICE))
+        self.services = {(each.warehouse, each.name): each for each in services}
 
     def identity(self, session: Session, names: ServiceName, day: date) -> Identity:
         """Deleted objects keep the values recorded on earlier days. So does a day on which another
@@ -73,12 +72,11 @@ class KnownNames:
         found = self.services.get((warehouse, service)) if service else self.primary(warehouse)
         if owner is None or (service and found is None):
             return None
-        spec = (found or {}).get("spec", {})
         return Identity(
             warehouse_id=uid_of(owner),
-            service_id=uid_of(found) if service and found else None,
-            name=spec.get("displayName") or service if service else warehouse,
-            tags={each["key"]: each.get("value", "") for each in spec.get("tags") or ()},
+            service_id=UUID(found.uid) if service and found else None,
+            name=found.shown_name if service and found else warehouse,
+            tags=dict(found.tags) if found else {},
         )
 
     def unknown(self, warehouse: str, service: str) -> Identity:
@@ -91,10 +89,8 @@ class KnownNames:
             tags={},
         )
 
-    def primary(self, warehouse: str) -> Mapping[str, Any] | None:
+    def primary(self, warehouse: str) -> ServiceOutline | None:
         found = (
-            each
-            for (of, _), each in self.services.items()
-            if of == warehouse and each["spec"]["role"] == "primary"
+            each for (of, _), each in self.services.items() if of == warehouse and each.is_primary
         )
         return next(found, None)

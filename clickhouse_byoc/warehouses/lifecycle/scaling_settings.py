@@ -1,16 +1,15 @@
 """Autoscaling settings of a Service object."""
 
-import hashlib
-import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date, time
 from functools import lru_cache
-from typing import Any
 
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.limits import UNIT_GIB
-from clickhouse_byoc.contract.objects import schedule_text
-from clickhouse_byoc.contract.scaling import DAYS, WEEKDAYS, Horizontal, Mode, Policy
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.objects import rule_from
+from clickhouse_byoc.contract.scaling import WEEKDAYS, Horizontal, Mode, Policy, ScheduleRule
 from clickhouse_byoc.scaling.schedule import Entry, Target, entry_problems, problems
 
 STRENGTH = (Mode.OFF, Mode.RECOMMEND, Mode.APPLY)
@@ -26,51 +25,43 @@ class ScalingSettings:
     """Identifies the schedule; changes whenever the schedule does."""
 
 
-def scaling_settings_from(spec: Mapping[str, Any], most: Mode) -> ScalingSettings:
+def scaling_settings_from(service: Service, most: Mode) -> ScalingSettings:
     """`most` is the highest mode that the installation allows."""
-    scaling, rules = spec.get("scaling") or {}, spec.get("schedule") or []
-    asked, counted = Mode(scaling.get("mode", Mode.OFF)), scaling.get("horizontal")
+    asked = service.autoscaling
     return ScalingSettings(
-        mode=min(asked, most, key=STRENGTH.index),
-        policy=Policy(scaling.get("policy", Policy.CLASSIC)),
-        horizontal=Horizontal(
-            min_replicas=counted["minReplicas"], max_replicas=counted["maxReplicas"]
-        )
-        if counted
-        else None,
-        entries=tuple(sound_entries(rules)) if most is not Mode.OFF else (),
-        schedule=schedule_name(rules),
+        mode=min(asked.mode, most, key=STRENGTH.index),
+        policy=asked.policy,
+        horizontal=asked.horizontal,
+        entries=tuple(sound_entries(service.schedule)) if most is not Mode.OFF else (),
+        schedule=service.schedule_id,
     )
 
 
-def sound_entries(rules: Sequence[Mapping[str, Any]]) -> Iterator[Entry]:
+def sound_entries(rules: Sequence[ScheduleRule]) -> Iterator[Entry]:
     """Valid entries; a condition reports the others."""
-    for entry in map(entry_from, rules):
+    for entry in map(entry_for, rules):
         if not any(True for _ in entry_problems(entry)):
             yield entry
 
 
-def entry_from(rule: Mapping[str, Any]) -> Entry:
-    memory_gib = rule.get("memoryGib")
+def entry_from(rule: ReadOnlyDocument) -> Entry:
+    """For a rule that is not in an object yet."""
+    return entry_for(rule_from(rule))
+
+
+def entry_for(rule: ScheduleRule) -> Entry:
+    units = rule.memory_gib // UNIT_GIB if rule.memory_gib else None
     return Entry(
-        name=rule["name"],
-        weekdays=frozenset(WEEKDAYS[day] for day in rule.get("days") or DAYS),
-        start=time.fromisoformat(rule["at"]),
-        end=time.fromisoformat(rule["until"]) if rule.get("until") else None,
-        zone=rule.get("timeZone", "UTC"),
-        target=Target(
-            units=memory_gib // UNIT_GIB if memory_gib else None, replicas=rule.get("replicas")
-        ),
+        name=rule.name,
+        weekdays=frozenset(WEEKDAYS[day] for day in rule.days),
+        start=time.fromisoformat(rule.at),
+        end=time.fromisoformat(rule.until) if rule.until else None,
+        zone=rule.zone,
+        target=Target(units=units, replicas=rule.replicas),
     )
 
 
 @lru_cache(maxsize=4096)
-def schedule_problems(schedule: str, today: date) -> tuple[str, ...]:
-    """`schedule` is the list of rules as JSON. A year is checked once a day."""
-    return tuple(problems([entry_from(rule) for rule in json.loads(schedule)], today))
-
-
-def schedule_name(rules: Sequence[Mapping[str, Any]]) -> str:
-    if not rules:
-        return ""
-    return hashlib.sha256(schedule_text(rules).encode()).hexdigest()[:16]
+def schedule_problems(rules: tuple[ScheduleRule, ...], today: date) -> tuple[str, ...]:
+    """A year is checked once a day."""
+    return tuple(problems([entry_for(rule) for rule in rules], today))

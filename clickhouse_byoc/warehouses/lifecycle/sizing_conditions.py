@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 from typing import Any
 
+from clickhouse_byoc.contract.scaling import ScheduleRule
 from clickhouse_byoc.warehouses.lifecycle.scaling_settings import schedule_problems
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
@@ -12,7 +13,7 @@ IDLE_SIZING = frozenset({"mode_off", "no_metrics", "not_running", "single_primar
 
 
 def sizing_conditions(
-    status: Mapping[str, Any], schedule: str, now: datetime
+    status: Mapping[str, Any], schedule: tuple[ScheduleRule, ...], now: datetime
 ) -> Iterator[Condition]:
     told = status.get("recommendation")
     if told:

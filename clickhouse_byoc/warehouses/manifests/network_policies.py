@@ -49,7 +49,7 @@ def network_policy(
 ) -> Manifest:
     spec: Manifest = {"podSelector": {"matchLabels": dict(pods)}, "policyTypes": ["Ingress"]}
     if service.allowlist and ports:
-        peers: list[Manifest] = [{"ipBlock": {"cidr": cidr}} for cidr in service.allowlist]
+        peers: list[Manifest] = [{"ipBlock": {"cidr": cidr}} for cidr in service.allowed_cidrs]
         if service.admits_all_pods:
             peers.append({"namespaceSelector": {}})
         spec["ingress"] = [{"from": peers, "ports": ports}]

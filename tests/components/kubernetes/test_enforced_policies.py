@@ -17,6 +17,7 @@ from clickhouse_byoc.components.kubernetes.flows import (
     Pods,
 )
 from clickhouse_byoc.components.kubernetes.names import Feature
+from clickhouse_byoc.contract.model import AllowedNetwork
 from tests.components.kubernetes.aws_policies import Cluster, Pod
 from tests.components.kubernetes.enforced import (
     ASLEEP,
@@ -93,7 +94,9 @@ def test_the_agent_keeps_the_ports_of_many_sleeping_services() -> None:
     network, client = "10.9.0.0/16", "10.9.0.1"
     ports = range(20_000, 20_040, 2)
     services = [
-        replace(ASLEEP, name=f"s{port}", activator_port=port, allowlist=(network,))
+        replace(
+            ASLEEP, name=f"s{port}", activator_port=port, allowlist=(AllowedNetwork(cidr=network),)
+        )
         for port in ports
     ]
     seen = cluster(*services)

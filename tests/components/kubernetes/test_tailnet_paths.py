@@ -8,12 +8,15 @@ from clickhouse_byoc.access.tailnet_path import destination_of, path_policies
 from clickhouse_byoc.components.kubernetes.flows import TAILSCALE
 from clickhouse_byoc.components.kubernetes.names import Feature
 from clickhouse_byoc.contract.access_scopes import Scope
+from clickhouse_byoc.contract.model import AllowedNetwork
 from clickhouse_byoc.contract.ports import MONITORING_PORTS
 from tests.components.kubernetes.baseline import objects, with_feature
 from tests.components.kubernetes.enforced import ASLEEP, AWAKE, cluster, of_kind, pods_named
 from tests.control.access.samples import ACTIVE
 
-OPEN_TO_ALL = replace(AWAKE, name="public", allowlist=("0.0.0.0/0",), activator_port=20_000)
+OPEN_TO_ALL = replace(
+    AWAKE, name="public", allowlist=(AllowedNetwork(cidr="0.0.0.0/0"),), activator_port=20_000
+)
 TO_SERVICE = replace(ACTIVE, service=AWAKE.name)
 TO_METRICS = replace(ACTIVE, service="", scopes=frozenset({Scope.METRICS}))
 TO_KUBERNETES = replace(TO_METRICS, scopes=frozenset({Scope.KUBERNETES_READ}))

@@ -11,6 +11,8 @@ from clickhouse_byoc.cli.services.explain import explanation, print_explanation,
 DOCUMENT: dict[str, Any] = {
     "metadata": {"name": "main"},
     "spec": {
+        "warehouse": "lake",
+        "role": "primary",
         "replicas": 3,
         "memory": {"minGib": 8, "maxGib": 120, "gib": 16},
         "scaling": {"mode": "apply", "policy": "target_tracking"},

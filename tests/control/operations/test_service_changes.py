@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from clickhouse_byoc.contract.objects import draft_service
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.services.changes import (
     Memory,
@@ -76,10 +77,16 @@ MEMORIES = {
 
 @pytest.mark.parametrize(("before", "asked", "after"), MEMORIES.values(), ids=MEMORIES.keys())
 def test_memory(before: dict[str, int], asked: Memory, after: tuple[int, int, int]) -> None:
-    assert tuple(memory_after(before, asked.scaling(None)).values()) == after
+    service = draft_service(SPEC | {"memory": before})
+    assert tuple(memory_after(service, asked.scaling(None)).values()) == after
 
 
-SPEC = {"role": "secondary", "replicas": 3, "memory": {"minGib": 8, "maxGib": 8}}
+SPEC = {
+    "warehouse": "main",
+    "role": "secondary",
+    "replicas": 3,
+    "memory": {"minGib": 8, "maxGib": 8},
+}
 
 
 def scale(asked: Scaling, status: dict[str, Any] | None = None, **spec: Any) -> dict[str, Any]:
@@ -123,7 +130,7 @@ def test_removing_a_schedule_restores_the_sizes_that_are_still_allowed() -> None
 
 def test_the_first_service_of_a_warehouse_is_its_primary() -> None:
     assert role_for([]) == "primary"
-    assert role_for([{"spec": {"role": "primary"}}]) == "secondary"
+    assert role_for([service_document(NEW, "primary", "clickhouse")]) == "secondary"
 
 
 READY = ServiceView(

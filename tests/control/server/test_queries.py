@@ -14,6 +14,7 @@ import httpx
 import pytest
 import uvicorn
 
+from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.operations.sql.console import Console, ConsoleRole
 from clickhouse_byoc.operations.sql.target import Target
 from clickhouse_byoc.server.api import queries
@@ -137,14 +138,12 @@ def service(
     memory = {"minGib": 8, "maxGib": 8}
     spec = {"warehouse": "w", "role": "primary", "replicas": 2, "memory": memory}
     meta = {"uid": str(SERVICE), "name": "s", "namespace": "clickhouse"}
+    document = {"metadata": meta, "spec": spec | {"idle": {"enabled": True}}, "status": phase}
     known = KnownService(
         infrastructure=infrastructure,
         state=ClusterState(infrastructure_id=infrastructure.id, seen_at=None),
-        document={
-            "metadata": meta,
-            "spec": spec | {"idle": {"enabled": True}},
-            "status": phase,
-        },
+        spec=service_from(document),
+        document=document,
         warehouse=None,
     )
     clusters = api.plane.clusters

@@ -2,6 +2,7 @@ from typing import Any
 
 import pytest
 
+from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry, rule
 from clickhouse_byoc.server.services.scaling_document import entry_id, scaling_fields
 
@@ -16,7 +17,7 @@ def service(status: dict[str, Any] | None = None, **spec: Any) -> dict[str, Any]
     memory = {"minGib": 16, "maxGib": 64, "gib": spec.pop("gib", 16)}
     return {
         "metadata": {"uid": "00000000-0000-4000-8000-000000000001"},
-        "spec": {"replicas": 4, "memory": memory, **spec},
+        "spec": {"warehouse": "lake", "role": "primary", "replicas": 4, "memory": memory, **spec},
         "status": {"scaling": status or {}},
     }
 
@@ -42,7 +43,7 @@ CASES = {
 
 @pytest.mark.parametrize(("document", "base", "effective"), CASES.values(), ids=CASES.keys())
 def test_base_and_effective_sizes(document: dict, base: tuple, effective: tuple) -> None:
-    fields = scaling_fields(document)
+    fields = scaling_fields(service_from(document), document["status"])
     current = fields["currentScaling"]
     names = ("MinReplicaMemoryGb", "MaxReplicaMemoryGb", "MinReplicas", "MaxReplicas")
     assert tuple(current[f"effective{name}"] for name in names) == effective
@@ -53,8 +54,8 @@ def test_base_and_effective_sizes(document: dict, base: tuple, effective: tuple)
 
 def test_the_active_entry_is_named() -> None:
     document = service(ACTIVE, replicas=2, schedule=[NIGHT, BIG])
-    fields = scaling_fields(document)
-    night = entry_id(document, "night")
+    fields = scaling_fields(service_from(document), document["status"])
+    night = entry_id(service_from(document), "night")
     assert fields["currentScaling"]["activeEntryId"] == night
     [first, second] = fields["scalingSchedule"]["entries"]
     assert (first["id"], first["isActiveNow"], second["isActiveNow"]) == (night, True, False)

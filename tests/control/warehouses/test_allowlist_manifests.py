@@ -2,18 +2,22 @@
 
 from dataclasses import replace
 
+from clickhouse_byoc.contract.model import AllowedNetwork
 from clickhouse_byoc.warehouses.manifests.network_policies import allowlist_manifests
 from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_SELECTOR
 from tests.control.warehouses.samples import READER
 
-LISTED = replace(READER, allowlist=("10.1.0.0/16", "10.2.0.0/16"), activator_port=20_010)
+CIDRS = ["10.1.0.0/16", "10.2.0.0/16"]
+LISTED = replace(
+    READER, allowlist=tuple(AllowedNetwork(cidr=each) for each in CIDRS), activator_port=20_010
+)
 
 
 def test_the_listed_networks_reach_the_clients_ports_awake_and_asleep() -> None:
     awake, asleep = allowlist_manifests(LISTED, ACTIVATOR_SELECTOR)
     for policy in (awake, asleep):
         [rule] = policy["spec"]["ingress"]
-        assert [peer["ipBlock"]["cidr"] for peer in rule["from"]] == list(LISTED.allowlist)
+        assert [peer["ipBlock"]["cidr"] for peer in rule["from"]] == CIDRS
     ports = [
         [(p["port"], p.get("endPort", p["port"])) for p in one["spec"]["ingress"][0]["ports"]]
         for one in (awake, asleep)

@@ -11,6 +11,7 @@ from xml.etree import ElementTree
 import pytest
 
 from clickhouse_byoc.contract.model import (
+    AllowedNetwork,
     Deployment,
     Disk,
     Encryption,
@@ -210,7 +211,11 @@ SAME = {
     "another count": (DEPLOYMENT, LAKE, replace(MAIN, replicas=5)),
     "other bounds": (DEPLOYMENT, LAKE, replace(MAIN, largest=Size(units=80))),
     "another generation": (DEPLOYMENT, LAKE, replace(MAIN, generation=7)),
-    "another allowlist": (DEPLOYMENT, LAKE, replace(MAIN, allowlist=("10.0.0.0/8",))),
+    "another allowlist": (
+        DEPLOYMENT,
+        LAKE,
+        replace(MAIN, allowlist=(AllowedNetwork(cidr="10.0.0.0/8"),)),
+    ),
 }
 OTHER = {
     "another size": (DEPLOYMENT, LAKE, replace(MAIN, size=Size(units=4))),

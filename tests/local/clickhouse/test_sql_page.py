@@ -7,6 +7,7 @@ from uuid import UUID
 
 import pytest
 
+from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.operations.sql.console import Console
 from clickhouse_byoc.operations.sql.target import Target
@@ -60,7 +61,11 @@ def browser(api: Api, running: Server, monkeypatch: pytest.MonkeyPatch) -> FakeB
     infrastructure = Infrastructure(id=UUID(int=1), cloud_provider="aws", region_id="eu-central-1")
     state = ClusterState(infrastructure_id=infrastructure.id, seen_at=None)
     known = KnownService(
-        infrastructure=infrastructure, state=state, document=DOCUMENT, warehouse=None
+        infrastructure=infrastructure,
+        state=state,
+        spec=service_from(DOCUMENT),
+        document=DOCUMENT,
+        warehouse=None,
     )
     base = f"http://{running.address}:{HTTP_PORT}/"
     target = Target(base=base, user="default", password=DEFAULT_PASSWORD)

@@ -13,6 +13,9 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.stored_spec import (
+    private_endpoints_after,
+)
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.problems import ApiError, Problem
@@ -79,8 +82,7 @@ def add_private_endpoint(
     entry = asked.model_dump(exclude_none=True)
 
     def added(spec: Document) -> Document:
-        others = [each for each in spec.get("privateEndpoints") or () if each["id"] != asked.id]
-        return {"privateEndpoints": [*others, entry]}
+        return {"privateEndpoints": private_endpoints_after(spec, [entry], {asked.id})}
 
     services_of(known).edit(known.service.name, added)
     known.record(

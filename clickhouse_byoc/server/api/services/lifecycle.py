@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import partial
 from typing import Annotated, Any
 from uuid import UUID
@@ -10,10 +11,18 @@ from fastapi import APIRouter, Query, Response
 from sqlalchemy import delete
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.objects import draft_service
+from clickhouse_byoc.contract.stored_spec import (
+    differing_fields,
+    private_endpoints_after,
+    stored_fields,
+    stored_spec,
+    tags_after,
+)
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.backups.backups import Backups, Source
 from clickhouse_byoc.operations.cluster import BACKUP, WAREHOUSE
-from clickhouse_byoc.operations.services.allowlist import changed_allowlist
+from clickhouse_byoc.operations.services.allowlist import allowlist_after
 from clickhouse_byoc.operations.services.creation import (
     CreatedService,
     ServiceCreation,
@@ -32,11 +41,9 @@ from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.bodies import (
     EndpointBody,
-    IdChange,
     NewServiceBody,
     ServiceChange,
     StateBody,
-    TagChange,
 )
 from clickhouse_byoc.server.api.services.responses import (
     changed_answer,
@@ -108,7 +115,7 @@ def create_service(
     refuse_new_service_beyond_quotas(
         known.plane,
         infrastructure,
-        replicas=largest_replicas(service_spec(request, "")),
+        replicas=largest_replicas(draft_service(service_spec(request, ""))),
         warehouse=request.warehouse,
     )
     created = ServiceCreation(cluster=cluster).create(request)
@@ -194,7 +201,7 @@ def change_service(
         )
     if asked.enable_core_dumps:
         raise ApiError(Problem.FORBIDDEN, "Core dumps are not available in this organization.")
-    before = ((known.service.warehouse or {}).get("spec") or {}).get("channel", "default")
+    before = known.service.warehouse_spec.channel.value
     if asked.release_channel is not None:
         # The whole warehouse has one channel, so the primary's permission counts as well.
         known.require(Permission.MANAGE_SERVICE, primary_id(known))
@@ -218,40 +225,30 @@ def changed_fields(spec: Document, asked: ServiceChange) -> Document:
     if asked.name is not None:
         found["displayName"] = asked.name
     if access := asked.ip_access_list:
-        found["allowlist"] = changed_allowlist(
-            spec.get("allowlist"),
+        found["allowlist"] = allowlist_after(
+            draft_service(spec).allowlist,
             [each.network() for each in access.add],
             [each.source for each in access.remove],
         )
-    if asked.tags:
-        found["tags"] = changed_tags(spec.get("tags") or [], asked.tags)
-    if asked.private_endpoint_ids:
-        before = spec.get("privateEndpoints") or []
-        found["privateEndpoints"] = changed_ids(before, asked.private_endpoint_ids)
-    return {name: value for name, value in found.items() if value != spec.get(name, [])}
+    if tags := asked.tags:
+        added = {each.key: each.value or "" for each in tags.add}
+        found["tags"] = tags_after(spec, added, {each.key for each in tags.remove})
+    if ids := asked.private_endpoint_ids:
+        entries = [{"id": each} for each in ids.add]
+        found["privateEndpoints"] = private_endpoints_after(spec, entries, ids.remove)
+    return differing_fields(spec, found)
 
 
 def record_changes(known: ServiceAccess, changed: Document) -> None:
-    specs = known.service.document["spec"], changed["spec"]
     for activity, fields in ACTIVITIES.items():
-        old, new = (
-            {SHOWN_AS.get(name, name): spec.get(name) or None for name in fields} for spec in specs
-        )
+        old, new = (shown_fields(each, fields) for each in (known.service.document, changed))
         if old != new:
             known.record(activity, service_id=known.service_id, before=old, after=new)
 
 
-def changed_tags(tags: list[Document], asked: TagChange) -> list[Document]:
-    removed = {each.key for each in asked.remove}
-    kept = {each["key"]: each for each in tags if each["key"] not in removed}
-    kept |= {each.key: {"key": each.key, "value": each.value or ""} for each in asked.add}
-    return list(kept.values())
-
-
-def changed_ids(endpoints: list[Document], asked: IdChange) -> list[Document]:
-    kept = {each["id"]: each for each in endpoints if each["id"] not in asked.remove}
-    added = [{"id": each} for each in asked.add if each not in kept]
-    return [*kept.values(), *added]
+def shown_fields(service: Document, names: Sequence[str]) -> Document:
+    stored = stored_fields(stored_spec(service), names)
+    return {SHOWN_AS.get(name, name): stored.get(name) or None for name in names}
 
 
 def require_warehouse(known: ServiceAccess) -> None:
@@ -264,8 +261,7 @@ def primary_id(known: ServiceAccess) -> UUID:
     found = (
         each.id
         for each in cluster.services
-        if each.document["isPrimary"]
-        and each.service["spec"]["warehouse"] == known.service.warehouse_name
+        if each.spec.is_primary and each.spec.warehouse == known.service.warehouse_name
     )
     return next(found, known.service_id)
 
@@ -293,7 +289,7 @@ def delete_service(
 ) -> Response:
     """Deletion is asynchronous. Until it finishes, the service is in the state terminating.
     `force` is not in the cloud's API: it stands for a stop and a deletion in one request."""
-    state = state_of(signs_in(known.service.document))
+    state = state_of(signs_in(known.service.spec, known.service.status))
     if force and state in (ServiceState.RUNNING, ServiceState.PARTIALLY_RUNNING):
         known.require(Permission.MANAGE_SERVICE, known.service_id)
     elif state not in CAN_BE_DELETED:

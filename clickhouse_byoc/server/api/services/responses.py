@@ -16,6 +16,7 @@ from clickhouse_byoc.server.api.tag_filter import has_tags
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState
 from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.identity.permissions import UNNAMED_SERVICE, Permission
+from clickhouse_byoc.server.services.rendered_services import render_service
 
 STATE_AGE = "X-State-Age"
 """In seconds. Sent if a cluster cannot be reached, with its last known state."""
@@ -36,7 +37,11 @@ def changed_answer(known: ServiceAccess) -> Response:
 def answer_with(known: ServiceAccess, found: KnownService) -> Response:
     state = found.state
     cluster = known.plane.rendered.of(found.infrastructure, state)
-    return answer(known.request, [with_age(cluster.by_id[known.service_id].text, state)], [state])
+    # What the list leaves out cannot be read. Rendering it again raises the reason.
+    service = cluster.by_id.get(known.service_id) or render_service(
+        found.infrastructure, state, found.document
+    )
+    return answer(known.request, [with_age(service.text, state)], [state])
 
 
 def services_answer(known: OrganizationAccess, tags: dict[str, str | None]) -> Response:

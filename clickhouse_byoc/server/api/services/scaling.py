@@ -8,7 +8,9 @@ from typing import Annotated, Any
 from fastapi import APIRouter, Response
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.releases import WINDOW_HOURS
+from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.operations.services.scaling import Scaling
 from clickhouse_byoc.operations.services.weekly_schedule import SUNDAY_FIRST, WeeklyEntry, rules
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
@@ -47,9 +49,9 @@ def change_scaling(known: Scaler, asked: ScalingBody) -> Response:
 
 @router.get(SERVICE + "/scalingSchedule")
 def schedule(known: Viewer) -> Response:
-    if not known.service.document["spec"].get("schedule"):
+    if not known.service.spec.schedule:
         raise ApiError(Problem.NOT_FOUND, "The service has no scaling schedule.")
-    return success(known.request, schedule_document(known.service.document))
+    return success(known.request, schedule_document(known.service.spec, known.service.status))
 
 
 @router.post(SERVICE + "/scalingSchedule")
@@ -58,7 +60,7 @@ def replace_schedule(known: Scaler, asked: ScheduleBody) -> Response:
     if not asked.entries:
         remove(known)
         return success(known.request, {"entries": [], "baseConfig": {}})
-    base = base_sizes(known.service.document)
+    base = base_sizes(known.service.spec, known.service.status)
     own = {
         "autoscaling_mode": base.mode,
         "idle_scaling": base.sleeps,
@@ -70,7 +72,9 @@ def replace_schedule(known: Scaler, asked: ScheduleBody) -> Response:
         known.service.name, lambda spec: {"schedule": rules(entries, spec, today)}
     )
     known.record("service_update_autoscaling_schedule", service_id=known.service_id)
-    return success(known.request, schedule_document(changed))
+    return success(
+        known.request, schedule_document(service_from(changed), changed.get("status") or {})
+    )
 
 
 def entry_of(asked: EntryBody, own: dict[str, Any]) -> WeeklyEntry:
@@ -94,25 +98,25 @@ def remove(known: ServiceAccess) -> None:
 
 @router.get(SERVICE + "/upgradeWindow")
 def upgrade_window(known: Viewer) -> Response:
-    window = ((known.service.warehouse or {}).get("spec") or {}).get("maintenanceWindow")
+    window = known.service.warehouse_spec.window
     if window is None:
         raise ApiError(Problem.NOT_FOUND, "The service has no upgrade window.")
-    return success(known.request, window_document(window))
+    return success(known.request, window_document(DAYS[window.weekday], window.start_hour))
 
 
-def window_document(window: Document) -> Document:
+def window_document(day: str, start_hour: int) -> Document:
     return {
-        "weekday": SUNDAY_FIRST.index(window["weekday"]),
-        "startHourUtc": window["startHourUtc"],
+        "weekday": SUNDAY_FIRST.index(day),
+        "startHourUtc": start_hour,
         "duration": WINDOW_HOURS[1] - WINDOW_HOURS[0],
     }
 
 
 @router.put(SERVICE + "/upgradeWindow")
 def set_upgrade_window(known: Manager, asked: WindowBody) -> Response:
-    window = {"weekday": SUNDAY_FIRST[asked.weekday], "startHourUtc": asked.start_hour_utc}
-    change_window(known, window)
-    return success(known.request, window_document(window))
+    day = SUNDAY_FIRST[asked.weekday]
+    change_window(known, {"weekday": day, "startHourUtc": asked.start_hour_utc})
+    return success(known.request, window_document(day, asked.start_hour_utc))
 
 
 @router.delete(SERVICE + "/upgradeWindow")
@@ -122,7 +126,7 @@ def delete_upgrade_window(known: Manager) -> Response:
 
 
 def change_window(known: ServiceAccess, window: Document | None) -> None:
-    if known.service.document["spec"]["role"] != "primary":
+    if not known.service.spec.is_primary:
         raise ApiError(Problem.BAD_REQUEST, "cannot set upgrade window on a secondary service")
     require_warehouse(known)
     warehouses_of(known).change(known.service.warehouse_name, {"maintenanceWindow": window})

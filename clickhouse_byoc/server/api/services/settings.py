@@ -88,7 +88,7 @@ def change(known: ServiceAccess, values: dict[str, Value | None]) -> None:
 
 
 def own(known: ServiceAccess) -> dict[str, Value]:
-    return dict(known.service.document["spec"].get("settings") or {})
+    return dict(known.service.spec.settings)
 
 
 def shown(value: Value) -> str | int:

@@ -1,0 +1,43 @@
+"""Objects that this release cannot parse, such as those with a value of a newer release."""
+
+import logging
+from collections.abc import Callable, Iterable
+from functools import wraps
+from typing import TypeVar
+
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.errors import UnreadableObjectError
+
+T = TypeVar("T")
+D = TypeVar("D", bound=ReadOnlyDocument)
+log = logging.getLogger(__name__)
+
+
+def parser(parse: Callable[[ReadOnlyDocument], T]) -> Callable[[ReadOnlyDocument], T]:
+    """Makes `parse` raise UnreadableObjectError, which names the object and the fault."""
+
+    @wraps(parse)
+    def parse_or_explain(document: ReadOnlyDocument) -> T:
+        try:
+            return parse(document)
+        except (KeyError, ValueError, TypeError, AttributeError) as error:
+            name = (document.get("metadata") or {}).get("name", "")
+            fault = f"{error} is missing or unknown" if isinstance(error, KeyError) else error
+            raise UnreadableObjectError(
+                f"{document.get('kind', 'Object')} {name!r} cannot be read: {fault}.",
+                "Use the release that runs in the deployment, or correct the object with kubectl.",
+            ) from error
+
+    return parse_or_explain
+
+
+def parse_readable(parse: Callable[[D], T], documents: Iterable[D]) -> list[T]:
+    """For listings: logs an unreadable object and leaves it out. A check that protects data must
+    not use this, because it would take the object for absent."""
+    found = []
+    for document in documents:
+        try:
+            found.append(parse(document))
+        except UnreadableObjectError as error:
+            log.warning("%s It is left out.", error.problem)
+    return found
