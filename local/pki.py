@@ -5,11 +5,11 @@ from __future__ import annotations
 import base64
 import datetime
 import ipaddress
+import json
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-import yaml
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
@@ -193,7 +193,7 @@ def client_kubeconfig(server: str, authority_pem: str, certificate: str, key: st
     def encode(text: str) -> str:
         return base64.b64encode(text.encode()).decode()
 
-    return yaml.safe_dump(
+    return json.dumps(
         {
             "apiVersion": "v1",
             "kind": "Config",
@@ -217,5 +217,6 @@ def client_kubeconfig(server: str, authority_pem: str, certificate: str, key: st
             ],
             "contexts": [{"name": "local", "context": {"cluster": "local", "user": "user"}}],
             "current-context": "local",
-        }
+        },
+        indent=2,
     )

@@ -58,19 +58,17 @@ def connect(stack: str | None) -> Cluster:
 
 
 def cluster_from_file() -> Cluster:
-    import yaml
-
-    from clickhouse_byoc.operations.kubeconfig import cluster_in
+    from clickhouse_byoc.operations.kubeconfig import cluster_in, parse_kubeconfig
 
     file = Path(os.environ["KUBECONFIG"].split(os.pathsep)[0]).expanduser()
     try:
-        document = yaml.safe_load(file.read_text())
+        document = parse_kubeconfig(file.read_text())
     except OSError as error:
         raise CliError(
             f"Cannot read the kubeconfig {file}: {error.strerror}.", "Check KUBECONFIG."
         ) from error
-    except yaml.YAMLError as error:
-        raise CliError(f"The kubeconfig {file} is not valid YAML.", "Check KUBECONFIG.") from error
+    if document is None:
+        raise CliError(f"The kubeconfig {file} is empty or not valid YAML.", "Check KUBECONFIG.")
     return cluster_in(document, file)
 
 

@@ -6,8 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from clickhouse_byoc.cli.errors import UsageError
-from clickhouse_byoc.operations.deployments.deployment import LOCAL_STACK
-from clickhouse_byoc.operations.deployments.environment import read_environment
+from clickhouse_byoc.operations.deployments.environment import LOCAL_STACK, read_environment
 
 PROJECT_FILE = "Pulumi.yaml"
 ENVIRONMENT_FILE = Path(".byoc", "local", "env.json")

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
 import sys
 from collections.abc import Callable, Generator, Mapping
 from functools import partial
@@ -69,6 +68,8 @@ def token_from_file(file: Path) -> str:
 
 
 def token_from_command(argv: list[str], environment: Mapping[str, str]) -> str:
+    import subprocess  # slow to import, and most calls have a token or a certificate
+
     try:
         done = subprocess.run(argv, env=environment, capture_output=True, check=False)
     except OSError as error:

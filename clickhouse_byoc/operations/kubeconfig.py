@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import binascii
+import json
 import ssl
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -51,12 +53,22 @@ def current_context(document: Any, file: Path | None) -> Context:
 def cluster_from_text(
     text: str, stack: str, environment: Mapping[str, str] | None = None
 ) -> Cluster:
-    import yaml
-
-    document = yaml.safe_load(text)
+    document = parse_kubeconfig(text)
     if not isinstance(document, dict):
         raise OperationError(
             f"The output 'kubeconfig' of stack {stack} is not a valid kubeconfig.",
             f"Check that the cluster exists: `byoc status --stack {stack}`.",
         )
     return cluster_in(document, None, environment)
+
+
+def parse_kubeconfig(text: str) -> object:
+    """None for invalid YAML, whose error would quote credentials. Our own kubeconfigs are JSON,
+    which saves the import of yaml."""
+    with suppress(ValueError):
+        return json.loads(text)
+    import yaml
+
+    with suppress(yaml.YAMLError):
+        return yaml.safe_load(text)
+    return None

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.infra import pulumi_cli
+from clickhouse_byoc.operations.deployments.environment import LOCAL_STACK
 from clickhouse_byoc.operations.deployments.file_backend import repair_state
 
 if TYPE_CHECKING:
@@ -23,7 +24,6 @@ if TYPE_CHECKING:
     from clickhouse_byoc.operations.cluster import Cluster
     from clickhouse_byoc.operations.deployments.engine import Engine, ProjectWorkspace
 
-LOCAL_STACK = "local"
 KUBECONFIG = "kubeconfig"
 """The output that connects to the cluster."""
 

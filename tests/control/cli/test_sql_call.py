@@ -36,9 +36,12 @@ finally:
     loaded = [name for name, module in sys.modules.items() if module and name not in before]
     print(json.dumps(loaded), file=sys.stderr)
 """
-LIBRARIES = {"anyio", "certifi", "h11", "httpcore", "httpx", "idna", "sniffio", "yaml"}
+LIBRARIES = {"anyio", "certifi", "h11", "httpcore", "httpx", "idna", "sniffio"}
 """Before you add one, measure it with `python -m benchmarks.first_answer`."""
-SLOW = ("asyncio", "xml", "clickhouse_byoc.controller", "clickhouse_byoc.warehouses")
+SLOW = (
+    *("asyncio", "subprocess", "xml"),
+    *("clickhouse_byoc.controller", "clickhouse_byoc.infra", "clickhouse_byoc.warehouses"),
+)
 """Of the standard library and of our own."""
 
 

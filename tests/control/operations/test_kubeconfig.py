@@ -6,6 +6,7 @@ import base64
 import json
 import ssl
 import sys
+import traceback
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -20,7 +21,7 @@ from clickhouse_byoc.errors import OperationError, UnreachableError
 from clickhouse_byoc.local.pki import Authority, Identity, write_pair
 from clickhouse_byoc.operations.cluster import POD, Cluster
 from clickhouse_byoc.operations.kube_auth import program
-from clickhouse_byoc.operations.kubeconfig import cluster_in
+from clickhouse_byoc.operations.kubeconfig import cluster_from_text, cluster_in
 
 EXEC = "client.authentication.k8s.io/v1"
 TRUSTED = {"certificate-authority": "ca.crt"}
@@ -184,3 +185,9 @@ def test_a_fault_is_an_error_of_the_operation(
 def test_the_current_context_must_exist(url: str, name: str | None, message: str) -> None:
     with pytest.raises(OperationError, match=message):
         cluster_in(kubeconfig(url, {}) | {"current-context": name}, None)
+
+
+def test_invalid_yaml_is_reported_without_its_content() -> None:
+    with pytest.raises(OperationError, match="not a valid kubeconfig") as raised:
+        cluster_from_text("token: [s3cret", "acme")
+    assert "s3cret" not in "".join(traceback.format_exception(raised.value, limit=0))
