@@ -32,8 +32,10 @@ def ignore(*_: object, **__: object) -> None:
 
 
 def shorten_stack_traces() -> None:
-    """The SDK sends a whole stack trace with each resource, and the state stores it."""
-    if not os.environ.get(DEBUG):
+    """The SDK sends a whole stack trace with each resource, and the state stores it. Its
+    function for that is private, so a version in which it differs is left alone."""
+    own = getattr(sdk, "_get_stack_trace", None)
+    if own and not inspect.signature(own).parameters and not os.environ.get(DEBUG):
         sdk._get_stack_trace = creating_line
 
 
