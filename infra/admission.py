@@ -14,14 +14,17 @@ from clickhouse_byoc.policies.pods import AGENT_NAMESPACES
 from clickhouse_byoc.policies.rules import kubernetes_image_registry as registry_rule
 
 
-def admission(stack: str, features: frozenset[Feature]) -> tuple[AdmissionArgs, ...]:
-    """With the levels, parameters and exemptions in policies/config.json."""
-    settings, rules = find_settings(), tuple(rules_of("kubernetes_"))
-    found = admission_policies(rules, settings, stack, [name.value for name in PERMANENT])
+def admission(
+    stack: str, features: frozenset[Feature], project: Path | None = None
+) -> tuple[AdmissionArgs, ...]:
+    """With the levels, parameters and exemptions in the project's policies/config.json."""
+    chosen = find_settings(settings.find_file(project) if project else None)
+    rules = tuple(rules_of("kubernetes_"))
+    found = admission_policies(rules, chosen, stack, [name.value for name in PERMANENT])
     if Feature.LOGS in features:
         for_agents = [rule for rule in rules if AGENT_NAMESPACES not in rule.parameters]
         own = [Namespace.LOGS.value]
-        found += admission_policies(for_agents, settings, stack, own, prefix="byoc-agents")
+        found += admission_policies(for_agents, chosen, stack, own, prefix="byoc-agents")
     return tuple(
         AdmissionArgs(name=each.name, policy=each.policy, binding=each.binding) for each in found
     )

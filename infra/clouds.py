@@ -22,8 +22,9 @@ Resource = Mapping[str, Any]
 Config = TypeVar("Config", contravariant=True)
 """The configuration of a stack on this cloud."""
 
-Program = Callable[[Config, Any, Any], None]
-"""Registers all resources of a deployment, given the provider and the Tailscale key."""
+Program = Callable[[Config, Any, Any], Any]
+"""Registers all resources of a deployment, given the provider and the Tailscale key. Returns
+`Registered`."""
 
 
 class CloudSupport(Protocol[Config]):

@@ -3,6 +3,7 @@
 import math
 from dataclasses import replace
 from datetime import timedelta
+from pathlib import Path
 
 import pulumi
 
@@ -36,6 +37,7 @@ from clickhouse_byoc.infra.config.monitoring import SharedMonitoringConfig
 from clickhouse_byoc.infra.config.section import Secret
 from clickhouse_byoc.infra.config.tailscale import MonitoringAccess
 from clickhouse_byoc.infra.images.deployed import chosen_images
+from clickhouse_byoc.infra.nesting import nested_name
 from clickhouse_byoc.infra.tailscale_key import opened
 
 PRIVATE = "private"
@@ -58,6 +60,11 @@ def create_cluster_layers(
     if config.tailscale.enabled:
         create_tailscale(config, facts, platform, tailscale_key, opts)
     return platform
+
+
+def endpoint_outputs(platform: Platform) -> dict[str, pulumi.Output[str]]:
+    addresses = {"public": platform.public_hostname, "private": platform.private_hostname}
+    return {kind: address for kind, address in addresses.items() if address is not None}
 
 
 def deployment(config: AnyConfig, facts: CloudFacts) -> Deployment:
@@ -84,15 +91,15 @@ def deployment(config: AnyConfig, facts: CloudFacts) -> Deployment:
 
 
 def create_platform(config: AnyConfig, facts: CloudFacts, opts: pulumi.ResourceOptions) -> Platform:
-    described = deployment(config, facts)
+    described, project = deployment(config, facts), Path(pulumi.get_root_directory())
     return Platform(
-        "platform",
+        nested_name("platform", opts),
         PlatformArgs(
             deployment=described,
             buckets=facts.buckets,
             crds=tuple(crd_documents()),
             data_keys=facts.data_keys,
-            admission=admission(pulumi.get_stack(), described.features),
+            admission=admission(pulumi.get_stack(), described.features, project),
             readers=facts.readers,
             ingress=ingress(config, facts),
             certificates=certificates(config, facts),
@@ -153,6 +160,10 @@ def host_patterns(config: AnyConfig, offered: PrivateService | None) -> tuple[st
     return (*first, f"{{service}}.{PRIVATE}.{domain}", *further)
 
 
+def advertised_pattern(config: AnyConfig) -> str | None:
+    return None if config.endpoints.domain is None else host_patterns(config, None)[0]
+
+
 def public_hosts(config: AnyConfig) -> tuple[str, ...]:
     return (f"*.{config.endpoints.domain}", *seeded_hosts(config, ""))
 
@@ -195,7 +206,7 @@ def create_monitoring(
 ) -> None:
     monitoring = config.monitoring
     Monitoring(
-        "monitoring",
+        nested_name("monitoring", opts),
         MonitoringArgs(
             deployment=deployment(config, facts),
             prometheus=prometheus(monitoring),
@@ -264,7 +275,7 @@ def create_logs(
 ) -> None:
     logs = config.monitoring.logs
     Logs(
-        "logs",
+        nested_name("logs", opts),
         LogsArgs(
             deployment=deployment(config, facts),
             retention_days=logs.retention_days,
@@ -288,7 +299,7 @@ def create_tailscale(
     tailscale = config.tailscale
     routed = tailscale.routes or (facts.addresses.service_cidr,)
     SubnetRouter(
-        "tailscale",
+        nested_name("tailscale", opts),
         SubnetRouterArgs(
             deployment=deployment(config, facts),
             routes=tuple(map(str, routed)),

@@ -1,4 +1,4 @@
-"""Registers a deployment on its cloud."""
+"""Registers the deployment of a stack file, at the root of its stack."""
 
 import asyncio
 from pathlib import Path
@@ -16,4 +16,5 @@ async def deploy(config: AnyConfig) -> None:
     auth_key = find_auth_key(config.tailscale, Path(pulumi.get_root_directory()))
     provider = support.provider(config)
     program = await asyncio.to_thread(support.program)
-    program(config, provider, auth_key)
+    for name, value in program(config, provider, auth_key).outputs.items():
+        pulumi.export(name, value)

@@ -5,14 +5,21 @@ from collections.abc import Sequence
 import pulumi
 import pulumi_kubernetes
 
+from clickhouse_byoc.infra.nesting import nested_name
+
 
 def kubernetes_provider(
-    kubeconfig: pulumi.Input[str], after: Sequence[pulumi.Resource], name: str = "kubernetes"
+    kubeconfig: pulumi.Input[str],
+    after: Sequence[pulumi.Resource],
+    name: str = "kubernetes",
+    *,
+    parent: pulumi.Resource | None = None,
 ) -> pulumi_kubernetes.Provider:
     """Waits for everything that pods need, because those that start earlier have no identity in
     the cloud."""
+    opts = pulumi.ResourceOptions(parent=parent, depends_on=list(after))
     return pulumi_kubernetes.Provider(
-        name,
+        nested_name(name, opts),
         kubeconfig=kubeconfig,
         enable_server_side_apply=True,
         # Update in place: a replacement would delete objects that pods still mount.
@@ -20,5 +27,5 @@ def kubernetes_provider(
         enable_secret_mutable=True,
         # Overwrites manual changes and takes ownership of all fields that the program sets.
         enable_patch_force=True,
-        opts=pulumi.ResourceOptions(depends_on=list(after)),
+        opts=opts,
     )

@@ -34,6 +34,6 @@ def find_auth_key(tailscale: TailscaleConfig, root: Path) -> pulumi.Output[str] 
     return pulumi.Output.secret(key)
 
 
-def opened(secret: Secret) -> pulumi.Output[str]:
+def opened(secret: Secret | pulumi.Output[str]) -> pulumi.Output[str]:
     """Becomes a Pulumi secret immediately, and stays one."""
-    return pulumi.Output.secret(secret.text or "")
+    return pulumi.Output.secret(secret.text or "" if isinstance(secret, Secret) else secret)

@@ -5,7 +5,6 @@ stack file are ignored, and changes in the cluster do not count as drift.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
 from types import MappingProxyType
 from typing import Any
 
@@ -15,6 +14,7 @@ import pulumi_kubernetes as kubernetes
 from clickhouse_byoc.contract.limits import NEW_SYSTEM_TABLES
 from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
 from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
+from clickhouse_byoc.infra.nesting import nested_name
 
 LONGEST_START = "20m"
 LONGEST_REMOVAL = "20m"
@@ -29,57 +29,48 @@ def create_warehouses(
 ) -> None:
     """`after` includes the controller, so that it still runs to clean up during a destroy. `places`
     has further fields of the specs of warehouses, by name."""
+
+    def seed(*dependencies: pulumi.Resource) -> pulumi.ResourceOptions:
+        own = pulumi.ResourceOptions(depends_on=[*after, *dependencies], ignore_changes=["spec"])
+        return pulumi.ResourceOptions.merge(opts, own)
+
     for warehouse in warehouses:
-        parent = create_seed(
-            Seed(
-                kind="Warehouse",
-                name=warehouse.name,
-                spec={**warehouse_spec(warehouse), **places.get(warehouse.name, {})},
-            ),
-            after,
-            opts,
-        )
+        name = nested_name(f"warehouse-{warehouse.name}", opts)
+        made = create_warehouse(name, warehouse, places.get(warehouse.name, {}), seed())
         for service in warehouse.services:
-            create_seed(
-                Seed(
-                    kind="Service",
-                    name=service.name,
-                    spec=service_spec(service, warehouse),
-                    annotations={"pulumi.com/waitFor": "condition=Ready"},
-                ),
-                [*after, parent],
-                opts,
-            )
+            name = nested_name(f"service-{service.name}", opts)
+            create_service(name, service, warehouse, seed(made))
 
 
-@dataclass(frozen=True, kw_only=True)
-class Seed:
-    kind: str
-    name: str
-    spec: Mapping[str, Any]
-    annotations: Mapping[str, str] = field(default_factory=dict)
+def create_warehouse(
+    name: str, warehouse: WarehouseConfig, place: Mapping[str, Any], opts: pulumi.ResourceOptions
+) -> pulumi.CustomResource:
+    spec = {**warehouse_spec(warehouse), **place}
+    return create_object(name, "Warehouse", {"name": warehouse.name}, spec, opts)
 
 
-def create_seed(
-    seed: Seed, after: list[pulumi.Resource], opts: pulumi.ResourceOptions
-) -> pulumi.Resource:
-    own = pulumi.ResourceOptions(
-        depends_on=after,
-        ignore_changes=["spec"],
-        custom_timeouts=pulumi.CustomTimeouts(create=LONGEST_START, delete=LONGEST_REMOVAL),
-    )
-    resource: pulumi.Resource = kubernetes.apiextensions.CustomResource(
-        f"{seed.kind.lower()}-{seed.name}",
+def create_service(
+    name: str, service: ServiceConfig, warehouse: WarehouseConfig, opts: pulumi.ResourceOptions
+) -> pulumi.CustomResource:
+    metadata = {"name": service.name, "annotations": {"pulumi.com/waitFor": "condition=Ready"}}
+    return create_object(name, "Service", metadata, service_spec(service, warehouse), opts)
+
+
+def create_object(
+    name: str,
+    kind: str,
+    metadata: Mapping[str, Any],
+    spec: Mapping[str, Any],
+    opts: pulumi.ResourceOptions,
+) -> pulumi.CustomResource:
+    timeouts = pulumi.CustomTimeouts(create=LONGEST_START, delete=LONGEST_REMOVAL)
+    resource: pulumi.CustomResource = kubernetes.apiextensions.CustomResource(
+        name,
         api_version=API_VERSION,
-        kind=seed.kind,
-        metadata={
-            "name": seed.name,
-            "namespace": NAMESPACE,
-            "labels": LABELS,
-            **({"annotations": dict(seed.annotations)} if seed.annotations else {}),
-        },
-        spec=dict(seed.spec),
-        opts=pulumi.ResourceOptions.merge(opts, own),
+        kind=kind,
+        metadata={**metadata, "namespace": NAMESPACE, "labels": LABELS},
+        spec=dict(spec),
+        opts=pulumi.ResourceOptions.merge(opts, pulumi.ResourceOptions(custom_timeouts=timeouts)),
     )
     return resource
 

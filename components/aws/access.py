@@ -39,6 +39,8 @@ class AccessArgs:
     """The CI system that plans and applies; its roles are created with the access roles."""
     reading_principal: str | None = None
     """Roles in the operator's account that may only plan."""
+    hosted_zone_id: pulumi.Input[str] | None = None
+    """Replaces that of the scope, which cannot hold an Output."""
 
 
 class Access(pulumi.ComponentResource):
@@ -121,6 +123,7 @@ class Access(pulumi.ComponentResource):
                 boundary_arn=self.boundary_arn,
                 tags=self._args.tags,
                 operator=self._args.operator,
+                hosted_zone_id=self._args.hosted_zone_id,
             ),
             self._child,
         ).arns

@@ -1,7 +1,7 @@
 """IAM roles for the deployment's nodes, pods and AWS services."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import pulumi
 from pulumi_aws import iam
@@ -26,6 +26,8 @@ class DeploymentRolesArgs:
     boundary_arn: pulumi.Input[str]
     tags: Tags
     operator: Operator | None = None
+    hosted_zone_id: pulumi.Input[str] | None = None
+    """Replaces that of the scope, which cannot hold an Output."""
 
 
 class DeploymentRoles(pulumi.ComponentResource):
@@ -68,8 +70,19 @@ class DeploymentRoles(pulumi.ComponentResource):
             for pattern in spec.managed_policies
         ]
         if spec.rows:
-            policy = to_json(document(spec.rows, scope))
+            policy = role_policy(spec, args)
             parts.append(
                 iam.RolePolicy(name, name="rights", role=role.name, policy=policy, opts=child).id
             )
         return once(role.arn, parts)
+
+
+def role_policy(spec: DeploymentRole, args: DeploymentRolesArgs) -> pulumi.Input[str]:
+    """Only policies that name the zone wait for it, so that a preview shows the others."""
+
+    def for_zone(zone: str) -> str:
+        return to_json(document(spec.rows, replace(args.scope, hosted_zone=zone)))
+
+    if args.hosted_zone_id is None or for_zone("one") == for_zone("another"):
+        return to_json(document(spec.rows, args.scope))
+    return pulumi.Output.from_input(args.hosted_zone_id).apply(for_zone)

@@ -17,7 +17,7 @@ from clickhouse_byoc.permissions.aws.names import Scope
 class EncryptionArgs:
     scope: Scope
     tags: Tags
-    own_keys: Mapping[KeyPurpose, str] = field(default_factory=dict)
+    own_keys: Mapping[KeyPurpose, pulumi.Input[str]] = field(default_factory=dict)
     """ARNs of the customer's keys to use instead of new ones."""
     tde: bool = False
     """Whether servers encrypt data with their own data keys."""

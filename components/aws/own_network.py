@@ -8,10 +8,10 @@ import pulumi
 
 @dataclass(frozen=True, kw_only=True)
 class OwnNetworkArgs:
-    vpc_id: str
-    private_subnet_ids: Mapping[str, str]
+    vpc_id: pulumi.Input[str]
+    private_subnet_ids: Mapping[str, pulumi.Input[str]]
     """By zone."""
-    public_subnet_ids: Mapping[str, str] = field(default_factory=dict)
+    public_subnet_ids: Mapping[str, pulumi.Input[str]] = field(default_factory=dict)
 
 
 class OwnNetwork(pulumi.ComponentResource):
@@ -36,5 +36,5 @@ class OwnNetwork(pulumi.ComponentResource):
         self.register_outputs({"vpc_id": self.vpc_id})
 
 
-def outputs(ids: Mapping[str, str]) -> Mapping[str, pulumi.Output[str]]:
+def outputs(ids: Mapping[str, pulumi.Input[str]]) -> Mapping[str, pulumi.Output[str]]:
     return {zone: pulumi.Output.from_input(subnet_id) for zone, subnet_id in ids.items()}

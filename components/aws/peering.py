@@ -27,7 +27,7 @@ class PeerSide:
 @dataclass(frozen=True, kw_only=True)
 class PeerVpc:
     name: str
-    vpc_id: str
+    vpc_id: pulumi.Input[str]
     account: str
     region: str
     cidrs: tuple[IPv4Network, ...]

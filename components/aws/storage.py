@@ -26,7 +26,7 @@ class Replica:
     """Where backups are copied to."""
 
     region: str
-    key_arn: str
+    key_arn: pulumi.Input[str]
     role_arn: pulumi.Input[str]
 
 

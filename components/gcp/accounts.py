@@ -87,7 +87,7 @@ class GrantsArgs:
     emails: Mapping[str, pulumi.Input[str]]
     """Of the service accounts, by suffix. Pods without one get their roles directly."""
     bucket_names: Mapping[BucketPurpose, pulumi.Input[str]]
-    dns_zone: str | None = None
+    dns_zone: pulumi.Input[str] | None = None
     workload_pool: pulumi.Input[str]
     """From the cluster, because the pool exists with the first cluster of a project."""
     project_number: pulumi.Input[str] | None = None

@@ -20,7 +20,7 @@ class EndpointArgs:
     subnetwork: pulumi.Input[str] | None = None
     """For a private address."""
     hosts: tuple[str, ...] = ()
-    dns_zone: str | None = None
+    dns_zone: pulumi.Input[str] | None = None
     """Zone for the records of the hosts; None to create none."""
 
 

@@ -87,7 +87,7 @@ def load_balancers(scope: Scope) -> LoadBalancers:
     )
 
 
-def cloud_dns(project: str, zone: str) -> DnsSolver:
+def cloud_dns(project: str, zone: pulumi.Input[str]) -> DnsSolver:
     return DnsSolver(provider="cloudDNS", settings={"project": project, "hostedZoneName": zone})
 
 

@@ -22,7 +22,7 @@ class EncryptionArgs:
     them."""
     data_keys: bool = False
     """Whether there is a key for the data keys of warehouses."""
-    own_keys: Mapping[KeyPurpose, str] = field(default_factory=dict)
+    own_keys: Mapping[KeyPurpose, pulumi.Input[str]] = field(default_factory=dict)
     """Names of the customer's keys to use instead of new ones."""
     key_ring: str | None = None
     rotation: timedelta = timedelta(days=365)

@@ -11,8 +11,8 @@ from clickhouse_byoc.permissions.gcp.names import Scope
 @dataclass(frozen=True, kw_only=True)
 class OwnNetworkArgs:
     scope: Scope
-    network: str
-    subnetwork: str
+    network: pulumi.Input[str]
+    subnetwork: pulumi.Input[str]
     pods_range: str
     services_range: str
     host_project: str | None = None
@@ -32,8 +32,10 @@ class OwnNetwork(pulumi.ComponentResource):
         super().__init__("byoc:gcp:OwnNetwork", name, None, opts)
         project = f"projects/{args.host_project or args.scope.project}"
         self.subnet = Subnet(
-            network=f"{project}/global/networks/{args.network}",
-            subnetwork=f"{project}/regions/{args.scope.region}/subnetworks/{args.subnetwork}",
+            network=pulumi.Output.concat(f"{project}/global/networks/", args.network),
+            subnetwork=pulumi.Output.concat(
+                f"{project}/regions/{args.scope.region}/subnetworks/", args.subnetwork
+            ),
             pods_range=args.pods_range,
             services_range=args.services_range,
         )

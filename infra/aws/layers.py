@@ -32,6 +32,7 @@ from clickhouse_byoc.infra.config.aws.node_pools import (
 )
 from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
 from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.nesting import nested_name
 from clickhouse_byoc.infra.operation import is_destroy
 
 AMI_TYPES = {Architecture.X86: AmiType.X86, Architecture.ARM: AmiType.ARM}
@@ -70,7 +71,7 @@ def create_layers(config: StackConfig, opts: pulumi.ResourceOptions) -> Layers:
 
 def create_access(config: StackConfig, opts: pulumi.ResourceOptions) -> Access:
     return Access(
-        "access",
+        nested_name("access", opts),
         AccessArgs(
             scope=scope.scope(config),
             tags=scope.tags(config),
@@ -83,6 +84,7 @@ def create_access(config: StackConfig, opts: pulumi.ResourceOptions) -> Access:
             make_deployment_roles=scope.makes_deployment_roles(config),
             pipelines=scope.pipelines(config),
             reading_principal=config.access.reading_principal,
+            hosted_zone_id=config.endpoints.hosted_zone_id,
         ),
         opts,
     )
@@ -91,7 +93,7 @@ def create_access(config: StackConfig, opts: pulumi.ResourceOptions) -> Access:
 def create_encryption(config: StackConfig, opts: pulumi.ResourceOptions) -> Encryption:
     encryption = config.encryption
     return Encryption(
-        "encryption",
+        nested_name("encryption", opts),
         EncryptionArgs(
             scope=scope.scope(config),
             tags=scope.tags(config),
@@ -99,7 +101,7 @@ def create_encryption(config: StackConfig, opts: pulumi.ResourceOptions) -> Encr
             tde=encryption.tde,
             rotation=timedelta(days=encryption.rotation_days),
             deletion_window=timedelta(days=encryption.deletion_window_days),
-            protect_keys=not is_destroy(),
+            protect_keys=opts.protect is not False and not is_destroy(),
         ),
         opts,
     )
@@ -114,7 +116,7 @@ def create_storage(
 ) -> Storage:
     storage, retention = config.storage, config.retention
     return Storage(
-        "storage",
+        nested_name("storage", opts),
         StorageArgs(
             scope=scope.scope(config),
             tags=scope.tags(config),
@@ -163,7 +165,7 @@ def create_cluster(
     cluster = config.cluster
     dns = {Addon.CERT_MANAGER, Addon.EXTERNAL_DNS} if config.endpoints.hosted_zone_id else set()
     return Cluster(
-        "cluster",
+        nested_name("cluster", opts),
         ClusterArgs(
             scope=scope.scope(config),
             tags=scope.tags(config),

@@ -19,6 +19,7 @@ from clickhouse_byoc.infra.config.aws.egress import Egress, HubSubnets, needs_pu
 from clickhouse_byoc.infra.config.aws.network import FlowLogTraffic
 from clickhouse_byoc.infra.config.aws.peering import AccepterConfig, PeeringConfig
 from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.nesting import nested_name
 
 
 def create_network(
@@ -27,7 +28,7 @@ def create_network(
     network = config.network
     if network.vpc is not None:
         return OwnNetwork(
-            "network",
+            nested_name("network", opts),
             OwnNetworkArgs(
                 vpc_id=network.vpc.id,
                 private_subnet_ids=network.vpc.private_subnets,
@@ -36,19 +37,19 @@ def create_network(
             opts,
         )
     return Network(
-        "network",
+        nested_name("network", opts),
         NetworkArgs(
             scope=scope.scope(config),
             tags=scope.tags(config),
             cidr=network.cidr,
             zones=network.zones,
             nat_zones=nat_zones(config),
-            hub=hub(config),
+            hub=hub(config, opts),
             public_subnets=needs_public_subnets(config),
             tags_default_group=config.access.role_arn is None,
             interface_endpoints=tuple(e.value for e in network.interface_endpoints),
             flow_logs=flow_logs,
-            peers=tuple(peer(config, peering) for peering in config.peering),
+            peers=tuple(peer(config, peering, opts) for peering in config.peering),
         ),
         opts,
     )
@@ -62,7 +63,7 @@ def nat_zones(config: StackConfig) -> tuple[str, ...]:
     return zones.get(config.network.egress, ())
 
 
-def hub(config: StackConfig) -> HubTarget | None:
+def hub(config: StackConfig, opts: pulumi.ResourceOptions) -> HubTarget | None:
     wanted = config.network.hub
     if wanted is None or config.network.egress is not Egress.HUB:
         return None
@@ -71,7 +72,7 @@ def hub(config: StackConfig) -> HubTarget | None:
         transit_gateway_id=wanted.transit_gateway_id,
         own_subnets=wanted.subnets is HubSubnets.DEDICATED,
         share_arn=wanted.accept_share_arn,
-        accepter=other_account("hub", role_arn, config.region) if role_arn else None,
+        accepter=other_account("hub", role_arn, config.region, opts) if role_arn else None,
     )
 
 
@@ -89,7 +90,7 @@ def flow_log_target(
     )
 
 
-def peer(config: StackConfig, peering: PeeringConfig) -> PeerVpc:
+def peer(config: StackConfig, peering: PeeringConfig, opts: pulumi.ResourceOptions) -> PeerVpc:
     region = peering.region or config.region
     return PeerVpc(
         name=peering.name,
@@ -97,27 +98,32 @@ def peer(config: StackConfig, peering: PeeringConfig) -> PeerVpc:
         account=peering.account or config.account,
         region=region,
         cidrs=peering.cidrs,
-        side=peer_side(peering.name, peering.accepter, region) if peering.accepter else None,
+        side=peer_side(peering.name, peering.accepter, region, opts) if peering.accepter else None,
     )
 
 
-def peer_side(name: str, accepter: AccepterConfig, region: str) -> PeerSide:
+def peer_side(
+    name: str, accepter: AccepterConfig, region: str, opts: pulumi.ResourceOptions
+) -> PeerSide:
     return PeerSide(
-        provider=other_account(f"peer-{name}", accepter.role_arn, region),
+        provider=other_account(f"peer-{name}", accepter.role_arn, region, opts),
         route_table_ids=accepter.route_table_ids,
         security_group_ids=accepter.security_group_ids,
         dns_resolution=accepter.dns_resolution,
     )
 
 
-def other_account(name: str, role_arn: str, region: str) -> pulumi_aws.Provider:
+def other_account(
+    name: str, role_arn: str, region: str, opts: pulumi.ResourceOptions
+) -> pulumi_aws.Provider:
     """Uses a role in the peer's account with the caller's credentials. The operator's role needs
     no additional permissions this way."""
     return pulumi_aws.Provider(
-        f"aws-{name}",
+        nested_name(f"aws-{name}", opts),
         region=region,
         allowed_account_ids=[role_arn.split(":")[4]],
         assume_roles=[
             pulumi_aws.ProviderAssumeRoleArgs(role_arn=role_arn, session_name=SESSION_NAME)
         ],
+        opts=pulumi.ResourceOptions(parent=opts.parent),
     )

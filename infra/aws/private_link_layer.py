@@ -8,12 +8,14 @@ from clickhouse_byoc.components.aws.private_link import PrivateLink, PrivateLink
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.config.aws.private_link import private_dns_name
 from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.nesting import nested_name
 
 
 def create_private_link(
     config: StackConfig,
     hostname: pulumi.Output[str] | None,
     provider: pulumi.ProviderResource,
+    parent: pulumi.Resource | None = None,
 ) -> PrivateLink | None:
     """`hostname` is the name of the ingress's private load balancer, if there is one."""
     link = config.endpoints.private_link
@@ -23,8 +25,9 @@ def create_private_link(
     if arn is None:
         assert hostname is not None
         arn = find_private_load_balancer(config, hostname, provider)
+    opts = pulumi.ResourceOptions(parent=parent, providers=[provider])
     return PrivateLink(
-        "private-link",
+        nested_name("private-link", opts),
         PrivateLinkArgs(
             scope=scope.scope(config),
             tags=scope.tags(config),
@@ -36,7 +39,7 @@ def create_private_link(
             supported_regions=link.supported_regions,
             dns_verified=link.dns_verified,
         ),
-        pulumi.ResourceOptions(providers=[provider]),
+        opts,
     )
 
 

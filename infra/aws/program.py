@@ -1,5 +1,7 @@
 """Deploys to AWS, or onboards the operator."""
 
+from typing import Any
+
 import pulumi
 import pulumi_aws
 
@@ -9,31 +11,44 @@ from clickhouse_byoc.infra.aws.layers import Layers, create_access, create_layer
 from clickhouse_byoc.infra.aws.provider import aws_provider
 from clickhouse_byoc.infra.config.stack import StackConfig
 from clickhouse_byoc.infra.kubernetes_provider import kubernetes_provider
+from clickhouse_byoc.infra.registered import Registered
 
 
 def deploy(
-    config: StackConfig, provider: pulumi_aws.Provider, auth_key: pulumi.Output[str] | None
-) -> None:
+    config: StackConfig,
+    provider: pulumi_aws.Provider,
+    auth_key: pulumi.Output[str] | None,
+    opts: pulumi.ResourceOptions | None = None,
+) -> Registered:
     """Access, encryption, network, storage and cluster, followed by the layers inside the
-    cluster."""
+    cluster. `opts` has the component that they belong to, if there is one."""
     from clickhouse_byoc.infra.aws.cloud_facts import cloud_facts
     from clickhouse_byoc.infra.aws.private_link_layer import create_private_link
-    from clickhouse_byoc.infra.cluster_layers import create_cluster_layers
+    from clickhouse_byoc.infra.cluster_layers import (
+        advertised_pattern,
+        create_cluster_layers,
+        endpoint_outputs,
+    )
     from clickhouse_byoc.infra.log_store import all_warehouses
     from clickhouse_byoc.infra.warehouses import create_warehouses
 
-    layers = create_layers(config, pulumi.ResourceOptions(providers=[provider]))
-    kubernetes = kubernetes_provider(layers.cluster.kubeconfig, [layers.cluster])
-    inside = pulumi.ResourceOptions(providers=[kubernetes])
+    opts = pulumi.ResourceOptions.merge(opts, pulumi.ResourceOptions(providers=[provider]))
+    parent, layers = opts.parent, create_layers(config, opts)
+    kubernetes = kubernetes_provider(layers.cluster.kubeconfig, [layers.cluster], parent=parent)
+    inside = pulumi.ResourceOptions(parent=parent, providers=[kubernetes])
     platform = create_cluster_layers(config, cloud_facts(config, layers), auth_key, inside)
-    seeds = pulumi.ResourceOptions(provider=kubernetes)
+    seeds = pulumi.ResourceOptions(parent=parent, provider=kubernetes)
     create_warehouses(all_warehouses(config), [platform], seeds)
-    export_deployment(config, layers)
-    endpoints = {"public": platform.public_hostname, "private": platform.private_hostname}
-    pulumi.export("endpoints", {kind: name for kind, name in endpoints.items() if name})
-    if (link := create_private_link(config, platform.private_hostname, provider)) is not None:
-        told = {"serviceName": link.service_name, "dnsRecord": link.dns_record}
-        pulumi.export("privateLink", told)
+    outputs = layer_outputs(config, layers) | {"endpoints": endpoint_outputs(platform)}
+    link = create_private_link(config, platform.private_hostname, provider, parent)
+    if link is not None:
+        outputs["privateLink"] = {"serviceName": link.service_name, "dnsRecord": link.dns_record}
+    return Registered(
+        outputs=outputs,
+        kubernetes=kubernetes,
+        before_warehouses=[platform],
+        host_pattern=advertised_pattern(config),
+    )
 
 
 def onboard(config: StackConfig) -> None:
@@ -51,21 +66,21 @@ def onboard(config: StackConfig) -> None:
         pulumi.export("roleArns", dict(access.role_arns))
 
 
-def export_deployment(config: StackConfig, layers: Layers) -> None:
-    pulumi.export("deployment", config.name)
-    pulumi.export("region", config.region)
-    pulumi.export("account", config.account)
-    pulumi.export("clusterName", layers.cluster.cluster_name)
-    pulumi.export("clusterEndpoint", layers.cluster.endpoint)
-    pulumi.export("kubeconfig", layers.cluster.kubeconfig)
-    pulumi.export("vpcId", layers.network.vpc_id)
-    pulumi.export("natAddresses", dict(layers.network.nat_addresses))
-    pulumi.export(
-        "buckets", {purpose.value: name for purpose, name in layers.storage.bucket_names.items()}
-    )
-    pulumi.export("roleArns", dict(layers.access.role_arns))
-    if layers.access.access_role_arns:
-        pulumi.export("accessRoleArns", by_phase(layers.access))
+def layer_outputs(config: StackConfig, layers: Layers) -> dict[str, Any]:
+    access = layers.access
+    return {
+        "deployment": config.name,
+        "region": config.region,
+        "account": config.account,
+        "clusterName": layers.cluster.cluster_name,
+        "clusterEndpoint": layers.cluster.endpoint,
+        "kubeconfig": layers.cluster.kubeconfig,
+        "vpcId": layers.network.vpc_id,
+        "natAddresses": dict(layers.network.nat_addresses),
+        "buckets": {purpose.value: name for purpose, name in layers.storage.bucket_names.items()},
+        "roleArns": dict(access.role_arns),
+        **({"accessRoleArns": by_phase(access)} if access.access_role_arns else {}),
+    }
 
 
 def by_phase(access: Access) -> dict[str, pulumi.Output[str]]:

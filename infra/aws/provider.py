@@ -1,22 +1,26 @@
 """The AWS provider of a stack."""
 
+import pulumi
 import pulumi_aws
 
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.aws.clients import SESSION_NAME
 from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.nesting import nested_name
 
 
-def aws_provider(config: StackConfig) -> pulumi_aws.Provider:
+def aws_provider(config: StackConfig, parent: pulumi.Resource | None = None) -> pulumi_aws.Provider:
     """Restricted to the deployment's account and region; credentials of other accounts are
     rejected."""
+    opts = pulumi.ResourceOptions(parent=parent)
     return pulumi_aws.Provider(
-        "aws",
+        nested_name("aws", opts),
         region=config.region,
         profile=config.access.profile,
         allowed_account_ids=[config.account],
         default_tags=default_tags(config),
         assume_roles=assumed_roles(config),
+        opts=opts,
     )
 
 

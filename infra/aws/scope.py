@@ -20,6 +20,7 @@ from clickhouse_byoc.permissions.phases import Phase
 
 
 def scope(config: StackConfig) -> Scope:
+    zone = config.endpoints.hosted_zone_id
     return Scope(
         name=config.name,
         region=config.region,
@@ -27,7 +28,7 @@ def scope(config: StackConfig) -> Scope:
         partition=partition_of(config.region),
         access_role=config.access.role_name,
         operator_account=config.access.operator_account or "",
-        hosted_zone=config.endpoints.hosted_zone_id or "*",
+        hosted_zone=zone if isinstance(zone, str) else "*",  # the roles get an Output themselves
         replica_region=replica_region(config) or "",
     )
 

@@ -1,7 +1,7 @@
 """Validates a document and returns its configuration, or reports all of its problems."""
 
 import copy
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from itertools import islice
 from typing import Any
 
@@ -23,11 +23,12 @@ def parse(
     source: str = "configuration",
     secret_keys: frozenset[str] = frozenset(),
     typed: Typed = NOTHING_TYPED,
+    unknown: Collection[Path] = (),
 ) -> AnyConfig:
     """Validate the keys of the byoc: namespace. Values of `secret_keys` are never shown.
 
     Invalid fields are removed before the checks that compare fields, so that one run reports all
-    problems.
+    problems. Fields at the `unknown` paths hold stand-ins, so findings about them are skipped.
     """
     model = model_of(document)
     document, lost = spelled(document, model, typed)
@@ -52,7 +53,8 @@ def parse(
         messages.of_finding(finding)
         for check in checks_of(config)
         for finding in check(config)
-        if not any(_touches(path, suspects) for path in (finding.path, *finding.also))
+        if finding.path not in unknown
+        and not any(_touches(path, suspects) for path in (finding.path, *finding.also))
     )
     problems += islice(found, MOST_PROBLEMS)
     if problems:

@@ -9,7 +9,8 @@ from clickhouse_byoc.infra.config import AnyConfig, ConfigError, Problem, load_f
 from clickhouse_byoc.infra.config.stack import Cloud
 from clickhouse_byoc.infra.fixed.deletions import cluster_holders, unconfirmed
 from clickhouse_byoc.infra.fixed.refusal import ANEW, problem
-from clickhouse_byoc.infra.fixed.state import Resource, of_type
+from clickhouse_byoc.infra.fixed.state import Resource, name_of, of_type
+from clickhouse_byoc.infra.nesting import find_components
 
 
 def problems(file: Path, resources: Iterable[Resource]) -> str | None:
@@ -31,7 +32,11 @@ def refused_changes(resources: Sequence[Resource], wanted: AnyConfig) -> tuple[P
 
 
 def other_stack(resources: Sequence[Resource], wanted: AnyConfig) -> Iterator[Problem]:
-    """The program of another cloud, or that of onboarding, has none of the recorded resources."""
+    """Another program has none of the recorded resources: that of another cloud, of onboarding, or
+    one with the library."""
+    for component in find_components(resources):
+        wrong = f"would delete the Deployment {name_of(component)}, which another program created"
+        yield problem("name", wanted.name, wrong, "Use a stack of its own for this stack file")
     for cloud in Cloud:
         if not of_type(resources, f"byoc:{cloud}:Encryption"):
             continue

@@ -1,7 +1,11 @@
 """Lets the running program read the state of its own stack, from the engine."""
 
+import asyncio
+from contextlib import suppress
+from datetime import timedelta
 from typing import Any
 
+import grpc
 import pulumi
 from pulumi.runtime import rpc, settings
 from pulumi.runtime.proto import resource_pb2
@@ -12,10 +16,13 @@ from clickhouse_byoc.infra.state_layers import OWN_OBJECTS
 READ_STATE = "pulumi:pulumi:readStackResourceOutputs"
 """A function of the engine. Unlike a StackReference it returns the outputs of every resource, so it
 also works after an interrupted deployment, and after one by an earlier release."""
+MAX_ATTEMPTS = 5
+RETRY_AFTER = timedelta(milliseconds=200)
 
 
 async def find_own_state() -> list[Resource]:
-    """Calls the engine directly, because the SDK would convert every object of the cluster."""
+    """Calls the engine directly, because the SDK would convert every object of the cluster. Empty
+    under Pulumi's mocks."""
     monitor, root = settings.get_monitor(), settings.get_root_resource()
     assert monitor is not None
     assert root is not None
@@ -23,8 +30,18 @@ async def find_own_state() -> list[Resource]:
     name = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
     request = resource_pb2.ResourceInvokeRequest(tok=READ_STATE)
     request.args["stackName"] = name
-    answer = getattr(monitor.Invoke(request), "return")
-    return [resource(urn, held) for urn, held in answer["outputs"].items()]
+    answer = await invoke(monitor, request)
+    recorded = answer["outputs"] if "outputs" in answer else {}  # noqa: SIM401 - not a dict
+    return [resource(urn, held) for urn, held in recorded.items()]
+
+
+async def invoke(monitor: Any, request: Any) -> Any:
+    """A read can fail while the engine writes the state for other resources of the program."""
+    for _ in range(MAX_ATTEMPTS - 1):
+        with suppress(grpc.RpcError):
+            return getattr(monitor.Invoke(request), "return")
+        await asyncio.sleep(RETRY_AFTER.total_seconds())
+    return getattr(monitor.Invoke(request), "return")
 
 
 def resource(urn: str, held: Any) -> Resource:

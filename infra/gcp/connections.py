@@ -17,6 +17,7 @@ from clickhouse_byoc.components.gcp.private_service_connect import (
 )
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.gcp import scope
+from clickhouse_byoc.infra.nesting import nested_name
 
 
 def create_peerings(
@@ -26,7 +27,7 @@ def create_peerings(
     for peering in config.peering:
         project = peering.project or config.project
         made[peering.name] = Peering(
-            f"peering-{peering.name}",
+            nested_name(f"peering-{peering.name}", opts),
             PeeringArgs(
                 name=peering.name,
                 network=subnet.network,
@@ -44,23 +45,26 @@ def create_private_service_connect(
     subnet: Subnet,
     address: pulumi.Output[str] | None,
     provider: pulumi.ProviderResource,
+    parent: pulumi.Resource | None = None,
 ) -> PrivateServiceConnect | None:
     """`address` is that of the ingress's private load balancer."""
     offered = config.endpoints.private_service_connect
     if offered is None:
         return None
     assert address is not None
-    opts = pulumi.ResourceOptions(providers=[provider])
+    opts = pulumi.ResourceOptions(parent=parent, providers=[provider])
     of = scope.scope(config)
     if offered.subnetwork is None:
         nat = NatSubnetworkArgs(scope=of, network=subnet.network, cidr=str(offered.cidr))
-        place: pulumi.Input[str] = NatSubnetwork("private-service-nat", nat, opts).subnetwork
+        place: pulumi.Input[str] = NatSubnetwork(
+            nested_name("private-service-nat", opts), nat, opts
+        ).subnetwork
     else:
         place = pulumi.Output.from_input(subnet.subnetwork).apply(
             lambda nodes: f"{nodes.rpartition('/')[0]}/{offered.subnetwork}"
         )
     return PrivateServiceConnect(
-        "private-service",
+        nested_name("private-service", opts),
         PrivateServiceConnectArgs(
             scope=of,
             load_balancer=find_load_balancer(config, address, provider),

@@ -30,6 +30,7 @@ from clickhouse_byoc.infra.config.gcp.node_pools import NodePoolConfig, disk_typ
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.node_pools import Architecture, TaintEffect
 from clickhouse_byoc.infra.gcp import scope
+from clickhouse_byoc.infra.nesting import nested_name
 from clickhouse_byoc.infra.operation import is_destroy
 from clickhouse_byoc.permissions.gcp.deployment import CONTROLLER, OPENER, SERVER, created_accounts
 
@@ -58,8 +59,12 @@ class Layers(NamedTuple):
     data_keys: DataKeys | None
 
 
-def create_layers(config: GcpStackConfig, provider: pulumi.ProviderResource) -> Layers:
-    opts = pulumi.ResourceOptions(providers=[provider])
+def create_layers(
+    config: GcpStackConfig,
+    provider: pulumi.ProviderResource,
+    opts: pulumi.ResourceOptions | None = None,
+) -> Layers:
+    opts = pulumi.ResourceOptions.merge(opts, pulumi.ResourceOptions(providers=[provider]))
     number = find_project_number(config.project, pulumi.InvokeOptions(provider=provider))
     emails = create_accounts(config, opts)
     encryption = create_encryption(config, provider, opts)
@@ -67,7 +72,7 @@ def create_layers(config: GcpStackConfig, provider: pulumi.ProviderResource) -> 
     storage = create_storage(config, encryption, opts)
     cluster = create_cluster(config, emails, encryption, network, opts)
     grants = Grants(
-        "grants",
+        nested_name("grants", opts),
         GrantsArgs(
             scope=scope.scope(config),
             features=scope.features(config),
@@ -81,7 +86,7 @@ def create_layers(config: GcpStackConfig, provider: pulumi.ProviderResource) -> 
     )
     warehouses = {
         name: WarehouseStorage(
-            f"warehouse-{name}",
+            nested_name(f"warehouse-{name}", opts),
             WarehouseStorageArgs(
                 warehouse=name,
                 storage=storage_args(config, encryption),
@@ -111,7 +116,7 @@ def create_data_keys(
         return None
     own = {f"warehouse-{name}": made.member for name, made in warehouses.items()}
     return DataKeys(
-        "data-keys",
+        nested_name("data-keys", opts),
         DataKeysArgs(
             project=config.project,
             key_name=None
@@ -141,7 +146,7 @@ def create_accounts(
             creators_of_nodes=creators_of_nodes or {},
             after=after,
         )
-        return Accounts("accounts", args, opts).emails
+        return Accounts(nested_name("accounts", opts), args, opts).emails
     return {
         account.suffix: pulumi.Output.from_input(of.account_email(account.suffix))
         for account in created_accounts(features, identity)
@@ -154,7 +159,7 @@ def create_encryption(
     encryption, by_owner = config.encryption, scope.owner_admits_to_keys(config)
     invoking = pulumi.InvokeOptions(provider=provider)
     return Encryption(
-        "encryption",
+        nested_name("encryption", opts),
         EncryptionArgs(
             scope=scope.scope(config),
             labels=scope.labels(config),
@@ -164,7 +169,7 @@ def create_encryption(
             key_ring=encryption.key_ring,
             rotation=timedelta(days=encryption.rotation_days),
             deletion_window=timedelta(days=encryption.deletion_window_days),
-            protect_keys=not is_destroy(),
+            protect_keys=opts.protect is not False and not is_destroy(),
         ),
         opts,
     )
@@ -174,7 +179,7 @@ def create_network(config: GcpStackConfig, opts: pulumi.ResourceOptions) -> Netw
     network, of = config.network, scope.scope(config)
     if network.vpc is not None:
         return OwnNetwork(
-            "network",
+            nested_name("network", opts),
             OwnNetworkArgs(
                 scope=of,
                 network=network.vpc.name,
@@ -186,7 +191,7 @@ def create_network(config: GcpStackConfig, opts: pulumi.ResourceOptions) -> Netw
             opts,
         )
     return Network(
-        "network",
+        nested_name("network", opts),
         NetworkArgs(
             scope=of,
             labels=scope.labels(config),
@@ -203,7 +208,7 @@ def create_network(config: GcpStackConfig, opts: pulumi.ResourceOptions) -> Netw
 def create_storage(
     config: GcpStackConfig, encryption: Encryption, opts: pulumi.ResourceOptions
 ) -> Storage:
-    return Storage("storage", storage_args(config, encryption), opts)
+    return Storage(nested_name("storage", opts), storage_args(config, encryption), opts)
 
 
 def storage_args(config: GcpStackConfig, encryption: Encryption) -> StorageArgs:
@@ -236,7 +241,7 @@ def create_cluster(
     disks = disk_type(cluster.node_pools)
     assert disks is not None  # checked with the configuration
     return Cluster(
-        "cluster",
+        nested_name("cluster", opts),
         ClusterArgs(
             scope=scope.scope(config),
             labels=scope.labels(config),

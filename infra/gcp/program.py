@@ -18,8 +18,10 @@ from clickhouse_byoc.components.gcp.server_accounts import (
 )
 from clickhouse_byoc.infra.cloud_facts import CloudFacts
 from clickhouse_byoc.infra.cluster_layers import (
+    advertised_pattern,
     create_cluster_layers,
     deployment,
+    endpoint_outputs,
     private_hosts,
     public_hosts,
 )
@@ -32,44 +34,52 @@ from clickhouse_byoc.infra.gcp.layers import Layers, create_accounts, create_lay
 from clickhouse_byoc.infra.gcp.provider import gcp_provider
 from clickhouse_byoc.infra.kubernetes_provider import kubernetes_provider
 from clickhouse_byoc.infra.log_store import all_warehouses
+from clickhouse_byoc.infra.nesting import nested_name
+from clickhouse_byoc.infra.registered import Registered
 from clickhouse_byoc.infra.warehouses import create_warehouses
 from clickhouse_byoc.permissions.gcp.onboarding.plan import node_creators
 from clickhouse_byoc.permissions.names import BucketPurpose
 
 
 def deploy(
-    config: GcpStackConfig, provider: pulumi_gcp.Provider, auth_key: pulumi.Output[str] | None
-) -> None:
+    config: GcpStackConfig,
+    provider: pulumi_gcp.Provider,
+    auth_key: pulumi.Output[str] | None,
+    opts: pulumi.ResourceOptions | None = None,
+) -> Registered:
     """Accounts, encryption, network, storage and cluster, followed by the layers inside the
-    cluster."""
-    layers = create_layers(config, provider)
-    subnet = layers.network.subnet
-    peerings = create_peerings(config, subnet, pulumi.ResourceOptions(providers=[provider]))
-    endpoints = tuple(create_endpoints(config, layers, provider))
+    cluster. `opts` has the component that they belong to, if there is one."""
+    layers = create_layers(config, provider, opts)
+    parent, subnet = opts and opts.parent, layers.network.subnet
+    outside = pulumi.ResourceOptions(parent=parent, providers=[provider])
+    peerings = create_peerings(config, subnet, outside)
+    endpoints = tuple(create_endpoints(config, layers, outside))
     grants = (layers.grants, *layers.warehouses.values(), *filter(None, [layers.data_keys]))
-    ready = (layers.cluster, *grants, *endpoints, *create_admins(config, layers))
-    kubernetes = kubernetes_provider(layers.cluster.kubeconfig, ready)
-    inside = pulumi.ResourceOptions(providers=[kubernetes])
+    ready = (layers.cluster, *grants, *endpoints, *create_admins(config, layers, parent))
+    kubernetes = kubernetes_provider(layers.cluster.kubeconfig, ready, parent=parent)
+    inside = pulumi.ResourceOptions(parent=parent, providers=[kubernetes])
     facts = cloud_facts(config, layers, create_cert_manager(config, layers, inside))
     platform = create_cluster_layers(config, facts, auth_key, inside)
     servers = create_server_accounts(config, layers, facts, platform.foundation, inside)
     places = {name: place(name, layers) for name in layers.warehouses}
-    create_warehouses(
-        all_warehouses(config),
-        [platform, *servers],
-        pulumi.ResourceOptions(provider=kubernetes),
-        places,
-    )
-    export_deployment(config, layers)
+    seeds = pulumi.ResourceOptions(parent=parent, provider=kubernetes)
+    create_warehouses(all_warehouses(config), [platform, *servers], seeds, places)
+    outputs = layer_outputs(config, layers) | {"endpoints": endpoint_outputs(platform)}
     if places:
-        pulumi.export("warehouses", places)
-    offered = create_private_service_connect(config, subnet, platform.private_hostname, provider)
+        outputs["warehouses"] = places
+    address = platform.private_hostname
+    offered = create_private_service_connect(config, subnet, address, provider, parent)
     if offered is not None:
-        pulumi.export("privateServiceConnect", {"serviceName": offered.service_attachment})
+        outputs["privateServiceConnect"] = {"serviceName": offered.service_attachment}
     if peerings:
-        pulumi.export("peerings", {name: made.state for name, made in peerings.items()})
-    reached = {"public": platform.public_hostname, "private": platform.private_hostname}
-    pulumi.export("endpoints", {kind: name for kind, name in reached.items() if name})
+        outputs["peerings"] = {name: made.state for name, made in peerings.items()}
+    return Registered(
+        outputs=outputs,
+        kubernetes=kubernetes,
+        before_warehouses=[platform, *servers],
+        host_pattern=advertised_pattern(config),
+        warehouse_fields=places,
+    )
 
 
 def onboard(config: GcpStackConfig) -> None:
@@ -97,17 +107,22 @@ def onboard(config: GcpStackConfig) -> None:
         pulumi.export("serviceAccounts", dict(emails))
 
 
-def create_admins(config: GcpStackConfig, layers: Layers) -> Iterator[ClusterAdmins]:
+def create_admins(
+    config: GcpStackConfig, layers: Layers, parent: pulumi.Resource | None
+) -> Iterator[ClusterAdmins]:
     """Only for the operator; an account of the project's owner has access already."""
     accounts = scope.cluster_admins(config)
     if accounts:
-        first = kubernetes_provider(layers.cluster.kubeconfig, [layers.cluster], "kubernetes-first")
+        first = kubernetes_provider(
+            layers.cluster.kubeconfig, [layers.cluster], "kubernetes-first", parent=parent
+        )
         args = ClusterAdminsArgs(accounts=accounts)
-        yield ClusterAdmins("cluster-admins", args, pulumi.ResourceOptions(providers=[first]))
+        opts = pulumi.ResourceOptions(parent=parent, providers=[first])
+        yield ClusterAdmins(nested_name("cluster-admins", opts), args, opts)
 
 
 def create_endpoints(
-    config: GcpStackConfig, layers: Layers, provider: pulumi_gcp.Provider
+    config: GcpStackConfig, layers: Layers, opts: pulumi.ResourceOptions
 ) -> Iterator[Endpoint]:
     """Addresses for the load balancers, which GKE creates later for the ingress."""
     endpoints = config.endpoints
@@ -120,7 +135,7 @@ def create_endpoints(
     ):
         if wanted:
             yield Endpoint(
-                f"endpoint-{exposure}",
+                nested_name(f"endpoint-{exposure}", opts),
                 EndpointArgs(
                     scope=scope.scope(config),
                     labels=scope.labels(config),
@@ -129,7 +144,7 @@ def create_endpoints(
                     hosts=hosts(config),
                     dns_zone=endpoints.dns_zone,
                 ),
-                pulumi.ResourceOptions(providers=[provider]),
+                opts,
             )
 
 
@@ -139,7 +154,7 @@ def create_cert_manager(
     if not scope.makes_certificate(config):
         return ()
     args = CertManagerArgs(service_account=layers.emails.get("dns"))
-    return (CertManager("cert-manager", args, opts),)
+    return (CertManager(nested_name("cert-manager", opts), args, opts),)
 
 
 def create_server_accounts(
@@ -158,7 +173,7 @@ def create_server_accounts(
         warehouses={name: made.email for name, made in layers.warehouses.items()},
         after=after,
     )
-    return (ServerAccounts("servers", args, opts),)
+    return (ServerAccounts(nested_name("servers", opts), args, opts),)
 
 
 def place(warehouse: str, layers: Layers) -> dict[str, Any]:
@@ -171,16 +186,16 @@ def place(warehouse: str, layers: Layers) -> dict[str, Any]:
     }
 
 
-def export_deployment(config: GcpStackConfig, layers: Layers) -> None:
-    pulumi.export("deployment", config.name)
-    pulumi.export("region", config.region)
-    pulumi.export("project", config.project)
-    pulumi.export("clusterName", layers.cluster.cluster_name)
-    pulumi.export("clusterEndpoint", layers.cluster.endpoint)
-    pulumi.export("kubeconfig", layers.cluster.kubeconfig)
-    pulumi.export("network", layers.network.subnet.network)
-    pulumi.export("natAddresses", list(layers.network.nat_addresses))
-    pulumi.export(
-        "buckets", {purpose.value: name for purpose, name in layers.storage.bucket_names.items()}
-    )
-    pulumi.export("serviceAccounts", dict(layers.emails))
+def layer_outputs(config: GcpStackConfig, layers: Layers) -> dict[str, Any]:
+    return {
+        "deployment": config.name,
+        "region": config.region,
+        "project": config.project,
+        "clusterName": layers.cluster.cluster_name,
+        "clusterEndpoint": layers.cluster.endpoint,
+        "kubeconfig": layers.cluster.kubeconfig,
+        "network": layers.network.subnet.network,
+        "natAddresses": list(layers.network.nat_addresses),
+        "buckets": {purpose.value: name for purpose, name in layers.storage.bucket_names.items()},
+        "serviceAccounts": dict(layers.emails),
+    }

@@ -1,4 +1,5 @@
 import threading
+from types import SimpleNamespace
 
 import pytest
 
@@ -25,7 +26,7 @@ def provider_arrived(monkeypatch):
 def test_the_engine_gets_the_provider_while_the_program_is_imported(provider_arrived, monkeypatch):
     def program():
         assert provider_arrived.wait(30)
-        return lambda *_: None
+        return lambda *_: SimpleNamespace(outputs={})
 
     monkeypatch.setattr(support, "program", program)
     run(lambda: deploy(parse(GOOD)))

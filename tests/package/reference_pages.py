@@ -1,6 +1,7 @@
 """Write the generated parts of the pages under docs/: `python -m tests.package.reference_pages`.
 
-A page holds its own text, and between two marks what the code says.
+A page holds its own text, and between two marks what the code says. The types of the library's
+arguments are written too.
 """
 
 from __future__ import annotations
@@ -11,6 +12,7 @@ from pathlib import Path
 from clickhouse_byoc.infra.config.reference import markdown as configuration_keys
 from tests.package.access_tables import access_permissions, access_tables
 from tests.package.alert_table import alert_table
+from tests.package.argument_types import sources as argument_types
 from tests.package.command_reference import command_reference
 from tests.package.object_fields import (
     access_policy_fields,
@@ -61,6 +63,8 @@ def main() -> None:
     for name in PARTS:
         file = DOCS / name
         file.write_text(page(name, file.read_text()))
+    for file, source in argument_types().items():
+        file.write_text(source)
 
 
 if __name__ == "__main__":

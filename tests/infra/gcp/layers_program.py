@@ -6,7 +6,7 @@ from clickhouse_byoc.infra.config import load
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.gcp.connections import create_peerings, create_private_service_connect
 from clickhouse_byoc.infra.gcp.layers import create_layers
-from clickhouse_byoc.infra.gcp.program import create_endpoints, export_deployment, onboard
+from clickhouse_byoc.infra.gcp.program import create_endpoints, layer_outputs, onboard
 from clickhouse_byoc.infra.gcp.provider import gcp_provider
 
 ADDRESS = "10.255.0.9"
@@ -26,7 +26,9 @@ def create(config: GcpStackConfig) -> None:
     provider = gcp_provider(config)
     layers = create_layers(config, provider)
     subnet = layers.network.subnet
-    create_peerings(config, subnet, pulumi.ResourceOptions(providers=[provider]))
-    list(create_endpoints(config, layers, provider))
+    opts = pulumi.ResourceOptions(providers=[provider])
+    create_peerings(config, subnet, opts)
+    list(create_endpoints(config, layers, opts))
     create_private_service_connect(config, subnet, pulumi.Output.from_input(ADDRESS), provider)
-    export_deployment(config, layers)
+    for name, value in layer_outputs(config, layers).items():
+        pulumi.export(name, value)

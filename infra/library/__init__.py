@@ -1,0 +1,1 @@
+"""What `clickhouse_byoc.aws` and `clickhouse_byoc.gcp` have in common."""

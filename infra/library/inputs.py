@@ -1,0 +1,99 @@
+"""Types of arguments on every cloud. docs/configuration.md describes each field.
+
+Generated from infra/config by `python -m tests.package.reference_pages`.
+"""
+
+from collections.abc import Mapping, Sequence
+from datetime import date
+from ipaddress import IPv4Network
+from typing import Literal, Required, TypedDict
+
+import pulumi
+
+
+class PlatformArgsDict(TypedDict, total=False):
+    autoscaling: Literal["off", "recommend", "apply"]
+    await_workloads: bool
+    images: Mapping[str, str]
+    releases: Mapping[str, str | date]
+
+
+class AlertEmailArgsDict(TypedDict, total=False):
+    to: Required[Sequence[str]]
+    sender: Required[str]
+    server: Required[str]
+    user: str | None
+
+
+class LogsArgsDict(TypedDict, total=False):
+    enabled: bool
+    memory_gib: int
+    retention_days: int
+    scope: Literal["cluster", "deployment"]
+    events: bool
+
+
+class TailscaleArgsDict(TypedDict, total=False):
+    enabled: bool
+    auth_key: pulumi.Input[str] | None
+    auth_key_file: str | None
+    existing_secret: str | None
+    tags: Sequence[str]
+    hostname: str | None
+    routes: Sequence[str | IPv4Network]
+    login_server: str | None
+    monitoring: Literal["always", "onRequest"]
+
+
+class MaintenanceWindowArgsDict(TypedDict, total=False):
+    weekday: Required[Literal["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"]]
+    start_hour_utc: Required[int]
+
+
+class KeeperArgsDict(TypedDict, total=False):
+    replicas: int
+    memory_gib: int
+    volume_gib: int
+
+
+class IdleArgsDict(TypedDict, total=False):
+    enabled: bool
+    timeout_minutes: int
+
+
+class ServiceTlsArgsDict(TypedDict, total=False):
+    secret: Required[str]
+    hosts: Sequence[str]
+
+
+class ServiceSettings(TypedDict, total=False):
+    role: Required[Literal["primary", "secondary"]]
+    access: Literal["readWrite", "readOnly"]
+    replicas: int
+    memory_gib: int
+    max_memory_gib: int | None
+    idle: IdleArgsDict
+    allowed_cidrs: Sequence[str | IPv4Network]
+    tls: ServiceTlsArgsDict | None
+
+
+class ServiceArgsDict(ServiceSettings, total=False):
+    name: Required[str]
+
+
+class WarehouseSettings(TypedDict, total=False):
+    version: str | None
+    channel: Literal["fast", "default", "slow"]
+    maintenance_window: MaintenanceWindowArgsDict | None
+    storage_profile: Literal["replicated", "zero_copy", "smt"]
+    accept_experimental: bool
+    disk: Literal["objectStorage", "volume"]
+    tde: bool
+    data_retention: Literal["retain", "delete"]
+    keeper: KeeperArgsDict
+    volume_gib: int
+
+
+class WarehouseArgsDict(WarehouseSettings, total=False):
+    name: Required[str]
+    services: Required[Sequence[ServiceArgsDict]]

@@ -1,0 +1,73 @@
+"""The checks of a `Deployment` that must wait: for Outputs, and for the state of the stack."""
+
+from collections.abc import Iterator, Mapping, Sequence
+
+import pulumi
+
+from clickhouse_byoc.infra.config import AnyConfig, Problem
+from clickhouse_byoc.infra.fixed.guard import refused_changes
+from clickhouse_byoc.infra.fixed.own_state import find_own_state
+from clickhouse_byoc.infra.fixed.refusal import ANEW, problem
+from clickhouse_byoc.infra.fixed.state import STACK, Resource, first_values, name_of, values_of
+from clickhouse_byoc.infra.library.arguments import Arguments
+from clickhouse_byoc.infra.nesting import as_own_stack, find_components
+
+
+async def check_before_registration(
+    arguments: Arguments,
+    *,
+    urn: pulumi.Output[str],
+    has_aliases: bool,
+    provider_values: Mapping[str, pulumi.Output[str | None]],
+) -> list[pulumi.Resource]:
+    """Raises ArgumentError. The result is an empty `depends_on`, for which a registration waits."""
+    state, own_urn = await find_own_state(), str(await urn.future())
+    arguments = await arguments.resolve()
+    config = arguments.parse()
+    problems = list(stack_file_problems(state))
+    for field, output in provider_values.items():
+        value, wanted = await output.future(), getattr(config, field)
+        if value and value != wanted:
+            wrong = f"is not the {field} of the provider, {value}"
+            problems.append(problem(field, wanted, wrong, f"Use {value}, or another provider"))
+    if component := find_recorded(state, own_urn, config):
+        problems += refused_changes(as_own_stack(component, state), config)
+        if component["urn"] != own_urn and not has_aliases:
+            problems.append(moved(component, own_urn))
+    for each in filter(arguments.is_about_unknown, problems):
+        pulumi.log.warn(
+            f"{arguments.source}: the update will stop unless this Output keeps its value."
+            f" {arguments.describe(each)}"
+        )
+    if certain := tuple(each for each in problems if not arguments.is_about_unknown(each)):
+        raise arguments.error(certain)
+    return []
+
+
+def find_recorded(state: Sequence[Resource], urn: str, config: AnyConfig) -> Resource | None:
+    """By its URN, else by what its resources in the cloud are named after."""
+    components = find_components(state)
+    identity = config.model_dump(include={"region", "account", "project"})
+    identity["deployment"] = config.name
+    by_urn = [each for each in components if each["urn"] == urn]
+    by_identity = [each for each in components if identity.items() <= values_of(each).items()]
+    return next(iter(by_urn or by_identity), None)
+
+
+def moved(component: Resource, urn: str) -> Problem:
+    return Problem(
+        field="resource name",
+        held=name_of({"urn": urn}),
+        wrong="or its parent is new, so Pulumi would delete this deployment and create it again",
+        right=f'Undo it, or set aliases=["{component["urn"]}"] in its options',
+    )
+
+
+def stack_file_problems(state: Sequence[Resource]) -> Iterator[Problem]:
+    """A program that no longer runs the one of the stack file would delete its deployment."""
+    name = first_values(state, STACK).get("deployment")
+    layers = {(each["type"].rpartition(":")[2], name_of(each)) for each in state}
+    if name and {("Encryption", "encryption"), ("Storage", "storage")} <= layers:
+        wrong = f"has the deployment {name} of a stack file, which this program would delete"
+        right = f"Go on with its stack file, or {ANEW}"
+        yield Problem(field="stack", held=pulumi.get_stack(), wrong=wrong, right=right)

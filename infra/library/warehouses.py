@@ -1,0 +1,91 @@
+"""Warehouses and services as resources of a program. Unlike those that a deployment lists, they
+follow later changes of their arguments."""
+
+from typing import NotRequired
+
+import pulumi
+
+from clickhouse_byoc.infra.config.warehouses import Role
+from clickhouse_byoc.infra.library.deployment import BaseDeployment
+from clickhouse_byoc.infra.library.inputs import ServiceSettings, WarehouseSettings
+from clickhouse_byoc.infra.warehouses import create_service, create_warehouse
+
+
+class WarehouseArgs(WarehouseSettings):
+    deployment: BaseDeployment
+    name: NotRequired[str]
+    """The resource's name by default."""
+
+
+class Warehouse(pulumi.ComponentResource):
+    """A set of tables. It is protected, unless it or its deployment has `protect=False`."""
+
+    name: pulumi.Output[str]
+
+    def __init__(
+        self, name: str, args: WarehouseArgs, opts: pulumi.ResourceOptions | None = None
+    ) -> None:
+        source, values = f"Warehouse {name!r}", {"name": name, **args}
+        deployment = values.pop("deployment", None)
+        if not isinstance(deployment, BaseDeployment):
+            raise TypeError(f"{source}: set deployment to a Deployment resource")
+        self._list = deployment.warehouse_list
+        self._position, self._config = self._list.add_warehouse(source, values)
+        super().__init__("byoc:kubernetes:Warehouse", name, None, opts)
+        registered = self._list.registered
+        child = pulumi.ResourceOptions(
+            parent=self,
+            provider=registered.kubernetes,
+            depends_on=list(registered.before_warehouses),
+            protect=protection(opts, default=self._list.protects),
+        )
+        place = registered.warehouse_fields.get(self._config.name, {})
+        made = create_warehouse(name, self._config, place, child)
+        self._before_services = [*registered.before_warehouses, made]
+        self._protects = bool(child.protect)
+        self.name = made.id.apply(lambda _: self._config.name)
+        self.register_outputs({"name": self.name})
+
+
+class ServiceArgs(ServiceSettings):
+    warehouse: Warehouse
+    name: NotRequired[str]
+    """The resource's name by default."""
+
+
+class Service(pulumi.ComponentResource):
+    """Replicas that query a warehouse. Declare the primary first; it is protected like its
+    warehouse, because deleting it can delete the data."""
+
+    name: pulumi.Output[str]
+    host: pulumi.Output[str | None]
+    """The name to which clients connect. None if the deployment has no domain."""
+
+    def __init__(
+        self, name: str, args: ServiceArgs, opts: pulumi.ResourceOptions | None = None
+    ) -> None:
+        source, values = f"Service {name!r}", {"name": name, **args}
+        warehouse = values.pop("warehouse", None)
+        if not isinstance(warehouse, Warehouse):
+            raise TypeError(f"{source}: set warehouse to a Warehouse resource")
+        config = warehouse._list.add_service(source, values, warehouse._position)
+        super().__init__("byoc:kubernetes:Service", name, None, opts)
+        registered, is_primary = warehouse._list.registered, config.role is Role.PRIMARY
+        child = pulumi.ResourceOptions(
+            parent=self,
+            provider=registered.kubernetes,
+            depends_on=list(warehouse._before_services),
+            protect=protection(opts, default=is_primary and warehouse._protects),
+        )
+        made = create_service(name, config, warehouse._config, child)
+        if is_primary:
+            warehouse._before_services.append(made)
+        host = registered.host_pattern and registered.host_pattern.format(service=config.name)
+        self.name = made.id.apply(lambda _: config.name)
+        self.host = made.id.apply(lambda _: host)
+        self.register_outputs({"name": self.name, "host": self.host})
+
+
+def protection(opts: pulumi.ResourceOptions | None, *, default: bool) -> bool | None:
+    """None inherits that of the parent."""
+    return default or None if opts is None or opts.protect is None else opts.protect

@@ -1,0 +1,35 @@
+"""Programs that use the library, on the in-memory engine."""
+
+from collections.abc import Callable
+from typing import Any
+
+from clickhouse_byoc import aws, gcp
+from clickhouse_byoc.infra.library.errors import field_names
+from tests.engine import Run, run
+from tests.infra.config.documents import GOOD, Document
+
+LOOKUPS = {
+    "aws:lb/getLoadBalancer:getLoadBalancer": {"arn": "arn:aws:elasticloadbalancing:lb"},
+    "aws:index/getRegion:getRegion": {"region": "us-east-1"},
+    "aws:index/getCallerIdentity:getCallerIdentity": {"accountId": "111111111111"},
+    "gcp:organizations/getProject:getProject": {"number": "123456789012"},
+    "gcp:storage/getProjectServiceAccount:getProjectServiceAccount": {"emailAddress": "a@b.c"},
+}
+
+
+def in_python(value: Any) -> Any:
+    """The keys of a stack file as arguments."""
+    if isinstance(value, dict):
+        return {field_names().get(k, k): in_python(v) for k, v in value.items() if k != "cloud"}
+    return [in_python(each) for each in value] if isinstance(value, list) else value
+
+
+SMALL = in_python({**GOOD, "peering": [], "monitoring": {"enabled": False}})
+
+
+def deployment(document: Document, name: str = "byoc") -> aws.Deployment | gcp.Deployment:
+    return (gcp if document.get("cloud") == "gcp" else aws).Deployment(name, in_python(document))
+
+
+def run_program(program: Callable[[], object], **options: Any) -> Run:
+    return run(program, **{"lookups": LOOKUPS, "project": "platform", **options})

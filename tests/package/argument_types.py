@@ -1,0 +1,127 @@
+"""The types of the library's arguments, written from the configuration models.
+
+Editors and type checkers need them as source. They have no defaults and no checks.
+"""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from collections.abc import Iterator
+from datetime import date
+from enum import Enum
+from ipaddress import IPv4Network
+from pathlib import Path
+from types import NoneType, UnionType
+from typing import Annotated, Any, Union, get_args, get_origin
+
+from clickhouse_byoc.aws.deployment import STAND_INS as AWS
+from clickhouse_byoc.gcp.deployment import STAND_INS as GCP
+from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.model_fields import sections_in
+from clickhouse_byoc.infra.config.section import Secret, Section
+from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
+from clickhouse_byoc.infra.library.deployment import NO_ARGUMENTS
+from clickhouse_byoc.infra.library.errors import all_sections
+
+PROJECT = Path(__file__).parents[2]
+HEAD = '''"""Types of {}. docs/configuration.md describes each field.
+
+Generated from infra/config by `python -m tests.package.reference_pages`.
+"""
+
+from collections.abc import Mapping, Sequence
+from datetime import date
+from ipaddress import IPv4Network
+from typing import Literal, Required, TypedDict
+
+import pulumi
+
+'''
+SHARED = [each for each in all_sections(StackConfig) if each in set(all_sections(GcpStackConfig))]
+ALSO_RESOURCES = {WarehouseConfig: ("name", "services"), ServiceConfig: ("name",)}
+"""The other fields are in a base class, from which the resource's arguments inherit too."""
+PLAIN = {NoneType: "None", IPv4Network: "str | IPv4Network", date: "str | date"}
+
+
+def sources() -> dict[Path, str]:
+    shared = [text for each in dict.fromkeys(SHARED) for text in classes(each, set())]
+    files = {
+        "infra/library/inputs.py": [HEAD.format("arguments on every cloud"), *shared],
+        "clickhouse_byoc/aws/inputs.py": of_cloud(StackConfig, AWS),
+        "clickhouse_byoc/gcp/inputs.py": of_cloud(GcpStackConfig, GCP),
+    }
+    return {PROJECT / name: formatted("\n".join(parts)) for name, parts in files.items()}
+
+
+def of_cloud(model: type[Section], stand_ins: dict[str, str]) -> list[str]:
+    inputs = {field_of(model, pattern) for pattern in stand_ins}
+    own = [each for each in dict.fromkeys(all_sections(model)) if each not in SHARED]
+    own = [each for each in own if not each.__name__.startswith("Pipelines")]  # onboarding only
+    assert len({class_name(each) for each in own}) == len(own)
+    used = {
+        s for each in own for f in each.model_fields.values() for s in sections_in(f.annotation)
+    }
+    names = ", ".join(sorted(class_name(each) for each in used if each in SHARED))
+    return [
+        HEAD.format("the arguments of `Deployment`"),
+        f"from clickhouse_byoc.infra.library.inputs import {names}",
+        *(text for each in own for text in classes(each, inputs)),
+    ]
+
+
+def field_of(model: type[Section], pattern: str) -> tuple[type[Section], str]:
+    *outer, last = (part for part in pattern.split(".") if part != "*")
+    for alias in outer:
+        [field] = (each for each in model.model_fields.values() if each.alias == alias)
+        model = next(sections_in(field.annotation))
+    return model, last
+
+
+def class_name(model: type[Section]) -> str:
+    is_root = model in (StackConfig, GcpStackConfig)
+    return "DeploymentArgs" if is_root else f"{model.__name__.removesuffix('Config')}ArgsDict"
+
+
+def classes(model: type[Section], inputs: set[tuple[type[Section], str]]) -> Iterator[str]:
+    is_root, lines = class_name(model) == "DeploymentArgs", {}
+    for name, field in model.model_fields.items():
+        text = "pulumi.Input[str]" if (model, field.alias) in inputs else "str"
+        kind = type_of(field.annotation, text)
+        is_required = field.is_required() and not (is_root and name == "name")
+        if not (is_root and name in NO_ARGUMENTS):
+            lines[name] = f"    {name}: " + (f"Required[{kind}]" if is_required else kind)
+    base = "TypedDict"
+    if model in ALSO_RESOURCES:
+        base = f"{model.__name__.removesuffix('Config')}Settings"
+        settings = [lines.pop(name) for name in list(lines) if name not in ALSO_RESOURCES[model]]
+        yield "\n".join([f"class {base}(TypedDict, total=False):", *settings])
+    yield "\n".join([f"class {class_name(model)}({base}, total=False):", *lines.values()])
+
+
+def type_of(annotation: Any, text: str) -> str:
+    """`text` is the type of a string."""
+    origin, arguments = get_origin(annotation), get_args(annotation)
+    if origin is Annotated:
+        return type_of(arguments[0], text)
+    if origin in (Union, UnionType):
+        return " | ".join(type_of(each, text) for each in arguments)
+    if origin is tuple:
+        return f"Sequence[{type_of(arguments[0], text)}]"
+    if origin is dict:
+        return f"Mapping[str, {type_of(arguments[1], text)}]"
+    if issubclass(annotation, Enum):
+        return f"Literal{[member.value for member in annotation]}"
+    if issubclass(annotation, Section):
+        return class_name(annotation)
+    names = {**PLAIN, Secret: "pulumi.Input[str]", str: text, int: "int", bool: "bool"}
+    return names[annotation]
+
+
+def formatted(source: str) -> str:
+    ruff = [sys.executable, "-m", "ruff"]
+    for command in (["check", "--select=F401,I", "--fix-only"], ["format"]):
+        words = [*ruff, *command, "--quiet", "--stdin-filename=infra/inputs.py"]
+        source = subprocess.check_output(words, input=source, text=True, cwd=PROJECT)
+    return source
