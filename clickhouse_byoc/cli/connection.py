@@ -13,6 +13,10 @@ from clickhouse_byoc.cli import kube_token
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.local_environment import find_local_environment, stack_of
 from clickhouse_byoc.operations.deployments.environment import with_variables
+from clickhouse_byoc.operations.deployments.library_stacks import (
+    DEPLOYMENT_VARIABLE,
+    component_state,
+)
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.access.requests import AccessRequests
@@ -47,7 +51,10 @@ def access_requests_of(stack: str | None) -> AccessRequests:
 
 
 def connect(stack: str | None) -> Cluster:
-    """Without a stack name: KUBECONFIG, then the local cloud, then the selected stack."""
+    """Without the name of a stack or a deployment: KUBECONFIG, then the local cloud, then the
+    selected stack."""
+    if os.environ.get(DEPLOYMENT_VARIABLE):
+        return cluster_of_stack(stack)
     local = find_local_environment(Path.cwd())
     if local and stack in (None, stack_of(local)) and (stack or not os.environ.get("KUBECONFIG")):
         os.environ.update(with_variables(local, os.environ))
@@ -104,6 +111,7 @@ def read_stack(stack: str | None, modules: Sequence[str] = ()) -> RecordedStack:
         kube_token.preload(Path.cwd(), stack)
     project, name, state = export.result()
     kubeconfig = kubeconfig_of(project, name, os.environ, state)
+    state = component_state(name, state, os.environ) or state
     return RecordedStack(name=name, state=state, kubeconfig=kubeconfig)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable
 from dataclasses import dataclass
 from importlib import import_module
@@ -11,6 +12,7 @@ import typer
 from typer.core import TyperGroup
 
 from clickhouse_byoc.cli.errors import exit_on_error
+from clickhouse_byoc.operations.deployments.library_stacks import DEPLOYMENT_VARIABLE
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -217,5 +219,14 @@ def options(
     version: bool = typer.Option(
         False, "--version", help="Print the version.", is_eager=True, callback=print_version
     ),
+    deployment: str | None = typer.Option(
+        None,
+        metavar="NAME",
+        envvar=DEPLOYMENT_VARIABLE,
+        help="Which Deployment resource to use, if a program has several.",
+        show_default=False,
+    ),
 ) -> None:
     """Options of `byoc` itself."""
+    if deployment:
+        os.environ[DEPLOYMENT_VARIABLE] = deployment

@@ -17,6 +17,7 @@ from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.infra import pulumi_cli
 from clickhouse_byoc.operations.deployments.environment import LOCAL_STACK
 from clickhouse_byoc.operations.deployments.file_backend import repair_state
+from clickhouse_byoc.operations.deployments.library_stacks import component_state
 
 if TYPE_CHECKING:
     from pulumi.automation import Stack
@@ -157,6 +158,8 @@ def kubeconfig_of(
     plain copy, as after an update by an earlier release."""
     from clickhouse_byoc.operations.deployments.deployment_state import outputs_of, plain_kubeconfig
 
+    if own := component_state(stack, state, environment):
+        return plain_kubeconfig(own)
     if KUBECONFIG not in outputs_of(state):
         return None
     if text := plain_kubeconfig(state):

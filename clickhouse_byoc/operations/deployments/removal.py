@@ -20,6 +20,7 @@ from clickhouse_byoc.operations.deployments.acting import Acting
 from clickhouse_byoc.operations.deployments.data_at_stake import AtStake, at_stake
 from clickhouse_byoc.operations.deployments.deployment import Deployment, open_deployment
 from clickhouse_byoc.operations.deployments.kept_data import retained_urns, with_needs
+from clickhouse_byoc.operations.deployments.library_stacks import require_stack_file_program
 from clickhouse_byoc.operations.deployments.lifecycle import SILENT
 from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.operation import Operation, Outcome, Result
@@ -48,6 +49,7 @@ class Leftovers:
 
 def open_for_removal(project: Path, stack: str, environment: Mapping[str, str]) -> Deployment:
     deployment = open_deployment(project, stack, environment)
+    require_stack_file_program(stack, deployment.state())
     lifecycle.use_role(deployment, Acting.REMOVE)
     return deployment
 
