@@ -1,5 +1,6 @@
 """Programs that use the library, on the in-memory engine."""
 
+import logging
 from collections.abc import Callable
 from typing import Any
 
@@ -7,6 +8,9 @@ from clickhouse_byoc import aws, gcp
 from clickhouse_byoc.infra.library.errors import field_names
 from tests.engine import Run, run
 from tests.infra.config.documents import GOOD, Document
+
+# As Pulumi's language host does. A failed check fails every Output below the component.
+logging.getLogger("asyncio").setLevel(logging.CRITICAL)
 
 LOOKUPS = {
     "aws:lb/getLoadBalancer:getLoadBalancer": {"arn": "arn:aws:elasticloadbalancing:lb"},
