@@ -18,7 +18,7 @@ Resource = Mapping[str, Any]
 
 
 def nested_name(name: str, opts: pulumi.ResourceOptions | None) -> str:
-    parent = opts and opts.parent
+    parent = opts.parent if opts else None
     return name if parent is None else f"{parent.pulumi_resource_name}{SEPARATOR}{name}"
 
 

@@ -5,7 +5,7 @@ from contextlib import suppress
 from datetime import timedelta
 from typing import Any
 
-import grpc
+import grpc  # type: ignore[import-untyped]
 import pulumi
 from pulumi.runtime import rpc, settings
 from pulumi.runtime.proto import resource_pb2

@@ -50,7 +50,7 @@ def deploy(
     """Accounts, encryption, network, storage and cluster, followed by the layers inside the
     cluster. `opts` has the component that they belong to, if there is one."""
     layers = create_layers(config, provider, opts)
-    parent, subnet = opts and opts.parent, layers.network.subnet
+    parent, subnet = opts.parent if opts else None, layers.network.subnet
     outside = pulumi.ResourceOptions(parent=parent, providers=[provider])
     peerings = create_peerings(config, subnet, outside)
     endpoints = tuple(create_endpoints(config, layers, outside))
