@@ -1,13 +1,15 @@
 """Warehouses and services as resources of a program. Unlike those that a deployment lists, they
 follow later changes of their arguments."""
 
+from dataclasses import dataclass
 from typing import NotRequired
 
 import pulumi
 
-from clickhouse_byoc.infra.config.warehouses import Role
+from clickhouse_byoc.infra.config.warehouses import Role, WarehouseConfig
 from clickhouse_byoc.infra.library.deployment import BaseDeployment
 from clickhouse_byoc.infra.library.inputs import ServiceSettings, WarehouseSettings
+from clickhouse_byoc.infra.library.warehouse_list import WarehouseList
 from clickhouse_byoc.infra.warehouses import create_service, create_warehouse
 
 
@@ -17,10 +19,24 @@ class WarehouseArgs(WarehouseSettings):
     """The resource's name by default."""
 
 
+@dataclass(frozen=True, kw_only=True)
+class Declaration:
+    """What the services of a warehouse need to know about it."""
+
+    warehouses: WarehouseList
+    position: int
+    config: WarehouseConfig
+    is_protected: bool
+    before_services: list[pulumi.Resource]
+    """The primary is added when it is declared."""
+
+
 class Warehouse(pulumi.ComponentResource):
     """A set of tables. It is protected, unless it or its deployment has `protect=False`."""
 
     name: pulumi.Output[str]
+    declaration: Declaration
+    """Used by `Service`."""
 
     def __init__(
         self, name: str, args: WarehouseArgs, opts: pulumi.ResourceOptions | None = None
@@ -29,21 +45,26 @@ class Warehouse(pulumi.ComponentResource):
         deployment = values.pop("deployment", None)
         if not isinstance(deployment, BaseDeployment):
             raise TypeError(f"{source}: set deployment to a Deployment resource")
-        self._list = deployment.warehouse_list
-        self._position, self._config = self._list.add_warehouse(source, values)
+        warehouses = deployment.warehouse_list
+        position, config = warehouses.add_warehouse(source, values)
         super().__init__("byoc:kubernetes:Warehouse", name, None, opts)
-        registered = self._list.registered
+        registered = warehouses.registered
         child = pulumi.ResourceOptions(
             parent=self,
             provider=registered.kubernetes,
             depends_on=list(registered.before_warehouses),
-            protect=protection(opts, default=self._list.protects),
+            protect=protection(opts, default=warehouses.protects),
         )
-        place = registered.warehouse_fields.get(self._config.name, {})
-        made = create_warehouse(name, self._config, place, child)
-        self._before_services = [*registered.before_warehouses, made]
-        self._protects = bool(child.protect)
-        self.name = made.id.apply(lambda _: self._config.name)
+        place = registered.warehouse_fields.get(config.name, {})
+        made = create_warehouse(name, config, place, child)
+        self.declaration = Declaration(
+            warehouses=warehouses,
+            position=position,
+            config=config,
+            is_protected=bool(child.protect),
+            before_services=[*registered.before_warehouses, made],
+        )
+        self.name = made.id.apply(lambda _: config.name)
         self.register_outputs({"name": self.name})
 
 
@@ -68,18 +89,19 @@ class Service(pulumi.ComponentResource):
         warehouse = values.pop("warehouse", None)
         if not isinstance(warehouse, Warehouse):
             raise TypeError(f"{source}: set warehouse to a Warehouse resource")
-        config = warehouse._list.add_service(source, values, warehouse._position)
+        declared = warehouse.declaration
+        config = declared.warehouses.add_service(source, values, declared.position)
         super().__init__("byoc:kubernetes:Service", name, None, opts)
-        registered, is_primary = warehouse._list.registered, config.role is Role.PRIMARY
+        registered, is_primary = declared.warehouses.registered, config.role is Role.PRIMARY
         child = pulumi.ResourceOptions(
             parent=self,
             provider=registered.kubernetes,
-            depends_on=list(warehouse._before_services),
-            protect=protection(opts, default=is_primary and warehouse._protects),
+            depends_on=list(declared.before_services),
+            protect=protection(opts, default=is_primary and declared.is_protected),
         )
-        made = create_service(name, config, warehouse._config, child)
+        made = create_service(name, config, declared.config, child)
         if is_primary:
-            warehouse._before_services.append(made)
+            declared.before_services.append(made)
         host = registered.host_pattern and registered.host_pattern.format(service=config.name)
         self.name = made.id.apply(lambda _: config.name)
         self.host = made.id.apply(lambda _: host)
