@@ -30,8 +30,7 @@ from clickhouse_byoc.contract.model import (
     Volume,
     Warehouse,
 )
-from clickhouse_byoc.contract.moments import moment_from as moment_from
-from clickhouse_byoc.contract.moments import moment_text as moment_text
+from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import ACTIVATE, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
 from clickhouse_byoc.contract.outline import tags_from
 from clickhouse_byoc.contract.releases import Channel, Images, Release, Window

@@ -14,6 +14,7 @@ from lightkube import Client, KubeConfig
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.clouds.cloud import DEFAULT, VARIABLE, Cloud, find_cloud
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.health_server import serve
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.common.prometheus import Prometheus
@@ -30,7 +31,6 @@ from clickhouse_byoc.controller.clickhouse.backups import SqlBackups
 from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.databases.throttling import ThrottledDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
-from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
 from clickhouse_byoc.controller.keeper_recovery.replicas import ReplicaRecovery
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools

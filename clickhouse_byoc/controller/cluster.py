@@ -5,7 +5,6 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any, Protocol
 
-from clickhouse_byoc.common.cluster_error import ClusterError as ClusterError
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements

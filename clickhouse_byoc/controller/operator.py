@@ -9,7 +9,7 @@ from typing import Any
 
 import structlog
 
-from clickhouse_byoc.controller.cluster import ClusterError
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
 from clickhouse_byoc.controller.kubernetes.change_mapper import (
     ALL_ACCESS,

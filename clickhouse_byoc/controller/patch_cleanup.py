@@ -11,9 +11,10 @@ from itertools import groupby
 
 import structlog
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql
-from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Key, Login, Peer
+from clickhouse_byoc.controller.cluster import Cluster, Key, Login, Peer
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import serving_address

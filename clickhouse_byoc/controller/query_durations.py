@@ -18,9 +18,10 @@ import structlog
 from prometheus_client.core import HistogramMetricFamily
 from prometheus_client.registry import Collector
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql
-from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Key, Login, Peer
+from clickhouse_byoc.controller.cluster import Cluster, Key, Login, Peer
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.warehouses.server.duration_statements import BOUNDS_MS, KINDS, durations
 

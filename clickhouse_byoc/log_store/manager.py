@@ -12,6 +12,7 @@ from datetime import UTC, datetime, timedelta
 import structlog
 from prometheus_client import CollectorRegistry, Counter
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.log_store import (
     ADDRESS,
@@ -26,7 +27,7 @@ from clickhouse_byoc.contract.log_store import (
 from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import LOGS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Sql, SqlError
-from clickhouse_byoc.controller.cluster import ClusterError, Login
+from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.kubernetes.client import ACCESS_REQUEST, KubeClient
 from clickhouse_byoc.controller.kubernetes.operator_login import operator_login
 from clickhouse_byoc.log_store import records, table

@@ -5,7 +5,8 @@ from datetime import datetime
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
-from clickhouse_byoc.contract.objects import moment_text, requested_warehouse, service_from
+from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.objects import requested_warehouse, service_from
 from clickhouse_byoc.contract.unreadable import parse_readable
 
 SCHEMA = 1

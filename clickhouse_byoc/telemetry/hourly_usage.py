@@ -7,8 +7,8 @@ from typing import Any
 
 from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.moments import moment_from, moment_text
 from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
-from clickhouse_byoc.contract.objects import moment_from, moment_text
 
 SCHEMA = 1
 GIB = 1024**3

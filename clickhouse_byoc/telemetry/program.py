@@ -14,11 +14,11 @@ from prometheus_client import CollectorRegistry, Counter
 
 from clickhouse_byoc.clouds.cloud import DEFAULT, VARIABLE, Cloud, find_cloud
 from clickhouse_byoc.clouds.destination import TelemetryError
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.health_server import serve
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient
 
 HEALTH_PORT, METRICS_PORT = 8080, 9100

@@ -18,6 +18,7 @@ from lightkube.resources.apps_v1 import Deployment
 from lightkube.resources.core_v1 import Pod
 from lightkube.types import PatchType
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.names import (
     GROUP,
     REPLICA_LABEL,
@@ -25,7 +26,6 @@ from clickhouse_byoc.contract.names import (
     SERVING_LABEL,
     VERSION,
 )
-from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
 from clickhouse_byoc.local.gcp.metadata.pods import environment
 from clickhouse_byoc.local.gcp.settings import DEFAULT_PROJECT

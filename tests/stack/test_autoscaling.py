@@ -21,7 +21,7 @@ from lightkube.resources.core_v1 import Pod
 from lightkube.types import PatchType
 
 from clickhouse_byoc.common.prometheus import Prometheus
-from clickhouse_byoc.contract.objects import moment_text
+from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.controller.autoscaler.samples import CPU, fetch
 from tests.genuine_prometheus import prometheus_with
 from tests.stack.checkout import Checkout

@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 
 from clickhouse_byoc.cli.output import (
-    UNKNOWN,
     age,
     column,
     heading,
@@ -16,6 +15,7 @@ from clickhouse_byoc.cli.output import (
     span,
 )
 from clickhouse_byoc.operations.access.view import AccessPolicyView, AccessRequestView
+from clickhouse_byoc.operations.services.view import UNKNOWN
 
 INFRASTRUCTURE = "infrastructure"
 

@@ -5,16 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from clickhouse_byoc.cli.output import (
-    UNKNOWN,
-    age,
-    column,
-    heading,
-    print_facts,
-    print_line,
-    print_table,
-)
+from clickhouse_byoc.cli.output import age, column, heading, print_facts, print_line, print_table
 from clickhouse_byoc.operations.backups.view import BackupView, RestoreView, sized
+from clickhouse_byoc.operations.services.view import UNKNOWN
 
 
 def print_backups(backups: Sequence[BackupView]) -> None:

@@ -9,7 +9,6 @@ from clickhouse_byoc.cli.connection import read_stack, signed_in
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import JsonOption
 from clickhouse_byoc.cli.output import (
-    UNKNOWN,
     age,
     column,
     counted,
@@ -19,6 +18,7 @@ from clickhouse_byoc.cli.output import (
     print_line,
 )
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.operations.services.view import UNKNOWN
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.cluster_state import (

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import JsonOption, NameArgument, NamespaceOption
 from clickhouse_byoc.cli.output import (
-    UNKNOWN,
     age,
     column,
     heading,
@@ -23,6 +22,7 @@ from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.operations.services.view import UNKNOWN
 
 if TYPE_CHECKING:
     from clickhouse_byoc.contract.documents import Document

@@ -6,9 +6,10 @@ import os
 import sys
 
 from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.contract.credentials import PASSWORD_KEYS
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.services.view import ServiceView
-from clickhouse_byoc.operations.sql.target import PASSWORD_KEYS, kept_password
+from clickhouse_byoc.operations.sql.target import kept_password
 
 PASSWORD_VARIABLE = "BYOC_SQL_PASSWORD"  # noqa: S105 - a variable's name
 

@@ -7,15 +7,7 @@ from typing import TYPE_CHECKING
 import typer
 
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, WarehouseArgument
-from clickhouse_byoc.cli.output import (
-    UNKNOWN,
-    age,
-    heading,
-    print_facts,
-    print_json,
-    print_line,
-    say,
-)
+from clickhouse_byoc.cli.output import age, heading, print_facts, print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.cli.warehouses import create_delete
 from clickhouse_byoc.cli.warehouses import keys as warehouse_keys
@@ -25,6 +17,7 @@ from clickhouse_byoc.cli.warehouses import recovery as warehouse_recovery
 from clickhouse_byoc.cli.warehouses import system_tables as warehouse_system_tables
 from clickhouse_byoc.cli.warehouses import upgrading as warehouse_upgrading
 from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.operations.services.view import UNKNOWN
 
 if TYPE_CHECKING:
     from clickhouse_byoc.contract.documents import Document

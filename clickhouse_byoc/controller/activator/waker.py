@@ -6,10 +6,11 @@ from datetime import timedelta
 
 import structlog
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.controller.activator.directory import Directory
 from clickhouse_byoc.controller.activator.metrics import Metrics
 from clickhouse_byoc.controller.activator.target import State, Target
-from clickhouse_byoc.controller.cluster import ClusterError, Key
+from clickhouse_byoc.controller.cluster import Key
 
 MIN_RETRY_DELAY, MAX_RETRY_DELAY = timedelta(milliseconds=200), timedelta(seconds=5)
 

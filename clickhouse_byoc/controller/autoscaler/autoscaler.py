@@ -12,6 +12,7 @@ from typing import Any
 
 import structlog
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.prometheus import MetricsError
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.scaling import Mode
@@ -33,7 +34,7 @@ from clickhouse_byoc.controller.autoscaler.status import (
     needs_update,
     recommendation_status,
 )
-from clickhouse_byoc.controller.cluster import ClusterError, Key
+from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient, KubeConflictError
 from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.scaling import horizontal, vertical

@@ -7,8 +7,8 @@ from typing import Any
 
 from lightkube.utils.quantity import parse_quantity
 
+from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import APP_LABEL, SERVICE_LABEL
-from clickhouse_byoc.contract.objects import moment_from
 from clickhouse_byoc.controller.autoscaler.decision import OomKill
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 

@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from clickhouse_byoc.contract.model import Size
-from clickhouse_byoc.contract.objects import moment_from, moment_text
+from clickhouse_byoc.contract.moments import moment_from, moment_text
 from clickhouse_byoc.controller.autoscaler.decision import (
     SCHEDULE_BEGAN,
     SCHEDULE_ENDED,

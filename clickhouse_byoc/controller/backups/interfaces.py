@@ -6,11 +6,12 @@ from datetime import datetime, timedelta
 from typing import Protocol
 
 from clickhouse_byoc.clouds.object_store import ObjectStore
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.restore import Restore
 from clickhouse_byoc.controller.backups.metrics import BackupMetrics
-from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
+from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.warehouses.backups.completeness import LeftOut
 from clickhouse_byoc.warehouses.backups.decision import Progress, Sleeping
 from clickhouse_byoc.warehouses.backups.isolation import Isolated

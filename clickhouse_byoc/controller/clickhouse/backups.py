@@ -4,11 +4,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from datetime import timedelta
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
 from clickhouse_byoc.contract.restore import Restore, RestoreStage
 from clickhouse_byoc.controller.backups.interfaces import RefusedError
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
-from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
+from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.warehouses.backups import completeness, inactive_objects
 from clickhouse_byoc.warehouses.backups import statements as backup_statements
 from clickhouse_byoc.warehouses.backups.completeness import LeftOut

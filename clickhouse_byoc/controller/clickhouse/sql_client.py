@@ -8,8 +8,9 @@ from datetime import timedelta
 from typing import Any, Protocol
 from urllib.parse import urlencode
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.ports import HTTP_PORT
-from clickhouse_byoc.controller.cluster import ClusterError, Login
+from clickhouse_byoc.controller.cluster import Login
 
 Row = dict[str, Any]
 QUERY_TIMEOUT, STATEMENT_TIMEOUT = timedelta(seconds=5), timedelta(seconds=60)

@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.moments import moment_from, moment_text
-from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
 from clickhouse_byoc.controller.keeper_recovery.workspace import ROOT
 from clickhouse_byoc.controller.kubernetes.client import KubeClient

@@ -7,8 +7,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import timedelta
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.ports import KEEPER_PORT
-from clickhouse_byoc.controller.cluster import ClusterError
 
 TIMEOUT = timedelta(seconds=10)
 CREATE, DELETE, GET, SET, CHILDREN, SYNC, CLOSE = 1, 2, 4, 5, 8, 9, -11

@@ -4,6 +4,7 @@ import base64
 from collections.abc import Callable, Collection, Mapping, Sequence
 from datetime import datetime
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.backup_record import (
     backup_from,
@@ -14,7 +15,6 @@ from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import FINALIZER, WAKE
 from clickhouse_byoc.contract.restore import RestorePhase
 from clickhouse_byoc.controller.backups.interfaces import RefusedError
-from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient
 from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.warehouses.backups.decision import Sleeping

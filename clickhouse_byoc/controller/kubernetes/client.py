@@ -14,9 +14,9 @@ from lightkube.models.meta_v1 import ObjectMeta, Status
 from lightkube.resources.core_v1 import ServiceAccountToken
 from lightkube.types import CascadeType, PatchType
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import GROUP, MANAGER, VERSION
-from clickhouse_byoc.controller.cluster import ClusterError
 
 Resource = type[GenericNamespacedResource]
 

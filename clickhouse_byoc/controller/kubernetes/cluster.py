@@ -6,6 +6,7 @@ from contextlib import nullcontext, suppress
 from datetime import datetime
 from typing import Any
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Deployment, Retention, Service, Warehouse
 from clickhouse_byoc.contract.names import (
     FACTS,
@@ -19,7 +20,6 @@ from clickhouse_byoc.contract.names import (
 from clickhouse_byoc.contract.objects import deployment_from, service_from, warehouse_from
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.controller.cluster import (
-    ClusterError,
     Key,
     Login,
     Peer,

@@ -5,8 +5,8 @@ from typing import Any
 
 from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import API_VERSION, MANAGER
-from clickhouse_byoc.contract.objects import moment_text
 
 MAX_MESSAGE_CHARS = 1000
 

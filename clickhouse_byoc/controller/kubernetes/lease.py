@@ -15,8 +15,8 @@ from typing import Any
 import structlog
 from lightkube import Client
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.names import SYSTEM_NAMESPACE
-from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.kubernetes.client import (
     KubeConflictError,
     KubeNotFoundError,

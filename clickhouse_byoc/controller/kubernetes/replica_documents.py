@@ -5,6 +5,7 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import (
     ABANDONED,
     ADMITTED_AT,
@@ -24,7 +25,6 @@ from clickhouse_byoc.contract.names import (
     SOAK_FAILURES,
     SPEC_HASH_LABEL,
 )
-from clickhouse_byoc.contract.objects import moment_from
 from clickhouse_byoc.controller.cluster import ReplicaObservation
 from clickhouse_byoc.controller.kubernetes.progress_note import progress_from
 from clickhouse_byoc.scaling.replicas import NotShared, PodPhase, Recorded, ReplicaSeen, Trouble

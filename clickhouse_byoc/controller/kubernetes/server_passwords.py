@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import APP_LABEL, WAREHOUSE_LABEL
-from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.controller.kubernetes.earlier_replicas import outdate_fixed_passwords
 from clickhouse_byoc.controller.kubernetes.mounted_files import update_mounted_files

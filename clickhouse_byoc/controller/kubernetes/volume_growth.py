@@ -15,9 +15,9 @@ from typing import Any
 
 import structlog
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.contract.names import GROUP
-from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.controller.kubernetes.lease import Lease
 

@@ -15,12 +15,13 @@ from clickhouse_byoc.access.decision import (
 )
 from clickhouse_byoc.access.log import log_of
 from clickhouse_byoc.access.request import OPEN_PHASES, AccessRequest, Phase, State
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.access_scopes import IN_SQL, roles_for
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.contract.system_tables import tables_for
 from clickhouse_byoc.controller.access_interfaces import Session
-from clickhouse_byoc.controller.cluster import ClusterError, Key, Login, Peer
+from clickhouse_byoc.controller.cluster import Key, Login, Peer
 from clickhouse_byoc.controller.reconcile.service import World
 from clickhouse_byoc.scaling.replicas import PodPhase
 

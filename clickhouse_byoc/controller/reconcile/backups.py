@@ -7,13 +7,14 @@ from typing import Any
 
 import structlog
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import MOST_MISSING, Backup, BackupReason
 from clickhouse_byoc.contract.backup_schema import MOST_TABLES
 from clickhouse_byoc.contract.model import Desired, Service, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, keys_of
-from clickhouse_byoc.controller.cluster import ClusterError, Key, Login, Peer, ReplicaObservation
+from clickhouse_byoc.controller.cluster import Key, Login, Peer, ReplicaObservation
 from clickhouse_byoc.controller.reconcile.activation import (
     is_activation_requested,
     reconcile_activation,

@@ -5,7 +5,8 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from clickhouse_byoc.controller.cluster import ClusterError, Databases, Login, Peer
+from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.controller.cluster import Databases, Login, Peer
 from clickhouse_byoc.scaling.copying import (
     Contents,
     Measurement,

@@ -5,8 +5,9 @@ from dataclasses import dataclass, field
 import structlog
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Service, Warehouse
-from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Key
+from clickhouse_byoc.controller.cluster import Cluster, Key
 from clickhouse_byoc.scaling.steps import Action, Operation, Reason, Step
 
 QUIET_ACTIONS = frozenset({Action.WAIT, Action.NOTE_PROGRESS, Action.NOTE_DATABASES})

@@ -4,14 +4,9 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Service, Warehouse
-from clickhouse_byoc.controller.cluster import (
-    ClusterError,
-    Databases,
-    Login,
-    Peer,
-    ReplicaObservation,
-)
+from clickhouse_byoc.controller.cluster import Databases, Login, Peer, ReplicaObservation
 from clickhouse_byoc.controller.parallel_queries import MapFunction
 from clickhouse_byoc.controller.reconcile.replica_steps import check_for, copy_target
 from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Comparison, Names

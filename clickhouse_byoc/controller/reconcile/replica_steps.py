@@ -6,10 +6,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract import names
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
-from clickhouse_byoc.contract.objects import moment_text
-from clickhouse_byoc.controller.cluster import Cluster, ClusterError, Databases, Login, Peer
+from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.controller.cluster import Cluster, Databases, Login, Peer
 from clickhouse_byoc.controller.kubernetes.progress_note import progress_text
 from clickhouse_byoc.controller.reconcile.copy_meter import CopyMeter
 from clickhouse_byoc.scaling.database_catalog import Catalog

@@ -7,6 +7,7 @@ from datetime import timedelta
 import structlog
 
 from clickhouse_byoc.clouds.object_store import StoreError
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.restore import (
@@ -19,7 +20,7 @@ from clickhouse_byoc.contract.restore import (
 )
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedError, keys_of
-from clickhouse_byoc.controller.cluster import ClusterError, Key, Login, Peer
+from clickhouse_byoc.controller.cluster import Key, Login, Peer
 from clickhouse_byoc.controller.reconcile.service import NOW, World
 from clickhouse_byoc.scaling.replicas import PodPhase
 from clickhouse_byoc.warehouses.backups.isolation import Isolated, isolate, own_disk

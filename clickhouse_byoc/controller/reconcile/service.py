@@ -5,20 +5,14 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.clouds.data_keys import DataKeys
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.ingress import host_name
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
 from clickhouse_byoc.contract.pod_range import includes_all_pods
 from clickhouse_byoc.controller.access_interfaces import AccessTools
 from clickhouse_byoc.controller.backups.interfaces import BackupTools
 from clickhouse_byoc.controller.clickhouse.activity import IdleChecker
-from clickhouse_byoc.controller.cluster import (
-    Cluster,
-    ClusterError,
-    Databases,
-    Key,
-    Login,
-    Peer,
-)
+from clickhouse_byoc.controller.cluster import Cluster, Databases, Key, Login, Peer
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.controller.reconcile.journal import Journal

@@ -5,9 +5,10 @@ from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import Any
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.restore import RestorePhase
-from clickhouse_byoc.controller.cluster import ClusterError, Key, WarehouseObservation
+from clickhouse_byoc.controller.cluster import Key, WarehouseObservation
 from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import COPY_INTERVAL, check_keeper
 from clickhouse_byoc.controller.reconcile.keeper.membership import (
     LONG_RECHECK,

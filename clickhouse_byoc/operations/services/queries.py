@@ -5,14 +5,13 @@ from __future__ import annotations
 from contextlib import closing
 from datetime import timedelta
 
-from clickhouse_byoc.contract.credentials import OPERATOR_USER
+from clickhouse_byoc.contract.credentials import OPERATOR_USER, PASSWORD_KEYS
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.services.query_shapes import COLUMNS, Order, QueryShape
 from clickhouse_byoc.operations.services.view import ServiceView
 from clickhouse_byoc.operations.sql.reading import connection_errors, read_rows
 from clickhouse_byoc.operations.sql.target import (
-    PASSWORD_KEYS,
     WOKEN_BY_CLIENTS,
     client_for,
     find_target,

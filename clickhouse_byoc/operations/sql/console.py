@@ -13,17 +13,11 @@ from enum import StrEnum
 
 import httpx
 
-from clickhouse_byoc.contract.credentials import OPERATOR_USER
+from clickhouse_byoc.contract.credentials import OPERATOR_USER, PASSWORD_KEYS
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.services.view import ServiceView
-from clickhouse_byoc.operations.sql.target import (
-    PASSWORD_KEYS,
-    Target,
-    client_for,
-    find_target,
-    kept_password,
-)
+from clickhouse_byoc.operations.sql.target import Target, client_for, find_target, kept_password
 from clickhouse_byoc.sql.refusals import EXCEPTION_CODE
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 from clickhouse_byoc.warehouses.server.users import PRIVATE_NETWORKS

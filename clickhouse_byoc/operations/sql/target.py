@@ -9,7 +9,6 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from clickhouse_byoc.contract.credentials import PASSWORD_KEYS as PASSWORD_KEYS
 from clickhouse_byoc.contract.credentials import password_in
 from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL
 from clickhouse_byoc.errors import OperationError

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import httpx
 
+from clickhouse_byoc.contract.credentials import PASSWORD_KEYS
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE, WAREHOUSE_LABEL
 from clickhouse_byoc.contract.verification import copy_of
@@ -19,7 +20,6 @@ from clickhouse_byoc.operations.services import state as service_state
 from clickhouse_byoc.operations.services.services import Services
 from clickhouse_byoc.operations.services.view import ReplicaView, ServiceView
 from clickhouse_byoc.operations.sql.target import (
-    PASSWORD_KEYS,
     Target,
     client_for,
     find_target,

@@ -9,7 +9,7 @@ from clickhouse_byoc.contract.keeper_ensemble import ensemble_rows
 from clickhouse_byoc.contract.keeper_recovery import recovery_status
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import Service, Warehouse, tag_of
-from clickhouse_byoc.contract.objects import moment_from, moment_text
+from clickhouse_byoc.contract.moments import moment_from, moment_text
 from clickhouse_byoc.scaling.idling import Awake
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.selection import capacity

@@ -7,8 +7,8 @@ from datetime import UTC, datetime
 import pytest
 
 from clickhouse_byoc.clouds.gcp.servers import gcs_servers
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.objects import deployment_from
-from clickhouse_byoc.controller.cluster import ClusterError
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from tests.control.controller.memory_kube import MemoryKube
 

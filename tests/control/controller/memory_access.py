@@ -5,9 +5,10 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from clickhouse_byoc.access.session import sql_user
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.system_tables import SystemTable
 from clickhouse_byoc.controller.access_interfaces import AccessTools, Session
-from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
+from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.kubernetes.access import KubeAccess
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 

@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
+from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import API_VERSION, GROUP
-from clickhouse_byoc.contract.objects import moment_text
 from clickhouse_byoc.controller.kubernetes.client import (
     KubeClient,
     KubeConflictError,

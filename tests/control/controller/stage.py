@@ -10,8 +10,9 @@ from typing import Any
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.names import GROUP, REPLICA_LABEL, SERVICE_LABEL, SERVING_LABEL
-from clickhouse_byoc.controller.cluster import ClusterError, Key
+from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.reconcile.backups import reconcile_backups
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal

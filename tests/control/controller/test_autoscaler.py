@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from prometheus_client import CollectorRegistry
 
+from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import GROUP
-from clickhouse_byoc.contract.objects import moment_text
 from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
 from clickhouse_byoc.controller.autoscaler.load_history import LoadHistory

@@ -2,9 +2,10 @@ from dataclasses import dataclass, field
 
 import pytest
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.controller.clickhouse.databases.throttling import ThrottledDatabases
-from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer
+from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.scaling.replicas import Probe
 from tests.control.controller.memory_databases import MemoryDatabases
 

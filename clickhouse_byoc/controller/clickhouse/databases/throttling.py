@@ -8,15 +8,9 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.controller.cluster import (
-    ClusterError,
-    Databases,
-    Login,
-    Peer,
-    Refusal,
-    ReplicaActivity,
-)
+from clickhouse_byoc.controller.cluster import Databases, Login, Peer, Refusal, ReplicaActivity
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe

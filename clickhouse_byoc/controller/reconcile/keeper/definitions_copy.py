@@ -3,11 +3,12 @@
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.keeper_ensemble import COUNTED, Standing
 from clickhouse_byoc.contract.keeper_recovery import RecoveryPhase
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.moments import moment_text
-from clickhouse_byoc.controller.cluster import ClusterError, WarehouseObservation
+from clickhouse_byoc.controller.cluster import WarehouseObservation
 from clickhouse_byoc.controller.keeper_recovery.definitions import DefinitionsCopy
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
 from clickhouse_byoc.warehouses.keeper.recovery import KeeperData

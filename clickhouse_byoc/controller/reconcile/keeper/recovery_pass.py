@@ -11,11 +11,12 @@ from functools import cached_property
 
 import structlog
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.keeper_ensemble import Standing
 from clickhouse_byoc.contract.keeper_recovery import Recovery, RecoveryPhase, limited
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
-from clickhouse_byoc.controller.cluster import ClusterError, Login, Peer, WarehouseObservation
+from clickhouse_byoc.controller.cluster import Login, Peer, WarehouseObservation
 from clickhouse_byoc.controller.keeper_recovery.definitions import ACCESS
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
 from clickhouse_byoc.controller.keeper_recovery.workspace import Workspace

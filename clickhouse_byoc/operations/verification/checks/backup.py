@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from clickhouse_byoc.contract.credentials import PASSWORD_KEYS
 from clickhouse_byoc.operations.backups.backups import (
     REFUSED,
     Source,
@@ -12,7 +13,7 @@ from clickhouse_byoc.operations.backups.backups import (
 )
 from clickhouse_byoc.operations.backups.view import BackupView, RestoreView, restore_view, sized
 from clickhouse_byoc.operations.services import state as service_state
-from clickhouse_byoc.operations.sql.target import PASSWORD_KEYS, find_target, kept_password
+from clickhouse_byoc.operations.sql.target import find_target, kept_password
 from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.checks.resize import REPORT
 from clickhouse_byoc.operations.verification.checks.storage import (

@@ -15,6 +15,7 @@ from typing import Any
 
 from prometheus_client import CollectorRegistry
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.controller.activator.connection import ConnectionHandler
 from clickhouse_byoc.controller.activator.directory import Directory
 from clickhouse_byoc.controller.activator.limits import Limits
@@ -23,7 +24,7 @@ from clickhouse_byoc.controller.activator.listening_ports import REPLICA_PORTS
 from clickhouse_byoc.controller.activator.metrics import Metrics
 from clickhouse_byoc.controller.activator.target import Network, target_from
 from clickhouse_byoc.controller.activator.waker import Waker
-from clickhouse_byoc.controller.cluster import ClusterError, Key
+from clickhouse_byoc.controller.cluster import Key
 
 PORT = 20_400
 QUICK = Limits(
