@@ -5,8 +5,9 @@ from dataclasses import dataclass
 
 REPLICAS, SHARED, OWN = "replicas", "shared", "collector"
 """Folders below the prefix of a warehouse."""
-SERVER_KEY = re.compile(r"(?P<replica>[a-z0-9]+/)?[a-z]{3}/[a-z]{29}")
-"""The random names that servers give to objects. Anything else was put there by someone else."""
+SERVER_KEY = re.compile(r"(?P<replica>[a-z0-9]+/)?([a-z]{3}/[a-z]{29}|seed/[\w./-]+)")
+"""The random names that servers give to objects, and the files of a seed. Anything else was put
+there by someone else."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -77,13 +77,13 @@ def order_id(order: Order) -> str:
     return hashlib.sha256(repr(order).encode()).hexdigest()[:12]
 
 
-def is_due(status: StorageStatus, state: WarehouseState, now: datetime) -> bool:
-    next_at = status.next_at or state.created_at + SOON
-    return status.current is not None or now >= next_at or state.request != status.request
+def is_due(status: StorageStatus, created_at: datetime, request: str, now: datetime) -> bool:
+    next_at = status.next_at or created_at + SOON
+    return status.current is not None or now >= next_at or request != status.request
 
 
 def plan_pass(status: StorageStatus, state: WarehouseState, now: datetime) -> Plan:
-    if not is_due(status, state, now):
+    if not is_due(status, state.created_at, state.request, now):
         return Plan(status)
     hold = state.hold or ("" if state.volumes else "the warehouse has no volumes")
     if hold:
@@ -137,25 +137,23 @@ def plan_sweep(status: StorageStatus, current: Pass, state: WarehouseState, now:
     outcome = state.outcomes.get(order_id(order))
     if outcome is None:
         return Plan(status, (order,))
-    if outcome.report is None:
+    if outcome.report is None:  # a stored list may be the cause, so none is used again
         return fail(replace(status, lists=()), current, outcome.error, now)
     report = outcome.report
-    confirming = bool(report.unconfirmed_objects) and not status.confirming
-    return Plan(
-        replace(
-            status,
-            current=None,
-            request=current.request,
-            next_at=(now + (SOON if confirming else INTERVAL)).replace(microsecond=0),
-            confirming=confirming,
-            report=replace(report, sweep=None),
-            last_sweep=report.sweep or status.last_sweep,
-        )
+    status = replace(
+        status, report=replace(report, sweep=None), last_sweep=report.sweep or status.last_sweep
     )
+    return end_pass(status, current, now, again=report.unconfirmed_objects > 0)
 
 
 def fail(status: StorageStatus, current: Pass, problem: str, now: datetime) -> Plan:
-    next_at = (now + SOON).replace(microsecond=0)
+    return end_pass(replace(status, problem=problem or "no result"), current, now, again=True)
+
+
+def end_pass(status: StorageStatus, current: Pass, now: datetime, *, again: bool) -> Plan:
+    """An early pass is never followed by another, so there are at most two in a day."""
+    early = again and not status.early
+    next_at = now.replace(microsecond=0) + (SOON if early else INTERVAL)
     return Plan(
-        replace(status, current=None, request=current.request, next_at=next_at, problem=problem)
+        replace(status, current=None, request=current.request, next_at=next_at, early=early)
     )

@@ -1,4 +1,4 @@
-"""What the collector records in the status of a Warehouse, under `storage`."""
+"""What the collector records in the status of a Warehouse, under `collector`."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
@@ -77,13 +77,17 @@ class StorageStatus:
     last_sweep: Sweep | None = None
     current: Pass | None = None
     next_at: datetime | None = None
-    confirming: bool = False
-    """The next pass comes early, to look again at objects that were absent."""
+    early: bool = False
+    """The next pass comes early: after a failure, or to look again at absent objects."""
     request: str = ""
     """The last one that a pass has answered."""
     problem: str = ""
     lists: tuple[str, ...] = ()
     """The newest list of each volume."""
+
+
+def recorded_storage(warehouse: Mapping[str, Any]) -> StorageStatus:
+    return storage_from((warehouse.get("status") or {}).get("collector"))
 
 
 def storage_from(document: Mapping[str, Any] | None) -> StorageStatus:
@@ -93,7 +97,7 @@ def storage_from(document: Mapping[str, Any] | None) -> StorageStatus:
         last_sweep=sweep_from(found.get("lastSweep")),
         current=pass_from(found["pass"]) if found.get("pass") else None,
         next_at=optional_moment(found.get("nextPassAt")),
-        confirming=found.get("confirming", False),
+        early=found.get("early", False),
         request=found.get("request", ""),
         problem=found.get("problem", ""),
         lists=tuple(found.get("lists", ())),
@@ -132,7 +136,7 @@ def storage_document(status: StorageStatus) -> dict[str, Any]:
         "lastSweep": sweep_document(status.last_sweep),
         "pass": pass_document(status.current) if status.current else None,
         "nextPassAt": optional_text(status.next_at),
-        "confirming": status.confirming,
+        "early": status.early,
         "request": status.request,
         "problem": status.problem[:MAX_PROBLEM_LENGTH],
         "lists": list(status.lists),

@@ -123,6 +123,11 @@ def test_what_no_server_wrote_stays(bucket: FakeBucket, kept: StoredObject, name
     assert {(each.stored_objects, each.garbage_objects) for each in reports} == {(2, 0)}
 
 
+def test_the_files_of_a_closed_seed_go(bucket: FakeBucket, kept: StoredObject) -> None:
+    bucket.live[f"{LAYOUT.data}gone/seed/manifest"] = (b"x", bucket.now)
+    assert [run_pass(bucket, a=[kept]).stored_objects for _ in range(2)] == [2, 1]
+
+
 def test_by_default_it_only_reports(
     bucket: FakeBucket, kept: StoredObject, orphan: StoredObject
 ) -> None:
