@@ -1,4 +1,4 @@
-"""Interface to the bucket with the data of warehouses, for the collector."""
+"""Interface to the bucket with the data of warehouses, for the collector and for seeds."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -29,6 +29,12 @@ class DataBucket(Protocol):
     """Listings are in the order of their keys. All methods raise StoreError."""
 
     def objects(self, prefix: str) -> Iterator[ListedObject]: ...
+
+    def read(self, key: str) -> bytes | None:
+        """A small object; None if it does not exist. Threads may call this and `write` at once."""
+        ...
+
+    def write(self, key: str, content: bytes) -> None: ...
 
     def download(self, key: str, file: Path) -> None: ...
 

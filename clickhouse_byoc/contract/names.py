@@ -46,6 +46,8 @@ DATABASES_RECORDED = f"{GROUP}/databases-recorded"
 """On a replica: the time of that check, and the revision of the warehouse's catalog then."""
 NOT_SHARED = f"{GROUP}/databases-not-shared"
 """On a replica: databases that exist only there and could not be shared, since when, and why."""
+SEED_FREEZE_PREFIX = "byoc_seed_"
+"""Of the names under which a source's parts are frozen for a moment."""
 KEEP_FILES = f"{GROUP}/keep-files"
 """On a Backup: delete the object, but keep the files in the bucket."""
 

@@ -9,7 +9,7 @@ from typing import Any
 import boto3
 from botocore.config import Config
 
-from clickhouse_byoc.clouds.aws.backup_store import delete, translate_errors
+from clickhouse_byoc.clouds.aws.backup_store import MissingError, delete, translate_errors
 from clickhouse_byoc.clouds.data_bucket import Deletion, ListedObject
 
 RETRIES = Config(retries={"mode": "standard", "max_attempts": 10})
@@ -26,6 +26,17 @@ class S3Bucket:
             yield ListedObject(
                 key=each["Key"], size_bytes=each["Size"], written_at=each["LastModified"]
             )
+
+    def read(self, key: str) -> bytes | None:
+        try:
+            with translate_errors(f"read s3://{self.name}/{key}"):
+                return bytes(self.client.get_object(Bucket=self.name, Key=key)["Body"].read())
+        except MissingError:
+            return None
+
+    def write(self, key: str, content: bytes) -> None:
+        with translate_errors(f"write s3://{self.name}/{key}"):
+            self.client.put_object(Bucket=self.name, Key=key, Body=content)
 
     def download(self, key: str, file: Path) -> None:
         with translate_errors(f"read s3://{self.name}/{key}"), file.open("wb") as target:

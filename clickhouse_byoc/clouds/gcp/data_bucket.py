@@ -32,6 +32,15 @@ class GcsBucket:
         for each in self.listing(prefix):
             yield ListedObject(key=each.name, size_bytes=each.size, written_at=each.time_created)
 
+    def read(self, key: str) -> bytes | None:
+        with translate_errors(f"read gs://{self.bucket.name}/{key}"), suppress(NotFound):
+            return bytes(self.bucket.blob(key).download_as_bytes(**PATIENT))
+        return None
+
+    def write(self, key: str, content: bytes) -> None:
+        with translate_errors(f"write gs://{self.bucket.name}/{key}"):
+            self.bucket.blob(key).upload_from_string(content, "application/octet-stream", **PATIENT)
+
     def download(self, key: str, file: Path) -> None:
         with translate_errors(f"read gs://{self.bucket.name}/{key}"), file.open("wb") as target:
             self.bucket.blob(key).download_to_file(target, **PATIENT)

@@ -60,6 +60,12 @@ def test_a_list_of_more_than_one_request(bucket: DataBucket, tmp_path: Path) -> 
     assert (tmp_path / "copy").read_bytes() == content
 
 
+def test_a_small_object_is_missing_until_it_is_written(bucket: DataBucket) -> None:
+    assert bucket.read("seed/manifest") is None
+    bucket.write("seed/manifest", b"\x1f\x8b\r\n")
+    assert bucket.read("seed/manifest") == b"\x1f\x8b\r\n"
+
+
 def test_a_bucket_that_cannot_undo_says_so(world: World) -> None:
     assert BUCKET in find_cloud(world.name).data_bucket(BUCKET, REGION).why_irreversible()
 

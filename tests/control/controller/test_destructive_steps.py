@@ -9,7 +9,7 @@ import pytest
 
 ROOT = Path(__file__).parents[3]
 PAGE = ROOT / "docs" / "data-safety.md"
-FOLDERS = ("access", "clouds", "collector", "controller", "scaling", "warehouses")
+FOLDERS = ("access", "clouds", "collector", "controller", "scaling", "seeding", "warehouses")
 SQL = re.compile(
     r"^\s*(SYSTEM |ALTER [^;]*?)?(DROP|TRUNCATE|DETACH|DELETE|KILL|UNFREEZE|EXCHANGE|CLEAR) "
     r"|\b(OR REPLACE|(REPLACE|MOVE) PARTITION|DAY DELETE)\b"
