@@ -80,7 +80,7 @@ def measure(count: int) -> tuple[float, float, float]:
         for replica in "abc":
             store_list(bucket, LAYOUT, replica, references(replica, count))
         lists_s = time.process_time() - began_s
-        for days in (1, 2):
+        for days in (1, 3):
             now, began_s = WRITTEN_AT + timedelta(days=days), time.process_time()
             order = SweepOrder(lists=tuple("abc"), replicas=(), started_at=now, deletes=True)
             report = sweep(bucket, LAYOUT, order, now)

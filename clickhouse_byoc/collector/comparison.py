@@ -104,7 +104,7 @@ class Comparison:
         """A server may have removed the part after its list was taken. The object is missing only
         if a list that was taken later still has it."""
         since = self.first_found(Kind.MISSING, earlier)
-        confirmed = since < self.now and since <= self.started_at
+        confirmed = since <= self.started_at
         self.totals["missing_objects" if confirmed else "unconfirmed_objects"] += 1
         if confirmed and len(self.examples) < MAX_EXAMPLES:
             self.examples.append(key)

@@ -46,7 +46,7 @@ def sweep(bucket: DataBucket, layout: Layout, order: SweepOrder, now: datetime) 
         rules=order.rules,
         replicas=frozenset(order.replicas),
         started_at=order.started_at,
-        now=now,
+        now=max(now, order.started_at + timedelta(seconds=1)),  # the clock of another node
     )
     with scratch_folder() as folder:
         lists = [fetch_rows(bucket, key, folder) for key in keys]

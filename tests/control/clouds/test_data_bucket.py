@@ -38,7 +38,7 @@ def test_a_sweep_is_undone(bucket: DataBucket, tmp_path: Path) -> None:
         file.write_text(key)
         bucket.upload(key, file)
     store_list(bucket, LAYOUT, "a", [StoredObject(key=used, size_bytes=len(used))])
-    for days in (1, 2):
+    for days in (1, 3):
         now = datetime.now(UTC) + timedelta(days=days)
         order = SweepOrder(lists=("a",), replicas=("a",), started_at=now, deletes=True)
         report = sweep(bucket, LAYOUT, order, now)

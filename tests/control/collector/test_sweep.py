@@ -89,6 +89,12 @@ def test_a_pass_that_runs_again_later_is_still_one_pass(
     assert [report.missing_objects for report in reports] == [0, 0]
 
 
+def test_a_slow_clock_does_not_make_one_pass_two(bucket: FakeBucket, kept: StoredObject) -> None:
+    orphan = bucket.write("gone")
+    sweep(bucket, LAYOUT, take_lists(bucket, 3 * DAY, a=[kept]), bucket.now - 2 * DAY)
+    assert bucket.has(orphan)
+
+
 def test_a_reference_in_between_starts_the_count_again(
     bucket: FakeBucket, kept: StoredObject, orphan: StoredObject
 ) -> None:
