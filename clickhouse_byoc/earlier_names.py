@@ -71,6 +71,15 @@ RENAMED = {
         "stack_facts": "infra.stack_facts:stack_facts",
         "write_program": "operations.projects.files:write_program",
     },
+    "control.operations.backup_view": {"sized": "operations.backups.view:format_bytes"},
+    "control.operations.pod_logs": {"merged": "operations.pod_logs:merge_streams"},
+    "control.operations.redaction": {"redacted": "operations.redaction:redact"},
+    "control.operations.service_state": {
+        "deleted": "operations.services.state:is_deleted",
+        "idle": "operations.services.state:is_idle",
+        "running": "operations.services.state:is_running",
+        "stopped": "operations.services.state:is_stopped",
+    },
 }
 """Classes and functions that have another name or module, as `module:name`, by earlier module."""
 

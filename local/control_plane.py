@@ -65,10 +65,10 @@ def local_settings(folder: Path, url: str, environment_file: Path) -> Settings:
 def ensure_organization(settings: Settings, password_file: Path, key_file: Path) -> None:
     """Creates the organization at the first start."""
     from clickhouse_byoc.errors import AlreadyExistsError
-    from clickhouse_byoc.server.administration import create_organization, opened_database
+    from clickhouse_byoc.server.administration import create_organization, open_database
 
     try:
-        with opened_database(settings) as database:
+        with open_database(settings) as database:
             made = create_organization(
                 database,
                 name=ORGANIZATION,

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
-from clickhouse_byoc.contract.access_schema import LONGEST_LOG, SPEC
+from clickhouse_byoc.contract.access_schema import MAX_LOG_ENTRIES, SPEC
 from clickhouse_byoc.contract.access_scopes import Scope
 from clickhouse_byoc.contract.defaults import with_defaults
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
@@ -163,4 +163,4 @@ def status_of(state: State, log: tuple[Event, ...]) -> dict[str, Any]:
 def truncate_log(log: tuple[Event, ...]) -> tuple[Event, ...]:
     """Keeps the first events, which say who asked and who approved."""
     kept = 5
-    return log if len(log) <= LONGEST_LOG else (*log[:kept], *log[kept - LONGEST_LOG :])
+    return log if len(log) <= MAX_LOG_ENTRIES else (*log[:kept], *log[kept - MAX_LOG_ENTRIES :])

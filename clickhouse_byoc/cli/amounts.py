@@ -20,7 +20,7 @@ def memory_gib(typed: str | int) -> int:
         return value
     raise typer.BadParameter(
         f"{typed} is not a valid replica size. Use a multiple of {UNIT_GIB} GiB from"
-        f" {MIN_MEMORY_GIB} to {MAX_MEMORY_GIB}, {near(value)}."
+        f" {MIN_MEMORY_GIB} to {MAX_MEMORY_GIB}, {nearest_sizes(value)}."
     )
 
 
@@ -52,7 +52,7 @@ def length(typed: str | timedelta) -> timedelta:
     return timedelta(days=days, hours=hours, minutes=minutes)
 
 
-def near(value: int) -> str:
+def nearest_sizes(value: int) -> str:
     """The nearest valid sizes."""
     from clickhouse_byoc.contract.limits import MAX_MEMORY_GIB, MIN_MEMORY_GIB, UNIT_GIB
 

@@ -30,7 +30,7 @@ app = typer.Typer(
     add_completion=False,
 )
 
-BAD_CONFIG = 2
+EXIT_BAD_CONFIG = 2
 
 
 @app.command()
@@ -76,7 +76,7 @@ def check(
         for words in (*older_words(from_file(path).values), *notes(load_file(path), today())):
             typer.echo(f"{path.name}: {words}", err=True)
     if failed:
-        raise typer.Exit(BAD_CONFIG)
+        raise typer.Exit(EXIT_BAD_CONFIG)
 
 
 def read_stack(stack: str | None) -> tuple[Path, "AnyConfig"]:
@@ -88,7 +88,7 @@ def read_stack(stack: str | None) -> tuple[Path, "AnyConfig"]:
         return file, load_file(file)
     except ConfigError as error:
         typer.echo(str(error), err=True)
-        raise typer.Exit(BAD_CONFIG) from None
+        raise typer.Exit(EXIT_BAD_CONFIG) from None
 
 
 @contextmanager
@@ -100,7 +100,7 @@ def usage_errors() -> Iterator[None]:
         yield
     except InvalidRequestError as error:
         typer.echo(error.problem, err=True)
-        raise typer.Exit(BAD_CONFIG) from None
+        raise typer.Exit(EXIT_BAD_CONFIG) from None
 
 
 def stack_file(stack: str | None, folder: Path) -> Path:

@@ -8,8 +8,8 @@ from contextlib import contextmanager
 
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 
-FAILED = 1
-BAD_USAGE = 2
+EXIT_FAILED = 1
+EXIT_BAD_USAGE = 2
 INTERRUPTED = 130
 
 CliError = OperationError
@@ -33,13 +33,13 @@ def exit_on_error() -> Iterator[None]:
 
 
 def exit_code(error: OperationError) -> int:
-    return BAD_USAGE if isinstance(error, InvalidRequestError) else FAILED
+    return EXIT_BAD_USAGE if isinstance(error, InvalidRequestError) else EXIT_FAILED
 
 
 def report(error: OperationError) -> None:
-    from clickhouse_byoc.cli.redaction import redacted
+    from clickhouse_byoc.cli.redaction import redact
 
     label = "\x1b[31merror:\x1b[0m" if sys.stderr.isatty() else "error:"
-    lines = [f"{label} {redacted(error.problem)}"]
+    lines = [f"{label} {redact(error.problem)}"]
     lines += [f"  {line}" for line in error.remedy.splitlines()]
     sys.stderr.write("\n".join(lines) + "\n")

@@ -7,12 +7,12 @@ import os
 from datetime import datetime, timedelta
 from typing import Any
 
-VALID_FOR = timedelta(minutes=14)
+TOKEN_LIFETIME = timedelta(minutes=14)
 API_VERSION = "client.authentication.k8s.io/v1"
 
 
 def credential(token: str, now: datetime, api_version: str) -> dict[str, Any]:
-    expires = (now + VALID_FOR).strftime("%Y-%m-%dT%H:%M:%SZ")
+    expires = (now + TOKEN_LIFETIME).strftime("%Y-%m-%dT%H:%M:%SZ")
     return {
         "apiVersion": api_version,
         "kind": "ExecCredential",

@@ -22,7 +22,7 @@ app = typer.Typer(
     add_completion=False,
 )
 
-FAILED = 1
+EXIT_FAILED = 1
 LAYOUT = Path(".byoc", "image")
 
 LayoutOption = Annotated[
@@ -100,7 +100,7 @@ def build(
     wanted = tuple(architectures or usual)
     if unknown := [each for each in wanted if each not in ARCHITECTURES]:
         raise typer.BadParameter(f"{unknown[0]} is not one of {', '.join(ARCHITECTURES)}")
-    with answering():
+    with report_errors():
         made = built(
             Layout(layout).create(),
             base or default_base(),
@@ -136,7 +136,7 @@ def push(
     from clickhouse_byoc.infra.images.pushing import push as pushed
 
     file = file_for(image, stack) if write else None
-    with answering():
+    with report_errors():
         reference = pushed(layout, registry, say, image=image.value, tag=tag)
     if image is Image.SERVER:
         typer.echo(reference)
@@ -176,7 +176,7 @@ def mirror(
         raise typer.BadParameter("a stack of kind onboarding has no images")
     registry = registry.removeprefix("https://").strip("/")
     images = sources_of(with_kept_images(config, find_resources(file, os.environ)), registry)
-    with answering():
+    with report_errors():
         require_control(images[ImageName.CONTROL])
         references = mirrored(images, registry, architectures_of(config), say)
         for name, reference in other_versions(config, images):
@@ -208,7 +208,7 @@ def deliver(images: Mapping[str, str], file: Path | None) -> None:
             " the file's existing `config:` and `byoc:platform:`; a key must not appear twice."
         )
         return
-    with answering():
+    with report_errors():
         write_images(file, images)
     say(f"Written to {file.name}.")
 
@@ -218,11 +218,11 @@ def say(line: str) -> None:
 
 
 @contextmanager
-def answering() -> Iterator[None]:
+def report_errors() -> Iterator[None]:
     from clickhouse_byoc.infra.images.manifest import ImageError
 
     try:
         yield
     except ImageError as problem:
         typer.secho(f"error: {problem}", fg="red", err=True)
-        raise typer.Exit(FAILED) from None
+        raise typer.Exit(EXIT_FAILED) from None

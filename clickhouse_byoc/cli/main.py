@@ -33,7 +33,7 @@ def main() -> None:
 
 def exit_code_of(command: Callable[[], None]) -> int:
     """Runs a command, which ends as it would under typer."""
-    from clickhouse_byoc.cli.errors import FAILED, INTERRUPTED, exit_on_error
+    from clickhouse_byoc.cli.errors import EXIT_FAILED, INTERRUPTED, exit_on_error
 
     try:
         with exit_on_error():
@@ -42,5 +42,5 @@ def exit_code_of(command: Callable[[], None]) -> int:
         return INTERRUPTED
     except BrokenPipeError:
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # for Python's last flush
-        return FAILED
+        return EXIT_FAILED
     return 0

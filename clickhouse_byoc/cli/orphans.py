@@ -16,7 +16,7 @@ app = typer.Typer(
     add_completion=False,
 )
 
-LEFT = 1
+EXIT_ORPHANS_FOUND = 1
 
 
 @app.callback()
@@ -45,16 +45,16 @@ def orphans(
     if rights:
         typer.echo(json.dumps(support.rights_for_leftovers(config), indent=2))
         return
-    found = support.leftovers(config, os.environ, standing(file))
+    found = support.leftovers(config, os.environ, current_resources(file))
     if as_json:
         typer.echo(json.dumps(as_document(found), indent=2))
     else:
         typer.echo("\n".join(lines(config.name, found)))
     if not found.is_clean:
-        raise typer.Exit(LEFT)
+        raise typer.Exit(EXIT_ORPHANS_FOUND)
 
 
-def standing(file: Path) -> Sequence[Mapping[str, Any]]:
+def current_resources(file: Path) -> Sequence[Mapping[str, Any]]:
     """The current resources of the stack; empty if the stack does not exist."""
     from clickhouse_byoc.cli.errors import UsageError
     from clickhouse_byoc.cli.stack import open_stack

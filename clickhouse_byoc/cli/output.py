@@ -61,7 +61,7 @@ def print_line(text: str = "") -> None:
 
 
 def print_json(value: Any) -> None:
-    print_line(json.dumps(plain(value), indent=2, ensure_ascii=False))
+    print_line(json.dumps(json_value(value), indent=2, ensure_ascii=False))
 
 
 def print_table(columns: Sequence[Column], rows: Sequence[Sequence[str]]) -> None:
@@ -93,13 +93,13 @@ def print_facts(facts: Mapping[str, str]) -> None:
 
     width = max(map(len, facts), default=0)
     for name, value in facts.items():
-        first, *more = folded(value, width + 2)
+        first, *more = wrap_lines(value, width + 2)
         print_line(f"{name:<{width}}  {typer.style(first, fg=COLOURS.get(first))}")
         for line in more:
             print_line(f"{'':<{width}}  {line}")
 
 
-def folded(value: str, indent: int) -> list[str]:
+def wrap_lines(value: str, indent: int) -> list[str]:
     lines = value.splitlines() or [""]
     if not sys.stdout.isatty():
         return lines
@@ -114,24 +114,25 @@ def heading(text: str) -> None:
     print_line(typer.style(text, bold=True))
 
 
-def plain(value: Any) -> Any:
+def json_value(value: Any) -> Any:
     """Converts dataclasses to objects with camelCase keys, and times and enums to text."""
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return {
-            camel(each.name): plain(getattr(value, each.name)) for each in dataclasses.fields(value)
+            camel_case(each.name): json_value(getattr(value, each.name))
+            for each in dataclasses.fields(value)
         }
     if isinstance(value, Enum):
         return value.value
     if isinstance(value, datetime):
         return value.isoformat(timespec="seconds").replace("+00:00", "Z")
     if isinstance(value, Mapping):
-        return {str(key): plain(item) for key, item in value.items()}
+        return {str(key): json_value(item) for key, item in value.items()}
     if isinstance(value, list | tuple):
-        return [plain(item) for item in value]
+        return [json_value(item) for item in value]
     return value
 
 
-def camel(name: str) -> str:
+def camel_case(name: str) -> str:
     first, *rest = name.split("_")
     return first + "".join(word.capitalize() for word in rest)
 
@@ -153,5 +154,5 @@ def span(length: timedelta) -> str:
     return " ".join(parts[:2])
 
 
-def counted(count: int, noun: str) -> str:
+def pluralize(count: int, noun: str) -> str:
     return f"{count} {noun}" if count == 1 else f"{count} {noun}s"

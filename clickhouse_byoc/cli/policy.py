@@ -17,8 +17,8 @@ app = typer.Typer(
     add_completion=False,
 )
 
-VIOLATED = 1
-BAD_USAGE = 2
+EXIT_VIOLATED = 1
+EXIT_BAD_USAGE = 2
 
 
 @app.command("list")
@@ -76,11 +76,11 @@ def check(
         stack, report = report_on(state)
     except PolicyError as error:
         typer.echo(f"{state}: {error}", err=True)
-        raise typer.Exit(BAD_USAGE) from None
+        raise typer.Exit(EXIT_BAD_USAGE) from None
     show(report, as_json=as_json)
     typer.echo(f"{len(stack.resources)} resources checked", err=True)
     if report.fails:
-        raise typer.Exit(VIOLATED)
+        raise typer.Exit(EXIT_VIOLATED)
 
 
 def report_on(state: Path) -> tuple[Any, Any]:
@@ -127,7 +127,7 @@ def read_settings() -> Any:
         return load(settings_file(), {rule.name: rule for rule in all_rules()})
     except SettingsError as error:
         typer.echo(str(error), err=True)
-        raise typer.Exit(BAD_USAGE) from None
+        raise typer.Exit(EXIT_BAD_USAGE) from None
 
 
 def settings_file() -> Path:

@@ -7,5 +7,5 @@ import os
 from clickhouse_byoc.operations import redaction
 
 
-def redacted(text: str) -> str:
-    return redaction.redacted(text, os.environ)
+def redact(text: str) -> str:
+    return redaction.redact(text, os.environ)

@@ -148,7 +148,7 @@ COMMANDS = (
 )
 
 
-APART = (
+STANDALONE_COMMANDS = (
     ("kube-token", "Print a token for the cluster. Run by kubectl."),
     ("aws-session", "Print a role's credentials. Run by AWS SDKs for a profile."),
 )
@@ -162,11 +162,11 @@ class Commands(TyperGroup):
         return [command.name for command in COMMANDS]
 
     def get_command(self, ctx: Any, cmd_name: str) -> Any:
-        found = (built(command) for command in COMMANDS if command.name == cmd_name)
+        found = (load_command(command) for command in COMMANDS if command.name == cmd_name)
         return next(found, None)
 
     def format_commands(self, ctx: Any, formatter: Any) -> None:
-        rows = [*((command.name, command.help) for command in COMMANDS), *APART]
+        rows = [*((command.name, command.help) for command in COMMANDS), *STANDALONE_COMMANDS]
         with formatter.section("Commands"):
             formatter.write_dl(rows)
 
@@ -175,7 +175,7 @@ class Commands(TyperGroup):
             return super().invoke(ctx)
 
 
-def built(command: Command) -> Any:
+def load_command(command: Command) -> Any:
     module, _, attribute = command.place.partition(":")
     found: typer.Typer | Callable[..., None] = getattr(import_module(module), attribute)
     if isinstance(found, typer.Typer):

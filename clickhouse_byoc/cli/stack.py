@@ -40,7 +40,7 @@ def choose(stack: str | None) -> tuple[Path, str]:
     """Returns the project's folder and the stack's name, and sets the stack's environment."""
     project = find_project(Path.cwd())
     local = find_local_environment(project)
-    name = stack or selected(project, local)
+    name = stack or selected_stack(project, local)
     if local and name == stack_of(local):
         os.environ.update(with_variables(local, os.environ))
     return project, name
@@ -58,7 +58,7 @@ def open_checked_stack(stack: str | None, acting: Acting | None = None) -> Deplo
     return open_checked(*choose(stack), os.environ, acting or Acting.CHANGE)
 
 
-def exported(project: Path, name: str) -> dict[str, Any]:
+def export_state(project: Path, name: str) -> dict[str, Any]:
     """The recorded state, with encrypted secrets."""
     return recorded_state(project, name, os.environ)
 
@@ -70,17 +70,17 @@ def choose_and_export(stack: str | None) -> tuple[Path, str, dict[str, Any]]:
 
     if stack or find_local_environment(Path.cwd()):
         project, name = choose(stack)
-        return project, name, exported(project, name)
+        return project, name, export_state(project, name)
     project = find_project(Path.cwd())
     with ThreadPoolExecutor(1) as thread:
         export = thread.submit(selected_state, project, os.environ)
         found = stacks(project, os.environ)
     name = default_stack(project, None, found)
     state = export.result() if found[name] else None
-    return project, name, exported(project, name) if state is None else state
+    return project, name, export_state(project, name) if state is None else state
 
 
-def selected(project: Path, local: dict[str, str] | None) -> str:
+def selected_stack(project: Path, local: dict[str, str] | None) -> str:
     if shutil.which("pulumi") is None and local:
         return stack_of(local)
     return default_stack(project, local, stacks(project, os.environ))

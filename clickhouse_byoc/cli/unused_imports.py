@@ -6,10 +6,10 @@ from __future__ import annotations
 import sys
 from typing import Any
 
-UNUSED = ("httpx._main", "h2")
+UNUSED_MODULES = ("httpx._main", "h2")
 
 
 def block_unused_imports() -> None:
     modules: dict[str, Any] = sys.modules
-    for name in UNUSED:
+    for name in UNUSED_MODULES:
         modules.setdefault(name, None)  # None makes an import fail

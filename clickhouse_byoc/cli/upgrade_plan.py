@@ -19,7 +19,7 @@ app = typer.Typer(
     add_completion=False,
 )
 
-FAILED = 1
+EXIT_FAILED = 1
 
 
 @app.callback()
@@ -48,7 +48,7 @@ def upgrade_plan(
         steps = support_of(config.cloud).upgrade_steps(config, os.environ, version)
     except UpgradeError as error:
         typer.echo(str(error), err=True)
-        raise typer.Exit(FAILED) from None
+        raise typer.Exit(EXIT_FAILED) from None
     if as_json:
         typer.echo(json.dumps([dataclasses.asdict(step) for step in steps], indent=2))
     else:

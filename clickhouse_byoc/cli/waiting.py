@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from clickhouse_byoc.cli.output import say
 from clickhouse_byoc.operations.durations import duration
-from clickhouse_byoc.operations.services.copy_progress import COPIED
+from clickhouse_byoc.operations.services.copy_progress import COPIED_SEPARATOR
 from clickhouse_byoc.operations.waiting import Progress
 
 if TYPE_CHECKING:
@@ -28,8 +28,8 @@ class StateLines:
         self._written_s = 0.0
 
     def show(self, state: str, spent_s: float) -> None:
-        stage, copying, copied = state.partition(COPIED)
-        same_stage = (stage, copying) == self._last.partition(COPIED)[:2]
+        stage, copying, copied = state.partition(COPIED_SEPARATOR)
+        same_stage = (stage, copying) == self._last.partition(COPIED_SEPARATOR)[:2]
         if state != self._last and (not same_stage or spent_s - self._written_s >= COPY_LINE_S):
             self._last, self._written_s = state, spent_s
             self._write(f"{spent_s:6.1f} s  {state}")

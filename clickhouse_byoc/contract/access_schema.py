@@ -1,25 +1,25 @@
 """The schemas of AccessRequest and AccessPolicy: time-limited access to a deployment."""
 
 from clickhouse_byoc.contract.access_scopes import Scope
-from clickhouse_byoc.contract.names import SERVICE_NAME_MAX
+from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH
 from clickhouse_byoc.contract.schema_parts import (
     Schema,
     choice,
-    fixed,
+    immutable_rule,
+    integer,
     moment,
     record,
     rule,
     switch,
     text,
-    whole,
 )
 
 PHASES = ("Pending", "Approved", "Denied", "Active", "Ended", "Expired")
 MODES = ("always", "never", "window")
 SHORTEST_S, LONGEST_S = 900, 172_800
 """Kubernetes issues no token for less than 10 minutes, and acting on an approval takes a moment."""
-LONGEST_NAME = 50
-LONGEST_LOG = 50
+MAX_NAME_LENGTH = 50
+MAX_LOG_ENTRIES = 50
 POLICY_NAME = "deployment"
 """The only AccessPolicy that takes effect."""
 
@@ -58,13 +58,13 @@ SPEC = record(
     {
         "requester": text(
             "Kubernetes user who asks; the API server compares it.",
-            **{"x-kubernetes-validations": [fixed("requester")]},
+            **{"x-kubernetes-validations": [immutable_rule("requester")]},
             **USER,
         ),
         "service": text(
             "Service to examine. If absent, the access is to the infrastructure.",
             minLength=1,
-            maxLength=SERVICE_NAME_MAX,
+            maxLength=MAX_SERVICE_NAME_LENGTH,
         ),
         "scopes": {
             "type": "array",
@@ -73,20 +73,20 @@ SPEC = record(
             "minItems": 1,
             "maxItems": len(Scope),
             "x-kubernetes-list-type": "set",
-            "x-kubernetes-validations": [fixed("scopes")],
+            "x-kubernetes-validations": [immutable_rule("scopes")],
         },
         "reason": text(
             "Why access is needed.",
             minLength=1,
             maxLength=1000,
-            **{"x-kubernetes-validations": [fixed("reason")]},
+            **{"x-kubernetes-validations": [immutable_rule("reason")]},
         ),
-        "durationSeconds": whole(
+        "durationSeconds": integer(
             "How long the access lasts after its approval.",
             minimum=SHORTEST_S,
             maximum=LONGEST_S,
             default=3600,
-            **{"x-kubernetes-validations": [fixed("durationSeconds")]},
+            **{"x-kubernetes-validations": [immutable_rule("durationSeconds")]},
         ),
         "decision": DECISION,
         "end": END,
@@ -135,7 +135,7 @@ STATUS = record(
                 },
                 required=["at", "by", "what"],
             ),
-            "maxItems": LONGEST_LOG,
+            "maxItems": MAX_LOG_ENTRIES,
         },
     },
 )
@@ -152,9 +152,9 @@ REQUEST: Schema = record(
     required=["spec"],
     rules=[
         rule(
-            f"self.metadata.name.size() <= {LONGEST_NAME}"
+            f"self.metadata.name.size() <= {MAX_NAME_LENGTH}"
             " && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",
-            f"the name must have 1 to {LONGEST_NAME} lowercase letters, digits and hyphens",
+            f"the name must have 1 to {MAX_NAME_LENGTH} lowercase letters, digits and hyphens",
         )
     ],
 )
@@ -175,7 +175,7 @@ POLICY: Schema = record(
                     MODES,
                 ),
                 "start": moment("Start of the window."),
-                "durationSeconds": whole("Length of the window.", minimum=1, maximum=LONGEST_S),
+                "durationSeconds": integer("Length of the window.", minimum=1, maximum=LONGEST_S),
                 "setBy": text("Kubernetes user who set it; the API server compares it.", **USER),
             },
             required=["mode", "setBy"],

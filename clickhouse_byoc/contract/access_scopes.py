@@ -43,7 +43,9 @@ OTHERS = (SYSTEM_NAMESPACE, MONITORING_NAMESPACE, INGRESS_NAMESPACE)
 ALL = (NAMESPACE, *OTHERS)
 
 
-def seen(group: str, resource: str, reason: str, namespaces: tuple[str, ...] = ALL) -> Permission:
+def read_permission(
+    group: str, resource: str, reason: str, namespaces: tuple[str, ...] = ALL
+) -> Permission:
     return Permission(
         scope=Scope.KUBERNETES_READ,
         namespaces=namespaces,
@@ -61,19 +63,21 @@ PERMISSIONS = (
         resource="pods",
         reasons=dict.fromkeys(("get", "list"), "CPU and memory of pods, for kubectl top"),
     ),
-    seen("", "pods", "phase, restarts and node of a pod; environments refer to Secrets only"),
-    seen("", "events", "why a pod is not scheduled or does not start"),
-    seen("", "services", "where clients are sent"),
-    seen("", "persistentvolumeclaims", "size and state of volumes"),
-    seen("apps", "deployments", "whether a rollout is complete"),
-    seen("apps", "replicasets", "whether a rollout is complete"),
-    seen("apps", "statefulsets", "replicas, and the step that each has reached"),
-    seen("discovery.k8s.io", "endpointslices", "which pods receive clients"),
-    seen("networking.k8s.io", "networkpolicies", "why a connection is refused"),
-    seen("policy", "poddisruptionbudgets", "why a node cannot be drained"),
-    seen(GROUP, "warehouses", "desired state and progress", (NAMESPACE,)),
-    seen(GROUP, "services", "desired state and progress", (NAMESPACE,)),
-    seen(GROUP, "backups", "whether backups succeed", (NAMESPACE,)),
+    read_permission(
+        "", "pods", "phase, restarts and node of a pod; environments refer to Secrets only"
+    ),
+    read_permission("", "events", "why a pod is not scheduled or does not start"),
+    read_permission("", "services", "where clients are sent"),
+    read_permission("", "persistentvolumeclaims", "size and state of volumes"),
+    read_permission("apps", "deployments", "whether a rollout is complete"),
+    read_permission("apps", "replicasets", "whether a rollout is complete"),
+    read_permission("apps", "statefulsets", "replicas, and the step that each has reached"),
+    read_permission("discovery.k8s.io", "endpointslices", "which pods receive clients"),
+    read_permission("networking.k8s.io", "networkpolicies", "why a connection is refused"),
+    read_permission("policy", "poddisruptionbudgets", "why a node cannot be drained"),
+    read_permission(GROUP, "warehouses", "desired state and progress", (NAMESPACE,)),
+    read_permission(GROUP, "services", "desired state and progress", (NAMESPACE,)),
+    read_permission(GROUP, "backups", "whether backups succeed", (NAMESPACE,)),
     # Logs of ClickHouse and of the ingress contain statements with values of users.
     Permission(
         scope=Scope.KUBERNETES_READ,

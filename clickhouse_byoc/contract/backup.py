@@ -11,7 +11,7 @@ from clickhouse_byoc.contract.limits import DEFAULT_PERIOD_HOURS, DEFAULT_RETENT
 
 DAY = timedelta(hours=24)
 TWO_DAYS = timedelta(hours=48)
-MOST_MISSING = 100
+MAX_MISSING_ENTRIES = 100
 
 
 class BackupPhase(StrEnum):
@@ -218,9 +218,9 @@ class Backup:
     def all_databases(self) -> tuple[str, ...]:
         return (*self.databases, *self.local_databases)
 
-    def lacking(self, missing: Iterable[str]) -> "Backup":
+    def with_missing(self, missing: Iterable[str]) -> "Backup":
         """With more that it does not contain. If it has ended, it is then incomplete."""
-        everything = tuple(dict.fromkeys((*self.missing_databases, *missing)))[:MOST_MISSING]
+        everything = tuple(dict.fromkeys((*self.missing_databases, *missing)))[:MAX_MISSING_ENTRIES]
         found = replace(self, missing_databases=everything)
         if not everything or not self.done:
             return found

@@ -23,7 +23,7 @@ from clickhouse_byoc.contract.names import API_VERSION, FINALIZER, KEEP_FILES, W
 from clickhouse_byoc.contract.unreadable import parser
 
 Status = dict[str, Any]
-LONGEST_MESSAGE = 1000
+MAX_MESSAGE_LENGTH = 1000
 
 
 def plan_from(section: ReadOnlyDocument) -> BackupPlan:
@@ -74,12 +74,12 @@ def backup_from(document: ReadOnlyDocument) -> Backup:
         trigger=Trigger(spec.get("trigger", Backup.trigger)),
         scheduled_for=moment_in(spec, "scheduledFor"),
         retention=timedelta(hours=retention) if retention else None,
-        **recorded(status),
+        **recorded_fields(status),
         status=dict(status),
     )
 
 
-def recorded(status: ReadOnlyDocument) -> dict[str, Any]:
+def recorded_fields(status: ReadOnlyDocument) -> dict[str, Any]:
     """Backup fields stored in its status."""
     made = status.get("type")
     place = status.get("place")
@@ -121,7 +121,7 @@ def backup_status(backup: Backup, scheme: str) -> Status:
     return {
         "phase": backup.phase.value,
         "reason": backup.reason.value,
-        "message": backup.message[:LONGEST_MESSAGE],
+        "message": backup.message[:MAX_MESSAGE_LENGTH],
         "observedGeneration": backup.generation,
         "attempt": backup.attempt,
         "id": backup.id or None,

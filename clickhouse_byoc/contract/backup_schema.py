@@ -10,21 +10,21 @@ from clickhouse_byoc.contract.limits import (
 from clickhouse_byoc.contract.schema_parts import (
     Schema,
     choice,
-    fixed,
+    immutable_rule,
+    integer,
     moment,
     record,
     rule,
     switch,
     text,
     values_of,
-    whole,
 )
 
 BUCKET_PATTERN = r"^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$"
 ROLE_PATTERN = r"^arn:aws[a-z-]*:iam::[0-9]{12}:role/(.+/)?ClickHouseAccessRole-[^/]+$"
 OBJECT_PATTERN = "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
 PREFIX_PATTERN = r"^([A-Za-z0-9!_.()-]+/)*[A-Za-z0-9!_.()-]+/?$"
-MOST_TABLES = 1000
+MAX_TABLES = 1000
 
 
 def rights(of: str) -> dict[str, Schema]:
@@ -54,12 +54,12 @@ PLAN = record(
     "Scheduled backups of the warehouse, written by its primary.",
     {
         "enabled": switch("Enables scheduled backups.", default=BackupPlan.enabled),
-        "periodHours": whole(
+        "periodHours": integer(
             "Hours between backups. With startTime, 48 means every other day.",
             enum=list(PERIOD_HOURS),
             default=DEFAULT_PERIOD_HOURS,
         ),
-        "retentionHours": whole(
+        "retentionHours": integer(
             "Hours to keep a backup, in whole days. The newest good backup is always kept.",
             minimum=RETENTION_HOURS[0],
             maximum=RETENTION_HOURS[-1],
@@ -128,16 +128,16 @@ RESTORE_FROM = record(
         rule(
             "!has(self.at) || has(self.warehouse)", "restoreFrom.at requires restoreFrom.warehouse"
         ),
-        fixed("restoreFrom"),
+        immutable_rule("restoreFrom"),
     ],
 )
 
 
-def named(description: str) -> Schema:
+def database_list(description: str) -> Schema:
     return {"type": "array", "description": description, "items": text("Database name.")}
 
 
-def listed(description: str) -> Schema:
+def details_list(description: str) -> Schema:
     return {"type": "array", "description": description, "items": text("Name and details.")}
 
 
@@ -155,9 +155,9 @@ TABLE = record(
     {
         "database": text("Database name."),
         "table": text("Table name."),
-        "parts": whole("Number of data parts."),
-        "rows": whole("Number of rows.", format="int64"),
-        "bytes": whole("Compressed size in bytes.", format="int64"),
+        "parts": integer("Number of data parts."),
+        "rows": integer("Number of rows.", format="int64"),
+        "bytes": integer("Compressed size in bytes.", format="int64"),
         "checksum": text("Combined hash of the parts; equal if the data is equal."),
     },
 )
@@ -171,27 +171,29 @@ RESTORE_STATUS = record(
         "backup": text("Name of the Backup being restored."),
         "place": PLACE,
         "path": text("Path of the backup in the folder given by place.prefix."),
-        "databases": named("Databases to restore."),
-        "localDatabases": named("Databases that exist only on the restoring replica."),
+        "databases": database_list("Databases to restore."),
+        "localDatabases": database_list("Databases that exist only on the restoring replica."),
         "id": text("ID of the operation on the replica."),
         "step": text("Current step."),
-        "attempt": whole("Number of attempts at the current step."),
+        "attempt": integer("Number of attempts at the current step."),
         "retryAt": moment("Time of the next attempt."),
         "firstError": text("First error of the current step."),
         "sent": switch("Whether the statement of the current step has been sent."),
         "replica": text("Replica that runs the restore; the others fetch the data from it."),
         "startedAt": moment("Start time."),
         "finishedAt": moment("End time."),
-        "tables": whole("Number of tables compared with the statistics in the backup."),
+        "tables": integer("Number of tables compared with the statistics in the backup."),
         "differing": {
             "type": "array",
             "description": "Tables that differ from the statistics in the backup.",
             "items": text("Database and table, with both sets of figures."),
         },
-        "notRestored": listed("What the original had and the new warehouse lacks."),
-        "rewritten": whole("Number of objects created with another definition than in the backup."),
-        "inactive": listed("The first 100 objects that wait for `byoc backup activate`."),
-        "inactiveCount": whole("Number of objects that wait for it."),
+        "notRestored": details_list("What the original had and the new warehouse lacks."),
+        "rewritten": integer(
+            "Number of objects created with another definition than in the backup."
+        ),
+        "inactive": details_list("The first 100 objects that wait for `byoc backup activate`."),
+        "inactiveCount": integer("Number of objects that wait for it."),
         "activationSeen": text("The last request for activation that was answered."),
         "activationError": text("Why that request failed."),
     },
@@ -203,10 +205,10 @@ STATUS = record(
         "phase": choice("Current phase.", [phase.value for phase in BackupPhase]),
         "reason": text("Reason for the phase.", maxLength=128),
         "message": text("Human-readable details.", maxLength=2048),
-        "observedGeneration": whole(
+        "observedGeneration": integer(
             "Generation of the spec that this status describes.", minimum=0
         ),
-        "attempt": whole("Number of attempts so far."),
+        "attempt": integer("Number of attempts so far."),
         "id": text("ID of the operation in system.backups on the replica."),
         "replica": text("Replica that writes the backup."),
         "sent": switch("Whether the BACKUP statement has been sent."),
@@ -215,35 +217,37 @@ STATUS = record(
         "path": text("Path of the backup in the folder given by place.prefix."),
         "type": choice("Whether the backup is full or incremental.", ["full", "incremental"]),
         "base": text("Name of the Backup that this one builds on."),
-        "chain": whole("Number of backups that a restore reads."),
+        "chain": integer("Number of backups that a restore reads."),
         "startedAt": moment("Start time of the last attempt."),
         "silentSince": moment("Time since which the replica has not responded."),
         "finishedAt": moment("End time."),
         "retryAt": moment("Time of the next attempt."),
         "expiresAt": moment("Time after which the backup may be deleted."),
-        "durationSeconds": whole("Duration in seconds."),
-        "databases": named("Databases in the backup."),
-        "localDatabases": named("Databases in the backup that existed only on its replica."),
-        "missingDatabases": named(
+        "durationSeconds": integer("Duration in seconds."),
+        "databases": database_list("Databases in the backup."),
+        "localDatabases": database_list(
+            "Databases in the backup that existed only on its replica."
+        ),
+        "missingDatabases": database_list(
             "Databases, rows and changes that queries saw, but that are not in the backup."
         ),
-        "notIncluded": listed("What no backup contains, such as detached parts."),
-        "filesWritten": whole("Number of files written to the bucket so far.", format="int64"),
-        "files": whole(
+        "notIncluded": details_list("What no backup contains, such as detached parts."),
+        "filesWritten": integer("Number of files written to the bucket so far.", format="int64"),
+        "files": integer(
             "Number of files in the backup, including those of its base backups.", format="int64"
         ),
-        "sizeBytes": whole("Bytes that the backup added to the bucket.", format="int64"),
-        "totalBytes": whole(
+        "sizeBytes": integer("Bytes that the backup added to the bucket.", format="int64"),
+        "totalBytes": integer(
             "Bytes that a restore reads, including those of its base backups.", format="int64"
         ),
-        "rows": whole("Total rows of the tables listed in tables.", format="int64"),
+        "rows": integer("Total rows of the tables listed in tables.", format="int64"),
         "tables": {
             "type": "array",
             "description": "Statistics of the tables, used to verify a restore.",
             "items": TABLE,
-            "maxItems": MOST_TABLES,
+            "maxItems": MAX_TABLES,
         },
-        "tablesOmitted": whole("Number of tables without statistics."),
+        "tablesOmitted": integer("Number of tables without statistics."),
         "counted": switch("Whether rows were counted, so that a restore can be compared."),
     },
 )
@@ -267,7 +271,7 @@ ROOT: Schema = record(
                     values_of(RequestedType),
                     default=Backup.requested_type.value,
                 ),
-                "retentionHours": whole(
+                "retentionHours": integer(
                     "Hours to keep this backup; defaults to the retention of the warehouse.",
                     minimum=1,
                     maximum=87600,
@@ -283,7 +287,7 @@ ROOT: Schema = record(
                     "self.trigger != 'schedule' || has(self.scheduledFor)",
                     "a scheduled backup requires scheduledFor",
                 ),
-                fixed("spec"),
+                immutable_rule("spec"),
             ],
         ),
         "status": STATUS,

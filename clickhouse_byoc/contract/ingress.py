@@ -79,7 +79,7 @@ class IngressFiles:
 
 
 CERTIFICATE_FOLDER = "/etc/ingress-tls"
-FILLED = "tables"
+TABLES_LOADED = "tables"
 """Key in STATE: exists once the proxy knows all services."""
 CERTIFICATE = "certificate"
 """Key in STATE: the certificate in use."""
@@ -92,7 +92,7 @@ HELPER_QUERY = "byoc-ingress-"
 """Prefix of the ids of the translator's own queries."""
 MAX_HEADER_BYTES = 256 * 1024
 """For the URL and all headers of a request together."""
-NOTICED_AFTER = timedelta(seconds=20)
+DEREGISTRATION_DELAY = timedelta(seconds=20)
 """Load balancers need this long to stop sending connections to a pod that is going to stop."""
 SERVICE = "{service}"
 """Placeholder in patterns of host names."""

@@ -25,9 +25,9 @@ class Standing(StrEnum):
     """No longer a member: first its pod is deleted, then its volume."""
 
 
-LISTED = frozenset({Standing.FOUNDING, Standing.JOINING, Standing.MEMBER})
+LISTED_STANDINGS = frozenset({Standing.FOUNDING, Standing.JOINING, Standing.MEMBER})
 MAY_BE_EMPTY = frozenset({Standing.FOUNDING, Standing.PREPARING})
-COUNTED = frozenset({Standing.FOUNDING, Standing.MEMBER})
+COUNTED_STANDINGS = frozenset({Standing.FOUNDING, Standing.MEMBER})
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -48,17 +48,17 @@ class Ensemble:
     @property
     def listed(self) -> tuple[int, ...]:
         """Members listed in the configuration of each member."""
-        return self.standing(LISTED)
+        return self.numbers_with(LISTED_STANDINGS)
 
     @property
     def newcomers(self) -> tuple[int, ...]:
         """Members that may start with an empty volume. Any other member with an empty volume has
         lost its data."""
-        return self.standing(MAY_BE_EMPTY)
+        return self.numbers_with(MAY_BE_EMPTY)
 
     @property
     def counted(self) -> tuple[int, ...]:
-        return self.standing(COUNTED)
+        return self.numbers_with(COUNTED_STANDINGS)
 
     @property
     def pods(self) -> int:
@@ -67,7 +67,7 @@ class Ensemble:
 
     @property
     def founded(self) -> bool:
-        return bool(self.members) and not self.standing({Standing.FOUNDING})
+        return bool(self.members) and not self.numbers_with({Standing.FOUNDING})
 
     @property
     def settled(self) -> bool:
@@ -81,7 +81,7 @@ class Ensemble:
     def largest(self) -> int:
         return max(member.number for member in self.members)
 
-    def standing(self, among: Iterable[Standing]) -> tuple[int, ...]:
+    def numbers_with(self, among: Iterable[Standing]) -> tuple[int, ...]:
         wanted = frozenset(among)
         return tuple(m.number for m in self.members if m.standing in wanted)
 
@@ -89,7 +89,7 @@ class Ensemble:
         others = (m for m in self.members if m.number != changed.number)
         return Ensemble(members=tuple(sorted((*others, changed), key=lambda m: m.number)))
 
-    def without(self, number: int) -> "Ensemble":
+    def without_member(self, number: int) -> "Ensemble":
         return Ensemble(members=tuple(m for m in self.members if m.number != number))
 
     def all_as(self, standing: Standing, now: datetime) -> "Ensemble":

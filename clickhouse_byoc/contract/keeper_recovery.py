@@ -53,7 +53,7 @@ def trouble_message(warehouse: str, recovery: Recovery | None, *, lost: bool) ->
     return ""
 
 
-def limited(notes: Sequence[str]) -> tuple[str, ...]:
+def limit_notes(notes: Sequence[str]) -> tuple[str, ...]:
     """Without repetitions, and short enough for the status."""
     unique = list(dict.fromkeys(note[:MAX_NOTE_LENGTH] for note in notes))
     if len(unique) > MAX_NOTES:

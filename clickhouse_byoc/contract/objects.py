@@ -143,7 +143,7 @@ def service_from(document: ReadOnlyDocument) -> Service:
         access=Access(spec["access"]),
         desired=Desired(spec["desired"]),
         replicas=spec["replicas"],
-        size=Size(units=within_bounds(memory) // UNIT_GIB),
+        size=Size(units=bounded_memory_gib(memory) // UNIT_GIB),
         smallest=Size(units=memory["minGib"] // UNIT_GIB),
         largest=Size(units=memory["maxGib"] // UNIT_GIB),
         asked_size=Size(units=memory["gib"] // UNIT_GIB) if "gib" in memory else None,
@@ -166,7 +166,7 @@ def service_from(document: ReadOnlyDocument) -> Service:
     )
 
 
-def within_bounds(memory: ReadOnlyDocument) -> int:
+def bounded_memory_gib(memory: ReadOnlyDocument) -> int:
     """Bounds apply at once, no matter who chose the size."""
     wanted: int = memory.get("gib", memory["minGib"])
     return int(min(max(wanted, memory["minGib"]), memory["maxGib"]))

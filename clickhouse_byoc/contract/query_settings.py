@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from clickhouse_byoc.contract.schema_parts import Schema, choice, record, switch, text, whole
+from clickhouse_byoc.contract.schema_parts import Schema, choice, integer, record, switch, text
 
 Value = str | int | bool
 GIB = 1024**3
@@ -30,7 +30,7 @@ class QuerySetting:
             return text(self.description, pattern=self.pattern, maxLength=64)
         if isinstance(self.default, bool):
             return switch(self.description)
-        return whole(self.description, minimum=self.minimum)
+        return integer(self.description, minimum=self.minimum)
 
 
 def setting(name: str, default: Value, description: str, **more: str | int) -> QuerySetting:

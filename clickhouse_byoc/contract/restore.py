@@ -5,12 +5,12 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Any
 
-from clickhouse_byoc.contract.backup import MOST_MISSING, Place
+from clickhouse_byoc.contract.backup import MAX_MISSING_ENTRIES, Place
 from clickhouse_byoc.contract.backup_record import moment_in, place_from, place_status
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_text
 
-MOST_NAMED = 20
+MAX_LISTED_NAMES = 20
 
 
 class RestorePhase(StrEnum):
@@ -176,10 +176,10 @@ def restore_status(restore: Restore) -> dict[str, Any]:
         "startedAt": optional_text(restore.started_at),
         "finishedAt": optional_text(restore.finished_at),
         "tables": restore.tables,
-        "differing": list(restore.differing[:MOST_NAMED]),
+        "differing": list(restore.differing[:MAX_LISTED_NAMES]),
         "notRestored": list(restore.not_restored),
         "rewritten": restore.rewritten,
-        "inactive": list(restore.inactive[:MOST_MISSING]),
+        "inactive": list(restore.inactive[:MAX_MISSING_ENTRIES]),
         "inactiveCount": restore.inactive_count,
         "activationSeen": restore.activation_seen or None,
         "activationError": restore.activation_error[:1000] or None,

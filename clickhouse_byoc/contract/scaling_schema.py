@@ -12,7 +12,7 @@ from clickhouse_byoc.contract.limits import (
 )
 from clickhouse_byoc.contract.scaling import (
     DAYS,
-    MOST_ENTRIES,
+    MAX_SCHEDULE_RULES,
     Autoscaling,
     Mode,
     Policy,
@@ -21,20 +21,20 @@ from clickhouse_byoc.contract.scaling import (
 from clickhouse_byoc.contract.schema_parts import (
     Schema,
     choice,
+    integer,
     moment,
     named_list,
     record,
     rule,
     text,
     values_of,
-    whole,
 )
 
 CLOCK = "^([01][0-9]|2[0-3]):[0-5][0-9]$"
 
 
 def replica_memory(description: str, **more: Any) -> Schema:
-    return whole(
+    return integer(
         description, minimum=MIN_MEMORY_GIB, maximum=MAX_MEMORY_GIB, multipleOf=UNIT_GIB, **more
     )
 
@@ -63,8 +63,8 @@ MEMORY = record(
 HORIZONTAL = record(
     "Scale by the number of replicas of a fixed size, instead of by the size of each replica.",
     {
-        "minReplicas": whole("Lower bound.", minimum=1, maximum=MAX_REPLICAS),
-        "maxReplicas": whole("Upper bound.", minimum=1, maximum=MAX_REPLICAS),
+        "minReplicas": integer("Lower bound.", minimum=1, maximum=MAX_REPLICAS),
+        "maxReplicas": integer("Upper bound.", minimum=1, maximum=MAX_REPLICAS),
     },
     required=["minReplicas", "maxReplicas"],
     rules=[
@@ -124,7 +124,7 @@ SCHEDULE = named_list(
                 "maxItems": 7,
                 "x-kubernetes-list-type": "set",
             },
-            "replicas": whole("Target number of replicas.", minimum=1, maximum=MAX_REPLICAS),
+            "replicas": integer("Target number of replicas.", minimum=1, maximum=MAX_REPLICAS),
             "memoryGib": replica_memory("Target memory of one replica."),
         },
         required=["name", "at"],
@@ -136,28 +136,30 @@ SCHEDULE = named_list(
         ],
     ),
     key="name",
-    longest=MOST_ENTRIES,
+    longest=MAX_SCHEDULE_RULES,
 )
 
 FIGURES = record(
     "Measurements behind the decision.",
     {
-        "cpuPeakMillicores": whole("Peak CPU use of one replica in the window."),
-        "memoryPeakMib": whole("Peak memory use of one replica in the window."),
-        "queryPeakMib": whole("Peak memory use of the queries on one replica in the window."),
-        "outOfMemoryMib": whole("Memory use at the worst out-of-memory failure in the window."),
-        "samples": whole("Minutes in the window for which there is data."),
-        "expectedSamples": whole("Minutes in the window during which the service ran."),
-        "windowMinutes": whole("Length of the window in minutes."),
-        "cpuUnits": whole("Units required for CPU."),
-        "memoryUnits": whole("Units required for memory."),
+        "cpuPeakMillicores": integer("Peak CPU use of one replica in the window."),
+        "memoryPeakMib": integer("Peak memory use of one replica in the window."),
+        "queryPeakMib": integer("Peak memory use of the queries on one replica in the window."),
+        "outOfMemoryMib": integer("Memory use at the worst out-of-memory failure in the window."),
+        "samples": integer("Minutes in the window for which there is data."),
+        "expectedSamples": integer("Minutes in the window during which the service ran."),
+        "windowMinutes": integer("Length of the window in minutes."),
+        "cpuUnits": integer("Units required for CPU."),
+        "memoryUnits": integer("Units required for memory."),
         "driver": text("What determined the size."),
-        "utilisationPercent": whole("Utilisation of the busiest replica, with horizontal scaling."),
+        "utilisationPercent": integer(
+            "Utilisation of the busiest replica, with horizontal scaling."
+        ),
     },
 )
 
 
-def hourly(description: str) -> Schema:
+def hourly_series(description: str) -> Schema:
     return {
         "type": "array",
         "description": description,
@@ -169,40 +171,44 @@ def hourly(description: str) -> Schema:
 RECOMMENDATION = record(
     "Autoscaling recommendation and its reason.",
     {
-        "units": whole("Recommended size of one replica, in units of 1 CPU and 4 GiB."),
-        "replicas": whole("Recommended number of replicas, with horizontal scaling."),
+        "units": integer("Recommended size of one replica, in units of 1 CPU and 4 GiB."),
+        "replicas": integer("Recommended number of replicas, with horizontal scaling."),
         "reason": text("Reason for the recommendation.", maxLength=64),
         "message": text("Human-readable details.", maxLength=512),
         "mode": choice("Whether the recommendation is applied.", values_of(Mode)),
-        "advisoryUnits": whole("Size that the long window alone suggests."),
+        "advisoryUnits": integer("Size that the long window alone suggests."),
         "at": moment("Time of this update. The figures are updated every 15 minutes."),
         "figures": FIGURES,
-        "hourlyCpuMillicores": hourly("Hourly CPU peaks for the last 30 hours; -1 means no data."),
-        "hourlyMemoryMib": hourly("Hourly memory peaks for the last 30 hours; -1 means no data."),
+        "hourlyCpuMillicores": hourly_series(
+            "Hourly CPU peaks for the last 30 hours; -1 means no data."
+        ),
+        "hourlyMemoryMib": hourly_series(
+            "Hourly memory peaks for the last 30 hours; -1 means no data."
+        ),
     },
 )
 
 SCALING_STATUS = record(
     "State kept by autoscaling and the schedule.",
     {
-        "seenGib": whole("Target memory at the last check."),
-        "seenReplicas": whole("Target replicas at the last check."),
+        "seenGib": integer("Target memory at the last check."),
+        "seenReplicas": integer("Target replicas at the last check."),
         "checkedAt": moment("Time up to which the schedule has been processed."),
         "schedule": text("Identifies the schedule that was processed.", maxLength=64),
         "rule": text("Schedule rule that started last.", maxLength=MAX_RULE_NAME_LENGTH),
         "ruleBegan": moment("Start time of that rule."),
         "ruleEnds": moment("End time of that rule, if it has one."),
-        "replicasBefore": whole("Number of replicas to restore when the rule ends."),
-        "gibBefore": whole("Memory to restore when the rule ends."),
-        "floorUnits": whole("Recently requested size; autoscaling does not go below it."),
-        "floorReplicas": whole(
+        "replicasBefore": integer("Number of replicas to restore when the rule ends."),
+        "gibBefore": integer("Memory to restore when the rule ends."),
+        "floorUnits": integer("Recently requested size; autoscaling does not go below it."),
+        "floorReplicas": integer(
             "Recently requested number of replicas; autoscaling does not go below it."
         ),
-        "ceilingUnits": whole("Recently requested size; autoscaling does not go above it."),
+        "ceilingUnits": integer("Recently requested size; autoscaling does not go above it."),
         "askedBy": text("Who requested it.", maxLength=64),
         "heldUntil": moment("Time until which autoscaling respects that request."),
         "lastHorizontal": moment("Time at which autoscaling last changed the number of replicas."),
-        "crashMib": whole("Memory at the worst out-of-memory kill that Kubernetes reported."),
+        "crashMib": integer("Memory at the worst out-of-memory kill that Kubernetes reported."),
         "crashAt": moment("Time of that kill."),
     },
 )

@@ -13,7 +13,7 @@ def text(description: str, **more: Any) -> Schema:
     return {"type": "string", "description": description, **more}
 
 
-def whole(description: str, **more: Any) -> Schema:
+def integer(description: str, **more: Any) -> Schema:
     return {"type": "integer", "description": description, **more}
 
 
@@ -53,7 +53,7 @@ def rule(expression: str, message: str) -> Schema:
     return {"rule": expression, "message": message}
 
 
-def fixed(what: str) -> Schema:
+def immutable_rule(what: str) -> Schema:
     return rule("self == oldSelf", f"{what} is fixed at creation")
 
 
@@ -87,7 +87,7 @@ CONDITIONS = named_list(
             "status": choice("Whether the condition holds.", ["True", "False", "Unknown"]),
             "reason": text("Reason for the status.", maxLength=128),
             "message": text("Human-readable details.", maxLength=2048),
-            "observedGeneration": whole(
+            "observedGeneration": integer(
                 "Generation of the spec that the condition describes.", minimum=0
             ),
             "lastTransitionTime": moment("Time at which the status last changed."),

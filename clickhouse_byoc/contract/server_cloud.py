@@ -33,7 +33,7 @@ class ObjectStorage:
             return self.endpoint
         return self.endpoint_elsewhere.format(region=region)
 
-    def signing(self, region: str = "") -> dict[str, DiskSetting]:
+    def region_setting(self, region: str = "") -> dict[str, DiskSetting]:
         """The disk's setting for the region of its bucket."""
         return {"region": region or self.region} if self.region else {}
 

@@ -14,7 +14,7 @@ from clickhouse_byoc.contract.limits import (
     MIN_PRIMARY_REPLICAS,
 )
 from clickhouse_byoc.contract.model import Access, Desired, Role, Service
-from clickhouse_byoc.contract.names import SERVICE_NAME_MAX
+from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH
 from clickhouse_byoc.contract.query_settings import SETTINGS
 from clickhouse_byoc.contract.scaling_schema import (
     HORIZONTAL_RULES,
@@ -28,7 +28,8 @@ from clickhouse_byoc.contract.schema_parts import (
     CONDITIONS,
     Schema,
     choice,
-    fixed,
+    immutable_rule,
+    integer,
     moment,
     named_list,
     record,
@@ -37,20 +38,21 @@ from clickhouse_byoc.contract.schema_parts import (
     switch,
     text,
     values_of,
-    whole,
 )
 from clickhouse_byoc.contract.warehouse_schema import IMAGE_PATTERN
 
 
 def fixed_choice(name: str, description: str, values: list[str], **more: Any) -> Schema:
-    return choice(description, values, **{"x-kubernetes-validations": [fixed(name)]}, **more)
+    return choice(
+        description, values, **{"x-kubernetes-validations": [immutable_rule(name)]}, **more
+    )
 
 
 IDLE = record(
     "Stop the replicas while there are no queries.",
     {
         "enabled": switch("Enables idling.", default=DEFAULT_IDLING),
-        "timeoutMinutes": whole(
+        "timeoutMinutes": integer(
             "Minutes without queries before the service goes to sleep.",
             minimum=MIN_IDLE_MINUTES,
             maximum=MAX_IDLE_MINUTES,
@@ -83,7 +85,7 @@ ALLOWLIST = named_list(
     longest=100,
 )
 
-MOST_TAGS = 50
+MAX_TAGS = 50
 TAG_KEY, TAG_VALUE = r"^[A-Za-z0-9._-]{1,128}$", r"^[A-Za-z0-9._-]{0,256}$"
 
 TAGS = named_list(
@@ -97,7 +99,7 @@ TAGS = named_list(
         required=["key"],
     ),
     key="key",
-    longest=MOST_TAGS,
+    longest=MAX_TAGS,
 )
 
 PRIVATE_ENDPOINTS = named_list(
@@ -119,7 +121,7 @@ PRIVATE_ENDPOINTS = named_list(
 
 OBJECT_NAME = r"^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
 HOST_NAME = r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
-MOST_HOSTS = 16
+MAX_HOSTS = 16
 
 TLS = record(
     "Terminate TLS in the replicas, on ports 8443 (HTTP) and 9440 (native).",
@@ -140,7 +142,7 @@ TLS = record(
                 "maxLength": 253,
                 "pattern": HOST_NAME,
             },
-            "maxItems": MOST_HOSTS,
+            "maxItems": MAX_HOSTS,
             "x-kubernetes-list-type": "set",
         },
     },
@@ -154,7 +156,7 @@ SPEC = record(
             "Warehouse whose data the service uses.",
             minLength=1,
             maxLength=63,
-            **{"x-kubernetes-validations": [fixed("warehouse")]},
+            **{"x-kubernetes-validations": [immutable_rule("warehouse")]},
         ),
         "displayName": text(
             "Display name. It can be changed at any time; objects and host names keep the"
@@ -176,7 +178,7 @@ SPEC = record(
         "desired": choice(
             "Whether the replicas should run.", values_of(Desired), default=Service.desired.value
         ),
-        "replicas": whole(
+        "replicas": integer(
             "Number of replicas; a primary needs at least two.", minimum=1, maximum=MAX_REPLICAS
         ),
         "memory": MEMORY,
@@ -219,13 +221,13 @@ SPEC = record(
 COPY_STATUS = record(
     "Progress of a replica that copies data before it serves.",
     {
-        "bytes": whole("Bytes that it has, with those of running fetches.", format="int64"),
-        "totalBytes": whole("Bytes that a serving replica has.", format="int64"),
-        "tables": whole("Tables that it has created."),
-        "totalTables": whole("Tables that a serving replica has."),
-        "bytesPerSecond": whole("Rate over about the last ten minutes.", format="int64"),
-        "remainingSeconds": whole("Estimated time until it has the data; absent if unknown."),
-        "stoppedSeconds": whole("Time for which the copy has not moved."),
+        "bytes": integer("Bytes that it has, with those of running fetches.", format="int64"),
+        "totalBytes": integer("Bytes that a serving replica has.", format="int64"),
+        "tables": integer("Tables that it has created."),
+        "totalTables": integer("Tables that a serving replica has."),
+        "bytesPerSecond": integer("Rate over about the last ten minutes.", format="int64"),
+        "remainingSeconds": integer("Estimated time until it has the data; absent if unknown."),
+        "stoppedSeconds": integer("Time for which the copy has not moved."),
     },
 )
 
@@ -273,8 +275,8 @@ OPERATION = record(
         "target": record(
             "Target of the operation.",
             {
-                "replicas": whole("Number of replicas."),
-                "memoryGib": whole("Memory of one replica."),
+                "replicas": integer("Number of replicas."),
+                "memoryGib": integer("Memory of one replica."),
                 "specHash": text("Hash of everything that defines a replica."),
             },
         ),
@@ -284,8 +286,8 @@ OPERATION = record(
         "reason": text("Reason for the state."),
         "message": text("Human-readable details.", maxLength=2048),
         "renews": switch("Whether it replaces replicas that only a new release has outdated."),
-        "failures": whole("Consecutive failures for this target.", minimum=0),
-        "costlyFailures": whole(
+        "failures": integer("Consecutive failures for this target.", minimum=0),
+        "costlyFailures": integer(
             "Those of them that threw away a copy. After three there is no further attempt.",
             minimum=0,
         ),
@@ -314,13 +316,13 @@ STATUS = record(
             "Current phase.",
             PHASES,
         ),
-        "observedGeneration": whole(
+        "observedGeneration": integer(
             "Generation of the spec that this status describes.", minimum=0
         ),
-        "wantedReplicas": whole("Target number of replicas."),
-        "readyReplicas": whole("Number of replicas that serve clients and respond."),
+        "wantedReplicas": integer("Target number of replicas."),
+        "readyReplicas": integer("Number of replicas that serve clients and respond."),
         "size": text("Size of one replica, such as 2 CPU, 8 GiB."),
-        "memoryGib": whole("Memory of one replica."),
+        "memoryGib": integer("Memory of one replica."),
         "image": text("Image that the replicas run."),
         "version": text("Version reported by the replicas."),
         "replicas": REPLICA_STATUS,
@@ -332,7 +334,7 @@ STATUS = record(
                 {
                     "name": text("Protocol."),
                     "host": text("Host name inside the cluster."),
-                    "port": whole("Port."),
+                    "port": integer("Port."),
                 },
                 required=["name", "host", "port"],
             ),
@@ -342,7 +344,7 @@ STATUS = record(
         "idle": record(
             "State kept for sleeping and waking.",
             {
-                "port": whole("Port of the activator for clients without TLS."),
+                "port": integer("Port of the activator for clients without TLS."),
                 "sleep": text(
                     "ID of the current sleep, set from the moment the service starts going to"
                     " sleep; absent while it is awake."
@@ -358,7 +360,7 @@ STATUS = record(
         ),
         "recommendation": RECOMMENDATION,
         "scaling": SCALING_STATUS,
-        "lastStartSeconds": whole(
+        "lastStartSeconds": integer(
             "Duration of the last wake-up in seconds, until all replicas served."
         ),
         "since": moment("Start time of the current phase."),
@@ -376,5 +378,5 @@ ROOT: Schema = record(
         "status": STATUS,
     },
     required=["spec"],
-    rules=[short_name_rule("service", SERVICE_NAME_MAX)],
+    rules=[short_name_rule("service", MAX_SERVICE_NAME_LENGTH)],
 )

@@ -18,14 +18,15 @@ from clickhouse_byoc.contract.limits import (
     KEEPER_MEMBERS,
 )
 from clickhouse_byoc.contract.model import Disk, Encryption, Retention, Warehouse
-from clickhouse_byoc.contract.names import WAREHOUSE_NAME_MAX
+from clickhouse_byoc.contract.names import MAX_WAREHOUSE_NAME_LENGTH
 from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel
 from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.contract.schema_parts import (
     CONDITIONS,
     Schema,
     choice,
-    fixed,
+    immutable_rule,
+    integer,
     moment,
     named_list,
     record,
@@ -34,33 +35,32 @@ from clickhouse_byoc.contract.schema_parts import (
     switch,
     text,
     values_of,
-    whole,
 )
 
 VERSION_PATTERN = r"^[0-9]+\.[0-9]+(\.[0-9]+){0,2}(-[a-z0-9.]+)?$"
-MOST_DATA_KEYS = 50
+MAX_DATA_KEYS = 50
 IMAGE_PATTERN = r"^[a-z0-9][a-zA-Z0-9._:@/-]*$"
 
-MOST_MEMBERS = max(KEEPER_MEMBERS)
+MAX_KEEPER_MEMBERS = max(KEEPER_MEMBERS)
 
 KEEPER = record(
     "Keeper ensemble, shared by all services of the warehouse.",
     {
-        "replicas": whole(
+        "replicas": integer(
             "Number of members; odd, so that there is always a majority. Members are added and"
             " removed one at a time.",
             enum=list(KEEPER_MEMBERS),
             default=DEFAULT_KEEPER_MEMBERS,
         ),
-        "memoryGib": whole(
+        "memoryGib": integer(
             "Memory of one member in GiB.", minimum=1, maximum=64, default=DEFAULT_KEEPER_MEMORY_GIB
         ),
-        "volumeGib": whole(
+        "volumeGib": integer(
             "Volume size of one member in GiB. A Hyperdisk needs at least 4.",
             minimum=1,
             maximum=1000,
             default=DEFAULT_KEEPER_VOLUME_GIB,
-            **{"x-kubernetes-validations": [fixed("keeper.volumeGib")]},
+            **{"x-kubernetes-validations": [immutable_rule("keeper.volumeGib")]},
         ),
         "image": text("Repository of the Keeper image.", pattern=IMAGE_PATTERN, maxLength=255),
     },
@@ -70,7 +70,7 @@ KEEPER = record(
 REPLICA_VOLUME = record(
     "Volume of one replica. It holds metadata and the cache, and also the data if disk is volume.",
     {
-        "sizeGib": whole(
+        "sizeGib": integer(
             "Size in GiB. A Hyperdisk needs at least 4.",
             minimum=1,
             maximum=65536,
@@ -88,7 +88,7 @@ MAINTENANCE_WINDOW = record(
     " absent, upgrades start at any time.",
     {
         "weekday": choice("Day on which the window opens, in UTC.", list(DAYS)),
-        "startHourUtc": whole("Hour at which the window opens, in UTC.", enum=list(WINDOW_HOURS)),
+        "startHourUtc": integer("Hour at which the window opens, in UTC.", enum=list(WINDOW_HOURS)),
     },
     required=["weekday", "startHourUtc"],
 )
@@ -97,10 +97,10 @@ ENCRYPTION = record(
     "Encrypt everything that the servers write with data keys of the warehouse, which the"
     " deployment's KMS key protects. Encryption cannot be enabled or disabled after creation.",
     {
-        "dataKeys": whole(
+        "dataKeys": integer(
             "Number of data keys. Add one to rotate: the newest key encrypts new files.",
             minimum=1,
-            maximum=MOST_DATA_KEYS,
+            maximum=MAX_DATA_KEYS,
             default=Encryption.wanted,
             **{
                 "x-kubernetes-validations": [
@@ -146,7 +146,7 @@ SPEC = record(
             " the vendor's shared engine.",
             ["replicated", "zero_copy", "smt"],
             default=Warehouse.profile,
-            **{"x-kubernetes-validations": [fixed("storageProfile")]},
+            **{"x-kubernetes-validations": [immutable_rule("storageProfile")]},
         ),
         "acceptExperimental": switch(
             "Required for storageProfile zero_copy, which upstream does not consider ready for"
@@ -158,13 +158,13 @@ SPEC = record(
             " volume.",
             values_of(Disk),
             default=Warehouse.disk.value,
-            **{"x-kubernetes-validations": [fixed("disk")]},
+            **{"x-kubernetes-validations": [immutable_rule("disk")]},
         ),
         "dataBucket": text(
             "Bucket for the data parts; defaults to the deployment's data bucket.",
             pattern=BUCKET_PATTERN,
             maxLength=63,
-            **{"x-kubernetes-validations": [fixed("dataBucket")]},
+            **{"x-kubernetes-validations": [immutable_rule("dataBucket")]},
         ),
         "serviceAccount": text(
             "Kubernetes service account of the servers. Its identity in the cloud needs access to"
@@ -243,13 +243,15 @@ PHASES = ("Pending", "Creating", "Ready", "Scaling", "Degraded", "Deleting")
 KEEPER_MEMBER = record(
     "One member.",
     {
-        "member": whole("Number of the member and its pod.", minimum=1, maximum=MOST_MEMBERS),
+        "member": integer(
+            "Number of the member and its pod.", minimum=1, maximum=MAX_KEEPER_MEMBERS
+        ),
         "state": choice(
             "Stage of adding or removing the member.", [standing.value for standing in Standing]
         ),
         "ready": switch("Whether the pod is ready, which means that it has a leader."),
         "since": moment("Time at which the state was last set."),
-        "tellings": whole(
+        "tellings": integer(
             "How often the configuration was sent to the other members again.", minimum=0
         ),
     },
@@ -259,7 +261,7 @@ KEEPER_MEMBER = record(
 BACKUPS_STATUS = record(
     "Backups of this warehouse.",
     {
-        "count": whole("Number of good backups."),
+        "count": integer("Number of good backups."),
         "newest": text("Name of the newest good backup."),
         "newestAt": moment("End time of the newest good backup."),
         "nextAt": moment("Time of the next scheduled backup."),
@@ -289,7 +291,7 @@ STATUS = record(
     "Observed state of the warehouse.",
     {
         "phase": choice("Current phase.", PHASES),
-        "observedGeneration": whole(
+        "observedGeneration": integer(
             "Generation of the spec that this status describes.", minimum=0
         ),
         "version": text("Version that the services run."),
@@ -309,9 +311,9 @@ STATUS = record(
         "keeper": record(
             "The Keeper ensemble.",
             {
-                "members": whole("Target number of members."),
-                "ready": whole("Number of voting members that are ready."),
-                "counted": whole("Number of voting members."),
+                "members": integer("Target number of members."),
+                "ready": integer("Number of voting members that are ready."),
+                "counted": integer("Number of voting members."),
                 "founded": switch("Whether all initial members have been ready at the same time."),
                 "dataLost": switch("Whether too few members have their data for a majority."),
                 "summary": text("Number of ready, voting and target members."),
@@ -320,14 +322,14 @@ STATUS = record(
                     "Members, including those being added or removed.",
                     KEEPER_MEMBER,
                     key="member",
-                    longest=MOST_MEMBERS,
+                    longest=MAX_KEEPER_MEMBERS,
                 ),
             },
         ),
         "encryption": record(
             "Data keys, if the warehouse is encrypted.",
             {
-                "dataKeys": whole("Number of existing data keys; the newest encrypts new files."),
+                "dataKeys": integer("Number of existing data keys; the newest encrypts new files."),
                 "kmsKeyArns": {
                     "type": "array",
                     "description": "KMS keys that encrypt the data keys.",
@@ -335,7 +337,7 @@ STATUS = record(
                 },
             },
         ),
-        "services": whole("Number of services in the warehouse.", minimum=0),
+        "services": integer("Number of services in the warehouse.", minimum=0),
         "credentialsSecret": text("Name of the Secret with the passwords."),
         "since": moment("Start time of the current phase."),
         "backups": BACKUPS_STATUS,
@@ -355,5 +357,5 @@ ROOT: Schema = record(
         "status": STATUS,
     },
     required=["spec"],
-    rules=[short_name_rule("warehouse", WAREHOUSE_NAME_MAX)],
+    rules=[short_name_rule("warehouse", MAX_WAREHOUSE_NAME_LENGTH)],
 )

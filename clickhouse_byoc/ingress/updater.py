@@ -11,7 +11,7 @@ from pathlib import Path
 
 import structlog
 
-from clickhouse_byoc.contract.ingress import CERTIFICATE, FILLED, Table
+from clickhouse_byoc.contract.ingress import CERTIFICATE, TABLES_LOADED, Table
 from clickhouse_byoc.ingress.certificate import expiry, read_certificate
 from clickhouse_byoc.ingress.directory import write_directory
 from clickhouse_byoc.ingress.host_names import HostNames
@@ -79,11 +79,11 @@ class Updater:
             return
         found, digest = self.wanted
         self.metrics.services.set(len(found[Table.ADDRESSES]))
-        if state.get(FILLED) == digest:
+        if state.get(TABLES_LOADED) == digest:
             return
         for table, rows in found.items():
             self.proxy.replace_table(table, rows)
-        self.proxy.set_state(FILLED, digest)
+        self.proxy.set_state(TABLES_LOADED, digest)
         log.info("services updated", services=len(found[Table.ADDRESSES]))
 
     def update_certificate(self, state: dict[str, str]) -> None:

@@ -42,7 +42,7 @@ if TYPE_CHECKING:
 
 
 MANAGER = "byoc"
-REGISTERING = Lock()
+REGISTRATION_LOCK = Lock()
 EVERYWHERE = "*"
 NO_FIELD = "<nil>"
 UNAUTHORIZED, FORBIDDEN, NOT_FOUND, CONFLICT, INVALID = 401, 403, 404, 409, 422
@@ -80,7 +80,7 @@ class Kind:
         from lightkube.core.resource_registry import resource_registry
         from lightkube.generic_resource import create_global_resource, create_namespaced_resource
 
-        with REGISTERING:
+        with REGISTRATION_LOCK:
             known: Any = resource_registry.get(self.api_version, self.name)
             if known is not None:
                 return cast("Resource", known)
@@ -145,20 +145,20 @@ class Cluster:
     def user(self) -> str:
         """The name by which the API server knows the caller."""
         asked = {"apiVersion": "authentication.k8s.io/v1", "kind": "SelfSubjectReview"}
-        with translated("read your user name"), self.http() as client:
+        with translate_errors("read your user name"), self.http() as client:
             answer = client.post("/apis/authentication.k8s.io/v1/selfsubjectreviews", json=asked)
             answer.raise_for_status()
             return str(answer.json()["status"]["userInfo"]["username"])
 
     def version(self) -> str:
         """The API server's version. Also the cheapest way to check that it responds."""
-        with translated("read the cluster's version"):
+        with translate_errors("read the cluster's version"):
             answer = self.http().get("/version")
             answer.raise_for_status()
             return str(answer.json()["gitVersion"])
 
     def get(self, kind: Kind, name: str, namespace: str | None = None) -> Document:
-        with translated(f"read {kind.name} {name}"):
+        with translate_errors(f"read {kind.name} {name}"):
             return self._send("GET", f"{self._path(kind, namespace)}/{name}")
 
     def find(self, kind: Kind, name: str, namespace: str | None = None) -> Document | None:
@@ -177,13 +177,13 @@ class Cluster:
     ) -> list[Document]:
         selectors = {"labelSelector": labels, "fieldSelector": fields}
         params = {name: selector(pairs) for name, pairs in selectors.items() if pairs}
-        with translated(f"list {kind.plural}"):
+        with translate_errors(f"list {kind.plural}"):
             found = self._send("GET", self._path(kind, namespace), params=params)
             return [kind.with_type(item) for item in found["items"]]
 
     def create(self, kind: Kind, document: Document) -> Document:
         name, namespace = document["metadata"]["name"], document["metadata"]["namespace"]
-        with translated(f"create {kind.name} {name}"):
+        with translate_errors(f"create {kind.name} {name}"):
             try:
                 return self._write("POST", self._path(kind, namespace), kind.with_type(document))
             except httpx.HTTPStatusError as error:
@@ -195,12 +195,12 @@ class Cluster:
 
     def patch(self, kind: Kind, name: str, namespace: str, change: Document) -> Document:
         """Applies a merge patch."""
-        with translated(f"change {kind.name} {name}"):
+        with translate_errors(f"change {kind.name} {name}"):
             path = f"{self._path(kind, namespace)}/{name}"
             return self._write("PATCH", path, change, "application/merge-patch+json")
 
     def delete(self, kind: Kind, name: str, namespace: str) -> None:
-        with translated(f"delete {kind.name} {name}"):
+        with translate_errors(f"delete {kind.name} {name}"):
             path = f"{self._path(kind, namespace)}/{name}"
             self._send("DELETE", path, params={"propagationPolicy": "Background"})
 
@@ -222,7 +222,7 @@ class Cluster:
         params |= {"sinceSeconds": str(int(since.total_seconds()))} if since else {}
         params |= {"timestamps": "true"} if timestamps else {}
         with (
-            translated(f"read the log of {pod}"),
+            translate_errors(f"read the log of {pod}"),
             self.http() as client,
             client.stream("GET", path, params=params) as response,
         ):
@@ -272,7 +272,7 @@ def selector(pairs: Mapping[str, str]) -> str:
 
 
 @contextmanager
-def translated(doing: str) -> Iterator[None]:
+def translate_errors(doing: str) -> Iterator[None]:
     """Converts API and connection errors to OperationError."""
     try:
         yield

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.cluster import Cluster, translated
+from clickhouse_byoc.operations.cluster import Cluster, translate_errors
 from clickhouse_byoc.operations.kube_auth import KubeconfigError
 from clickhouse_byoc.operations.kube_client import Context, connection_to
 
@@ -21,7 +21,7 @@ def cluster_in(
 ) -> Cluster:
     """`environment` has the credentials to sign in with. Default: those of this process."""
     try:
-        with translated("read the kubeconfig"):
+        with translate_errors("read the kubeconfig"):
             return Cluster(connection_to(current_context(document, file), environment))
     except (KeyError, TypeError, AttributeError) as error:
         raise OperationError(

@@ -76,12 +76,12 @@ def new_lines(
     last = {line.replica: line.time for line in known}
     first = known[0].time if known else ""
 
-    def following(rid: str, pod: Document) -> Iterator[LogLine]:
+    def follow(rid: str, pod: Document) -> Iterator[LogLine]:
         for line in timed_lines(cluster, rid, pod, query, follow=True):
             if line.time > last.get(rid, first):
                 yield line
 
-    return merged([following(rid, pod) for rid, pod in pods.items()])
+    return merge_streams([follow(rid, pod) for rid, pod in pods.items()])
 
 
 def timed_lines(
@@ -102,7 +102,7 @@ def timed_lines(
             yield LogLine(time=time, replica=rid, text=text)
 
 
-def merged(streams: Sequence[Iterator[Item]]) -> Iterator[Item]:
+def merge_streams(streams: Sequence[Iterator[Item]]) -> Iterator[Item]:
     """Yields items as they arrive until every stream has ended."""
     items: queue.SimpleQueue[tuple[Item] | Exception | None] = queue.SimpleQueue()
 

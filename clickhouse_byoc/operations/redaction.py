@@ -14,7 +14,7 @@ SECRET_VARIABLES = (
     "PULUMI_ACCESS_TOKEN",
     "BYOC_SQL_PASSWORD",
 )
-SHORTEST_VALUE = 6
+MIN_SECRET_LENGTH = 6
 PATTERNS = (
     *(re.compile(pattern) for cloud in CLOUDS for pattern in cloud.secret_patterns),
     re.compile(r"tskey-[\w-]+"),
@@ -24,10 +24,10 @@ PATTERNS = (
 )
 
 
-def redacted(text: str, environment: Mapping[str, str]) -> str:
+def redact(text: str, environment: Mapping[str, str]) -> str:
     for name in SECRET_VARIABLES:
         value = environment.get(name, "")
-        if len(value) >= SHORTEST_VALUE:
+        if len(value) >= MIN_SECRET_LENGTH:
             text = text.replace(value, MASK)
     for pattern in PATTERNS:
         text = pattern.sub(MASK, text)

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from clickhouse_byoc.operations.backups.view import sized
+from clickhouse_byoc.operations.backups.view import format_bytes
 
 
 def amount(value: float, unit: str) -> str:
     match unit:
         case "bytes":
-            return sized(int(value))
+            return format_bytes(int(value))
         case "bytes/s":
-            return f"{sized(int(value))}/s"
+            return f"{format_bytes(int(value))}/s"
         case "s" if 0 < value < 1:
             return f"{value * 1000:.3g} ms"
         case "s":

@@ -12,9 +12,9 @@ from clickhouse_byoc.errors import InterruptedWaitError, OperationError, Unreach
 from clickhouse_byoc.operations.cluster import Cluster, Kind
 from clickhouse_byoc.operations.durations import duration
 
-LOOK_EVERY_S = 0.5
-SILENCE_ALLOWED_S = 60.0
-WITHOUT_PROGRESS = timedelta(minutes=30)
+POLL_INTERVAL_S = 0.5
+SILENCE_TIMEOUT_S = 60.0
+PROGRESS_TIMEOUT = timedelta(minutes=30)
 """The wait for a change of replicas if the caller sets no timeout. A copy can take days."""
 
 View = TypeVar("View")
@@ -61,7 +61,7 @@ def wait_until(
                 last, advanced_s = mark, spent_s
             if spent_s - advanced_s > timeout.total_seconds():
                 raise still_waiting(kind, name, state, f"not done after {duration(spent_s)}")
-            time.sleep(LOOK_EVERY_S)
+            time.sleep(POLL_INTERVAL_S)
     except KeyboardInterrupt:
         raise still_waiting(kind, name, state, "no longer waiting") from None
 
@@ -73,9 +73,9 @@ def poll_object(cluster: Cluster, kind: Kind, name: str, namespace: str) -> Docu
         try:
             return cluster.find(kind, name, namespace)
         except UnreachableError:
-            if time.monotonic() - silent_since_s > SILENCE_ALLOWED_S:
+            if time.monotonic() - silent_since_s > SILENCE_TIMEOUT_S:
                 raise
-            time.sleep(LOOK_EVERY_S)
+            time.sleep(POLL_INTERVAL_S)
 
 
 def still_waiting(kind: Kind, name: str, state: str, why: str) -> InterruptedWaitError:
@@ -85,7 +85,7 @@ def still_waiting(kind: Kind, name: str, state: str, why: str) -> InterruptedWai
     )
 
 
-def existing(view: View | None, kind: Kind, name: str) -> View:
+def require_existing(view: View | None, kind: Kind, name: str) -> View:
     if view is None:
         raise OperationError(f"{kind.name} {name} was deleted while the change was in progress.")
     return view

@@ -8,7 +8,7 @@ from datetime import UTC, date, datetime, time, timedelta
 from itertools import pairwise
 from zoneinfo import ZoneInfo
 
-from clickhouse_byoc.contract.scaling import MOST_ENTRIES, Weekday
+from clickhouse_byoc.contract.scaling import MAX_SCHEDULE_RULES, Weekday
 
 CHECKED_DAYS = 370
 """How far ahead to check for overlaps. This covers every clock change of a year."""
@@ -63,8 +63,8 @@ def latest_begun(entries: Sequence[Entry], since: datetime, now: datetime) -> Oc
 
 def problems(entries: Sequence[Entry], today: date) -> Iterator[str]:
     """Problems with a schedule, one sentence each."""
-    if len(entries) > MOST_ENTRIES:
-        yield f"{len(entries)} entries; the limit is {MOST_ENTRIES}."
+    if len(entries) > MAX_SCHEDULE_RULES:
+        yield f"{len(entries)} entries; the limit is {MAX_SCHEDULE_RULES}."
     names = [entry.name for entry in entries]
     for name in sorted({name for name in names if names.count(name) > 1}):
         yield f"More than one entry is named {name!r}."

@@ -38,7 +38,7 @@ from clickhouse_byoc.server.settings import Settings
 
 
 @contextmanager
-def opened_database(settings: Settings) -> Iterator[Database]:
+def open_database(settings: Settings) -> Iterator[Database]:
     """Upgrades the database to this release. Raises OperationError if it cannot be used."""
     settings.data_folder.mkdir(parents=True, exist_ok=True, mode=0o700)
     database = Database(settings.database)

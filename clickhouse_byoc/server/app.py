@@ -31,8 +31,8 @@ from clickhouse_byoc.server.api import (
     sign_in,
     unavailable,
 )
-from clickhouse_byoc.server.api.bodies import described
-from clickhouse_byoc.server.api.problems import ApiError, Problem, translated
+from clickhouse_byoc.server.api.bodies import describe_errors
+from clickhouse_byoc.server.api.problems import ApiError, Problem, to_api_error
 from clickhouse_byoc.server.api.rate_limit import RateLimiter
 from clickhouse_byoc.server.api.responses import failure
 from clickhouse_byoc.server.api.services import access as service_access
@@ -76,12 +76,12 @@ log = structlog.get_logger("server")
 
 def create_app(plane: ControlPlane) -> FastAPI:
     @asynccontextmanager
-    async def running(_: FastAPI) -> AsyncIterator[None]:
+    async def lifespan(_: FastAPI) -> AsyncIterator[None]:
         plane.start()
         yield
         plane.stop()
 
-    app = FastAPI(lifespan=running, openapi_url=None, redirect_slashes=False)
+    app = FastAPI(lifespan=lifespan, openapi_url=None, redirect_slashes=False)
     app.state.plane = plane
     app.state.rate_limiter = RateLimiter(plane.settings.rate_limit)
     for router in ROUTERS:
@@ -117,9 +117,9 @@ def api_error(error: Exception) -> ApiError:
         case ApiError():
             return error
         case OperationError():
-            return translated(error)
+            return to_api_error(error)
         case RequestValidationError():
-            return ApiError(Problem.BAD_REQUEST, described(error.errors()))
+            return ApiError(Problem.BAD_REQUEST, describe_errors(error.errors()))
         case HTTPException(status_code=status) if status in HTTP_PROBLEMS:
             return ApiError(HTTP_PROBLEMS[status], "There is no such operation.")
         case HTTPException(detail=text):

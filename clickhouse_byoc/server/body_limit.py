@@ -7,7 +7,7 @@ import re
 from starlette.exceptions import HTTPException
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-LARGEST_BODY_BYTES = 16 * 1024 * 1024
+MAX_BODY_BYTES = 16 * 1024 * 1024
 QUERY_PATH = re.compile("/service/[^/]+/run")
 """Its body is read after authentication. Rows are passed on, and a statement has its own limit."""
 
@@ -26,8 +26,8 @@ class BodyLimit:
             nonlocal received_bytes
             message = await receive()
             received_bytes += len(message.get("body", b""))
-            if received_bytes > LARGEST_BODY_BYTES:
-                raise HTTPException(413, f"The body has more than {LARGEST_BODY_BYTES} bytes.")
+            if received_bytes > MAX_BODY_BYTES:
+                raise HTTPException(413, f"The body has more than {MAX_BODY_BYTES} bytes.")
             return message
 
         await self.app(scope, counted, send)

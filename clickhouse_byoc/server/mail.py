@@ -10,7 +10,7 @@ from email.message import EmailMessage
 from clickhouse_byoc.errors import UnreachableError
 from clickhouse_byoc.server.settings import Mail
 
-PATIENCE = timedelta(seconds=10)
+TIMEOUT = timedelta(seconds=10)
 
 
 def send_mail(settings: Mail, *, to: str, subject: str, text: str) -> None:
@@ -31,7 +31,7 @@ def send_mail(settings: Mail, *, to: str, subject: str, text: str) -> None:
 
 
 def connect(settings: Mail) -> smtplib.SMTP:
-    timeout_s = PATIENCE.total_seconds()
+    timeout_s = TIMEOUT.total_seconds()
     context = ssl.create_default_context()
     if settings.encryption == "tls":
         return smtplib.SMTP_SSL(settings.host, settings.port, timeout=timeout_s, context=context)

@@ -15,14 +15,14 @@ from uvicorn.supervisors import Multiprocess
 
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.server.administration import opened_database
+from clickhouse_byoc.server.administration import open_database
 from clickhouse_byoc.server.app import create_app
 from clickhouse_byoc.server.control_plane import open_control_plane
 from clickhouse_byoc.server.settings import Settings
 
-LAST_ANSWERS = timedelta(seconds=25)
+SHUTDOWN_TIMEOUT = timedelta(seconds=25)
 """Time for running requests at the end. Kubernetes kills a container after 30 seconds."""
-SILENT_PROCESS = timedelta(minutes=1)
+HEALTH_CHECK_TIMEOUT = timedelta(minutes=1)
 """A process that does not respond for so long is replaced."""
 BACKLOG = 2048
 
@@ -32,7 +32,7 @@ log = structlog.get_logger("server")
 def serve(settings: Settings, *, address: str, port: int, processes: int = 1) -> None:
     """Upgrades the database, then runs until SIGTERM or SIGINT."""
     configure_logs()
-    with opened_database(settings), closing(listener(address, port)) as listening:
+    with open_database(settings), closing(listener(address, port)) as listening:
         log.info("the control plane starts", address=address, port=port, processes=processes)
         config = uvicorn.Config(
             partial(application, settings),
@@ -42,8 +42,8 @@ def serve(settings: Settings, *, address: str, port: int, processes: int = 1) ->
             access_log=False,  # the application logs requests itself
             proxy_headers=False,  # the application knows which proxies it trusts
             server_header=False,
-            timeout_graceful_shutdown=int(LAST_ANSWERS.total_seconds()),
-            timeout_worker_healthcheck=int(SILENT_PROCESS.total_seconds()),
+            timeout_graceful_shutdown=int(SHUTDOWN_TIMEOUT.total_seconds()),
+            timeout_worker_healthcheck=int(HEALTH_CHECK_TIMEOUT.total_seconds()),
         )
         if processes > 1:
             Multiprocess(config, sockets=[listening]).run()

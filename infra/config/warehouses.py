@@ -21,9 +21,9 @@ from clickhouse_byoc.contract.model import Access as Access
 from clickhouse_byoc.contract.model import Disk as Disk
 from clickhouse_byoc.contract.model import Role as Role
 from clickhouse_byoc.contract.model import Service, Warehouse
-from clickhouse_byoc.contract.names import SERVICE_NAME_MAX, WAREHOUSE_NAME_MAX
+from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH, MAX_WAREHOUSE_NAME_LENGTH
 from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel
-from clickhouse_byoc.contract.service_schema import HOST_NAME, MOST_HOSTS, OBJECT_NAME
+from clickhouse_byoc.contract.service_schema import HOST_NAME, MAX_HOSTS, OBJECT_NAME
 from clickhouse_byoc.contract.service_schema import SPEC as SERVICE
 from clickhouse_byoc.contract.warehouse_schema import SPEC as WAREHOUSE
 from clickhouse_byoc.infra.config.cidr import Cidr
@@ -85,8 +85,8 @@ def _replica_memory(gib: int) -> int:
 
 
 ReplicaMemory = Annotated[int, AfterValidator(_replica_memory)]
-WarehouseName = Annotated[str, _name(WAREHOUSE_NAME_MAX)]
-ServiceName = Annotated[str, _name(SERVICE_NAME_MAX)]
+WarehouseName = Annotated[str, _name(MAX_WAREHOUSE_NAME_LENGTH)]
+ServiceName = Annotated[str, _name(MAX_SERVICE_NAME_LENGTH)]
 
 
 class IdleConfig(Section):
@@ -122,7 +122,7 @@ class ServiceTlsConfig(Section):
     )
     hosts: tuple[HostName, ...] = Field(
         (),
-        max_length=MOST_HOSTS,
+        max_length=MAX_HOSTS,
         description="Host names that clients connect to, in addition to those inside the cluster",
     )
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import typer
 
-from clickhouse_byoc.cli.root import APART, app
+from clickhouse_byoc.cli.root import STANDALONE_COMMANDS, app
 
 LONGEST_LINE = 120
 USED_BY_MANY = 5
@@ -47,7 +47,7 @@ def command_reference() -> str:
     for command in commands[1:]:
         parts.append(section(command, shared))
     parts.append("## Commands for other programs\n")
-    parts += [f"- `byoc {name}`: {text}" for name, text in APART]
+    parts += [f"- `byoc {name}`: {text}" for name, text in STANDALONE_COMMANDS]
     return "\n".join(parts)
 
 

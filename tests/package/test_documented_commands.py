@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import typer
 
-from clickhouse_byoc.cli.root import APART, app
+from clickhouse_byoc.cli.root import STANDALONE_COMMANDS, app
 from tests.test_readme import PAGES, ROOT, named
 
 CODE = re.compile(r"```\w*\n(.*?)```|`([^`\n]+)`", re.DOTALL)
@@ -28,7 +28,7 @@ def commands(file: Path) -> Iterator[str]:
 
 def unknown(words: list[str]) -> str | None:
     """The first word that no command or option has. Capitals stand for any word."""
-    if words[0] in dict(APART) or words[0].isupper():
+    if words[0] in dict(STANDALONE_COMMANDS) or words[0].isupper():
         return None
     command: Any = typer.main.get_command(app)
     for word in words:

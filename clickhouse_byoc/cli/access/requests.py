@@ -14,7 +14,7 @@ from clickhouse_byoc.cli.output import print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.access_scopes import Scope
 
-OPENED_WITHIN = timedelta(minutes=2)
+OPEN_TIMEOUT = timedelta(minutes=2)
 SCOPES = ", ".join(Scope)
 RequestArgument = Annotated[str, typer.Argument(metavar="REQUEST", help="Name of the request.")]
 ReasonOption = Annotated[
@@ -86,7 +86,7 @@ def approve(
         print_line(f"{name} is approved.")
         return
     with progress_lines() as progress:
-        view = requests.wait(name, ["Active"], OPENED_WITHIN, progress)
+        view = requests.wait(name, ["Active"], OPEN_TIMEOUT, progress)
     if view.phase != "Active":
         raise CliError(f"{name} was not opened: {view.message or view.phase}.")
     print_line(f"{view.requester} has access until {time_text(view.expires_at)}.")
@@ -115,7 +115,7 @@ def end(
     requests.end(name, reason)
     if wait:
         with progress_lines() as progress:
-            requests.wait(name, [], OPENED_WITHIN, progress)
+            requests.wait(name, [], OPEN_TIMEOUT, progress)
     print_line(f"{name} is over." if wait else f"{name} is being ended.")
 
 
@@ -132,14 +132,14 @@ def sessions(
     """List active and pending access requests, or show the log of one."""
     from clickhouse_byoc.cli.access.tables import print_request, print_requests
     from clickhouse_byoc.cli.connection import access_requests_of
-    from clickhouse_byoc.operations.access.requests import OVER
+    from clickhouse_byoc.operations.access.requests import FINAL_PHASES
 
     requests = access_requests_of(stack)
     if name is not None:
         view = requests.get(name)
         print_json(view) if as_json else print_request(view)
         return
-    found = [each for each in requests.all() if everything or each.phase not in OVER]
+    found = [each for each in requests.all() if everything or each.phase not in FINAL_PHASES]
     if as_json:
         print_json(found)
     elif found:

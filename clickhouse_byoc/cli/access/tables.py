@@ -31,7 +31,7 @@ def print_requests(requests: Sequence[AccessRequestView]) -> None:
                 each.service or INFRASTRUCTURE,
                 ", ".join(each.scopes),
                 each.phase,
-                left(each),
+                time_left(each),
                 each.reason,
                 age(each.created_at),
             ]
@@ -40,7 +40,7 @@ def print_requests(requests: Sequence[AccessRequestView]) -> None:
     )
 
 
-def left(view: AccessRequestView) -> str:
+def time_left(view: AccessRequestView) -> str:
     if view.expires_at is None or view.ended_at is not None:
         return ""
     return span(view.expires_at - datetime.now(UTC))

@@ -15,7 +15,7 @@ from clickhouse_byoc.cli.errors import CliError
 
 PREFIX = "k8s-aws-v1."
 CLUSTER_HEADER = "x-k8s-aws-id"
-URL_VALID_FOR = timedelta(seconds=60)  # checked once, when the token is first used
+URL_LIFETIME = timedelta(seconds=60)  # checked once, when the token is first used
 SESSION_NAME = "byoc"
 
 
@@ -89,7 +89,7 @@ def sts_client(
             aws_session_token=keys["SessionToken"],
         )
     except BotoCoreError as error:
-        raise refused(error) from error
+        raise identity_error(error) from error
 
 
 def assume_role(
@@ -105,7 +105,7 @@ def assume_role(
         client = session.create_client("sts", region_name=region)
         keys: dict[str, Any] = client.assume_role(**asked)["Credentials"]
     except (BotoCoreError, ClientError) as error:
-        raise refused(error) from error
+        raise identity_error(error) from error
     return keys
 
 
@@ -120,15 +120,15 @@ def signed_token(client: Any, cluster: str) -> str:
     try:
         url: str = client.generate_presigned_url(
             "get_caller_identity",
-            ExpiresIn=int(URL_VALID_FOR.total_seconds()),
+            ExpiresIn=int(URL_LIFETIME.total_seconds()),
             HttpMethod="GET",
         )
     except BotoCoreError as error:
-        raise refused(error) from error
+        raise identity_error(error) from error
     return PREFIX + base64.urlsafe_b64encode(url.encode()).decode().rstrip("=")
 
 
-def refused(error: Exception) -> CliError:
+def identity_error(error: Exception) -> CliError:
     return CliError(
         f"Cannot get an AWS identity: {error}",
         "Log in (`aws sso login`), or set AWS_PROFILE or AWS_ACCESS_KEY_ID.",

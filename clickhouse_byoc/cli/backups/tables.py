@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from clickhouse_byoc.cli.output import age, column, heading, print_facts, print_line, print_table
-from clickhouse_byoc.operations.backups.view import BackupView, RestoreView, sized
+from clickhouse_byoc.operations.backups.view import BackupView, RestoreView, format_bytes
 from clickhouse_byoc.operations.services.view import UNKNOWN
 
 
@@ -20,7 +20,7 @@ def print_backups(backups: Sequence[BackupView]) -> None:
                 each.warehouse,
                 each.phase,
                 each.type or UNKNOWN,
-                sized(each.size_bytes),
+                format_bytes(each.size_bytes),
                 UNKNOWN if each.duration_seconds is None else f"{each.duration_seconds}s",
                 UNKNOWN if each.rows is None else str(each.rows),
                 each.reason,
@@ -42,7 +42,8 @@ def print_backup(view: BackupView) -> None:
             "backups needed to restore": str(view.chain),
             "replica": view.replica or UNKNOWN,
             "attempts": str(view.attempt),
-            "size": f"{sized(view.size_bytes)}, {sized(view.total_bytes)} including base backups",
+            "size": f"{format_bytes(view.size_bytes)}, {format_bytes(view.total_bytes)}"
+            " including base backups",
             "files": str(view.files or view.files_written),
             "started": time_text(view.started_at),
             "finished": time_text(view.finished_at),
@@ -57,7 +58,13 @@ def print_backup(view: BackupView) -> None:
         print_table(
             [column(title) for title in ("table", "rows", "parts", "size", "checksum")],
             [
-                [f"{t.database}.{t.table}", str(t.rows), str(t.parts), sized(t.bytes), t.checksum]
+                [
+                    f"{t.database}.{t.table}",
+                    str(t.rows),
+                    str(t.parts),
+                    format_bytes(t.bytes),
+                    t.checksum,
+                ]
                 for t in view.tables
             ],
         )

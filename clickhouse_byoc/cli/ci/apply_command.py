@@ -148,7 +148,7 @@ def import_pending(deployment: Deployment) -> None:
 
 def record_of(outcome: Outcome, plan: SavedPlan, here: Facts, who: Actor) -> Record:
     from clickhouse_byoc.cli.ci.plans.record import Record
-    from clickhouse_byoc.cli.redaction import redacted
+    from clickhouse_byoc.cli.redaction import redact
     from clickhouse_byoc.operations.deployments.failure import failures, place
 
     failed = () if outcome.ok else failures(outcome)
@@ -160,7 +160,7 @@ def record_of(outcome: Outcome, plan: SavedPlan, here: Facts, who: Actor) -> Rec
         result=outcome.result.value,
         seconds=outcome.seconds,
         changes=outcome.progress.counts,
-        failures=tuple(redacted(f"{place(each.resource)}: {each.message}") for each in failed),
+        failures=tuple(redact(f"{place(each.resource)}: {each.message}") for each in failed),
     )
 
 

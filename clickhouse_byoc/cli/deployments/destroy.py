@@ -8,7 +8,7 @@ import typer
 
 from clickhouse_byoc.cli.deployments.deploy import conclude, failure_document, show
 from clickhouse_byoc.cli.deployments.options import AllOption, JsonOption, ParallelOption, YesOption
-from clickhouse_byoc.cli.errors import FAILED
+from clickhouse_byoc.cli.errors import EXIT_FAILED
 from clickhouse_byoc.cli.output import print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.operations.deployments.events import Change
@@ -72,7 +72,7 @@ def destroy(
             data.ask()
         done = removal.destroy(deployment, options, terminal)
     if not report_leftovers(deployment, done, as_json=as_json):
-        raise typer.Exit(FAILED)
+        raise typer.Exit(EXIT_FAILED)
 
 
 def report_leftovers(deployment: Deployment, done: Outcome, *, as_json: bool) -> bool:

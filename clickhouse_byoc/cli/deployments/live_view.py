@@ -6,7 +6,7 @@ import sys
 from typing import TYPE_CHECKING, Protocol
 
 from clickhouse_byoc.cli.output import say
-from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.cli.redaction import redact
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.progress import LayerProgress, Progress, Running
 from clickhouse_byoc.operations.deployments.wording import WORDS, Tense, present, sentence
@@ -67,7 +67,7 @@ class PlainView:
             self._line(now_s, still(progress.running, now_s))
 
     def note(self, line: str) -> None:
-        say(redacted(line))
+        say(redact(line))
 
     def close(self, progress: Progress, now_s: float) -> None:
         self._print_notes(progress)
@@ -132,7 +132,7 @@ class LiveView:
     def note(self, line: str) -> None:
         from rich.text import Text
 
-        self.console.print(Text(redacted(line), style="dim"))
+        self.console.print(Text(redact(line), style="dim"))
 
     def close(self, progress: Progress, now_s: float) -> None:
         self.show(progress, now_s)
@@ -175,7 +175,7 @@ class LiveView:
             layer.name,
             *counts,
             duration(spent_s),
-            Text(redacted(current(layer, now_s)), style="dim"),
+            Text(redact(current(layer, now_s)), style="dim"),
         ]
 
 

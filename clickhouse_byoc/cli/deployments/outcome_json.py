@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.cli.redaction import redact
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.failure import failures
 from clickhouse_byoc.operations.deployments.operation import Outcome
@@ -25,7 +25,7 @@ def document(outcome: Outcome) -> dict[str, Any]:
         },
         "resources": [changed(each) for each in progress.changed],
         "failures": [] if outcome.ok else [failed(each) for each in failures(outcome)],
-        "warnings": [redacted(text) for text in progress.warnings],
+        "warnings": [redact(text) for text in progress.warnings],
         "outputs": outcome.outputs,
     }
 
@@ -49,5 +49,5 @@ def failed(each: Failure) -> dict[str, Any]:
     return {
         "layer": each.resource.layer if each.resource else None,
         "urn": each.resource.urn if each.resource else None,
-        "message": redacted(each.message),
+        "message": redact(each.message),
     }

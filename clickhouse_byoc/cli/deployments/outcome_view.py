@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from clickhouse_byoc.cli.output import print_facts, print_line, say
-from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.cli.redaction import redact
 from clickhouse_byoc.operations.deployments.operation import Outcome
 from clickhouse_byoc.operations.deployments.wording import sentence
 from clickhouse_byoc.operations.durations import duration
@@ -20,7 +20,7 @@ def print_outcome(outcome: Outcome) -> None:
         f" in {duration(outcome.seconds)}"
     )
     for warning in outcome.progress.warnings:
-        say(f"warning: {redacted(warning)}")
+        say(f"warning: {redact(warning)}")
 
 
 def print_outputs(outputs: Mapping[str, Any]) -> None:

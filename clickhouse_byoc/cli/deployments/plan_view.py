@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 import typer
 
-from clickhouse_byoc.cli.output import column, counted, print_line, print_table, say
+from clickhouse_byoc.cli.output import column, pluralize, print_line, print_table, say
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.progress import Changed, Progress
 from clickhouse_byoc.operations.deployments.wording import WORDS, Tense
@@ -26,7 +26,7 @@ def print_plan(progress: Progress, tense: Tense, *, usual: Change | None) -> Non
     if usual is not None and left_out:
         more = "and " if listed else ""
         what = WORDS[usual].in_tense(tense)
-        print_line(f"  {more}{counted(left_out, 'resource')} {what}; --all lists them")
+        print_line(f"  {more}{pluralize(left_out, 'resource')} {what}; --all lists them")
     for warning in progress.warnings:
         say(f"warning: {warning}")
 

@@ -11,8 +11,8 @@ from clickhouse_byoc.cli.options import JsonOption
 from clickhouse_byoc.cli.output import (
     age,
     column,
-    counted,
     heading,
+    pluralize,
     print_facts,
     print_json,
     print_line,
@@ -156,7 +156,7 @@ def print_workloads(workloads: tuple[WorkloadView, ...]) -> None:
 
     waiting = [each for each in workloads if not each.is_ready]
     ready = len(workloads) - len(waiting)
-    print_line(f"{counted(ready, 'workload')} ready, {len(waiting)} not ready")
+    print_line(f"{pluralize(ready, 'workload')} ready, {len(waiting)} not ready")
     if waiting:
         print_table(
             [column(title) for title in ("namespace", "workload", "ready", "reason")],

@@ -92,7 +92,7 @@ def create_organization(
     from clickhouse_byoc.server import administration
 
     refuse_existing(key_file)
-    with opened(settings) as database:
+    with open_database(settings) as database:
         known = administration.has_person(database, email)
         founded = administration.create_organization(
             database,
@@ -120,7 +120,7 @@ def create_key(
     from clickhouse_byoc.server import administration
 
     refuse_existing(key_file)
-    with opened(settings) as database:
+    with open_database(settings) as database:
         key = administration.create_key(database, organization=organization, name=name)
     show_key(key, key_file)
 
@@ -146,7 +146,7 @@ def add_stack(
     """
     from clickhouse_byoc.server import administration
 
-    with opened(settings) as database:
+    with open_database(settings) as database:
         id_ = administration.add_stack(
             database,
             organization=organization,
@@ -167,7 +167,7 @@ def remove_stack(
     """Undo `add-stack`. The deployment itself does not change."""
     from clickhouse_byoc.server import administration
 
-    with opened(settings) as database:
+    with open_database(settings) as database:
         administration.remove_stack(
             database, organization=organization, project=project.resolve(), stack=stack
         )
@@ -183,7 +183,7 @@ def reset_password(
     """Set a new password for a person and end their sessions."""
     from clickhouse_byoc.server import administration
 
-    with opened(settings) as database:
+    with open_database(settings) as database:
         if not administration.has_person(database, email):
             raise CliError(f"There is no user with the email address {email}.")
         administration.reset_password(database, email=email, password=read_password(password_file))
@@ -209,10 +209,10 @@ def known_settings(file: Path) -> Settings:
 
 
 @contextmanager
-def opened(settings: Path) -> Iterator[Database]:
-    from clickhouse_byoc.server.administration import opened_database
+def open_database(settings: Path) -> Iterator[Database]:
+    from clickhouse_byoc.server.administration import open_database
 
-    with opened_database(known_settings(settings)) as database:
+    with open_database(known_settings(settings)) as database:
         yield database
 
 

@@ -81,7 +81,7 @@ def create(
     """Create a service on the data of a warehouse."""
     from clickhouse_byoc.cli.connection import services_of
     from clickhouse_byoc.operations.services.changes import Memory, NewService, tls_of
-    from clickhouse_byoc.operations.services.state import running
+    from clickhouse_byoc.operations.services.state import is_running
 
     new = NewService(
         name=name,
@@ -103,7 +103,7 @@ def create(
         print_price(price_of_creation(services, new, read_prices()), as_json=as_json)
         return
     services.create(new)
-    finish(services, name, running if wait else None, timeout, as_json=as_json)
+    finish(services, name, is_running if wait else None, timeout, as_json=as_json)
 
 
 def scale(
@@ -122,7 +122,7 @@ def scale(
     """Change the number or size of replicas without downtime."""
     from clickhouse_byoc.cli.connection import services_of
     from clickhouse_byoc.operations.services.changes import Memory
-    from clickhouse_byoc.operations.services.state import running
+    from clickhouse_byoc.operations.services.state import is_running
 
     services = services_of(stack, namespace)
     asked = Memory(now=memory, smallest=min_memory, largest=max_memory)
@@ -135,7 +135,7 @@ def scale(
         print_price(price, as_json=as_json)
         return
     services.scale(name, replicas, asked)
-    finish(services, name, running if wait else None, timeout, as_json=as_json)
+    finish(services, name, is_running if wait else None, timeout, as_json=as_json)
 
 
 def stop(
@@ -148,11 +148,11 @@ def stop(
 ) -> None:
     """Stop all replicas. The data is kept."""
     from clickhouse_byoc.cli.connection import services_of
-    from clickhouse_byoc.operations.services.state import stopped
+    from clickhouse_byoc.operations.services.state import is_stopped
 
     services = services_of(stack, namespace)
     services.stop(name)
-    finish(services, name, stopped if wait else None, timeout, as_json=as_json)
+    finish(services, name, is_stopped if wait else None, timeout, as_json=as_json)
 
 
 def start(
@@ -165,11 +165,11 @@ def start(
 ) -> None:
     """Start a stopped service."""
     from clickhouse_byoc.cli.connection import services_of
-    from clickhouse_byoc.operations.services.state import running
+    from clickhouse_byoc.operations.services.state import is_running
 
     services = services_of(stack, namespace)
     services.start(name)
-    finish(services, name, running if wait else None, timeout, as_json=as_json)
+    finish(services, name, is_running if wait else None, timeout, as_json=as_json)
 
 
 def restart(
@@ -182,11 +182,11 @@ def restart(
 ) -> None:
     """Replace every replica without downtime."""
     from clickhouse_byoc.cli.connection import services_of
-    from clickhouse_byoc.operations.services.state import running
+    from clickhouse_byoc.operations.services.state import is_running
 
     services = services_of(stack, namespace)
     services.restart(name)
-    finish(services, name, running if wait else None, timeout, as_json=as_json)
+    finish(services, name, is_running if wait else None, timeout, as_json=as_json)
 
 
 def rename(
@@ -221,7 +221,7 @@ def delete(
     """Delete a service. Deleting the primary may delete the data, depending on the warehouse."""
     from clickhouse_byoc.cli.confirmation import confirm_by_name, require_terminal
     from clickhouse_byoc.cli.connection import services_of
-    from clickhouse_byoc.operations.services.state import deleted
+    from clickhouse_byoc.operations.services.state import is_deleted
 
     if not yes:
         require_terminal("byoc service delete")
@@ -232,7 +232,7 @@ def delete(
         what = f"This deletes the {view.role} service {name} of warehouse {view.warehouse}"
         confirm_by_name(f"{what}: {services.data_after_deletion(view)}", name)
     services.delete(name)
-    finish(services, name, deleted if wait else None, timeout, as_json=as_json)
+    finish(services, name, is_deleted if wait else None, timeout, as_json=as_json)
 
 
 def finish(

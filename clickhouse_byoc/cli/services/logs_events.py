@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.operations.services.view import ServiceView
 
 LAST_LINES, MOST_LINES = 100, 10_000
-LATELY = timedelta(hours=1)
+DEFAULT_PERIOD = timedelta(hours=1)
 
 
 def logs(
@@ -69,7 +69,7 @@ def logs(
 ) -> None:
     """Print the server logs of all replicas, each line prefixed with the replica id."""
     from clickhouse_byoc.cli.connection import services_of
-    from clickhouse_byoc.operations.pod_logs import LogQuery, merged, pods_of
+    from clickhouse_byoc.operations.pod_logs import LogQuery, merge_streams, pods_of
     from clickhouse_byoc.operations.services.logs import ServiceLogs
 
     services = services_of(stack, namespace)
@@ -86,12 +86,14 @@ def logs(
         )
     if searches:
         most = MOST_LINES if tail is None else tail
-        query = LogQuery(since=since or LATELY, text=grep or "", replica=replica, most=most)
+        query = LogQuery(since=since or DEFAULT_PERIOD, text=grep or "", replica=replica, most=most)
         print_found(found, query, follow=follow)
         return
     count = LAST_LINES if tail is None else tail
     streams = [log_lines(cluster, rid, pod, count, follow) for rid, pod in pods.items()]
-    for line in merged(streams) if follow else (line for stream in streams for line in stream):
+    for line in (
+        merge_streams(streams) if follow else (line for stream in streams for line in stream)
+    ):
         print_line(line)
 
 

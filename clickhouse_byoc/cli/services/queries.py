@@ -14,7 +14,7 @@ from clickhouse_byoc.cli.options import JsonOption, NameArgument, NamespaceOptio
 from clickhouse_byoc.cli.output import column, print_json, print_line, print_table
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.operations.services.query_shapes import LONGEST, Order
+from clickhouse_byoc.operations.services.query_shapes import MAX_PERIOD, Order
 from clickhouse_byoc.operations.units import amount
 
 if TYPE_CHECKING:
@@ -55,8 +55,8 @@ def queries(
     from clickhouse_byoc.cli.connection import services_of
     from clickhouse_byoc.operations.services.queries import service_queries
 
-    if since > LONGEST:
-        raise UsageError(f"--since is at most {LONGEST.days}d.")
+    if since > MAX_PERIOD:
+        raise UsageError(f"--since is at most {MAX_PERIOD.days}d.")
     services = services_of(stack, namespace)
     found = service_queries(
         services.cluster, services.get(name), since=since, order=sort, most=most
@@ -83,9 +83,9 @@ def row(shape: QueryShape) -> tuple[str, ...]:
         amount(shape.p95_seconds, "s"),
         "" if earlier is None else amount(earlier, "s"),
         amount(shape.peak_memory_bytes, "bytes"),
-        shortened(shape.text),
+        truncate(shape.text),
     )
 
 
-def shortened(text: str) -> str:
+def truncate(text: str) -> str:
     return text if len(text) <= TEXT_WIDTH else f"{text[: TEXT_WIDTH - 1]}…"

@@ -16,14 +16,14 @@ if TYPE_CHECKING:
 
 RIGHT = "Use a list such as [{name: morning, at: '07:30', memoryGib: 64}]."
 CLOCK = re.compile(r"(\d?\d:\d\d)(:00)?")
-SHOWN = 60
+MAX_SHOWN_LENGTH = 60
 
 
 def rules_in(file: Path, today: date) -> list[dict[str, Any]]:
     """Normalizes the rules to the spelling of a Service's spec."""
     from clickhouse_byoc.common.text_files import FileError
     from clickhouse_byoc.common.yaml_files import plain_value, read_nodes
-    from clickhouse_byoc.contract.scaling import MOST_ENTRIES
+    from clickhouse_byoc.contract.scaling import MAX_SCHEDULE_RULES
     from clickhouse_byoc.scaling.schedule import problems
 
     try:
@@ -37,9 +37,11 @@ def rules_in(file: Path, today: date) -> list[dict[str, Any]]:
         rules = [rules]  # a single rule
     if not rules or not isinstance(rules, list):
         raise UsageError(f"{file} does not contain a list of rules.", RIGHT)
-    if len(rules) > MOST_ENTRIES:
-        raise UsageError(f"{file} has {len(rules):,} rules.", f"The maximum is {MOST_ENTRIES}.")
-    rules = [spelled(rule) if isinstance(rule, dict) else rule for rule in rules]
+    if len(rules) > MAX_SCHEDULE_RULES:
+        raise UsageError(
+            f"{file} has {len(rules):,} rules.", f"The maximum is {MAX_SCHEDULE_RULES}."
+        )
+    rules = [normalize_rule(rule) if isinstance(rule, dict) else rule for rule in rules]
     entries = [entry_of(f"{file}, rule {number}", rule) for number, rule in enumerate(rules, 1)]
     wrong = list(problems(entries, today))
     if wrong:
@@ -47,7 +49,7 @@ def rules_in(file: Path, today: date) -> list[dict[str, Any]]:
     return rules
 
 
-def spelled(rule: dict[str, Any]) -> dict[str, Any]:
+def normalize_rule(rule: dict[str, Any]) -> dict[str, Any]:
     """Converts 7:30 to 07:30 and Sunday to Sun, and drops keys without a value."""
     found = {name: value for name, value in rule.items() if value is not None}
     for name, value in found.items():
@@ -110,8 +112,14 @@ def entry_of(where: str, rule: Any) -> Entry:
                 f"{where}: unknown field {name}.", f"Valid fields: {', '.join(fields)}."
             )
         if not fits(value, fields[name]):
-            shown = repr(value) if len(repr(value)) <= SHOWN else f"{repr(value)[:SHOWN]}..."
-            raise UsageError(f"{where}: {name} is {shown}.", f"It must be {right(fields[name])}.")
+            shown = (
+                repr(value)
+                if len(repr(value)) <= MAX_SHOWN_LENGTH
+                else f"{repr(value)[:MAX_SHOWN_LENGTH]}..."
+            )
+            raise UsageError(
+                f"{where}: {name} is {shown}.", f"It must be {describe_valid_values(fields[name])}."
+            )
     if ("replicas" in rule) == ("memoryGib" in rule):
         both = "both replicas and" if "replicas" in rule else "neither replicas nor"
         raise UsageError(f"{where} sets {both} memoryGib.", "Set one of them.")
@@ -131,11 +139,11 @@ def fits(value: Any, schema: Schema) -> bool:
             return listed and len(value) == len(set(value))
     if not isinstance(value, str) or value not in schema.get("enum", [value]):
         return False
-    length = schema.get("minLength", 0) <= len(value) <= schema.get("maxLength", SHOWN)
+    length = schema.get("minLength", 0) <= len(value) <= schema.get("maxLength", MAX_SHOWN_LENGTH)
     return length and re.search(schema.get("pattern", ""), value) is not None
 
 
-def right(schema: Schema) -> str:
+def describe_valid_values(schema: Schema) -> str:
     match schema["type"]:
         case "integer":
             step = f" in steps of {schema['multipleOf']}" if "multipleOf" in schema else ""

@@ -26,11 +26,11 @@ def wake(
 ) -> None:
     """Wake a sleeping service, as a client connection does."""
     from clickhouse_byoc.cli.connection import services_of
-    from clickhouse_byoc.operations.services.state import running
+    from clickhouse_byoc.operations.services.state import is_running
 
     services = services_of(stack, namespace)
     services.wake(name)
-    finish(services, name, running if wait else None, timeout, as_json=as_json)
+    finish(services, name, is_running if wait else None, timeout, as_json=as_json)
 
 
 def sleep(
@@ -43,8 +43,8 @@ def sleep(
 ) -> None:
     """Put an idle service to sleep now. The next client connection wakes it."""
     from clickhouse_byoc.cli.connection import services_of
-    from clickhouse_byoc.operations.services.state import idle
+    from clickhouse_byoc.operations.services.state import is_idle
 
     services = services_of(stack, namespace)
     services.sleep(name)
-    finish(services, name, idle if wait else None, timeout, as_json=as_json)
+    finish(services, name, is_idle if wait else None, timeout, as_json=as_json)

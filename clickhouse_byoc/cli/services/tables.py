@@ -20,7 +20,7 @@ def print_services(services: Sequence[ServiceView]) -> None:
         [*map(column, columns), column("age", right=True)],
         [
             [
-                named(each),
+                service_label(each),
                 each.warehouse,
                 each.role,
                 each.access,
@@ -35,7 +35,7 @@ def print_services(services: Sequence[ServiceView]) -> None:
     )
 
 
-def named(service: ServiceView) -> str:
+def service_label(service: ServiceView) -> str:
     """The name, with the display name if it has one."""
     given = service.display_name
     return service.name if given == service.name else f"{service.name} ({given})"

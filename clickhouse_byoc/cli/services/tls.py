@@ -40,9 +40,9 @@ def tls(
     """Terminate TLS in the replicas with your own certificate, without downtime."""
     from clickhouse_byoc.cli.connection import services_of
     from clickhouse_byoc.operations.services.changes import tls_change
-    from clickhouse_byoc.operations.services.state import running
+    from clickhouse_byoc.operations.services.state import is_running
 
     change = tls_change(secret, host or (), off=off)
     services = services_of(stack, namespace)
     services.change(name, change)
-    finish(services, name, running if wait else None, timeout, as_json=as_json)
+    finish(services, name, is_running if wait else None, timeout, as_json=as_json)

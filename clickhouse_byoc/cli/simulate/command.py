@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.simulate.replay import Outcome
     from clickhouse_byoc.simulate.setting import Setting
 
-RECORDED = (
+RECORDING_REMEDY = (
     "The file must be a CSV with the columns time, cpu_cores and memory_gib, such as a"
     " Prometheus export."
 )
@@ -215,13 +215,13 @@ def one_of(kind: Any, name: str, what: str) -> Any:
 
 
 def recorded_load(file: Path, running: Steps) -> Load:
-    from clickhouse_byoc.cli.simulate.recording import recorded
+    from clickhouse_byoc.cli.simulate.recording import read_recording
     from clickhouse_byoc.common.text_files import FileError
 
     try:
-        found = recorded(file, running.report(f"reading {file.name}"))
+        found = read_recording(file, running.report(f"reading {file.name}"))
     except FileError as error:
-        raise UsageError(f"{file} cannot be read: {error}.", RECORDED) from error
+        raise UsageError(f"{file} cannot be read: {error}.", RECORDING_REMEDY) from error
     for remark in found.remarks:
         say(f"{file.name}: {remark}")
     return found.load

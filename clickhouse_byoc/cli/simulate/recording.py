@@ -10,7 +10,7 @@ from pathlib import Path
 import numpy as np
 from numpy.typing import NDArray
 
-from clickhouse_byoc.cli.output import counted
+from clickhouse_byoc.cli.output import pluralize
 from clickhouse_byoc.common.file_limits import MAX_DAYS
 from clickhouse_byoc.common.text_files import FileError, read_text
 from clickhouse_byoc.simulate.load import DAY, Floats, Load
@@ -18,7 +18,7 @@ from clickhouse_byoc.simulate.samples import MINUTE_S, Samples, samples_in
 
 GAP = 1.5
 """A gap is longer than this multiple of the usual distance between rows."""
-SHOWN_GAPS = 3
+MAX_SHOWN_GAPS = 3
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -28,13 +28,13 @@ class Recording:
     """Notes on how the rows were converted."""
 
 
-def recorded(path: Path, report: Callable[[float], None] = lambda share: None) -> Recording:
+def read_recording(path: Path, report: Callable[[float], None] = lambda share: None) -> Recording:
     """Reads the columns cpu_cores and memory_gib of the busiest replica. Without `time`, each row
     is one minute."""
-    return of_minutes(samples_in(read_text(path), report))
+    return recording_from_minutes(samples_in(read_text(path), report))
 
 
-def of_minutes(samples: Samples) -> Recording:
+def recording_from_minutes(samples: Samples) -> Recording:
     known = np.flatnonzero(~np.isnan(samples.cpu_cores + samples.memory_gib))
     if not len(known):
         raise FileError("no row has both CPU and memory values")
@@ -47,8 +47,8 @@ def of_minutes(samples: Samples) -> Recording:
     if length > MAX_DAYS * DAY:
         raise FileError(f"the rows cover {length // DAY:,} days; the limit is {MAX_DAYS}")
     load = Load(
-        cpu_cores=held(minutes, samples.cpu_cores[known], length, highest=False),
-        memory_gib=held(minutes, samples.memory_gib[known], length, highest=True),
+        cpu_cores=resample(minutes, samples.cpu_cores[known], length, highest=False),
+        memory_gib=resample(minutes, samples.memory_gib[known], length, highest=True),
         start=datetime.fromtimestamp(first_s, tz=UTC),
     )
     told = (*step_remarks(step_s), *end_remarks(samples.at_s, at_s), *gap_remarks(at_s, step_s))
@@ -60,7 +60,7 @@ def usual_step(samples: Samples) -> float:
     return float(np.median(np.diff(times))) if len(times) > 1 else MINUTE_S
 
 
-def held(minutes: NDArray[np.int64], values: Floats, length: int, *, highest: bool) -> Floats:
+def resample(minutes: NDArray[np.int64], values: Floats, length: int, *, highest: bool) -> Floats:
     """One value per minute, held until the next: the mean for CPU, the maximum for memory."""
     found, first = np.unique(minutes, return_index=True)
     if highest:
@@ -84,19 +84,19 @@ def end_remarks(all_s: Floats, known_s: Floats) -> Iterator[str]:
         ("last", all_s.max() - known_s[-1]),
     ):
         if length_s >= MINUTE_S:
-            length = counted(round(length_s / MINUTE_S), "minute")
+            length = pluralize(round(length_s / MINUTE_S), "minute")
             yield f"no values in the {which} {length}; left out"
 
 
 def gap_remarks(at_s: Floats, step_s: float) -> Iterator[str]:
     lengths_s = np.diff(at_s)
     gaps = np.flatnonzero(lengths_s > max(step_s, MINUTE_S) * GAP)
-    for gap in gaps[:SHOWN_GAPS]:
+    for gap in gaps[:MAX_SHOWN_GAPS]:
         begin = datetime.fromtimestamp(at_s[gap], tz=UTC)
-        length = counted(round(lengths_s[gap] / MINUTE_S), "minute")
+        length = pluralize(round(lengths_s[gap] / MINUTE_S), "minute")
         yield (
             f"no values for {length} after {begin:%Y-%m-%d %H:%M} UTC; the last known values are"
             " used"
         )
-    if len(gaps) > SHOWN_GAPS:
-        yield f"{len(gaps) - SHOWN_GAPS} more gaps like these"
+    if len(gaps) > MAX_SHOWN_GAPS:
+        yield f"{len(gaps) - MAX_SHOWN_GAPS} more gaps like these"

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 import httpx
 
 from clickhouse_byoc.cli.errors import CliError
-from clickhouse_byoc.cli.output import counted, say
+from clickhouse_byoc.cli.output import pluralize, say
 from clickhouse_byoc.operations.durations import duration
 from clickhouse_byoc.operations.sql.target import Target
 
@@ -71,7 +71,7 @@ def send(client: httpx.Client, target: Target, request: Request) -> None:
     except KeyboardInterrupt:
         raise CliError("Interrupted; the query may still run.", kill(query_id)) from None
     if table:
-        rows = "done" if count is None else counted(count, "row")
+        rows = "done" if count is None else pluralize(count, "row")
         say(f"{rows} in {duration(time.monotonic() - started_s)}")
 
 

@@ -14,7 +14,7 @@ import typer
 
 from clickhouse_byoc.cli import confirmation
 from clickhouse_byoc.cli.deployments.options import JsonOption, YesOption
-from clickhouse_byoc.cli.errors import FAILED, UsageError
+from clickhouse_byoc.cli.errors import EXIT_FAILED, UsageError
 from clickhouse_byoc.cli.output import print_json, say
 from clickhouse_byoc.cli.stack import StackOption
 
@@ -108,7 +108,7 @@ def verify(
         print_json(outcome.summary())
     view.conclude(outcome, plan, report)
     if not outcome.has_passed:
-        raise typer.Exit(FAILED)
+        raise typer.Exit(EXIT_FAILED)
 
 
 def check_writable(file: Path) -> None:

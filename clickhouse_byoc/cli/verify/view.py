@@ -18,7 +18,7 @@ from rich.spinner import Spinner
 from rich.text import Text
 
 from clickhouse_byoc.cli.output import print_line, say
-from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.cli.redaction import redact
 from clickhouse_byoc.contract.verification import copy_of
 from clickhouse_byoc.costs.prices import read_prices
 from clickhouse_byoc.operations.durations import duration
@@ -85,23 +85,23 @@ class Terminal:
         self._step, self._state, self._began_s = step, "", time.monotonic()
 
     def show(self, state: str) -> None:
-        state = redacted(state)
+        state = redact(state)
         if state != self._state and self._live is None:
             with suppress(OSError):
                 say(f"{time.monotonic() - self._began_s:6.1f} s  {self._step}: {state}")
         self._state = state
 
     def end(self, result: CheckResult) -> None:
-        with self._paused():
+        with self._pause():
             for line in result_lines(result):
                 (say if self._quiet else print_line)(line)
 
     def interrupted(self) -> None:
-        with self._paused():
+        with self._pause():
             say("Interrupted. Removing what was created; another Ctrl-C stops waiting for that.")
 
     @contextmanager
-    def _paused(self) -> Iterator[None]:
+    def _pause(self) -> Iterator[None]:
         with suppress(OSError):
             if self._live is not None:
                 self._live.stop()
@@ -132,7 +132,7 @@ def result_lines(result: CheckResult) -> list[str]:
     """In a pipe, exactly one line. A terminal gets it wrapped, and the remedy below."""
     status = typer.style(f"{result.status:<{STATUS_WIDTH}}", fg=COLOURS[result.status])
     lead = f"{status}  {result.check:<{NAME_WIDTH}}  "
-    parts = [redacted(result.message), *([f"Next: {result.remedy}"] if result.remedy else [])]
+    parts = [redact(result.message), *([f"Next: {result.remedy}"] if result.remedy else [])]
     if not sys.stdout.isatty():
         return [lead + " ".join(parts)]
     room = max(30, shutil.get_terminal_size().columns - INDENT)
@@ -151,10 +151,10 @@ def conclude(outcome: Outcome, plan: Plan, report: Path | None) -> None:
         say(f"{numbers}, in {duration(outcome.seconds)}.")
     removal = outcome.removal
     if removal.left:
-        say(f"Not removed yet: {redacted(', '.join(removal.left))}.")
+        say(f"Not removed yet: {redact(', '.join(removal.left))}.")
         say("Run `byoc verify --clean-up` to finish the removal.")
     for text in removal.data_left:
-        say(f"{redacted(text)}\nDelete that folder yourself.")
+        say(f"{redact(text)}\nDelete that folder yourself.")
     if removal.is_complete and (outcome.results or plan.leftovers):
         say("Everything that was created has been removed.")
     if report is not None:

@@ -12,7 +12,7 @@ import typer
 
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import NamespaceOption, TimeoutOption, WarehouseArgument
-from clickhouse_byoc.cli.output import counted, print_line, say
+from clickhouse_byoc.cli.output import pluralize, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE, SERVING_LABEL, WAREHOUSE_LABEL
 
@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from clickhouse_byoc.contract.documents import Document
     from clickhouse_byoc.operations.cluster import Cluster
 
-LOOK_EVERY_S = 0.5
-ACCEPT_WITHIN_MINUTES = 5
+POLL_INTERVAL_S = 0.5
+ACCEPT_TIMEOUT_MINUTES = 5
 
 
 def rotate_password(
@@ -41,7 +41,7 @@ def rotate_password(
     show: Annotated[bool, typer.Option("--show", help="Print the new password.")] = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
-    timeout: TimeoutOption = ACCEPT_WITHIN_MINUTES,
+    timeout: TimeoutOption = ACCEPT_TIMEOUT_MINUTES,
 ) -> None:
     """Change the password of the user `default` and wait until all replicas accept it."""
     from clickhouse_byoc.cli.connection import warehouses_of
@@ -53,7 +53,7 @@ def rotate_password(
     count = wait_until_accepted(warehouses.cluster, name, namespace, password, limit)
     if show:
         print_line(password)
-    accepted = f"{counted(count, 'replica')} accept it"
+    accepted = f"{pluralize(count, 'replica')} accept it"
     say(f"The new password is in Secret {namespace}/{secret}; {accepted}.")
     say(validity(old_valid_for))
 
@@ -86,7 +86,7 @@ def wait_until_accepted(
                 f"The password was changed, but {', '.join(refusing)} did not accept it in time.",
                 f"`byoc warehouse events {warehouse}` shows why.",
             )
-        time.sleep(LOOK_EVERY_S)
+        time.sleep(POLL_INTERVAL_S)
 
 
 def accepts(cluster: Cluster, pod: Document, password: str) -> bool:

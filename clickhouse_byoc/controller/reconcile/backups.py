@@ -8,8 +8,8 @@ from typing import Any
 import structlog
 
 from clickhouse_byoc.common.cluster_error import ClusterError
-from clickhouse_byoc.contract.backup import MOST_MISSING, Backup, BackupReason
-from clickhouse_byoc.contract.backup_schema import MOST_TABLES
+from clickhouse_byoc.contract.backup import MAX_MISSING_ENTRIES, Backup, BackupReason
+from clickhouse_byoc.contract.backup_schema import MAX_TABLES
 from clickhouse_byoc.contract.model import Desired, Service, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.controller.backups.files import BackupFiles
@@ -279,8 +279,8 @@ def with_databases(backup: Backup, view: BackupsPass, tools: BackupTools) -> Bac
         databases=tuple(shared),
         local_databases=tuple(local),
         missing_databases=(),
-        not_included=notes[:MOST_MISSING],
-    ).lacking((*missing, *left_out.missing))
+        not_included=notes[:MAX_MISSING_ENTRIES],
+    ).with_missing((*missing, *left_out.missing))
 
 
 def inactive_objects(warehouse: Warehouse | None) -> list[str]:
@@ -308,9 +308,11 @@ def verify_backup(backup: Backup, view: BackupsPass, tools: BackupTools) -> Back
         keys = keys_of(tools, backup.namespace, backup.place)
         files = BackupFiles(store=tools.store, place=backup.place, keys=keys, path=backup.path)
         parts = files.parts()
-        backup = backup.lacking(files.unapplied_mutations(parts))
+        backup = backup.with_missing(files.unapplied_mutations(parts))
     except ClusterError as error:
-        return backup.lacking([f"any unfinished mutations, which could not be checked: {error}"])
+        return backup.with_missing(
+            [f"any unfinished mutations, which could not be checked: {error}"]
+        )
     try:
         return with_statistics(backup, parts, view, tools)
     except ClusterError as error:
@@ -325,7 +327,7 @@ def with_statistics(
     login, peer = view.peer(backup.rid)
     tables = tools.sql.figures(login, peer, backup.all_databases, parts)
     all_tables = {(part.database, part.table) for part in parts}
-    kept = tuple(tables or ())[:MOST_TABLES]
+    kept = tuple(tables or ())[:MAX_TABLES]
     return replace(
         backup,
         tables=kept,

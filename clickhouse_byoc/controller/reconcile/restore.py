@@ -11,7 +11,7 @@ from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.restore import (
-    MOST_NAMED,
+    MAX_LISTED_NAMES,
     Restore,
     RestorePhase,
     RestoreReason,
@@ -229,7 +229,7 @@ def with_findings(restore: Restore, isolated: Sequence[Isolated], unapplied: lis
         for each in isolated
         if each.rewritten and own_disk(each.definition)
     ]
-    lacking = (*restore.not_restored, *unapplied[:MOST_NAMED], *moved[:MOST_NAMED])
+    lacking = (*restore.not_restored, *unapplied[:MAX_LISTED_NAMES], *moved[:MAX_LISTED_NAMES])
     return replace(
         restore,
         inactive=inactive,

@@ -11,7 +11,7 @@ from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.common.health_server import serve
 from clickhouse_byoc.common.logs import configure_logs
-from clickhouse_byoc.contract.ingress import NOTICED_AFTER, IngressFiles
+from clickhouse_byoc.contract.ingress import DEREGISTRATION_DELAY, IngressFiles
 from clickhouse_byoc.contract.ports import TRANSLATOR_HEALTH_PORT
 from clickhouse_byoc.ingress.translator.server import Translator
 
@@ -34,7 +34,7 @@ async def run(address: str) -> None:
     await translator.start()
     serve(address, (TRANSLATOR_HEALTH_PORT,), CollectorRegistry(), lambda: None)
     await stopping.wait()
-    await asyncio.sleep(NOTICED_AFTER.total_seconds())
+    await asyncio.sleep(DEREGISTRATION_DELAY.total_seconds())
     await translator.wait_until_idle()
 
 

@@ -30,10 +30,10 @@ from clickhouse_byoc.operations.access.view import (
 from clickhouse_byoc.operations.cluster import ACCESS_POLICY, ACCESS_REQUEST, SECRET, Cluster
 from clickhouse_byoc.operations.plain_text import refuse_control_characters
 from clickhouse_byoc.operations.services.changes import object_document
-from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
+from clickhouse_byoc.operations.waiting import Progress, no_progress, require_existing, wait_until
 
 LEAST, MOST = timedelta(seconds=SHORTEST_S), timedelta(seconds=LONGEST_S)
-OVER = ("Denied", "Ended", "Expired")
+FINAL_PHASES = ("Denied", "Ended", "Expired")
 NEW_REQUEST = "Send a new request: `byoc access request`."
 
 
@@ -98,7 +98,9 @@ class AccessRequests:
         if view.phase != "Pending":
             raise InvalidRequestError(
                 f"Access request {name} is already decided: {view.phase}.",
-                f"End it with `byoc access end {name}`." if view.phase not in OVER else NEW_REQUEST,
+                f"End it with `byoc access end {name}`."
+                if view.phase not in FINAL_PHASES
+                else NEW_REQUEST,
             )
         if view.requester == user:
             raise InvalidRequestError(
@@ -111,7 +113,7 @@ class AccessRequests:
     def end(self, name: str, reason: str = "") -> AccessRequestView:
         """Ends active access, or withdraws a request."""
         view = self.get(name)
-        if view.phase in OVER:
+        if view.phase in FINAL_PHASES:
             return view
         return self.change(name, {"end": {"by": self.cluster.user()} | with_reason(reason)})
 
@@ -187,11 +189,11 @@ class AccessRequests:
             SYSTEM_NAMESPACE,
             read=access_request_view,
             describe=lambda found: ", ".join(filter(None, (found.phase, found.message))),
-            reached=lambda found: found is None or found.phase in (*phases, *OVER),
+            reached=lambda found: found is None or found.phase in (*phases, *FINAL_PHASES),
             timeout=timeout,
             progress=progress,
         )
-        return existing(view, ACCESS_REQUEST, name)
+        return require_existing(view, ACCESS_REQUEST, name)
 
 
 def check_request(scopes: Collection[Scope], duration: timedelta, service: str | None) -> None:
@@ -214,7 +216,7 @@ def with_reason(reason: str) -> dict[str, str]:
 
 
 def not_active(view: AccessRequestView) -> OperationError:
-    if view.phase in OVER:
+    if view.phase in FINAL_PHASES:
         return OperationError(f"Access {view.name} is over: {view.phase}.", NEW_REQUEST)
     if view.phase == "Pending":
         return OperationError(

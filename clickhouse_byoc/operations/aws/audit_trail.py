@@ -15,7 +15,7 @@ from clickhouse_byoc.operations.deployments.audit_log import Who
 GLOBAL_REGION = "us-east-1"
 """The region where CloudTrail records events of global services."""
 GLOBAL_TYPES = ("aws:iam/", "aws:route53/")
-MOST_PAGES = 4
+MAX_PAGES = 4
 Event = Mapping[str, Any]
 ClientIn = Callable[[str], Any]
 """Returns a CloudTrail client for a region."""
@@ -92,7 +92,7 @@ class Trail:
         }
         if place.since:
             asked["StartTime"] = place.since
-        for _ in range(MOST_PAGES):
+        for _ in range(MAX_PAGES):
             answer = client.lookup_events(**asked)
             yield from answer.get("Events") or ()
             if not answer.get("NextToken"):

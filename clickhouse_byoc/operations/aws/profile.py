@@ -50,7 +50,7 @@ def use_profile(deployment: Deployment, acting: Acting) -> None:
     profile = profile_of(deployment.stack_file)
     if profile is None:
         return
-    held = current(deployment.environment)
+    held = current_profile(deployment.environment)
     if defines(held, profile.name):
         return
     folder = tempfile.TemporaryDirectory(prefix="byoc-aws-")
@@ -61,7 +61,7 @@ def use_profile(deployment: Deployment, acting: Acting) -> None:
     deployment.set_variable(CONFIG_FILE, str(file))
 
 
-def current(env: Mapping[str, str]) -> str:
+def current_profile(env: Mapping[str, str]) -> str:
     """The caller's AWS configuration, so that other profiles keep working."""
     file = expand_home(env.get(CONFIG_FILE) or DEFAULT_FILE, env)
     try:

@@ -25,17 +25,17 @@ from clickhouse_byoc.operations.backups.view import (
     BackupView,
     RestoreView,
     backup_view,
+    format_bytes,
     restore_view,
-    sized,
 )
 from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.services.changes import object_document
 from clickhouse_byoc.operations.services.services import Services, request
-from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
+from clickhouse_byoc.operations.waiting import Progress, no_progress, require_existing, wait_until
 
-REFUSED = ("NoWarehouse", "NoBackupBucket")
-SMALLEST: Document = {
+REFUSAL_REASONS = ("NoWarehouse", "NoBackupBucket")
+MIN_SERVICE_SPEC: Document = {
     "replicas": MIN_PRIMARY_REPLICAS,
     "memory": {"minGib": MIN_MEMORY_GIB, "maxGib": MIN_MEMORY_GIB},
 }
@@ -113,7 +113,7 @@ class Backups:
         origin = self.origin_of(source)
         services = self.cluster.list(SERVICE, self.namespace)
         primary = next(
-            (stored_spec(each) for each in services if is_primary(each, origin)), SMALLEST
+            (stored_spec(each) for each in services if is_primary(each, origin)), MIN_SERVICE_SPEC
         )
         spec = self.spec_like(origin, encrypted=encrypted)
         return self.create_restored(source, warehouse, service, spec, primary)
@@ -136,7 +136,7 @@ class Backups:
     def drill(self, source: Source, origin: str, name: str) -> RestoreView:
         """Restores into a warehouse that is as small as possible."""
         spec = drill_warehouse_spec(self.spec_of(origin))
-        return self.create_restored(replace(source, drill=True), name, name, spec, SMALLEST)
+        return self.create_restored(replace(source, drill=True), name, name, spec, MIN_SERVICE_SPEC)
 
     def create_restored(
         self, source: Source, warehouse: str, service: str, spec: Document, primary: Document
@@ -198,7 +198,7 @@ class Backups:
             timeout=timeout,
             progress=progress,
         )
-        view = existing(found, WAREHOUSE, warehouse)
+        view = require_existing(found, WAREHOUSE, warehouse)
         if view.activation_error:
             raise OperationError(
                 f"The activation of {warehouse} stopped: {view.activation_error}",
@@ -221,7 +221,7 @@ class Backups:
     def wait(self, name: str, timeout: timedelta, progress: Progress = no_progress) -> BackupView:
         """Raises OperationError if the backup fails or is incomplete."""
         view = self.wait_for(name, has_ended, timeout, progress)
-        return existing(view, BACKUP, name)
+        return require_existing(view, BACKUP, name)
 
     def wait_until_deleted(
         self, name: str, timeout: timedelta, progress: Progress = no_progress
@@ -257,7 +257,7 @@ class Backups:
             timeout=timeout,
             progress=progress,
         )
-        return existing(view, WAREHOUSE, warehouse)
+        return require_existing(view, WAREHOUSE, warehouse)
 
     def wait_for_service(self, name: str, timeout: timedelta) -> None:
         """Its phase follows the end of the restore a moment later."""
@@ -276,7 +276,7 @@ class Backups:
 def has_ended(view: BackupView | None) -> bool:
     if view is None:
         return True
-    if view.phase == "Failed" or view.reason in REFUSED:
+    if view.phase == "Failed" or view.reason in REFUSAL_REASONS:
         raise OperationError(
             f"Backup {view.name} failed: {view.message or view.reason}",
             f"`byoc backup show {view.name}` shows the details.",
@@ -304,7 +304,7 @@ def describe_backup(view: BackupView) -> str:
     if view.phase == "Running":
         parts.append(f"{view.type} on replica {view.replica}, {view.files_written} files written")
     elif view.phase == "Done":
-        parts.append(f"{view.type}, {sized(view.size_bytes)}")
+        parts.append(f"{view.type}, {format_bytes(view.size_bytes)}")
     if view.message:
         parts.append(view.message)
     return ", ".join(parts)

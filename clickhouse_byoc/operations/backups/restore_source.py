@@ -32,10 +32,10 @@ def check_source(cluster: Cluster, namespace: str, source: dict[str, Any]) -> No
     if candidate.phase is RestorePhase.CHOSEN or (comes and named and not named.deleting):
         return
     words = f"{candidate.message[:1].upper()}{candidate.message[1:]}."
-    raise OperationError(words, oldest(asked.warehouse, backups))
+    raise OperationError(words, oldest_backup_hint(asked.warehouse, backups))
 
 
-def oldest(warehouse: str, backups: Iterable[Backup]) -> str:
+def oldest_backup_hint(warehouse: str, backups: Iterable[Backup]) -> str:
     good = [b.started_at or b.created_at for b in backups if b.warehouse == warehouse and b.good]
     if good:
         return f"The oldest complete backup is from {min(good):%Y-%m-%d %H:%M:%S} UTC."

@@ -138,7 +138,7 @@ def restore_view(document: ReadOnlyDocument) -> RestoreView:
     )
 
 
-def sized(count: int) -> str:
+def format_bytes(count: int) -> str:
     """For example, 7 B, 1.5 KiB or 23.4 GiB."""
     size = float(count)
     for unit in UNITS:

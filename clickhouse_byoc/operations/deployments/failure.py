@@ -13,7 +13,7 @@ from clickhouse_byoc.operations.deployments.operation import Outcome, Result
 from clickhouse_byoc.operations.deployments.progress import Failure
 from clickhouse_byoc.operations.deployments.wording import sentence
 from clickhouse_byoc.operations.durations import duration
-from clickhouse_byoc.operations.redaction import redacted
+from clickhouse_byoc.operations.redaction import redact
 
 MAX_LINES = 15
 MAX_NAMED_RESOURCES = 5
@@ -41,7 +41,7 @@ class DeploymentFailedError(OperationError):
     def __init__(self, outcome: Outcome, environment: Mapping[str, str]) -> None:
         """Removes the secrets in `environment` from the message."""
         self.outcome = outcome
-        problem = redacted(describe_failure(outcome), environment)
+        problem = redact(describe_failure(outcome), environment)
         super().__init__(problem, "\n".join([*advice(problem), *next_steps(outcome)]))
 
 

@@ -65,12 +65,12 @@ def cluster_of_program(deployment: Deployment) -> Cluster:
 
 def read(cluster: Cluster, inputs: Mapping[str, Any]) -> Document | None:
     """None if the object or its kind does not exist."""
-    from clickhouse_byoc.operations.cluster import translated
+    from clickhouse_byoc.operations.cluster import translate_errors
 
     group = str(inputs["apiVersion"])
     base = f"/apis/{group}" if "/" in group else f"/api/{group}"
     metadata = inputs["metadata"]
-    with translated(f"find {inputs['kind']} {metadata['name']}"), cluster.http() as client:
+    with translate_errors(f"find {inputs['kind']} {metadata['name']}"), cluster.http() as client:
         known = client.get(base)
         if known.status_code == NOT_FOUND:
             return None

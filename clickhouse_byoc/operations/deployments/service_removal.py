@@ -111,7 +111,7 @@ def wait_until_gone(cluster: Cluster, kind: Kind, wanted: set[str], limit_s: flo
         spent_s = time.monotonic() - started_s
         if spent_s > limit_s or not controller_exists(cluster):
             break
-        time.sleep(waiting.LOOK_EVERY_S)
+        time.sleep(waiting.POLL_INTERVAL_S)
     return left
 
 

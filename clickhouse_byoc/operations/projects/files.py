@@ -59,7 +59,7 @@ def stack_defaults(cloud: str = DEFAULT_CLOUD) -> dict[str, Any]:
     import yaml
 
     text = stack_template(cloud).read_text(encoding="utf-8")
-    config = filled_in(yaml.safe_load(text)["config"])
+    config = without_placeholders(yaml.safe_load(text)["config"])
     return {
         name.removeprefix("byoc:"): value
         for name, value in config.items()
@@ -71,15 +71,15 @@ def stack_template(cloud: str) -> Path:
     return STACK_FILES / cloud / f"Pulumi.{NAME}.yaml"
 
 
-def filled_in(value: Any) -> Any:
+def without_placeholders(value: Any) -> Any:
     """Without placeholders such as <your public network>. None if nothing else is left."""
     if isinstance(value, str):
         return None if value.startswith("<") else value
     if isinstance(value, dict):
-        found = {name: filled_in(each) for name, each in value.items()}
+        found = {name: without_placeholders(each) for name, each in value.items()}
         return {name: each for name, each in found.items() if each is not None}
     if isinstance(value, list):
-        return [each for each in map(filled_in, value) if each is not None] or None
+        return [each for each in map(without_placeholders, value) if each is not None] or None
     return value
 
 

@@ -62,7 +62,7 @@ class NewService:
 
 
 def service_document(new: NewService, role: str, namespace: str) -> Document:
-    known(role, tuple(CLI_REPLICAS), "role")
+    check_choice(role, tuple(CLI_REPLICAS), "role")
     scaling = new.memory.scaling(new.replicas or CLI_REPLICAS[role], new.idle_minutes)
     spec = new_spec(new.warehouse, role, scaling, read_only=new.read_only)
     if new.allow:
@@ -150,9 +150,9 @@ class Sizing:
             )
         least, most = replica_range(self.replicas)
         return Scaling(
-            mode=known(self.mode, MODES, "autoscaling mode"),
+            mode=check_choice(self.mode, MODES, "autoscaling mode"),
             keeps_mode=True,
-            policy=known(self.policy, POLICIES, "autoscaling policy"),
+            policy=check_choice(self.policy, POLICIES, "autoscaling policy"),
             horizontal=None if self.replicas is None else self.replicas != "off",
             min_replicas=least,
             max_replicas=most,
@@ -160,7 +160,7 @@ class Sizing:
         )
 
 
-def known(value: str | None, values: Sequence[str], field_name: str) -> str | None:
+def check_choice(value: str | None, values: Sequence[str], field_name: str) -> str | None:
     if value is not None and value not in values:
         raise InvalidRequestError(
             f"{value!r} is not a valid {field_name}.", f"Use one of {', '.join(values)}."

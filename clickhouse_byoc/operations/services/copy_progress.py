@@ -4,41 +4,41 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from clickhouse_byoc.operations.backups.view import sized
+from clickhouse_byoc.operations.backups.view import format_bytes
 from clickhouse_byoc.operations.services.view import CopyView
 
-COPIED = "; copied "
+COPIED_SEPARATOR = "; copied "
 """Starts the end of a state, which changes with every measurement."""
-NOTICED_AFTER_S = 60
+MIN_REPORTED_STALL_S = 60
 
 
 def describe_slowest(copies: Sequence[CopyView]) -> str:
     """The end of a state; empty if nothing is being copied."""
     slowest = max(copies, key=lambda copy: copy.total_bytes - copy.bytes, default=None)
-    return COPIED + describe_copy(slowest) if slowest else ""
+    return COPIED_SEPARATOR + describe_copy(slowest) if slowest else ""
 
 
 def describe_copy(copy: CopyView) -> str:
     """For example: 2.5 TiB of 10.0 TiB (25 %), 120.0 MiB/s, about 18 h 12 min left."""
     share = 100 * copy.bytes // copy.total_bytes if copy.total_bytes else 100
-    parts = [f"{sized(copy.bytes)} of {sized(copy.total_bytes)} ({share} %)"]
+    parts = [f"{format_bytes(copy.bytes)} of {format_bytes(copy.total_bytes)} ({share} %)"]
     if copy.tables < copy.total_tables:
         parts.append(f"{copy.tables} of {copy.total_tables} tables")
-    if copy.stopped_seconds >= NOTICED_AFTER_S:
-        return ", ".join([*parts, f"no progress for {roughly(copy.stopped_seconds)}"])
+    if copy.stopped_seconds >= MIN_REPORTED_STALL_S:
+        return ", ".join([*parts, f"no progress for {rough_duration(copy.stopped_seconds)}"])
     if copy.bytes_per_second:
-        parts.append(f"{sized(copy.bytes_per_second)}/s")
+        parts.append(f"{format_bytes(copy.bytes_per_second)}/s")
     if copy.remaining_seconds is not None:
-        parts.append(f"about {roughly(copy.remaining_seconds)} left")
+        parts.append(f"about {rough_duration(copy.remaining_seconds)} left")
     return ", ".join(parts)
 
 
-def roughly(seconds: int) -> str:
+def rough_duration(seconds: int) -> str:
     hours, minutes = divmod(seconds // 60, 60)
     if hours:
         return f"{hours} h {minutes:02} min"
     return f"{minutes} min" if minutes else f"{seconds} s"
 
 
-def moving(copies: Sequence[CopyView]) -> tuple[CopyView, ...]:
+def active_copies(copies: Sequence[CopyView]) -> tuple[CopyView, ...]:
     return tuple(copy for copy in copies if not copy.stopped_seconds)

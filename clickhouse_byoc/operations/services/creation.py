@@ -33,14 +33,14 @@ from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.services.allowlist import Network, allowlist
 from clickhouse_byoc.operations.services.changes import new_spec, object_document
 from clickhouse_byoc.operations.services.names import object_name
-from clickhouse_byoc.operations.services.scaling import Scaling, clamped
+from clickhouse_byoc.operations.services.scaling import Scaling, clamp
 from clickhouse_byoc.operations.services.services import Services
 from clickhouse_byoc.operations.warehouses.warehouses import AS_NEW
 from clickhouse_byoc.warehouses.server.credentials import credentials_manifest
 
 WITH_WAREHOUSE = f"{GROUP}/created-with-warehouse"
 """Annotation on a service whose warehouse is created right after it."""
-ATTEMPTS = 5
+MAX_ATTEMPTS = 5
 COLLECTION_TIMEOUT_S, RETRY_S = 10, 0.1
 PASSWORD = "default_password"  # noqa: S105 - a key
 
@@ -97,7 +97,7 @@ class ServiceCreation:
     def create_object(self, asked: ServiceRequest, warehouse: Document | None) -> Document:
         """Another caller may take the name at the same time."""
         services = Services(cluster=self.cluster, namespace=self.namespace)
-        for _ in range(ATTEMPTS):
+        for _ in range(MAX_ATTEMPTS):
             names = {
                 each["metadata"]["name"] for each in self.cluster.list(WAREHOUSE, self.namespace)
             }
@@ -164,7 +164,7 @@ def service_spec(asked: ServiceRequest, warehouse: str) -> Document:
     scaling = asked.scaling
     if scaling.replicas is None:
         low, high = scaling.range or (API_REPLICAS, API_REPLICAS)
-        scaling = replace(scaling, present_replicas=clamped(API_REPLICAS, low, high))
+        scaling = replace(scaling, present_replicas=clamp(API_REPLICAS, low, high))
     spec = new_spec(warehouse, role, scaling, read_only=asked.read_only)
     if asked.tags:
         spec["tags"] = [{"key": key, "value": value} for key, value in asked.tags.items()]

@@ -12,7 +12,7 @@ from clickhouse_byoc.errors import UnreachableError
 from clickhouse_byoc.panels.panel import Line, Panel, Topic, query
 from clickhouse_byoc.panels.service import SERVICE
 
-AVERAGED_OVER = timedelta(minutes=5)
+AVERAGING_WINDOW = timedelta(minutes=5)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -50,7 +50,7 @@ def read(prometheus: Prometheus, panel: Panel, scope: Mapping[str, str]) -> Pane
     figures = tuple(
         figure
         for line in panel.lines
-        for figure in latest(prometheus, line, query(panel, line, scope, AVERAGED_OVER))
+        for figure in latest_figures(prometheus, line, query(panel, line, scope, AVERAGING_WINDOW))
     )
     limit = panel.limit
     return PanelReading(
@@ -64,7 +64,7 @@ def read(prometheus: Prometheus, panel: Panel, scope: Mapping[str, str]) -> Pane
     )
 
 
-def latest(prometheus: Prometheus, line: Line, text: str) -> list[Figure]:
+def latest_figures(prometheus: Prometheus, line: Line, text: str) -> list[Figure]:
     return [
         Figure(name=line.name, of=labels.get(line.by, ""), value=value)
         for labels, value in prometheus.now(text)

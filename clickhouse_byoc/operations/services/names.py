@@ -7,19 +7,19 @@ import unicodedata
 from collections.abc import Container
 from itertools import count
 
-from clickhouse_byoc.contract.names import SERVICE_NAME_MAX
+from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH
 
-OTHERWISE = "service"
+FALLBACK_NAME = "service"
 
 
 def object_name(display_name: str, taken: Container[str]) -> str:
     """Valid for services and warehouses, and not in `taken`."""
     plain = unicodedata.normalize("NFKD", display_name).encode("ascii", "ignore").decode().lower()
     words = re.sub(r"[^a-z0-9]+", "-", plain).strip("-")
-    name = re.sub(r"^[0-9-]+", "", words) or OTHERWISE
+    name = re.sub(r"^[0-9-]+", "", words) or FALLBACK_NAME
     for number in count(1):
         ending = f"-{number}" if number > 1 else ""
-        candidate = name[: SERVICE_NAME_MAX - len(ending)].rstrip("-") + ending
+        candidate = name[: MAX_SERVICE_NAME_LENGTH - len(ending)].rstrip("-") + ending
         if candidate not in taken:
             return candidate
     raise AssertionError("unreachable")

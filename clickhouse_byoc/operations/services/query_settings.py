@@ -17,7 +17,7 @@ def checked_settings(asked: Mapping[str, Any]) -> dict[str, Value]:
     problems, found = [], {}
     for name, value in asked.items():
         try:
-            found[name] = checked(known_setting(name), value)
+            found[name] = check_value(known_setting(name), value)
         except (ValueError, NotFoundError) as error:
             problems.append(str(error))
     if problems:
@@ -32,7 +32,7 @@ def known_setting(name: str) -> QuerySetting:
     return found
 
 
-def checked(setting: QuerySetting, value: Any) -> Value:
+def check_value(setting: QuerySetting, value: Any) -> Value:
     text = str(value)
     if isinstance(setting.default, bool):
         if text.lower() not in SWITCHES:

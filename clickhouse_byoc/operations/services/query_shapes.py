@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
 
-LONGEST = timedelta(days=15)
+MAX_PERIOD = timedelta(days=15)
 """Logs are kept for 30 days, and half of that is compared with the other half."""
-SLOWER = 1.5
-FEW_MILLISECONDS = 0.01
+SLOWDOWN_FACTOR = 1.5
+MIN_SLOW_QUERY_S = 0.01
 
 
 class Order(StrEnum):
@@ -54,4 +54,6 @@ class QueryShape:
     def is_slower(self) -> bool:
         """True if significantly slower than in the preceding period."""
         earlier = self.earlier_p95_seconds
-        return earlier is not None and self.p95_seconds > max(earlier * SLOWER, FEW_MILLISECONDS)
+        return earlier is not None and self.p95_seconds > max(
+            earlier * SLOWDOWN_FACTOR, MIN_SLOW_QUERY_S
+        )

@@ -111,11 +111,11 @@ def scaling_change(service: Service, asked: Scaling) -> Document:
     if asks_range and service.autoscaling.mode is Mode.OFF and not (mode or asked.keeps_mode):
         mode = "apply"
     horizontal = {"minReplicas": band[0], "maxReplicas": band[1]} if band else None
-    return given(schedule=None if asked.schedule is None else list(asked.schedule)) | {
+    return without_none(schedule=None if asked.schedule is None else list(asked.schedule)) | {
         "replicas": replicas_after(service, asked, band),
         "memory": memory,
-        "scaling": given(mode=mode, policy=asked.policy) | {"horizontal": horizontal},
-        "idle": given(enabled=asked.sleeps, timeoutMinutes=asked.idle_minutes),
+        "scaling": without_none(mode=mode, policy=asked.policy) | {"horizontal": horizontal},
+        "idle": without_none(enabled=asked.sleeps, timeoutMinutes=asked.idle_minutes),
     }
 
 
@@ -124,9 +124,9 @@ def service_before_rule(service: Service, status: ReadOnlyDocument) -> Service:
     still allowed."""
     kept = status.get("scaling") or {}
     if kept.get("ruleEnds") and (replicas := kept.get("replicasBefore")):
-        service = replace(service, replicas=max(replicas, fewest_replicas(service)))
+        service = replace(service, replicas=max(replicas, min_replicas(service)))
     if kept.get("ruleEnds") and (gib := kept.get("gibBefore")):
-        size = Size(units=clamped(gib // UNIT_GIB, service.smallest.units, service.largest.units))
+        size = Size(units=clamp(gib // UNIT_GIB, service.smallest.units, service.largest.units))
         service = replace(service, size=size, asked_size=size)
     return service
 
@@ -136,12 +136,12 @@ def memory_after(service: Service, asked: Scaling) -> Document:
     low, high = service.smallest.memory_gib, service.largest.memory_gib
     before = (service.asked_size or service.smallest).memory_gib
     if not (asked.min_gib or asked.max_gib or asked.present_gib):
-        return given(minGib=low, maxGib=high, gib=before if service.asked_size else None)
+        return without_none(minGib=low, maxGib=high, gib=before if service.asked_size else None)
     if asked.present_gib and low == high:
         low = high = asked.present_gib
     low = asked.min_gib or min(low, asked.max_gib or low)
     high = asked.max_gib or max(high, low)
-    gib = asked.present_gib or clamped(before, low, high)
+    gib = asked.present_gib or clamp(before, low, high)
     if not low <= gib <= high:
         raise InvalidRequestError(
             f"{gib} GiB is outside the memory limits of {low} to {high} GiB.",
@@ -177,8 +177,8 @@ def replicas_after(service: Service, asked: Scaling, band: Range | None) -> int:
             f" would undo a change to {number}.",
             "Change that range first, or remove it.",
         )
-    number = clamped(number, *band) if band else number
-    if number < fewest_replicas(service):
+    number = clamp(number, *band) if band else number
+    if number < min_replicas(service):
         raise InvalidRequestError(
             "The number of replicas cannot be 1: a primary needs at least 2, and a service with"
             " several replicas cannot be reduced to one."
@@ -186,13 +186,13 @@ def replicas_after(service: Service, asked: Scaling, band: Range | None) -> int:
     return number
 
 
-def fewest_replicas(service: Service) -> int:
+def min_replicas(service: Service) -> int:
     return MIN_PRIMARY_REPLICAS if service.is_primary or service.replicas > 1 else 1
 
 
-def clamped(value: int, smallest: int, largest: int) -> int:
+def clamp(value: int, smallest: int, largest: int) -> int:
     return min(max(value, smallest), largest)
 
 
-def given(**fields: object) -> Document:
+def without_none(**fields: object) -> Document:
     return {name: value for name, value in fields.items() if value is not None}

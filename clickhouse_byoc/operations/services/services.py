@@ -41,13 +41,13 @@ from clickhouse_byoc.operations.services.changes import (
     role_for,
     service_document,
 )
-from clickhouse_byoc.operations.services.copy_progress import moving
+from clickhouse_byoc.operations.services.copy_progress import active_copies
 from clickhouse_byoc.operations.services.scaling import Scaling, scaling_patch
 from clickhouse_byoc.operations.services.view import ServiceView, service_view
-from clickhouse_byoc.operations.waiting import WITHOUT_PROGRESS, Progress, no_progress, wait_until
+from clickhouse_byoc.operations.waiting import PROGRESS_TIMEOUT, Progress, no_progress, wait_until
 from clickhouse_byoc.operations.warehouses.view import warehouse_view
 
-ATTEMPTS = 10
+MAX_ATTEMPTS = 10
 """Every status that the controller writes is a new version of the object."""
 STOP = {"desired": "Stopped"}
 Reached = Callable[[ServiceView | None], bool]
@@ -154,7 +154,7 @@ class Services:
         from clickhouse_byoc.operations.services.rules import check_name, check_stop
 
         services = cache(self.documents)
-        for attempt in range(1, ATTEMPTS + 1):
+        for attempt in range(1, MAX_ATTEMPTS + 1):
             found = self.document(name)
             patch = patch_for(found)
             wanted = apply_patch(found, patch)
@@ -171,7 +171,7 @@ class Services:
             try:
                 return self.cluster.patch(SERVICE, name, self.namespace, guarded)
             except ChangedMeanwhileError:
-                if attempt == ATTEMPTS:
+                if attempt == MAX_ATTEMPTS:
                     raise
         raise AssertionError("unreachable")
 
@@ -219,7 +219,7 @@ class Services:
         """Raises OperationError if the controller rejects the change or gives up. Without a
         timeout, it waits as long as data is being copied."""
 
-        def ended(view: ServiceView | None) -> bool:
+        def has_ended(view: ServiceView | None) -> bool:
             if reached(view):
                 return True
             if view is None:
@@ -234,10 +234,10 @@ class Services:
             self.namespace,
             read=service_view,
             describe=service_state.describe,
-            reached=ended,
-            timeout=WITHOUT_PROGRESS if timeout is None else timeout,
+            reached=has_ended,
+            timeout=PROGRESS_TIMEOUT if timeout is None else timeout,
             progress=progress,
-            advances=(lambda view: moving(view.copies)) if timeout is None else None,
+            advances=(lambda view: active_copies(view.copies)) if timeout is None else None,
         )
 
 

@@ -6,21 +6,21 @@ from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services.copy_progress import describe_slowest
 from clickhouse_byoc.operations.services.view import ServiceView
 
-SETTLED = ("Done",)
+SETTLED_STEPS = ("Done",)
 
 
-def running(view: ServiceView | None) -> bool:
+def is_running(view: ServiceView | None) -> bool:
     """True if the service is as requested and no change is in progress."""
     return (
         view is not None
         and view.current
         and view.phase == "Running"
         and view.ready_replicas == view.wanted_replicas
-        and (view.operation is None or view.operation.state in SETTLED)
+        and (view.operation is None or view.operation.state in SETTLED_STEPS)
     )
 
 
-def stopped(view: ServiceView | None) -> bool:
+def is_stopped(view: ServiceView | None) -> bool:
     """Raises OperationError if the stop was taken back."""
     if view is not None and view.desired != "Stopped" and view.phase != "Stopped":
         raise OperationError(
@@ -30,18 +30,18 @@ def stopped(view: ServiceView | None) -> bool:
     return view is not None and view.current and view.phase == "Stopped"
 
 
-def idle(view: ServiceView | None) -> bool:
+def is_idle(view: ServiceView | None) -> bool:
     return view is not None and view.phase == "Idle"
 
 
-def deleted(view: ServiceView | None) -> bool:
+def is_deleted(view: ServiceView | None) -> bool:
     return view is None
 
 
 def describe(view: ServiceView) -> str:
     parts = [view.phase, f"{view.ready} replicas ready"]
     operation = view.operation
-    if operation and operation.state not in SETTLED:
+    if operation and operation.state not in SETTLED_STEPS:
         parts.append(operation.state + (f" ({operation.message})" if operation.message else ""))
     if not view.current:
         parts.append("the controller has not seen the change yet")

@@ -18,7 +18,7 @@ from clickhouse_byoc.contract.names import APP_LABEL, NAMESPACE, WAREHOUSE_LABEL
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import EVENT, EVERYWHERE, NODE, POD, SECRET
 from clickhouse_byoc.operations.deployments.cluster_state import PART_OF, node_view
-from clickhouse_byoc.operations.redaction import MASK, redacted
+from clickhouse_byoc.operations.redaction import MASK, redact
 from clickhouse_byoc.operations.verification.checks.start import containers_of
 from clickhouse_byoc.operations.verification.ownership import find_owned
 from clickhouse_byoc.operations.verification.scratch import Scratch
@@ -176,6 +176,6 @@ def report_text(
         if not isinstance(value, str):
             return value
         text = pattern.sub(lambda found: masks[found[0]], value)
-        return redaction.redacted(redacted(text, environment))[:MAX_LINE_CHARACTERS]
+        return redaction.redacted(redact(text, environment))[:MAX_LINE_CHARACTERS]
 
     return json.dumps(redact_value({**summary, **evidence.sections}), indent=1, default=str) + "\n"

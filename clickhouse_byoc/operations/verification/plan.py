@@ -16,7 +16,7 @@ from clickhouse_byoc.contract.names import (
 )
 from clickhouse_byoc.costs.prices import Prices
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.cluster import CONFIG_MAP, Cluster, translated
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, Cluster, translate_errors
 from clickhouse_byoc.operations.verification import ownership
 from clickhouse_byoc.operations.verification.ownership import OwnedObject, find_owned, new_run
 from clickhouse_byoc.operations.verification.site import Site, read_site
@@ -116,7 +116,7 @@ def missing_rights(cluster: Cluster) -> list[str]:
     path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
     review = {"apiVersion": "authorization.k8s.io/v1", "kind": "SelfSubjectAccessReview"}
     missing = []
-    with translated("read your permissions"), cluster.http() as client:
+    with translate_errors("read your permissions"), cluster.http() as client:
         for namespace, group, name, verbs in RIGHTS:
             resource, _, part = name.partition("/")
             on = {"namespace": namespace, "group": group, "resource": resource, "subresource": part}

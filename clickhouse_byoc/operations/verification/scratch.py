@@ -154,4 +154,4 @@ def is_running(view: ServiceView) -> bool:
     """Raises OperationError if the controller has rejected a change or given up."""
     if problem := service_state.failure(view):
         raise OperationError(problem)
-    return service_state.running(view)
+    return service_state.is_running(view)

@@ -64,11 +64,11 @@ class KeeperRecovery:
                 return NOT_HEARD
             return f"{view.recovery.phase}, {view.recovery.message}".removesuffix(", ")
 
-        def ended(view: WarehouseView) -> bool:
+        def has_ended(view: WarehouseView) -> bool:
             found = view.recovery
             return found is not None and found.request == request and not found.active
 
-        recovery = self.warehouses.wait(self.name, ended, timeout, progress, state).recovery
+        recovery = self.warehouses.wait(self.name, has_ended, timeout, progress, state).recovery
         if recovery is not None and recovery.phase is RecoveryPhase.REFUSED:
             raise self.refusal(recovery.message)
         cluster, namespace = self.warehouses.cluster, self.warehouses.namespace

@@ -14,19 +14,19 @@ from clickhouse_byoc.contract.releases import WINDOW_HOURS
 from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
-from clickhouse_byoc.operations.services.copy_progress import describe_slowest, moving
-from clickhouse_byoc.operations.services.state import failure, running
+from clickhouse_byoc.operations.services.copy_progress import active_copies, describe_slowest
+from clickhouse_byoc.operations.services.state import failure, is_running
 from clickhouse_byoc.operations.services.view import UNKNOWN, CopyView, conditions_of, service_view
 from clickhouse_byoc.operations.waiting import (
-    WITHOUT_PROGRESS,
+    PROGRESS_TIMEOUT,
     Progress,
-    existing,
     no_progress,
+    require_existing,
     wait_until,
 )
-from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, is_heard
+from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, is_observed
 
-RESTING = ("Idle", "Stopped")
+RESTING_PHASES = ("Idle", "Stopped")
 """Phases of services that get the new version at their next start."""
 
 
@@ -93,7 +93,7 @@ def wait_until_upgraded(
     timeout: timedelta | None,
     progress: Progress = no_progress,
 ) -> UpgradeView:
-    view = existing(
+    view = require_existing(
         wait_until(
             cluster,
             WAREHOUSE,
@@ -101,10 +101,10 @@ def wait_until_upgraded(
             namespace,
             read=lambda document: upgrade_view(cluster, document),
             describe=describe,
-            reached=lambda found: found is None or ended(found),
-            timeout=WITHOUT_PROGRESS if timeout is None else timeout,
+            reached=lambda found: found is None or has_ended(found),
+            timeout=PROGRESS_TIMEOUT if timeout is None else timeout,
             progress=progress,
-            advances=(lambda view: moving(view.copies)) if timeout is None else None,
+            advances=(lambda view: active_copies(view.copies)) if timeout is None else None,
         ),
         WAREHOUSE,
         name,
@@ -131,7 +131,7 @@ def view_of(warehouse: Document, status: Document, services: Sequence[Document])
     return UpgradeView(
         version=status.get("version") or UNKNOWN,
         waits=current.message if current and current.status == "False" else "",
-        heard=is_heard(warehouse),
+        heard=is_observed(warehouse),
         rolled=tuple(sorted(name for name in done if done[name])),
         rolling=tuple(sorted(name for name in done if not done[name])),
         problem=next(filter(None, (problem_of(each, image) for each in services)), ""),
@@ -142,7 +142,7 @@ def view_of(warehouse: Document, status: Document, services: Sequence[Document])
 def runs(service: Document, image: str | None) -> bool:
     """True if all replicas run this image and no change is in progress."""
     view = service_view(service)
-    return view.phase in RESTING or (follows(service, image) and running(view))
+    return view.phase in RESTING_PHASES or (follows(service, image) and is_running(view))
 
 
 def problem_of(service: Document, image: str | None) -> str:
@@ -155,7 +155,7 @@ def follows(service: Document, image: str | None) -> bool:
     return bool((service.get("status") or {}).get("image") == image)
 
 
-def ended(view: UpgradeView) -> bool:
+def has_ended(view: UpgradeView) -> bool:
     return view.heard and (bool(view.waits) or bool(view.problem) or not view.rolling)
 
 

@@ -93,7 +93,7 @@ def warehouse_view(document: ReadOnlyDocument) -> WarehouseView:
         conditions=conditions,
         keeper_data_lost=keeper.get("dataLost", False),
         recovery=recovery_from(status.get("recovery")),
-        heard=is_heard(document),
+        heard=is_observed(document),
         keeper_change=keeper_change(conditions),
         members=tuple(
             KeeperMemberView(
@@ -107,7 +107,7 @@ def warehouse_view(document: ReadOnlyDocument) -> WarehouseView:
     )
 
 
-def is_heard(document: ReadOnlyDocument) -> bool:
+def is_observed(document: ReadOnlyDocument) -> bool:
     """True if the controller has seen the latest spec."""
     seen: int = (document.get("status") or {}).get("observedGeneration", 0)
     return seen >= int(document["metadata"].get("generation", 1))

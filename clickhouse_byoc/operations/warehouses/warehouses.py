@@ -14,13 +14,13 @@ from clickhouse_byoc.contract.limits import KEEPER_MEMBERS, NEW_SYSTEM_TABLES
 from clickhouse_byoc.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.unreadable import parse_readable
-from clickhouse_byoc.contract.warehouse_schema import MOST_DATA_KEYS, SPEC
+from clickhouse_byoc.contract.warehouse_schema import MAX_DATA_KEYS, SPEC
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, SECRET, SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.services.changes import object_document
 from clickhouse_byoc.operations.services.view import service_view
-from clickhouse_byoc.operations.waiting import Progress, existing, no_progress, wait_until
+from clickhouse_byoc.operations.waiting import Progress, no_progress, require_existing, wait_until
 from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, WarehouseView, warehouse_view
 from clickhouse_byoc.warehouses.server.passwords import OVERLAP_MINUTES
 
@@ -28,7 +28,7 @@ NOT_ACCEPTED = ("Accepted", "False")
 AS_NEW: Document = {"systemTables": NEW_SYSTEM_TABLES}
 """Differs from the defaults of the schema, which also apply to warehouses of earlier releases."""
 SYSTEM_TABLE_READERS: tuple[str, ...] = tuple(field_of(SPEC, "systemTables")["enum"])
-SHORTEST_PASSWORD = 12
+MIN_PASSWORD_LENGTH = 12
 PASSWORD_ROTATED_AT = f"{GROUP}/password-rotated-at"
 """A new value makes the controller read the passwords at once."""
 
@@ -92,10 +92,10 @@ class Warehouses:
 
     def change_password(self, name: str, password: str, old_valid_for: timedelta) -> str:
         """Changes the password of the user `default` and returns the name of its Secret."""
-        if len(password) < SHORTEST_PASSWORD:
+        if len(password) < MIN_PASSWORD_LENGTH:
             raise InvalidRequestError(
                 f"The password has {len(password)} characters.",
-                f"Use at least {SHORTEST_PASSWORD}.",
+                f"Use at least {MIN_PASSWORD_LENGTH}.",
             )
         hashed = hashlib.sha256(password.encode()).hexdigest()
         return self.change_credentials(name, password, hashed, old_valid_for)
@@ -156,7 +156,7 @@ class Warehouses:
             timeout=timeout,
             progress=progress,
         )
-        return existing(view, WAREHOUSE, name)
+        return require_existing(view, WAREHOUSE, name)
 
     def wait_until_deleted(
         self, name: str, timeout: timedelta, progress: Progress = no_progress
@@ -222,7 +222,7 @@ def next_data_key(name: str, found: Document) -> int:
             " cannot change their data key one by one."
         )
     made, wanted = warehouse.encryption.made, warehouse.encryption.wanted
-    if made >= MOST_DATA_KEYS:
+    if made >= MAX_DATA_KEYS:
         raise OperationError(
             f"Warehouse {name} has {made} data keys, which is the maximum.",
             "Restore a backup into a new warehouse, which starts with one key.",

@@ -79,7 +79,7 @@ def caller_of(request: Request) -> Caller:
     return caller
 
 
-def access(request: Request) -> Access:
+def limited_access(request: Request) -> Access:
     return Access(request=request, plane=plane_of(request), caller=caller_of(request))
 
 
@@ -146,7 +146,7 @@ def on_service(*permissions: Permission) -> Any:
     return Depends(OnService(permissions))
 
 
-def changed(session: Session, row: Any, fields: dict[str, Any]) -> tuple[dict[str, Any], ...]:
+def update_fields(session: Session, row: Any, fields: dict[str, Any]) -> tuple[dict[str, Any], ...]:
     """Sets the fields of a row. Returns the old and new values of those that differ."""
     different = {name: value for name, value in fields.items() if getattr(row, name) != value}
     before = {name: getattr(row, name) for name in different}

@@ -61,41 +61,41 @@ class NewPolicy(Body):
 
 
 @router.get(PATH)
-def requests(known: Viewer) -> Response:
+def requests(access: Viewer) -> Response:
     """Requests from all reachable clusters, newest first."""
     found = [
         document(infrastructure, each)
-        for infrastructure in known.plane.clusters.infrastructures(known.organization_id)
-        for each in readable(known, infrastructure)
+        for infrastructure in access.plane.clusters.infrastructures(access.organization_id)
+        for each in readable_requests(access, infrastructure)
     ]
-    return success(known.request, sorted(found, key=lambda each: each["createdAt"], reverse=True))
+    return success(access.request, sorted(found, key=lambda each: each["createdAt"], reverse=True))
 
 
-def readable(
-    known: OrganizationAccess, infrastructure: Infrastructure
+def readable_requests(
+    access: OrganizationAccess, infrastructure: Infrastructure
 ) -> Iterator[AccessRequestView]:
     try:
-        yield from operations(known, infrastructure).all()
+        yield from operations(access, infrastructure).all()
     except OperationError:
         return
 
 
 @router.post(PATH)
-def request(known: Requester, body: NewRequest) -> Response:
-    infrastructure = infrastructure_of(known, body.infrastructure_id)
-    made = operations(known, infrastructure).request(
+def request(access: Requester, body: NewRequest) -> Response:
+    infrastructure = infrastructure_of(access, body.infrastructure_id)
+    made = operations(access, infrastructure).request(
         scopes=body.scopes,
         reason=body.reason,
         duration=timedelta(minutes=body.duration_minutes),
-        service=service_name(known, infrastructure, body.service_id),
+        service=service_name(access, infrastructure, body.service_id),
     )
-    record(known, "access_request_create", infrastructure, made)
-    return success(known.request, document(infrastructure, made))
+    record(access, "access_request_create", infrastructure, made)
+    return success(access.request, document(infrastructure, made))
 
 
 @router.post(PATH + "/{infrastructure_id}/{name}/{decision}")
 def decide(
-    known: Viewer,
+    access: Viewer,
     infrastructure_id: UUID,
     name: str,
     decision: Literal["approve", "deny", "end"],
@@ -103,18 +103,18 @@ def decide(
 ) -> Response:
     """Requesters may end their own access, but not approve it."""
     if decision != "end":
-        known.require(Permission.MANAGE)
-    infrastructure = infrastructure_of(known, infrastructure_id)
-    done = getattr(operations(known, infrastructure), decision)(name, body.reason)
-    record(known, f"access_request_{decision}", infrastructure, done)
-    return success(known.request, document(infrastructure, done))
+        access.require(Permission.MANAGE)
+    infrastructure = infrastructure_of(access, infrastructure_id)
+    done = getattr(operations(access, infrastructure), decision)(name, body.reason)
+    record(access, f"access_request_{decision}", infrastructure, done)
+    return success(access.request, document(infrastructure, done))
 
 
 @router.get(PATH + "/{infrastructure_id}/{name}/credentials")
-def credentials(known: Requester, infrastructure_id: UUID, name: str) -> Response:
+def credentials(access: Requester, infrastructure_id: UUID, name: str) -> Response:
     """Only for the person who asked, while the access is active."""
-    infrastructure = infrastructure_of(known, infrastructure_id)
-    found = operations(known, infrastructure).credentials(name)
+    infrastructure = infrastructure_of(access, infrastructure_id)
+    found = operations(access, infrastructure).credentials(name)
     sql = found.sql and {
         "host": found.sql.host,
         "tailnetHost": found.sql.tailnet_host,
@@ -127,60 +127,60 @@ def credentials(known: Requester, infrastructure_id: UUID, name: str) -> Respons
         "sql": sql,
         "monitoring": found.monitoring,
     }
-    return success(known.request, result)
+    return success(access.request, result)
 
 
 @router.get(POLICY_PATH)
-def policy(known: Viewer, infrastructure_id: UUID) -> Response:
-    infrastructure = infrastructure_of(known, infrastructure_id)
-    return success(known.request, policy_document(operations(known, infrastructure).policy()))
+def policy(access: Viewer, infrastructure_id: UUID) -> Response:
+    infrastructure = infrastructure_of(access, infrastructure_id)
+    return success(access.request, policy_document(operations(access, infrastructure).policy()))
 
 
 @router.patch(POLICY_PATH)
-def change_policy(known: Manager, infrastructure_id: UUID, body: NewPolicy) -> Response:
-    infrastructure = infrastructure_of(known, infrastructure_id)
+def change_policy(access: Manager, infrastructure_id: UUID, body: NewPolicy) -> Response:
+    infrastructure = infrastructure_of(access, infrastructure_id)
     length = timedelta(seconds=body.duration_seconds) if body.duration_seconds else None
-    access = operations(known, infrastructure)
-    found = policy_document(access.set_policy(body.mode, body.start_timestamp, length))
-    known.record(
+    requests_api = operations(access, infrastructure)
+    found = policy_document(requests_api.set_policy(body.mode, body.start_timestamp, length))
+    access.record(
         "byoc_infrastructure_update_customer_authorized_access",
         infrastructure_id=infrastructure_id,
         after={"mode": found["mode"]},
     )
-    return success(known.request, found)
+    return success(access.request, found)
 
 
-def operations(known: OrganizationAccess, infrastructure: Infrastructure) -> AccessRequests:
+def operations(access: OrganizationAccess, infrastructure: Infrastructure) -> AccessRequests:
     """As the caller: the cluster logs their name, and lets nobody decide on their own request."""
-    caller = known.caller
+    caller = access.caller
     name = caller.email if caller.kind is ActorKind.USER else f"key:{caller.id}"
     groups = [ACCESS_REQUESTERS]
-    if known.may(Permission.MANAGE):
+    if access.may(Permission.MANAGE):
         groups.append(ACCESS_APPROVERS)
-    cluster = known.plane.clusters.cluster(infrastructure)
+    cluster = access.plane.clusters.cluster(infrastructure)
     return AccessRequests(cluster=cluster.acting_as(name, groups))
 
 
-def infrastructure_of(known: OrganizationAccess, infrastructure_id: UUID) -> Infrastructure:
-    for each in known.plane.clusters.infrastructures(known.organization_id):
+def infrastructure_of(access: OrganizationAccess, infrastructure_id: UUID) -> Infrastructure:
+    for each in access.plane.clusters.infrastructures(access.organization_id):
         if each.id == infrastructure_id:
             return each
     raise ApiError(Problem.NOT_FOUND, f"There is no infrastructure {infrastructure_id}.")
 
 
 def service_name(
-    known: OrganizationAccess, infrastructure: Infrastructure, service_id: UUID | None
+    access: OrganizationAccess, infrastructure: Infrastructure, service_id: UUID | None
 ) -> str | None:
     if service_id is None:
         return None
-    found = known.plane.clusters.state(infrastructure).find(SERVICE, service_id)
-    if found is None or not known.may(Permission.VIEW_SERVICE, uid_of(found)):
+    found = access.plane.clusters.state(infrastructure).find(SERVICE, service_id)
+    if found is None or not access.may(Permission.VIEW_SERVICE, uid_of(found)):
         raise ApiError(Problem.NOT_FOUND, f"There is no service {service_id}.")
     return str(found["metadata"]["name"])
 
 
 def record(
-    known: OrganizationAccess, type_: str, infrastructure: Infrastructure, view: AccessRequestView
+    access: OrganizationAccess, type_: str, infrastructure: Infrastructure, view: AccessRequestView
 ) -> None:
     after = {
         "request": view.name,
@@ -188,7 +188,7 @@ def record(
         "scopes": list(view.scopes),
         "duration_minutes": view.duration_seconds // 60,
     }
-    known.record(type_, infrastructure_id=infrastructure.id, after=after)
+    access.record(type_, infrastructure_id=infrastructure.id, after=after)
 
 
 def document(infrastructure: Infrastructure, view: AccessRequestView) -> dict[str, Any]:

@@ -10,7 +10,7 @@ from fastapi import APIRouter, Query, Response
 from sqlalchemy import select
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
-from clickhouse_byoc.server.api.paging import Page, parsed
+from clickhouse_byoc.server.api.paging import Page, parse_cursor
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.database.tables.organization import Activity
@@ -18,40 +18,40 @@ from clickhouse_byoc.server.identity.permissions import Permission
 
 router = APIRouter(prefix="/organizations/{organization_id}/activities")
 Viewing = Annotated[OrganizationAccess, on_organization(Permission.VIEW_ACTIVITIES)]
-MOST = 10_000
+MAX_ACTIVITIES = 10_000
 """Clients expect the whole list. Longer lists continue with `nextCursor`."""
 
 
 @router.get("")
 def list_activities(
-    known: Viewing,
+    access: Viewing,
     from_date: str | None = None,
     to_date: str | None = None,
     service_id: UUID | None = None,
-    limit: Annotated[int, Query(ge=1)] = MOST,
+    limit: Annotated[int, Query(ge=1)] = MAX_ACTIVITIES,
     cursor: str | None = None,
 ) -> Response:
-    asked = select(Activity).where(Activity.organization_id == known.organization_id)
+    asked = select(Activity).where(Activity.organization_id == access.organization_id)
     if from_date is not None:
-        asked = asked.where(Activity.created_at >= beginning(from_date, "from_date"))
+        asked = asked.where(Activity.created_at >= parse_start(from_date, "from_date"))
     if to_date is not None:
-        asked = asked.where(Activity.created_at <= end(to_date, "to_date"))
+        asked = asked.where(Activity.created_at <= parse_end(to_date, "to_date"))
     if service_id:
         asked = asked.where(Activity.service_id == service_id)
-    page = Page(limit=min(limit, MOST), after=parsed(cursor) if cursor else None)
-    with known.plane.database.read() as session:
-        rows, following = page.cut(session.scalars(page.newest(asked, Activity)).all())
+    page = Page(limit=min(limit, MAX_ACTIVITIES), after=parse_cursor(cursor) if cursor else None)
+    with access.plane.database.read() as session:
+        rows, following = page.cut(session.scalars(page.newest_first(asked, Activity)).all())
     found = [document(each) for each in rows]
-    return success(known.request, found, limit=page.limit, nextCursor=following)
+    return success(access.request, found, limit=page.limit, nextCursor=following)
 
 
 @router.get("/{activity_id}")
-def get_activity(known: Viewing, activity_id: str) -> Response:
-    with known.plane.database.read() as session:
+def get_activity(access: Viewing, activity_id: str) -> Response:
+    with access.plane.database.read() as session:
         found = session.get(Activity, as_id(activity_id))
-    if found is None or found.organization_id != known.organization_id:
+    if found is None or found.organization_id != access.organization_id:
         raise ApiError(Problem.NOT_FOUND, f"There is no activity {activity_id}.")
-    return success(known.request, document(found))
+    return success(access.request, document(found))
 
 
 def as_id(text: str) -> UUID:
@@ -62,7 +62,7 @@ def as_id(text: str) -> UUID:
         return UUID(int=0)
 
 
-def beginning(text: str, field: str) -> datetime:
+def parse_start(text: str, field: str) -> datetime:
     """Accepts a day in UTC or a timestamp."""
     try:
         if len(text) == len("2026-01-31"):
@@ -75,9 +75,9 @@ def beginning(text: str, field: str) -> datetime:
         ) from None
 
 
-def end(text: str, field: str) -> datetime:
+def parse_end(text: str, field: str) -> datetime:
     """A day is included as a whole."""
-    moment = beginning(text, field)
+    moment = parse_start(text, field)
     is_day = len(text) == len("2026-01-31")
     return datetime.combine(moment, time.max, UTC) if is_day else moment
 

@@ -10,7 +10,7 @@ from clickhouse_byoc.server.identity.assigned_roles import AssignedRole
 from clickhouse_byoc.server.identity.system_roles import SYSTEM_ROLES
 
 
-def assigned(roles: Iterable[AssignedRole]) -> list[dict[str, Any]]:
+def role_documents(roles: Iterable[AssignedRole]) -> list[dict[str, Any]]:
     return [
         {
             "roleId": each.id,

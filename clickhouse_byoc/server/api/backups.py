@@ -73,70 +73,72 @@ START_TIMES = frozenset(f"{hour:02}:00" for hour in range(24))
 
 
 @router.get(SERVICE_PATH + "/backups")
-def backups(known: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)]) -> Response:
-    return success(known.request, [document(known, each) for each in found_backups(known)])
+def backups(access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)]) -> Response:
+    return success(access.request, [document(access, each) for each in found_backups(access)])
 
 
 @router.get(SERVICE_PATH + "/backups/{backup_id}")
 def backup(
-    known: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)], backup_id: UUID
+    access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)], backup_id: UUID
 ) -> Response:
-    return success(known.request, document(known, existing(known, backup_id)))
+    return success(access.request, document(access, require_backup(access, backup_id)))
 
 
 @router.post(SERVICE_PATH + "/backups")
-def create(known: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)]) -> Response:
+def create(access: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)]) -> Response:
     """Not in the cloud's API: starts a backup now."""
-    refuse_secondary(known)
-    cluster = known.plane.clusters.cluster(known.service.infrastructure)
-    made = Backups(cluster=cluster).create(known.service.warehouse_name, full=False)
-    known.record("backup_create", service_id=known.service_id, after={"name": made.name})
+    refuse_secondary(access)
+    cluster = access.plane.clusters.cluster(access.service.infrastructure)
+    made = Backups(cluster=cluster).create(access.service.warehouse_name, full=False)
+    access.record("backup_create", service_id=access.service_id, after={"name": made.name})
     created = cluster.get(BACKUP, made.name, made.namespace)
-    return success(known.request, document(known, created))
+    return success(access.request, document(access, created))
 
 
 @router.delete(SERVICE_PATH + "/backups/{backup_id}")
 def delete(
-    known: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)], backup_id: UUID
+    access: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)], backup_id: UUID
 ) -> Response:
     """Not in the cloud's API: deletes a backup with its files."""
-    name = existing(known, backup_id)["metadata"]["name"]
-    operations = Backups(cluster=known.plane.clusters.cluster(known.service.infrastructure))
+    name = require_backup(access, backup_id)["metadata"]["name"]
+    operations = Backups(cluster=access.plane.clusters.cluster(access.service.infrastructure))
     operations.delete(name, keep_files=False)
-    known.record("backup_delete", service_id=known.service_id, before={"name": name})
-    return success(known.request)
+    access.record("backup_delete", service_id=access.service_id, before={"name": name})
+    return success(access.request)
 
 
 @router.get(SERVICE_PATH + "/backupConfiguration")
-def configuration(known: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)]) -> Response:
+def configuration(
+    access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)],
+) -> Response:
     return success(
-        known.request, configuration_document(section_of(known.service.warehouse_spec.backup))
+        access.request, configuration_document(section_of(access.service.warehouse_spec.backup))
     )
 
 
 @router.patch(SERVICE_PATH + "/backupConfiguration")
 def configure(
-    known: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)], body: Configuration
+    access: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)], body: Configuration
 ) -> Response:
-    refuse_secondary(known)
-    before = section_of(known.service.warehouse_spec.backup)
-    change = schedule_change(before, body.given())
-    name = known.service.warehouse_name
-    cluster = known.plane.clusters.cluster(known.service.infrastructure)
+    refuse_secondary(access)
+    before = section_of(access.service.warehouse_spec.backup)
+    change = schedule_change(before, body.sent_fields())
+    name = access.service.warehouse_name
+    cluster = access.plane.clusters.cluster(access.service.infrastructure)
     Warehouses(cluster=cluster).change(name, {"backup": change})
     after = {key: value for key, value in (before | change).items() if value is not None}
-    known.record(
+    access.record(
         "service_update_backup_configuration",
-        service_id=known.service_id,
+        service_id=access.service_id,
         before=configuration_document(before),
         after=configuration_document(after),
     )
-    return success(known.request, configuration_document(after))
+    return success(access.request, configuration_document(after))
 
 
-def found_backups(known: ServiceAccess) -> list[Document]:
+def found_backups(access: ServiceAccess) -> list[Document]:
     """Newest first."""
-    service = known.service
+    service = access.service
     if not service.spec.is_primary:
         return []
     backups = parse_readable(lambda each: (requested_backup(each), each), service.state.all(BACKUP))
@@ -147,22 +149,22 @@ def found_backups(known: ServiceAccess) -> list[Document]:
     ]
 
 
-def existing(known: ServiceAccess, backup_id: UUID) -> Document:
-    for each in found_backups(known):
+def require_backup(access: ServiceAccess, backup_id: UUID) -> Document:
+    for each in found_backups(access):
         if uid_of(each) == backup_id:
             return each
     raise ApiError(Problem.NOT_FOUND, f"The service has no backup {backup_id}.")
 
 
-def refuse_secondary(known: ServiceAccess) -> None:
-    if not known.service.spec.is_primary:
+def refuse_secondary(access: ServiceAccess) -> None:
+    if not access.service.spec.is_primary:
         raise ApiError(
             Problem.BAD_REQUEST,
             "Backups belong to the primary service of the warehouse. Use its id.",
         )
 
 
-def document(known: ServiceAccess, found: Document) -> dict[str, Any]:
+def document(access: ServiceAccess, found: Document) -> dict[str, Any]:
     view = backup_view(found)
     started_at = view.started_at or view.created_at
     duration = view.duration_seconds
@@ -172,7 +174,7 @@ def document(known: ServiceAccess, found: Document) -> dict[str, Any]:
     return {
         "id": uid_of(found),
         "status": status,
-        "serviceId": known.service_id,
+        "serviceId": access.service_id,
         "startedAt": started_at,
         "finishedAt": view.finished_at,
         "sizeInBytes": view.size_bytes,

@@ -10,7 +10,7 @@ from pydantic.alias_generators import to_camel
 
 from clickhouse_byoc.operations.plain_text import control_character_problem
 
-LONGEST_VALUE = 80
+MAX_VALUE_LENGTH = 80
 SECRET_WORDS = ("password", "secret", "hash", "token")
 
 
@@ -31,7 +31,7 @@ class Body(BaseModel):
                     raise ValueError(problem)
         return value
 
-    def given(self) -> dict[str, Any]:
+    def sent_fields(self) -> dict[str, Any]:
         """Fields that the caller sent. In a PATCH, the others stay unchanged."""
         return {name: getattr(self, name) for name in self.model_fields_set}
 
@@ -47,7 +47,7 @@ def texts_in(value: Any) -> Iterator[str]:
             yield from texts_in(each)
 
 
-def described(errors: Iterable[Any]) -> str:
+def describe_errors(errors: Iterable[Any]) -> str:
     """Names each field, what it holds and what is wrong."""
     return "; ".join(line(each) for each in errors)
 
@@ -62,7 +62,7 @@ def line(error: Any) -> str:
     if is_secret(name) or isinstance(value, dict | list):
         return f"{name}: {problem}"
     text = repr(value)
-    return f"{name}: {text[:LONGEST_VALUE]} is not valid: {problem}"
+    return f"{name}: {text[:MAX_VALUE_LENGTH]} is not valid: {problem}"
 
 
 def is_secret(name: str) -> bool:

@@ -28,7 +28,7 @@ from clickhouse_byoc.server.database.tables.usage import DailyCost
 from clickhouse_byoc.server.identity.permissions import Permission
 
 PATH = "/organizations/{organization_id}"
-LONGEST_REPORT = timedelta(days=30)
+MAX_REPORT_PERIOD = timedelta(days=30)
 HOURS_PER_MONTH = 730
 
 router = APIRouter()
@@ -36,28 +36,28 @@ router = APIRouter()
 
 @router.get(PATH + "/usageCost")
 def usage_cost(
-    known: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
+    access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
     from_date: date,
     to_date: date,
     filter_: Annotated[list[str], Query(alias="filter")] = [],  # noqa: B006 - FastAPI copies it
 ) -> Response:
-    if not timedelta() <= to_date - from_date <= LONGEST_REPORT:
+    if not timedelta() <= to_date - from_date <= MAX_REPORT_PERIOD:
         raise ApiError(Problem.BAD_REQUEST, "to_date: must be from 0 to 30 days after from_date")
     tags = wanted_tags(filter_)
     asked = (
         select(DailyCost)
         .where(
-            DailyCost.organization_id == known.organization_id,
+            DailyCost.organization_id == access.organization_id,
             DailyCost.day.between(from_date, to_date),
         )
         .order_by(DailyCost.day, DailyCost.warehouse, DailyCost.service)
     )
-    with known.plane.database.read() as session:
+    with access.plane.database.read() as session:
         found = [each for each in session.scalars(asked) if has_tags(each.tags, tags)]
     return success(
-        known.request,
+        access.request,
         {
-            "grandTotalCHC": rounded(sum(each.total for each in found)),
+            "grandTotalCHC": round_cost(sum(each.total for each in found)),
             "costs": [cost_document(each) for each in found],
         },
     )
@@ -129,48 +129,48 @@ class EstimateBody(Body):
 
 @router.post(PATH + "/estimate")
 def estimate(
-    known: Annotated[OrganizationAccess, on_organization(Permission.VIEW)], body: EstimateBody
+    access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)], body: EstimateBody
 ) -> Response:
     """Not in the cloud's API: the price of an hour, before and after. It changes nothing."""
     provider: str
     if body.deployment is not None:
         provider = body.deployment.provider
-        rates = known_rates(known, provider, body.deployment.region)
+        rates = known_rates(access, provider, body.deployment.region)
         wanted, current = cost_of_deployment(body.deployment.zones, rates), None
     else:
-        infrastructure, before = subject(known, body)
+        infrastructure, before = subject(access, body)
         provider = infrastructure.cloud_provider
-        rates = known_rates(known, provider, infrastructure.region_id)
-        fee = known.plane.prices.fee
+        rates = known_rates(access, provider, infrastructure.region_id)
+        fee = access.plane.prices.fee
         wanted = cost_of_service(body.size(before), rates, fee)
         current = cost_of_service(before, rates, fee) if before else None
-    prices = known.plane.prices.clouds[provider]
+    prices = access.plane.prices.clouds[provider]
     result = {
         "currency": "USD",
         "perHour": cost_range(wanted),
         "currentPerHour": cost_range(current) if current else None,
         "addedPerHour": cost_range(wanted.minus(current) if current else wanted),
-        "perMonth": [rounded(each * HOURS_PER_MONTH) for each in wanted.total],
+        "perMonth": [round_cost(each * HOURS_PER_MONTH) for each in wanted.total],
         "prices": {"asOf": prices.as_of, "region": prices.region},
     }
-    return success(known.request, result)
+    return success(access.request, result)
 
 
-def subject(known: OrganizationAccess, body: EstimateBody) -> tuple[Infrastructure, Size | None]:
+def subject(access: OrganizationAccess, body: EstimateBody) -> tuple[Infrastructure, Size | None]:
     """The infrastructure, and the size of an existing service."""
     if body.service_id is not None:
-        service = known.plane.clusters.service(known.organization_id, body.service_id)
-        if service is None or not known.may(Permission.VIEW_SERVICE, body.service_id):
+        service = access.plane.clusters.service(access.organization_id, body.service_id)
+        if service is None or not access.may(Permission.VIEW_SERVICE, body.service_id):
             raise ApiError(Problem.NOT_FOUND, f"There is no service {body.service_id}.")
         return service.infrastructure, size_of(service.spec)
-    for each in known.plane.clusters.infrastructures(known.organization_id):
+    for each in access.plane.clusters.infrastructures(access.organization_id):
         if each.id == body.byoc_id:
             return each, None
     raise ApiError(Problem.NOT_FOUND, f"There is no infrastructure {body.byoc_id}.")
 
 
-def known_rates(known: OrganizationAccess, provider: str, region: str) -> CloudRates:
-    rates = known.plane.prices.rates(provider, region)
+def known_rates(access: OrganizationAccess, provider: str, region: str) -> CloudRates:
+    rates = access.plane.prices.rates(provider, region)
     if rates is None:
         raise ApiError(
             Problem.CONFLICT,
@@ -182,9 +182,10 @@ def known_rates(known: OrganizationAccess, provider: str, region: str) -> CloudR
 def cost_range(cost: HourlyCost) -> dict[str, dict[str, float]]:
     parts = {"total": cost.total, "cloud": cost.cloud, "fee": cost.fee}
     return {
-        name: {"min": rounded(least), "max": rounded(most)} for name, (least, most) in parts.items()
+        name: {"min": round_cost(least), "max": round_cost(most)}
+        for name, (least, most) in parts.items()
     }
 
 
-def rounded(value: float) -> float:
+def round_cost(value: float) -> float:
     return round(value, 6)

@@ -43,7 +43,7 @@ Zone = Annotated[str, Field(pattern="^[a-f]$")]
 Subnets = Annotated[tuple[str, ...], Field(max_length=6)]
 
 
-class Validated(Body):
+class ValidationBody(Body):
     region_id: str
     account_id: str
     external_id: str | None = None
@@ -59,7 +59,7 @@ class Validated(Body):
     service_principal_client_id: str | None = None
 
     @model_validator(mode="after")
-    def of_one_cloud(self) -> Validated:
+    def of_one_cloud(self) -> ValidationBody:
         """Another cloud's fields would have no effect."""
         cloud = cloud_of(self.region_id)
         for name, owner in CLOUD_FIELDS.items():
@@ -83,11 +83,11 @@ class Validated(Body):
         )
 
 
-class Created(Validated):
+class CreationBody(ValidationBody):
     display_name: str | None = None
 
 
-class Patched(Body):
+class PatchBody(Body):
     display_name: Annotated[str, Field(min_length=1)] | None = None
     enable_private_link: bool | None = None
     enable_private_load_balancer: bool | None = None
@@ -96,7 +96,7 @@ class Patched(Body):
     tags: Tags | None = None
 
     @model_validator(mode="after")
-    def without_service_connect(self) -> Patched:
+    def without_service_connect(self) -> PatchBody:
         if self.gcp_psc_subnet_id:
             raise ValueError("gcpPscSubnetId cannot be set by API yet")
         return self
@@ -118,47 +118,47 @@ class Onboarding(Body):
 
 
 @router.get("/onboardingTemplate")
-def template_availability(known: Viewer, provider: Literal["aws", "gcp"]) -> Response:
+def template_availability(access: Viewer, provider: Literal["aws", "gcp"]) -> Response:
     """Not in the cloud's API: whether the server's settings suffice for a template."""
-    problem = onboarding_problem(provider, known.plane.settings.provisioning)
-    return success(known.request, {"available": problem is None, "reason": problem})
+    problem = onboarding_problem(provider, access.plane.settings.provisioning)
+    return success(access.request, {"available": problem is None, "reason": problem})
 
 
 @router.post("/onboardingTemplate")
-def template(known: Manager, body: Onboarding) -> Response:
+def template(access: Manager, body: Onboarding) -> Response:
     """Not in the cloud's API: the roles that the account's owner creates for this control plane."""
     request = NewInfrastructure(
         region=body.region_id, account=body.account_id, external_id=body.external_id
     )
-    settings = known.plane.settings.provisioning
-    return success(known.request, onboarding_template(request, body.tool, settings))
+    settings = access.plane.settings.provisioning
+    return success(access.request, onboarding_template(request, body.tool, settings))
 
 
 @router.post("/validate")
-def validate(known: Manager, body: Validated) -> Response:
+def validate(access: Manager, body: ValidationBody) -> Response:
     request = body.request()
     if not request.is_supported:
         nothing = {"supported": False, "allPassed": False, "anyPassed": False, "checks": []}
-        return success(known.request, {"cloudProvider": request.cloud, **nothing})
-    found = known.plane.infrastructures.validate(request)
-    return success(known.request, validation(request.cloud, found))
+        return success(access.request, {"cloudProvider": request.cloud, **nothing})
+    found = access.plane.infrastructures.validate(request)
+    return success(access.request, validation(request.cloud, found))
 
 
 @router.post("")
-def create(known: Manager, body: Created) -> Response:
-    created = known.plane.infrastructures.create(
-        known.organization_id,
+def create(access: Manager, body: CreationBody) -> Response:
+    created = access.plane.infrastructures.create(
+        access.organization_id,
         body.request(),
         body.display_name or f"{body.account_id} {body.region_id}",
-        recorder(known, "byoc_infrastructure_create"),
+        recorder(access, "byoc_infrastructure_create"),
     )
-    return success(known.request, summary(created))
+    return success(access.request, summary(created))
 
 
 @router.get("/{infrastructure_id}")
-def details(known: Viewer, infrastructure_id: UUID) -> Response:
-    infrastructures = known.plane.infrastructures
-    found = infrastructures.find(known.organization_id, infrastructure_id)
+def details(access: Viewer, infrastructure_id: UUID) -> Response:
+    infrastructures = access.plane.infrastructures
+    found = infrastructures.find(access.organization_id, infrastructure_id)
     facts = infrastructures.facts(found)
     own = facts.own_vpc is not None
     document = {
@@ -175,76 +175,76 @@ def details(known: Viewer, infrastructure_id: UUID) -> Response:
         "byoVpcSharedVpcHostProjectId": facts.host_project,
         "keepsData": facts.keeps_data,
     }
-    return success(known.request, document)
+    return success(access.request, document)
 
 
 @router.patch("/{infrastructure_id}")
-def change(known: Manager, infrastructure_id: UUID, body: Patched) -> Response:
-    infrastructures = known.plane.infrastructures
+def change(access: Manager, infrastructure_id: UUID, body: PatchBody) -> Response:
+    infrastructures = access.plane.infrastructures
     if body.enable_private_link is False:
-        found = infrastructures.find(known.organization_id, infrastructure_id)
-        refuse_with_private_endpoints(known, found)
+        found = infrastructures.find(access.organization_id, infrastructure_id)
+        refuse_with_private_endpoints(access, found)
     changed = infrastructures.change(
-        known.organization_id,
+        access.organization_id,
         infrastructure_id,
         body.display_name,
         body.changes(),
-        recorder(known, "byoc_infrastructure_update"),
+        recorder(access, "byoc_infrastructure_update"),
     )
-    return success(known.request, summary(changed))
+    return success(access.request, summary(changed))
 
 
 @router.delete("/{infrastructure_id}")
 def remove(
-    known: Manager, infrastructure_id: UUID, data: Literal["keep", "delete"] = "keep"
+    access: Manager, infrastructure_id: UUID, data: Literal["keep", "delete"] = "keep"
 ) -> Response:
     """`data` is not in the cloud's API: whether guarded buckets are deleted with the
     infrastructure."""
-    infrastructures = known.plane.infrastructures
-    found = infrastructures.find(known.organization_id, infrastructure_id)
-    refuse_with_services(known, found)
+    infrastructures = access.plane.infrastructures
+    found = infrastructures.find(access.organization_id, infrastructure_id)
+    refuse_with_services(access, found)
     infrastructures.remove(
-        known.organization_id,
+        access.organization_id,
         infrastructure_id,
-        recorder(known, "byoc_infrastructure_delete"),
+        recorder(access, "byoc_infrastructure_delete"),
         with_data=data == "delete",
     )
-    return success(known.request)
+    return success(access.request)
 
 
 @router.get("/{infrastructure_id}/progress")
-def progress(known: Viewer, infrastructure_id: UUID) -> Response:
-    found = known.plane.infrastructures.find(known.organization_id, infrastructure_id)
-    return success(known.request, progress_of(known.plane.database, found))
+def progress(access: Viewer, infrastructure_id: UUID) -> Response:
+    found = access.plane.infrastructures.find(access.organization_id, infrastructure_id)
+    return success(access.request, progress_of(access.plane.database, found))
 
 
 @router.get("/{infrastructure_id}/tags")
-def tags(known: Viewer, infrastructure_id: UUID) -> Response:
-    infrastructures = known.plane.infrastructures
-    found = infrastructures.find(known.organization_id, infrastructure_id)
-    return success(known.request, {"tags": infrastructures.facts(found).tags})
+def tags(access: Viewer, infrastructure_id: UUID) -> Response:
+    infrastructures = access.plane.infrastructures
+    found = infrastructures.find(access.organization_id, infrastructure_id)
+    return success(access.request, {"tags": infrastructures.facts(found).tags})
 
 
 @router.get("/{infrastructure_id}/privateEndpointConfig")
-def private_endpoint(known: Viewer, infrastructure_id: UUID) -> Response:
-    infrastructures = known.plane.infrastructures
-    found = infrastructures.find(known.organization_id, infrastructure_id)
+def private_endpoint(access: Viewer, infrastructure_id: UUID) -> Response:
+    infrastructures = access.plane.infrastructures
+    found = infrastructures.find(access.organization_id, infrastructure_id)
     endpoint = infrastructures.private_endpoint(found)
     result = {"endpointName": endpoint.service, "privateDnsHostname": endpoint.hostname}
-    return success(known.request, result)
+    return success(access.request, result)
 
 
-def refuse_with_services(known: OrganizationAccess, found: Infrastructure) -> None:
+def refuse_with_services(access: OrganizationAccess, found: Infrastructure) -> None:
     """Uses the last known services if the cluster cannot be reached."""
     if found.state in (InfrastructureState.TERMINATING, InfrastructureState.TERMINATED):
         return
-    services = known.plane.clusters.state(found).all(SERVICE)
+    services = access.plane.clusters.state(found).all(SERVICE)
     if names := sorted(each["metadata"]["name"] for each in services):
         raise ApiError(Problem.CONFLICT, f"Delete these services first: {', '.join(names)}.")
 
 
-def refuse_with_private_endpoints(known: OrganizationAccess, found: Infrastructure) -> None:
-    services = known.plane.clusters.state(found).all(SERVICE)
+def refuse_with_private_endpoints(access: OrganizationAccess, found: Infrastructure) -> None:
+    services = access.plane.clusters.state(found).all(SERVICE)
     if names := sorted(
         each.name for each in map(service_from, services) if each.private_endpoint_ids
     ):
@@ -252,11 +252,11 @@ def refuse_with_private_endpoints(known: OrganizationAccess, found: Infrastructu
         raise ApiError(Problem.BAD_REQUEST, text)
 
 
-def recorder(known: OrganizationAccess, type_: str) -> Recorded:
-    def recorded(infrastructure: Infrastructure, after: Mapping[str, Any]) -> Activity:
-        return known.activity(type_, infrastructure_id=infrastructure.id, after=dict(after))
+def recorder(access: OrganizationAccess, type_: str) -> Recorded:
+    def record(infrastructure: Infrastructure, after: Mapping[str, Any]) -> Activity:
+        return access.activity(type_, infrastructure_id=infrastructure.id, after=dict(after))
 
-    return recorded
+    return record
 
 
 def validation(cloud: str, found: Preflight) -> dict[str, Any]:

@@ -14,7 +14,7 @@ from sqlalchemy import select
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
 from clickhouse_byoc.server.api.access_lists import ListedAddress
-from clickhouse_byoc.server.api.assigned_roles import assigned, legacy_names, wanted_roles
+from clickhouse_byoc.server.api.assigned_roles import legacy_names, role_documents, wanted_roles
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.paging import OnePage
 from clickhouse_byoc.server.api.responses import success
@@ -78,52 +78,52 @@ class KeyChange(Body):
 
 @router.get("")
 def list_keys(
-    known: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)], page: OnePage
+    access: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)], page: OnePage
 ) -> Response:
-    organization_id = known.organization_id
+    organization_id = access.organization_id
     asked = select(Key).where(Key.organization_id == organization_id)
-    with known.plane.database.read() as session:
-        rows, cursor = page.cut(session.scalars(page.oldest(asked, Key)).all())
+    with access.plane.database.read() as session:
+        rows, cursor = page.cut(session.scalars(page.oldest_first(asked, Key)).all())
         roles = roles_by_actor(session, organization_id, ActorKind.KEY)
         total = count_keys(session, organization_id)
     found = [document(KeyWithRoles(key=each, roles=roles[each.id])) for each in rows]
-    return success(known.request, found, limit=page.limit, totalCount=total, nextCursor=cursor)
+    return success(access.request, found, limit=page.limit, totalCount=total, nextCursor=cursor)
 
 
 @router.get("/{key_id}")
 def get_key(
-    known: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)], key_id: UUID
+    access: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)], key_id: UUID
 ) -> Response:
-    with known.plane.database.read() as session:
-        key = keys.find_key(session, known.organization_id, key_id)
+    with access.plane.database.read() as session:
+        key = keys.find_key(session, access.organization_id, key_id)
         found = KeyWithRoles(key=key, roles=keys.roles_of_key(session, key))
-    return success(known.request, document(found))
+    return success(access.request, document(found))
 
 
 @router.post("")
 def create_key(
-    known: Annotated[OrganizationAccess, on_organization(Permission.CREATE_KEYS)],
+    access: Annotated[OrganizationAccess, on_organization(Permission.CREATE_KEYS)],
     body: KeyCreation,
 ) -> Response:
-    role_ids = wanted_roles(known.organization_id, body.assigned_role_ids, body.roles)
+    role_ids = wanted_roles(access.organization_id, body.assigned_role_ids, body.roles)
     wanted = NewKey(
         name=body.name,
         enabled=body.state == ENABLED,
         expire_at=body.expire_at,
-        addresses=addresses(body.ip_access_list),
+        addresses=stored_addresses(body.ip_access_list),
         role_ids=role_ids or (),
         hashes=hashes(body.hash_data),
     )
-    created = keys.create_key(known, wanted)
+    created = keys.create_key(access, wanted)
     return success(
-        known.request,
+        access.request,
         {"key": document(created), "keyId": created.key_id, "keySecret": created.secret},
     )
 
 
 @router.patch("/{key_id}")
 def update_key(
-    known: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)],
+    access: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)],
     key_id: UUID,
     body: KeyChange,
 ) -> Response:
@@ -135,20 +135,20 @@ def update_key(
     if "expire_at" in body.model_fields_set:
         fields["expire_at"] = body.expire_at
     if body.ip_access_list is not None:
-        fields["addresses"] = addresses(body.ip_access_list)
-    role_ids = wanted_roles(known.organization_id, body.assigned_role_ids, body.roles)
-    return success(known.request, document(keys.update_key(known, key_id, fields, role_ids)))
+        fields["addresses"] = stored_addresses(body.ip_access_list)
+    role_ids = wanted_roles(access.organization_id, body.assigned_role_ids, body.roles)
+    return success(access.request, document(keys.update_key(access, key_id, fields, role_ids)))
 
 
 @router.delete("/{key_id}")
 def delete_key(
-    known: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)], key_id: UUID
+    access: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)], key_id: UUID
 ) -> Response:
-    keys.delete_key(known, key_id)
-    return success(known.request)
+    keys.delete_key(access, key_id)
+    return success(access.request)
 
 
-def addresses(entries: list[ListedAddress] | None) -> list[dict[str, str]] | None:
+def stored_addresses(entries: list[ListedAddress] | None) -> list[dict[str, str]] | None:
     return None if entries is None else [each.model_dump() for each in entries]
 
 
@@ -169,7 +169,7 @@ def document(found: KeyWithRoles) -> dict[str, Any]:
         "name": key.name,
         "state": ENABLED if key.enabled else "disabled",
         "roles": legacy_names(found.roles),
-        "assignedRoles": assigned(found.roles),
+        "assignedRoles": role_documents(found.roles),
         "keySuffix": key.key_id_suffix,
         "createdAt": key.created_at,
         "expireAt": key.expire_at,

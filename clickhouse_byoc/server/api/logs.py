@@ -15,26 +15,26 @@ from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.identity.permissions import Permission
 
-LONGEST_MINUTES = 365 * 24 * 60
-MOST_LINES = 5000
-LONGEST_TEXT = 1000
+MAX_MINUTES = 365 * 24 * 60
+MAX_LINES = 5000
+MAX_TEXT_LENGTH = 1000
 
 router = APIRouter()
 
 
 @router.get("/organizations/{organization_id}/services/{service_id}/logs")
 def logs(
-    known: Annotated[ServiceAccess, on_service(Permission.SQL_READ)],
-    minutes: Annotated[int, Query(ge=1, le=LONGEST_MINUTES)] = 60,
-    text: Annotated[str, Query(max_length=LONGEST_TEXT)] = "",
+    access: Annotated[ServiceAccess, on_service(Permission.SQL_READ)],
+    minutes: Annotated[int, Query(ge=1, le=MAX_MINUTES)] = 60,
+    text: Annotated[str, Query(max_length=MAX_TEXT_LENGTH)] = "",
     replica: Annotated[str | None, Query(pattern="^[a-z0-9]{1,20}$")] = None,
-    limit: Annotated[int, Query(ge=1, le=MOST_LINES)] = 200,
+    limit: Annotated[int, Query(ge=1, le=MAX_LINES)] = 200,
 ) -> Response:
     """Not in the cloud's API. Lines can contain parts of queries, so this needs the permission to
     read data."""
-    cluster = known.plane.clusters.cluster(known.service.infrastructure)
+    cluster = access.plane.clusters.cluster(access.service.infrastructure)
     query = LogQuery(since=timedelta(minutes=minutes), text=text, replica=replica, most=limit)
-    view, notices = service_view(known.service.document), list[str]()
+    view, notices = service_view(access.service.document), list[str]()
     found = ServiceLogs(cluster=cluster, view=view).search(query, notices.append)
     lines = [asdict(line) | {"level": line.level} for line in found]
-    return success(known.request, lines, **({"notice": notices[0]} if notices else {}))
+    return success(access.request, lines, **({"notice": notices[0]} if notices else {}))

@@ -10,7 +10,7 @@ from fastapi import APIRouter, Response
 from pydantic import Field, field_validator
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
-from clickhouse_byoc.server.api.assigned_roles import assigned, person_role, wanted_roles
+from clickhouse_byoc.server.api.assigned_roles import person_role, role_documents, wanted_roles
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
@@ -46,61 +46,61 @@ class InvitationCreation(Body):
 
 
 @router.get("/members")
-def list_members(known: Viewing) -> Response:
-    with known.plane.database.read() as session:
-        found = members.list_members(session, known.organization_id)
-    return success(known.request, [member_document(each) for each in found])
+def list_members(access: Viewing) -> Response:
+    with access.plane.database.read() as session:
+        found = members.list_members(session, access.organization_id)
+    return success(access.request, [member_document(each) for each in found])
 
 
 @router.get("/members/{user_id}")
-def get_member(known: Viewing, user_id: UUID) -> Response:
-    with known.plane.database.read() as session:
-        found = members.find_member(session, known.organization_id, user_id)
-    return success(known.request, member_document(found))
+def get_member(access: Viewing, user_id: UUID) -> Response:
+    with access.plane.database.read() as session:
+        found = members.find_member(session, access.organization_id, user_id)
+    return success(access.request, member_document(found))
 
 
 @router.patch("/members/{user_id}")
-def update_member(known: Managing, user_id: UUID, body: MemberChange) -> Response:
+def update_member(access: Managing, user_id: UUID, body: MemberChange) -> Response:
     legacy = [body.role] if body.role else None
-    role_ids = wanted_roles(known.organization_id, body.assigned_role_ids, legacy)
+    role_ids = wanted_roles(access.organization_id, body.assigned_role_ids, legacy)
     if role_ids is None:
         raise ApiError(Problem.BAD_REQUEST, "assignedRoleIds: is required")
-    found = members.change_member_roles(known, user_id, role_ids)
-    return success(known.request, member_document(found))
+    found = members.change_member_roles(access, user_id, role_ids)
+    return success(access.request, member_document(found))
 
 
 @router.delete("/members/{user_id}")
-def remove_member(known: Managing, user_id: UUID) -> Response:
-    members.remove_member(known, user_id)
-    return success(known.request)
+def remove_member(access: Managing, user_id: UUID) -> Response:
+    members.remove_member(access, user_id)
+    return success(access.request)
 
 
 @router.get("/invitations")
-def list_invitations(known: Viewing) -> Response:
-    with known.plane.database.read() as session:
-        found = invitations.list_invitations(session, known.organization_id)
-    return success(known.request, [invitation_document(each) for each in found])
+def list_invitations(access: Viewing) -> Response:
+    with access.plane.database.read() as session:
+        found = invitations.list_invitations(session, access.organization_id)
+    return success(access.request, [invitation_document(each) for each in found])
 
 
 @router.get("/invitations/{invitation_id}")
-def get_invitation(known: Viewing, invitation_id: UUID) -> Response:
-    with known.plane.database.read() as session:
-        found = invitations.find_invitation(session, known.organization_id, invitation_id)
-    return success(known.request, invitation_document(found))
+def get_invitation(access: Viewing, invitation_id: UUID) -> Response:
+    with access.plane.database.read() as session:
+        found = invitations.find_invitation(session, access.organization_id, invitation_id)
+    return success(access.request, invitation_document(found))
 
 
 @router.post("/invitations")
-def create_invitation(known: Managing, body: InvitationCreation) -> Response:
+def create_invitation(access: Managing, body: InvitationCreation) -> Response:
     legacy = [body.role] if body.role else None
-    role_ids = wanted_roles(known.organization_id, body.assigned_role_ids, legacy)
-    found = invitations.invite(known, body.email, role_ids or ())
-    return success(known.request, invitation_document(found))
+    role_ids = wanted_roles(access.organization_id, body.assigned_role_ids, legacy)
+    found = invitations.invite(access, body.email, role_ids or ())
+    return success(access.request, invitation_document(found))
 
 
 @router.delete("/invitations/{invitation_id}")
-def delete_invitation(known: Managing, invitation_id: UUID) -> Response:
-    invitations.withdraw(known, invitation_id)
-    return success(known.request)
+def delete_invitation(access: Managing, invitation_id: UUID) -> Response:
+    invitations.withdraw(access, invitation_id)
+    return success(access.request)
 
 
 def member_document(found: MemberWithRoles) -> dict[str, Any]:
@@ -110,7 +110,7 @@ def member_document(found: MemberWithRoles) -> dict[str, Any]:
         "email": found.person.email,
         "role": person_role(found.roles),
         "joinedAt": found.member.joined_at,
-        "assignedRoles": assigned(found.roles),
+        "assignedRoles": role_documents(found.roles),
     }
 
 
@@ -121,6 +121,6 @@ def invitation_document(found: InvitationWithRoles) -> dict[str, Any]:
         "role": person_role(found.roles),
         "createdAt": found.invitation.created_at,
         "expireAt": found.invitation.expire_at,
-        "assignedRoles": assigned(found.roles),
+        "assignedRoles": role_documents(found.roles),
         "link": found.link,
     }

@@ -38,7 +38,7 @@ from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.server.metrics.exposition import Exposition, ServiceLabels
-from clickhouse_byoc.server.services.service_state import signs_in, state_of
+from clickhouse_byoc.server.services.service_state import state_inputs, state_of
 from clickhouse_byoc.telemetry.service_samples import selector
 
 ORGANIZATION_PATH = "/organizations/{organization_id}"
@@ -46,7 +46,7 @@ INFRASTRUCTURE_PATH = ORGANIZATION_PATH + "/byocInfrastructure/{infrastructure_i
 SERVICE_PATH = ORGANIZATION_PATH + "/services/{service_id}"
 TEXT = "text/plain; version=0.0.4; charset=utf-8"
 MOST_POINTS, USUAL_POINTS = 1500, 240
-LONGEST_RANGE = timedelta(days=31)
+MAX_RANGE = timedelta(days=31)
 HOUR = timedelta(hours=1)
 
 BOARDS = {board.name: board for board in (DEPLOYMENT, NODES, WAREHOUSE, KEEPERS)}
@@ -60,18 +60,18 @@ router = APIRouter()
 
 @router.get(ORGANIZATION_PATH + "/prometheus/discovery")
 def discovery(
-    known: Annotated[OrganizationAccess, on_organization()], filtered_metrics: bool = True
+    access: Annotated[OrganizationAccess, on_organization()], filtered_metrics: bool = True
 ) -> Response:
     """For `http_sd_configs`. The answer has no envelope."""
-    address = urlsplit(known.plane.settings.public_url)
+    address = urlsplit(access.plane.settings.public_url)
     port = address.port or (443 if address.scheme == "https" else 80)
     target = f"{address.hostname}:{port}"
     found = [
         {
             "targets": [target],
-            "labels": discovery_labels(known, each, address.scheme, filtered_metrics),
+            "labels": discovery_labels(access, each, address.scheme, filtered_metrics),
         }
-        for each in visible(known)
+        for each in visible_services(access)
         if "deletionTimestamp" not in each.document["metadata"]
     ]
     return json_response(found)
@@ -79,24 +79,24 @@ def discovery(
 
 @router.get(ORGANIZATION_PATH + "/prometheus")
 def organization_metrics(
-    known: Annotated[OrganizationAccess, on_organization()], filtered_metrics: bool = True
+    access: Annotated[OrganizationAccess, on_organization()], filtered_metrics: bool = True
 ) -> Response:
-    return exposition(known, visible(known), filtered=filtered_metrics)
+    return exposition(access, visible_services(access), filtered=filtered_metrics)
 
 
 @router.get(SERVICE_PATH + "/prometheus")
 def service_metrics(
     _: Annotated[Access, Depends(unlimited_access)],
-    known: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)],
+    access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)],
     filtered_metrics: bool = True,
 ) -> Response:
     """Does not count against the key's rate limit, which many services would exceed."""
-    return exposition(known, [known.service], filtered=filtered_metrics)
+    return exposition(access, [access.service], filtered=filtered_metrics)
 
 
 @router.get(SERVICE_PATH + "/metrics")
 def charts(
-    known: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)],
+    access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)],
     panel: Annotated[list[str], Query()] = [],  # noqa: B006 - FastAPI copies it
     from_: Annotated[datetime | None, Query(alias="from")] = None,
     to: Moment = None,
@@ -104,14 +104,14 @@ def charts(
 ) -> Response:
     """Not in the cloud's API: series for charts. `step` is in seconds."""
     board = replace(SERVICE, panels=tuple(panels_named(panel)))
-    scope = dict(zip(SERVICE.scope, names_of(known.service), strict=True))
+    scope = dict(zip(SERVICE.scope, names_of(access.service), strict=True))
     period = chart_range(from_, to, step)
-    return drawn(known, known.service.infrastructure, board, scope, period)
+    return chart_response(access, access.service.infrastructure, board, scope, period)
 
 
 @router.get(INFRASTRUCTURE_PATH + "/metrics")
 def infrastructure_charts(
-    known: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
+    access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
     infrastructure_id: UUID,
     board: str = DEPLOYMENT.name,
     from_: Annotated[datetime | None, Query(alias="from")] = None,
@@ -119,16 +119,16 @@ def infrastructure_charts(
     step: Step = None,
 ) -> Response:
     """Not in the cloud's API. Its series name services, so all of them must be visible."""
-    found = known.plane.infrastructures.find(known.organization_id, infrastructure_id)
+    found = access.plane.infrastructures.find(access.organization_id, infrastructure_id)
     if board not in BOARDS:
         raise ApiError(Problem.BAD_REQUEST, f"board: {board!r} is not one of {', '.join(BOARDS)}")
-    if not may_view_all(known):
+    if not may_view_all(access):
         raise ApiError(Problem.FORBIDDEN, "This needs permission to view all services.")
-    return drawn(known, found, BOARDS[board], {}, chart_range(from_, to, step))
+    return chart_response(access, found, BOARDS[board], {}, chart_range(from_, to, step))
 
 
-def drawn(
-    known: OrganizationAccess | ServiceAccess,
+def chart_response(
+    access: OrganizationAccess | ServiceAccess,
     infrastructure: Infrastructure,
     board: Board,
     scope: Mapping[str, str],
@@ -147,8 +147,8 @@ def drawn(
             for each in board.panels
         ]
 
-    panels = known.plane.metrics.ask(known.plane.clusters, infrastructure, read)
-    return success(known.request, {"from": start, "to": end, "step": seconds, "panels": panels})
+    panels = access.plane.metrics.ask(access.plane.clusters, infrastructure, read)
+    return success(access.request, {"from": start, "to": end, "step": seconds, "panels": panels})
 
 
 def panels_named(names: Sequence[str]) -> Sequence[Panel]:
@@ -171,7 +171,7 @@ def chart_range(
     if start.tzinfo is None or end.tzinfo is None:
         raise ApiError(Problem.BAD_REQUEST, "from, to: need a time zone, such as Z")
     length_s = (end - start).total_seconds()
-    if not 0 < length_s <= LONGEST_RANGE.total_seconds():
+    if not 0 < length_s <= MAX_RANGE.total_seconds():
         raise ApiError(Problem.BAD_REQUEST, "from, to: must be up to 31 days apart, in order")
     shortest = int(SCRAPE_INTERVAL.total_seconds())
     step_s = step or max(math.ceil(length_s / USUAL_POINTS / shortest), 1) * shortest
@@ -216,33 +216,33 @@ def panel_document(
     }
 
 
-def may_view_all(known: OrganizationAccess) -> bool:
+def may_view_all(access: OrganizationAccess) -> bool:
     """Also those that this release cannot read."""
-    clusters = known.plane.clusters
+    clusters = access.plane.clusters
     return all(
-        known.may(Permission.VIEW_SERVICE, uid_of(each))
-        for infrastructure in clusters.recent_infrastructures(known.organization_id)
+        access.may(Permission.VIEW_SERVICE, uid_of(each))
+        for infrastructure in clusters.recent_infrastructures(access.organization_id)
         for each in clusters.state(infrastructure).all(SERVICE_KIND)
     )
 
 
-def visible(known: OrganizationAccess) -> list[KnownService]:
+def visible_services(access: OrganizationAccess) -> list[KnownService]:
     return [
         each
-        for each in known.plane.clusters.services(known.organization_id)
-        if known.may(Permission.VIEW_SERVICE, uid_of(each.document))
+        for each in access.plane.clusters.services(access.organization_id)
+        if access.may(Permission.VIEW_SERVICE, uid_of(each.document))
     ]
 
 
 def exposition(
-    known: OrganizationAccess, services: Sequence[KnownService], *, filtered: bool
+    access: OrganizationAccess, services: Sequence[KnownService], *, filtered: bool
 ) -> Response:
     """Services whose metrics cannot be read still have their state."""
-    found, plane = Exposition(), known.plane
+    found, plane = Exposition(), access.plane
     infrastructures = {each.infrastructure.id: each.infrastructure for each in services}
     for infrastructure in infrastructures.values():
         own = [each for each in services if each.infrastructure.id == infrastructure.id]
-        named = {names_of(each): service_labels(known, each) for each in own}
+        named = {names_of(each): service_labels(access, each) for each in own}
         asked = selector(*(names_of(own[0]) if len(own) == 1 else ()), filtered=filtered)
         try:
             text = plane.metrics.ask(plane.clusters, infrastructure, methodcaller("latest", asked))
@@ -258,26 +258,26 @@ def names_of(service: KnownService) -> tuple[str, str]:
     return service.warehouse_name, service.name
 
 
-def service_labels(known: OrganizationAccess, service: KnownService) -> ServiceLabels:
+def service_labels(access: OrganizationAccess, service: KnownService) -> ServiceLabels:
     return ServiceLabels(
-        organization_id=known.organization_id,
+        organization_id=access.organization_id,
         service_id=uid_of(service.document),
         name=service.spec.shown_name,
-        state=state_of(signs_in(service.spec, service.status)),
+        state=state_of(state_inputs(service.spec, service.status)),
         version=".".join(str(service.status.get("version", "")).split(".")[:2]),
     )
 
 
 def discovery_labels(
-    known: OrganizationAccess, service: KnownService, scheme: str, filtered: bool
+    access: OrganizationAccess, service: KnownService, scheme: str, filtered: bool
 ) -> dict[str, str]:
     service_id = uid_of(service.document)
-    path = SERVICE_PATH.format(organization_id=known.organization_id, service_id=service_id)
+    path = SERVICE_PATH.format(organization_id=access.organization_id, service_id=service_id)
     labels = {
         "__scheme__": scheme,
         "__metrics_path__": f"/v1{path}/prometheus",
         "__param_filtered_metrics": str(filtered).lower(),
-        "clickhouse_org_id": str(known.organization_id),
+        "clickhouse_org_id": str(access.organization_id),
         "clickhouse_service_id": str(service_id),
         "clickhouse_discovery_service_name": service.spec.shown_name,
         "__meta_clickhouse_region": service.infrastructure.region_id,

@@ -11,9 +11,9 @@ from sqlalchemy import select
 from clickhouse_byoc.server.api.access import (
     Access,
     OrganizationAccess,
-    access,
-    changed,
+    limited_access,
     on_organization,
+    update_fields,
 )
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.paging import OnePage
@@ -52,8 +52,8 @@ class OrganizationChange(Body):
 
 
 @router.get("/whoami")
-def whoami(known: Annotated[Access, Depends(access)]) -> Response:
-    caller = known.caller
+def whoami(access: Annotated[Access, Depends(limited_access)]) -> Response:
+    caller = access.caller
     if caller.kind is ActorKind.KEY:
         [organization_id] = caller.policies
         result = {
@@ -63,7 +63,7 @@ def whoami(known: Annotated[Access, Depends(access)]) -> Response:
             "organizationId": organization_id,
         }
     else:
-        found = organizations_of(known)
+        found = organizations_of(access)
         result = {
             "actorType": "user",
             "userId": caller.id,
@@ -73,59 +73,59 @@ def whoami(known: Annotated[Access, Depends(access)]) -> Response:
                 {"organizationId": each.id, "organizationName": each.name} for each in found
             ],
         }
-    return success(known.request, result)
+    return success(access.request, result)
 
 
 @router.get("/organizations")
-def organizations(known: Annotated[Access, Depends(access)], page: OnePage) -> Response:
-    asked = select(Organization).where(Organization.id.in_(known.caller.policies))
-    with known.plane.database.read() as session:
-        rows, cursor = page.cut(session.scalars(page.oldest(asked, Organization)).all())
-    found = [document(each, known.plane.clusters.infrastructures(each.id)) for each in rows]
-    return success(known.request, found, limit=page.limit, nextCursor=cursor)
+def organizations(access: Annotated[Access, Depends(limited_access)], page: OnePage) -> Response:
+    asked = select(Organization).where(Organization.id.in_(access.caller.policies))
+    with access.plane.database.read() as session:
+        rows, cursor = page.cut(session.scalars(page.oldest_first(asked, Organization)).all())
+    found = [document(each, access.plane.clusters.infrastructures(each.id)) for each in rows]
+    return success(access.request, found, limit=page.limit, nextCursor=cursor)
 
 
 @router.get("/organizations/{organization_id}")
 def organization(
-    known: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
+    access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
 ) -> Response:
-    with known.plane.database.read() as session:
-        found = session.get_one(Organization, known.organization_id)
-    infrastructures = known.plane.clusters.infrastructures(found.id)
-    return success(known.request, document(found, infrastructures))
+    with access.plane.database.read() as session:
+        found = session.get_one(Organization, access.organization_id)
+    infrastructures = access.plane.clusters.infrastructures(found.id)
+    return success(access.request, document(found, infrastructures))
 
 
 @router.patch("/organizations/{organization_id}")
 def update_organization(
-    known: Annotated[OrganizationAccess, on_organization(Permission.MANAGE)],
+    access: Annotated[OrganizationAccess, on_organization(Permission.MANAGE)],
     body: OrganizationChange,
 ) -> Response:
     """Private endpoints belong to services. Removing one that is not there changes nothing."""
     fields = {
         name: value
-        for name, value in body.given().items()
+        for name, value in body.sent_fields().items()
         if name in UPDATE_TYPES and value is not None
     }
-    with known.plane.database.write() as session:
-        found = session.get_one(Organization, known.organization_id, with_for_update=True)
-        before, after = changed(session, found, fields)
+    with access.plane.database.write() as session:
+        found = session.get_one(Organization, access.organization_id, with_for_update=True)
+        before, after = update_fields(session, found, fields)
         for name in after:
             session.add(
-                known.activity(
+                access.activity(
                     UPDATE_TYPES[name], before={name: before[name]}, after={name: after[name]}
                 )
             )
-    infrastructures = known.plane.clusters.infrastructures(found.id)
-    return success(known.request, document(found, infrastructures))
+    infrastructures = access.plane.clusters.infrastructures(found.id)
+    return success(access.request, document(found, infrastructures))
 
 
-def organizations_of(known: Access) -> list[Organization]:
+def organizations_of(access: Access) -> list[Organization]:
     asked = (
         select(Organization)
-        .where(Organization.id.in_(known.caller.policies))
+        .where(Organization.id.in_(access.caller.policies))
         .order_by(Organization.created_at)
     )
-    with known.plane.database.read() as session:
+    with access.plane.database.read() as session:
         return list(session.scalars(asked))
 
 

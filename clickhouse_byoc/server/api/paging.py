@@ -15,7 +15,7 @@ from sqlalchemy import Select, literal, tuple_
 
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 
-LARGEST_PAGE = 250
+MAX_PAGE_SIZE = 250
 
 
 class Row(Protocol):
@@ -33,13 +33,13 @@ class Page:
     limit: int
     after: tuple[datetime, UUID] | None
 
-    def oldest(self, asked: Select[T], table: type[T]) -> Select[T]:
+    def oldest_first(self, asked: Select[T], table: type[T]) -> Select[T]:
         """One row more than fits: it shows whether there is a next page."""
         if self.after is not None:
             asked = asked.where(tuple_(table.created_at, table.id) > self.place(table))
         return asked.order_by(table.created_at, table.id).limit(self.limit + 1)
 
-    def newest(self, asked: Select[T], table: type[T]) -> Select[T]:
+    def newest_first(self, asked: Select[T], table: type[T]) -> Select[T]:
         if self.after is not None:
             asked = asked.where(tuple_(table.created_at, table.id) < self.place(table))
         return asked.order_by(table.created_at.desc(), table.id.desc()).limit(self.limit + 1)
@@ -58,8 +58,8 @@ class Page:
         return rows[: self.limit], cursor(last.created_at, last.id)
 
 
-def page(limit: Annotated[int, Query(ge=1)] = LARGEST_PAGE, cursor: str | None = None) -> Page:
-    return Page(limit=min(limit, LARGEST_PAGE), after=parsed(cursor) if cursor else None)
+def page(limit: Annotated[int, Query(ge=1)] = MAX_PAGE_SIZE, cursor: str | None = None) -> Page:
+    return Page(limit=min(limit, MAX_PAGE_SIZE), after=parse_cursor(cursor) if cursor else None)
 
 
 OnePage = Annotated[Page, Depends(page)]
@@ -69,7 +69,7 @@ def cursor(created_at: datetime, row_id: UUID) -> str:
     return base64.urlsafe_b64encode(f"{created_at.isoformat()} {row_id}".encode()).decode()
 
 
-def parsed(text: str) -> tuple[datetime, UUID]:
+def parse_cursor(text: str) -> tuple[datetime, UUID]:
     try:
         created_at, row_id = base64.urlsafe_b64decode(text).decode().split(" ")
         return datetime.fromisoformat(created_at), UUID(row_id)

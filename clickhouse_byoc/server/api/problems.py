@@ -47,6 +47,6 @@ OPERATION_PROBLEMS: tuple[tuple[type[OperationError], Problem], ...] = (
 """The first matching class is used."""
 
 
-def translated(error: OperationError) -> ApiError:
+def to_api_error(error: OperationError) -> ApiError:
     problem = next(each for kind, each in OPERATION_PROBLEMS if isinstance(error, kind))
     return ApiError(problem, " ".join(filter(None, (error.problem, error.remedy))))

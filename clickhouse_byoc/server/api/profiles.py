@@ -22,7 +22,7 @@ router = APIRouter()
 
 @router.get("/organizations/{organization_id}/serviceProfiles")
 def service_profiles(
-    known: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
+    access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
     region_id: str | None = None,
     byoc_id: UUID | None = None,
 ) -> Response:
@@ -30,9 +30,9 @@ def service_profiles(
     if byoc_id is None:
         if region_id is None:
             raise ApiError(Problem.BAD_REQUEST, "region_id: is required unless byoc_id is set")
-        return success(known.request, [])
-    clusters = known.plane.clusters
-    own = {each.id: each for each in clusters.infrastructures(known.organization_id)}
+        return success(access.request, [])
+    clusters = access.plane.clusters
+    own = {each.id: each for each in clusters.infrastructures(access.organization_id)}
     if (infrastructure := own.get(byoc_id)) is None:
         raise ApiError(Problem.NOT_FOUND, f"There is no infrastructure {byoc_id}.")
     if region_id not in (None, infrastructure.region_id):
@@ -41,7 +41,7 @@ def service_profiles(
         )
     found = profiles(largest_replica_gib(clusters.cluster(infrastructure)))
     return success(
-        known.request,
+        access.request,
         [
             {"profile": each.name, "cpuCores": each.cpus, "memoryGi": each.memory_gib}
             for each in found

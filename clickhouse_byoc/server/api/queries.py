@@ -20,7 +20,7 @@ from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.operations.sql.console import Console, ConsoleRole, find_console
 from clickhouse_byoc.server.api.access import Access, plane_of, unlimited_access
-from clickhouse_byoc.server.api.bodies import Body, described
+from clickhouse_byoc.server.api.bodies import Body, describe_errors
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.query_exchange import Query, QueryResponse
 from clickhouse_byoc.server.api.responses import json_response
@@ -28,12 +28,12 @@ from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.database.tables.organization import ActorKind
 from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
 from clickhouse_byoc.server.identity.permissions import Permission
-from clickhouse_byoc.server.services.service_state import ServiceState, signs_in, state_of
+from clickhouse_byoc.server.services.service_state import ServiceState, state_inputs, state_of
 from clickhouse_byoc.sql.databases import on_all_replicas
 
 RUN = "/service/{service_id}/run"
 WAKE = "wake-service"
-LONGEST_STATEMENT = 16 * 1024**2
+MAX_STATEMENT_BYTES = 16 * 1024**2
 ASLEEP = {
     ServiceState.IDLE: "Confirm wake service",
     ServiceState.STOPPED: "Service is stopped",
@@ -67,13 +67,13 @@ def preflight(request: Request, service_id: UUID) -> Response:
 
 @router.post(RUN)
 async def run(request: Request, service_id: UUID) -> Response:
-    known = await run_in_threadpool(unlimited_access, request)
+    access = await run_in_threadpool(unlimited_access, request)
     endpoint = await run_in_threadpool(endpoint_of, request, service_id)
     allowed = cors(request, endpoint)
-    admission = await run_in_threadpool(admitted, known, service_id, endpoint)
+    admission = await run_in_threadpool(admit, access, service_id, endpoint)
     if request.query_params.get("role") == ConsoleRole.READ_ONLY:
         admission = replace(admission, role=ConsoleRole.READ_ONLY)
-    state = state_of(signs_in(admission.service.spec, admission.service.status))
+    state = state_of(state_inputs(admission.service.spec, admission.service.status))
     text = ASLEEP.get(state)
     if text and not (state is ServiceState.IDLE and request.headers.get(WAKE)):
         return json_response({"data": text}, 206, allowed)
@@ -82,7 +82,7 @@ async def run(request: Request, service_id: UUID) -> Response:
         raise ApiError(Problem.FAILED_DEPENDENCY, problem)
 
     def find() -> tuple[Cluster, Console]:
-        cluster = known.plane.clusters.cluster(admission.service.infrastructure)
+        cluster = access.plane.clusters.cluster(admission.service.infrastructure)
         return cluster, find_console(
             cluster, service_view(admission.service.document), admission.role
         )
@@ -95,8 +95,8 @@ def endpoint_of(request: Request, service_id: UUID) -> QueryEndpoint | None:
         return session.get(QueryEndpoint, service_id)
 
 
-def admitted(known: Access, service_id: UUID, endpoint: QueryEndpoint | None) -> Admission:
-    caller, clusters = known.caller, known.plane.clusters
+def admit(access: Access, service_id: UUID, endpoint: QueryEndpoint | None) -> Admission:
+    caller, clusters = access.caller, access.plane.clusters
     found = ((each, clusters.service(each, service_id)) for each in caller.policies)
     organization_id, service = next((each for each in found if each[1]), (None, None))
     if service is None or organization_id is None:
@@ -168,13 +168,13 @@ async def read_body(request: Request) -> RunBody:
     try:
         async for chunk in request.stream():
             text += chunk
-            if len(text) > LONGEST_STATEMENT:
+            if len(text) > MAX_STATEMENT_BYTES:
                 problem = "The statement is too long. Send rows in the body, and `sql` in the URL."
                 raise ApiError(Problem.BAD_REQUEST, problem)
         return RunBody.model_validate_json(text)
     except ValidationError as error:
         is_json = error.errors()[0]["type"] != "json_invalid"
-        problem = described(error.errors()) if is_json else "The body is not valid JSON."
+        problem = describe_errors(error.errors()) if is_json else "The body is not valid JSON."
         raise ApiError(Problem.BAD_REQUEST, problem) from None
     except ClientDisconnect:
         raise ApiError(Problem.BAD_REQUEST, "The client left.") from None

@@ -21,15 +21,15 @@ from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.sql.console import Console, post
 from clickhouse_byoc.operations.sql.target import Target, client_for
-from clickhouse_byoc.server.api.problems import ApiError, Problem, translated
+from clickhouse_byoc.server.api.problems import ApiError, Problem, to_api_error
 from clickhouse_byoc.server.api.responses import failure
 from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, Form, next_form
 
-MOST_QUERIES = 200
+MAX_QUERIES = 200
 """Concurrent queries in each server process. Additional ones wait."""
 CLOSE_TIMEOUT_S = 5
 """After that, the connection is closed in the background when its read returns."""
-PASSED_ON = (
+FORWARDED_HEADERS = (
     "content-type",
     "content-encoding",
     "x-clickhouse-query-id",
@@ -111,11 +111,11 @@ class QueryResponse(Response):
             answer = await self.use_connection(self.open)
             refusal = None
             if not answer.is_success:
-                refusal = await self.use_connection(lambda: refused(answer))
+                refusal = await self.use_connection(lambda: query_error(answer))
         except ClientLeftError:
             return
         except OperationError as error:
-            refusal = translated(error)
+            refusal = to_api_error(error)
         except httpx.HTTPError as error:
             text = f"The service is not responding: {error or type(error).__name__}"
             refusal = ApiError(Problem.FAILED_DEPENDENCY, text)
@@ -125,7 +125,9 @@ class QueryResponse(Response):
             self._answered = True
             await response(scope, self.receive, send)
             return
-        headers = {name: answer.headers[name] for name in PASSED_ON if name in answer.headers}
+        headers = {
+            name: answer.headers[name] for name in FORWARDED_HEADERS if name in answer.headers
+        }
         raw = [
             (name.lower().encode(), text.encode()) for name, text in (headers | self.cors).items()
         ]
@@ -218,12 +220,12 @@ def limiter_of(request: Request) -> CapacityLimiter:
     """Belongs to the event loop."""
     state = request.app.state
     if not hasattr(state, "query_limiter"):
-        state.query_limiter = CapacityLimiter(MOST_QUERIES)
+        state.query_limiter = CapacityLimiter(MAX_QUERIES)
     limiter: CapacityLimiter = state.query_limiter
     return limiter
 
 
-def refused(answer: httpx.Response) -> ApiError:
+def query_error(answer: httpx.Response) -> ApiError:
     text = answer.read().decode(errors="replace").strip() or answer.reason_phrase
     # Without the header, the activator answers: the service did not wake in time.
     problem = Problem.BAD_REQUEST if EXCEPTION_CODE in answer.headers else Problem.FAILED_DEPENDENCY

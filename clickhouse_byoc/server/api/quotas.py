@@ -17,16 +17,16 @@ Viewing = Annotated[OrganizationAccess, on_organization(Permission.VIEW)]
 
 
 @router.get("")
-def list_quotas(known: Viewing) -> Response:
-    found = quotas(known.plane, known.organization_id)
-    return success(known.request, [document(each) for each in found])
+def list_quotas(access: Viewing) -> Response:
+    found = quotas(access.plane, access.organization_id)
+    return success(access.request, [document(each) for each in found])
 
 
 @router.get("/{quota_code}")
-def get_quota(known: Viewing, quota_code: str) -> Response:
-    for each in quotas(known.plane, known.organization_id):
+def get_quota(access: Viewing, quota_code: str) -> Response:
+    for each in quotas(access.plane, access.organization_id):
         if each.code == quota_code:
-            return success(known.request, document(each))
+            return success(access.request, document(each))
     raise ApiError(Problem.NOT_FOUND, f"There is no quota {quota_code}.")
 
 

@@ -12,7 +12,7 @@ from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.settings import RateLimit
 
 RESET = "X-RateLimit-Reset"
-MOST_KEYS = 10_000
+MAX_KEYS = 10_000
 
 
 class RateLimiter:
@@ -28,7 +28,7 @@ class RateLimiter:
         with self.lock:
             recent = self.recent.pop(key_id, None) or deque()
             self.recent[key_id] = recent  # the key that was silent for longest comes first
-            if len(self.recent) > MOST_KEYS:
+            if len(self.recent) > MAX_KEYS:
                 del self.recent[next(iter(self.recent))]
             while recent and recent[0] <= now_s - self.limit.seconds:
                 recent.popleft()

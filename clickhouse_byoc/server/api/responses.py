@@ -19,8 +19,8 @@ def success(request: Request, result: Any = None, **page: Any) -> Response:
     """`page` holds fields beside the result, such as nextCursor. They may be null."""
     body = {"status": 200, "requestId": request.state.request_id}
     if result is not None:
-        body["result"] = plain(result)
-    return json_response(body | {name: plain(value) for name, value in page.items()})
+        body["result"] = json_value(result)
+    return json_response(body | {name: json_value(value) for name, value in page.items()})
 
 
 def failure(request: Request, error: ApiError) -> Response:
@@ -39,14 +39,14 @@ def json_response(
     return Response(text, status, dict(headers or {}), media_type="application/json")
 
 
-def plain(value: Any) -> Any:
+def json_value(value: Any) -> Any:
     """Values for JSON. Fields that are None are left out."""
     if isinstance(value, BaseModel):
-        return plain(value.model_dump(by_alias=True))
+        return json_value(value.model_dump(by_alias=True))
     if isinstance(value, Mapping):
-        return {str(name): plain(each) for name, each in value.items() if each is not None}
+        return {str(name): json_value(each) for name, each in value.items() if each is not None}
     if isinstance(value, list | tuple | set | frozenset):
-        return [plain(each) for each in value]
+        return [json_value(each) for each in value]
     if isinstance(value, datetime):
         return instant(value)
     if isinstance(value, date):

@@ -80,41 +80,45 @@ class RoleChange(Body):
 
 
 @router.get("")
-def list_roles(known: Managing) -> Response:
-    with known.plane.database.read() as session:
-        found = roles.list_roles(session, known.organization_id)
-    return success(known.request, [document(each) for each in found])
+def list_roles(access: Managing) -> Response:
+    with access.plane.database.read() as session:
+        found = roles.list_roles(session, access.organization_id)
+    return success(access.request, [document(each) for each in found])
 
 
 @router.get("/{role_id}")
-def get_role(known: Managing, role_id: UUID) -> Response:
-    with known.plane.database.read() as session:
-        found = roles.find_role(session, known.organization_id, role_id)
-    return success(known.request, document(found))
+def get_role(access: Managing, role_id: UUID) -> Response:
+    with access.plane.database.read() as session:
+        found = roles.find_role(session, access.organization_id, role_id)
+    return success(access.request, document(found))
 
 
 @router.post("")
-def create_role(known: Managing, body: RoleCreation) -> Response:
-    policies = checked(known.organization_id, body.policies)
+def create_role(access: Managing, body: RoleCreation) -> Response:
+    policies = check_policies(access.organization_id, body.policies)
     return success(
-        known.request, document(roles.create_role(known, body.name, policies, body.actors))
+        access.request, document(roles.create_role(access, body.name, policies, body.actors))
     )
 
 
 @router.patch("/{role_id}")
-def update_role(known: Managing, role_id: UUID, body: RoleChange) -> Response:
-    policies = None if body.policies is None else checked(known.organization_id, body.policies)
-    found = roles.update_role(known, role_id, name=body.name, policies=policies, actors=body.actors)
-    return success(known.request, document(found))
+def update_role(access: Managing, role_id: UUID, body: RoleChange) -> Response:
+    policies = (
+        None if body.policies is None else check_policies(access.organization_id, body.policies)
+    )
+    found = roles.update_role(
+        access, role_id, name=body.name, policies=policies, actors=body.actors
+    )
+    return success(access.request, document(found))
 
 
 @router.delete("/{role_id}")
-def delete_role(known: Managing, role_id: UUID) -> Response:
-    roles.delete_role(known, role_id)
-    return success(known.request)
+def delete_role(access: Managing, role_id: UUID) -> Response:
+    roles.delete_role(access, role_id)
+    return success(access.request)
 
 
-def checked(organization_id: UUID, policies: list[Policy]) -> list[dict[str, Any]]:
+def check_policies(organization_id: UUID, policies: list[Policy]) -> list[dict[str, Any]]:
     """In their stored form. Raises ApiError if one refers to another organization."""
     own = organization_resource(organization_id)
     for policy in policies:

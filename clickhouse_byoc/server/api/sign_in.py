@@ -8,7 +8,7 @@ from fastapi import APIRouter, Depends, Request, Response
 from pydantic import Field, SecretStr
 from starlette.responses import RedirectResponse
 
-from clickhouse_byoc.server.api.access import Access, access, plane_of
+from clickhouse_byoc.server.api.access import Access, limited_access, plane_of
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
@@ -64,35 +64,37 @@ def options(request: Request) -> Response:
 
 
 @router.get("/session")
-def session(known: Annotated[Access, Depends(access)]) -> Response:
+def session(access: Annotated[Access, Depends(limited_access)]) -> Response:
     """The form token goes into the header X-Form-Token of each request that changes something."""
-    caller, token = known.caller, form_token(token_of(known.request))
+    caller, token = access.caller, form_token(token_of(access.request))
     result = {"userId": caller.id, "address": caller.address, "formToken": token}
-    return success(known.request, result)
+    return success(access.request, result)
 
 
 @router.post("/sign-in")
 def begin_session(request: Request, source: FromVisitor, body: Credentials) -> Response:
     plane = plane_of(request)
     found = sign_in.sign_in(plane, source, body.email, body.password.get_secret_value())
-    return signed_in(request, found)
+    return sign_in_response(request, found)
 
 
 @router.post("/sign-out")
-def end_session(known: Annotated[Access, Depends(access)], source: FromVisitor) -> Response:
-    sign_in.sign_out(known.plane, source, token_of(known.request), person_of(known))
-    answer = success(known.request)
-    set_cookie(answer, known.plane, session_cookie(is_https=known.plane.settings.is_https), "", 0)
+def end_session(
+    access: Annotated[Access, Depends(limited_access)], source: FromVisitor
+) -> Response:
+    sign_in.sign_out(access.plane, source, token_of(access.request), person_of(access))
+    answer = success(access.request)
+    set_cookie(answer, access.plane, session_cookie(is_https=access.plane.settings.is_https), "", 0)
     return answer
 
 
 @router.post("/password")
 def change_password(
-    known: Annotated[Access, Depends(access)], source: FromVisitor, body: PasswordChange
+    access: Annotated[Access, Depends(limited_access)], source: FromVisitor, body: PasswordChange
 ) -> Response:
     old, new = body.old_password.get_secret_value(), body.new_password.get_secret_value()
-    found = sign_in.change_password(known.plane, source, person_of(known), old, new)
-    return signed_in(known.request, found)
+    found = sign_in.change_password(access.plane, source, person_of(access), old, new)
+    return sign_in_response(access.request, found)
 
 
 @router.get("/invitation")
@@ -111,7 +113,7 @@ def invitation(request: Request, token: str) -> Response:
 @router.post("/join")
 def join(request: Request, source: FromVisitor, body: Acceptance) -> Response:
     plane, password = plane_of(request), body.password.get_secret_value()
-    return signed_in(request, sign_in.join(plane, source, body.token, body.name, password))
+    return sign_in_response(request, sign_in.join(plane, source, body.token, body.name, password))
 
 
 @router.get("/open-id")
@@ -137,7 +139,7 @@ def return_from_provider(request: Request, source: FromVisitor) -> Response:
     return answer
 
 
-def signed_in(request: Request, found: SignInResult) -> Response:
+def sign_in_response(request: Request, found: SignInResult) -> Response:
     person = found.person
     answer = success(
         request,
@@ -178,8 +180,8 @@ def token_of(request: Request) -> str:
     return token
 
 
-def person_of(known: Access) -> Person:
-    if known.caller.kind is not ActorKind.USER:
+def person_of(access: Access) -> Person:
+    if access.caller.kind is not ActorKind.USER:
         raise ApiError(Problem.FORBIDDEN, "This requires a signed-in user, not an API key.")
-    with known.plane.database.read() as found:
-        return found.get_one(Person, known.caller.id)
+    with access.plane.database.read() as found:
+        return found.get_one(Person, access.caller.id)

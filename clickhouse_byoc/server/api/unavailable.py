@@ -138,7 +138,7 @@ PRODUCTS = {
 """Everything below these paths is refused, whatever the method."""
 
 
-def refused(feature: str) -> ApiError:
+def unavailable_error(feature: str) -> ApiError:
     return ApiError(Problem.FORBIDDEN, f"{feature} is not available in this organization")
 
 
@@ -150,19 +150,19 @@ def add_reading(router: APIRouter, row: Empty | Absent) -> None:
 def reader(row: Empty | Absent) -> Callable[..., Response]:
     permissions = (row.view,) if row.view else ()
     guard = on_service if row.path.startswith(SERVICE) else on_organization
-    access = guard(*permissions)
+    dependency = guard(*permissions)
 
-    def read(known: OrganizationAccess = access) -> Response:
+    def read(access: OrganizationAccess = dependency) -> Response:
         if isinstance(row, Absent):
             raise ApiError(Problem.NOT_FOUND, f"{row.feature}: nothing is configured.")
-        return success(known.request, row.result, **row.page)
+        return success(access.request, row.result, **row.page)
 
     return read
 
 
 def refusal(feature: str) -> Callable[..., Response]:
     def refuse(_: Annotated[OrganizationAccess, on_organization()]) -> Response:
-        raise refused(feature)
+        raise unavailable_error(feature)
 
     return refuse
 

@@ -15,7 +15,7 @@ from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Kind
 
-WATCHED = (WAREHOUSE, SERVICE, BACKUP)
+WATCHED_KINDS = (WAREHOUSE, SERVICE, BACKUP)
 
 
 class Documents(dict[str, Sequence[Document]]):
@@ -59,7 +59,7 @@ class ClusterState:
     def find(self, kind: Kind, uid: UUID) -> Document | None:
         return self.documents.by_uid.get((kind.name, str(uid)))
 
-    def named(self, kind: Kind, name: str) -> Document | None:
+    def find_by_name(self, kind: Kind, name: str) -> Document | None:
         return self.documents.by_name.get((kind.name, name))
 
 

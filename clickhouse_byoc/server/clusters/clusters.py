@@ -29,9 +29,9 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
     KnownCluster,
 )
 
-LOOK_EVERY = timedelta(seconds=5)
-SAVE_EVERY = timedelta(minutes=1)
-FIRST_LIST = timedelta(seconds=5)
+POLL_INTERVAL = timedelta(seconds=5)
+SAVE_INTERVAL = timedelta(minutes=1)
+FIRST_LIST_TIMEOUT = timedelta(seconds=5)
 """How long the first requests after the start wait for a cluster, and every write."""
 WITH_CLUSTER = (
     InfrastructureState.READY,
@@ -98,14 +98,14 @@ class Clusters:
                 f"Current state: {infrastructure.state}",
             )
         watched = self._watch(infrastructure)
-        watched.wait(FIRST_LIST)
+        watched.wait(FIRST_LIST_TIMEOUT)
         return watched.cluster()
 
     def state(self, infrastructure: Infrastructure) -> ClusterState:
         if infrastructure.state in WITH_CLUSTER:
             watched = self._watch(infrastructure)
             state = watched.state()
-            if state is None and watched.wait(watched.left_of(FIRST_LIST)):
+            if state is None and watched.wait(watched.time_left(FIRST_LIST_TIMEOUT)):
                 state = watched.state()
             if state is not None:
                 return state
@@ -116,13 +116,13 @@ class Clusters:
 
     def infrastructures(self, organization_id: UUID) -> list[Infrastructure]:
         with self._database.read() as session:
-            return list(session.scalars(of_organization(organization_id)))
+            return list(session.scalars(infrastructures_query(organization_id)))
 
     def recent_infrastructures(self, organization_id: UUID) -> Sequence[Infrastructure]:
         """For the many reads of services."""
         return self._database.recent(
             ("infrastructures", organization_id),
-            lambda session: list(session.scalars(of_organization(organization_id))),
+            lambda session: list(session.scalars(infrastructures_query(organization_id))),
         )
 
     def services(self, organization_id: UUID) -> Iterator[KnownService]:
@@ -130,20 +130,20 @@ class Clusters:
         for infrastructure in self.recent_infrastructures(organization_id):
             state = self.state(infrastructure)
             for spec, document in state.documents.services:
-                yield known(infrastructure, state, spec, document)
+                yield known_service(infrastructure, state, spec, document)
 
     def service(self, organization_id: UUID, service_id: UUID) -> KnownService | None:
         for infrastructure in self.recent_infrastructures(organization_id):
             state = self.state(infrastructure)
             if document := state.find(SERVICE, service_id):
-                return known(infrastructure, state, service_from(document), document)
-        if unseen := self.unseen(organization_id):
+                return known_service(infrastructure, state, service_from(document), document)
+        if unseen := self.unseen_infrastructures(organization_id):
             # Clients take "not found" for deleted, and repeat requests after this error.
             problem = f"The services of {unseen.display_name} are not known yet."
             raise ApiError(Problem.INTERNAL, problem)
         return None
 
-    def unseen(self, organization_id: UUID) -> Infrastructure | None:
+    def unseen_infrastructures(self, organization_id: UUID) -> Infrastructure | None:
         """An infrastructure whose cluster was never reached, so its services are unknown."""
         for infrastructure in self.recent_infrastructures(organization_id):
             if infrastructure.state in WITH_CLUSTER and self.state(infrastructure).seen_at is None:
@@ -185,7 +185,7 @@ class Clusters:
                 self._follow()
             except SQLAlchemyError:
                 log.exception("the database does not respond")
-            self._stopping.wait(LOOK_EVERY.total_seconds())
+            self._stopping.wait(POLL_INTERVAL.total_seconds())
 
     def _follow(self) -> None:
         with self._database.read() as session:
@@ -206,7 +206,7 @@ class Clusters:
 
     def _is_due(self, infrastructure_id: UUID) -> bool:
         saved_at_s = self._saved_at_s.get(infrastructure_id)
-        return saved_at_s is None or time.monotonic() - saved_at_s > SAVE_EVERY.total_seconds()
+        return saved_at_s is None or time.monotonic() - saved_at_s > SAVE_INTERVAL.total_seconds()
 
     def _save(self, watched: WatchedCluster) -> None:
         watched.changed.clear()
@@ -226,7 +226,7 @@ class Clusters:
             )
 
 
-def of_organization(organization_id: UUID) -> Select[Infrastructure]:
+def infrastructures_query(organization_id: UUID) -> Select[Infrastructure]:
     return (
         select(Infrastructure)
         .where(Infrastructure.organization_id == organization_id)
@@ -234,7 +234,7 @@ def of_organization(organization_id: UUID) -> Select[Infrastructure]:
     )
 
 
-def known(
+def known_service(
     infrastructure: Infrastructure, state: ClusterState, spec: Service, document: Document
 ) -> KnownService:
     return KnownService(
@@ -242,5 +242,5 @@ def known(
         state=state,
         spec=spec,
         document=document,
-        warehouse=state.named(WAREHOUSE, spec.warehouse),
+        warehouse=state.find_by_name(WAREHOUSE, spec.warehouse),
     )

@@ -16,15 +16,15 @@ from clickhouse_byoc.errors import OperationError, UnreachableError
 from clickhouse_byoc.object_cache.informer import Informer, Scope
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 from clickhouse_byoc.operations.cluster import Cluster, Kind
-from clickhouse_byoc.server.clusters.cluster_state import WATCHED, ClusterState, Documents
+from clickhouse_byoc.server.clusters.cluster_state import WATCHED_KINDS, ClusterState, Documents
 
-SILENT = timedelta(seconds=15)
+SILENCE_TIMEOUT = timedelta(seconds=15)
 """A broken watch is opened again within seconds. After this time, the cluster counts as
 unreachable."""
 FIRST_PAUSE, LONGEST_PAUSE = timedelta(seconds=1), timedelta(minutes=1)
-LOST = timedelta(minutes=2)
+LOST_TIMEOUT = timedelta(minutes=2)
 """After this time, the kubeconfig is read again: the cluster may have been replaced."""
-CONNECTING = "The connection to the cluster is being opened."
+CONNECTING_MESSAGE = "The connection to the cluster is being opened."
 
 log = structlog.get_logger("server")
 
@@ -32,12 +32,14 @@ log = structlog.get_logger("server")
 class WatchedCluster:
     def __init__(self, infrastructure_id: UUID, connect: Callable[[], Cluster]) -> None:
         self.infrastructure_id = infrastructure_id
-        self.stores = {kind.name: ObjectStore(kind.name, without_managers) for kind in WATCHED}
+        self.stores = {
+            kind.name: ObjectStore(kind.name, without_managers) for kind in WATCHED_KINDS
+        }
         self.informers: list[Informer] = []
         self.changed = threading.Event()
         self._changes = 0
         self._listed: tuple[int, Documents] = (-1, Documents())
-        self.problem = CONNECTING
+        self.problem = CONNECTING_MESSAGE
         self._connect = connect
         self._cluster: Cluster | None = None
         self._started_s = time.monotonic()
@@ -53,7 +55,7 @@ class WatchedCluster:
         for informer in self.informers:
             informer.stop()
 
-    def left_of(self, patience: timedelta) -> timedelta:
+    def time_left(self, patience: timedelta) -> timedelta:
         """Since the start, so that an unreachable cluster delays only the first requests."""
         spent = timedelta(seconds=time.monotonic() - self._started_s)
         return max(patience - spent, timedelta())
@@ -75,7 +77,7 @@ class WatchedCluster:
         if not self.informers or not all(each.synced.is_set() for each in self.informers):
             return None
         silent = max(quiet_for(each) for each in self.informers)
-        late = silent > SILENT
+        late = silent > SILENCE_TIMEOUT
         return ClusterState(
             infrastructure_id=self.infrastructure_id,
             documents=self._documents(),
@@ -93,7 +95,7 @@ class WatchedCluster:
 
     @property
     def is_lost(self) -> bool:
-        return any(quiet_for(each) > LOST for each in self.informers)
+        return any(quiet_for(each) > LOST_TIMEOUT for each in self.informers)
 
     def _run(self) -> None:
         pause = FIRST_PAUSE
@@ -110,8 +112,8 @@ class WatchedCluster:
             pause = min(pause * 2, LONGEST_PAUSE)
         else:
             return
-        self.informers = [self._informer(cluster, kind) for kind in WATCHED]
-        self._cluster = RememberingCluster(cluster, self.stores, self._note)
+        self.informers = [self._informer(cluster, kind) for kind in WATCHED_KINDS]
+        self._cluster = WriteThroughCluster(cluster, self.stores, self._note)
         for informer in self.informers:
             informer.start()
 
@@ -121,10 +123,10 @@ class WatchedCluster:
             self.stores[kind.name],
             cluster.http(),
             f"/apis/{kind.group}/{kind.version}/namespaces/{NAMESPACE}/{kind.plural}",
-            self._heard,
+            self._on_change,
         )
 
-    def _heard(self, _: Change) -> None:
+    def _on_change(self, _: Change) -> None:
         self._note()
 
     def _note(self) -> None:
@@ -133,7 +135,7 @@ class WatchedCluster:
         self.changed.set()
 
 
-class RememberingCluster(Cluster):
+class WriteThroughCluster(Cluster):
     """Puts the results of writes into the stores, so that the next read shows them."""
 
     def __init__(
@@ -152,7 +154,7 @@ class RememberingCluster(Cluster):
     def delete(self, kind: Kind, name: str, namespace: str) -> None:
         """An object that the controller still has to clean up stays until then."""
         super().delete(kind, name, namespace)
-        if kind not in WATCHED:
+        if kind not in WATCHED_KINDS:
             return
         if left := self.find(kind, name, namespace):
             self._remember(kind, left)
@@ -161,7 +163,7 @@ class RememberingCluster(Cluster):
             self._note()
 
     def _remember(self, kind: Kind, document: Document) -> Document:
-        if kind in WATCHED:
+        if kind in WATCHED_KINDS:
             self._stores[kind.name].record_write(document)
             self._note()
         return document

@@ -12,7 +12,7 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp
 
-from clickhouse_byoc.server.api.bodies import described
+from clickhouse_byoc.server.api.bodies import describe_errors
 from clickhouse_byoc.server.console.pages import ROUTERS
 from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.rendering import render_template
@@ -48,7 +48,7 @@ def explain(error: Exception, request_id: str) -> tuple[int, str]:
         case HTTPException() if error.status_code not in (404, 405):
             return error.status_code, error.detail
         case RequestValidationError() if all(each["loc"][0] != "path" for each in error.errors()):
-            return 400, described(error.errors())
+            return 400, describe_errors(error.errors())
         case HTTPException() | RequestValidationError():
             return 404, "There is no such page."
     return 500, f"An unexpected error occurred. The server's log has the details: {request_id}"

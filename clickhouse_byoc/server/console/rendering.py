@@ -14,7 +14,7 @@ from jinja2 import ChainableUndefined, Environment, FileSystemLoader, Undefined
 from markupsafe import Markup, escape
 
 from clickhouse_byoc.contract import limits
-from clickhouse_byoc.operations.backups.view import sized
+from clickhouse_byoc.operations.backups.view import format_bytes
 from clickhouse_byoc.operations.units import amount
 
 TEMPLATES = Path(__file__).with_name("templates")
@@ -64,7 +64,7 @@ def is_past(value: str | Undefined | None) -> bool:
 
 
 def size(count: int | Undefined | None) -> str:
-    return DASH if count is None or isinstance(count, Undefined) else sized(count)
+    return DASH if count is None or isinstance(count, Undefined) else format_bytes(count)
 
 
 def duration(seconds: float | Undefined | None) -> str:

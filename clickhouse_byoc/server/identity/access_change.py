@@ -44,18 +44,18 @@ class AccessChange:
 
 
 @contextmanager
-def access_change(known: OrganizationAccess, permission: Permission) -> Iterator[AccessChange]:
+def access_change(access: OrganizationAccess, permission: Permission) -> Iterator[AccessChange]:
     """A transaction. Changes of one organization wait for each other, so none is decided on stale
     data: a caller whose permission was just removed is refused."""
-    organization_id = known.organization_id
-    with known.plane.database.write() as session:
+    organization_id = access.organization_id
+    with access.plane.database.write() as session:
         lock_organization(session, organization_id)
-        actor = Actor(kind=known.caller.kind, id=known.caller.id)
+        actor = Actor(kind=access.caller.kind, id=access.caller.id)
         policies = policies_of_actor(session, organization_id, actor)
         caller = replace(
-            known.caller, policies={**known.caller.policies, organization_id: policies}
+            access.caller, policies={**access.caller.policies, organization_id: policies}
         )
-        current = replace(known, caller=caller)
+        current = replace(access, caller=caller)
         current.require(permission)
         yield AccessChange(session=session, known=current)
         session.flush()

@@ -34,14 +34,14 @@ def authenticate(request: Request, database: Database, settings: Settings) -> Ca
     agent = request.headers.get("user-agent")
     scheme, _, value = request.headers.get("authorization", "").partition(" ")
     if scheme.lower() == "basic":
-        return key_caller(database, *basic(value), address=address, user_agent=agent)
+        return key_caller(database, *basic_credentials(value), address=address, user_agent=agent)
     if not scheme and (token := request.cookies.get(session_cookie(is_https=settings.is_https))):
         refuse_other_sites(request, token, settings.public_url)
         return person_caller(database, token, address=address, user_agent=agent)
     raise ApiError(Problem.UNAUTHORIZED, "An API key is required (HTTP Basic: key id and secret).")
 
 
-def basic(value: str) -> tuple[str, str]:
+def basic_credentials(value: str) -> tuple[str, str]:
     try:
         name, _, secret = base64.b64decode(value, validate=True).decode().partition(":")
     except (binascii.Error, UnicodeDecodeError):

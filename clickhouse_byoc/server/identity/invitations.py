@@ -59,10 +59,10 @@ class InvitationWithRoles:
     """Only for a new invitation that nobody delivers."""
 
 
-def invite(known: OrganizationAccess, email: str, role_ids: Sequence[UUID]) -> InvitationWithRoles:
-    settings, organization_id = known.plane.settings, known.organization_id
+def invite(access: OrganizationAccess, email: str, role_ids: Sequence[UUID]) -> InvitationWithRoles:
+    settings, organization_id = access.plane.settings, access.organization_id
     token = new_token()
-    with access_change(known, Permission.MANAGE) as change:
+    with access_change(access, Permission.MANAGE) as change:
         session = change.session
         roles = roles_by_id(session, organization_id, role_ids)
         change.refuse_beyond(policies_of_roles(session, organization_id, role_ids))
@@ -81,20 +81,20 @@ def invite(known: OrganizationAccess, email: str, role_ids: Sequence[UUID]) -> I
     link = f"{settings.public_url.rstrip('/')}{JOIN_PAGE}?token={token}"
     if settings.mail is None:
         return InvitationWithRoles(invitation=invitation, roles=roles, link=link)
-    inviter = known.caller.email or known.caller.name
-    deliver(known, settings.mail, invitation, text(settings, inviter, organization.name, link))
+    inviter = access.caller.email or access.caller.name
+    deliver(access, settings.mail, invitation, text(settings, inviter, organization.name, link))
     return InvitationWithRoles(invitation=invitation, roles=roles)
 
 
-def deliver(known: OrganizationAccess, mail: Mail, invitation: Invitation, text: str) -> None:
+def deliver(access: OrganizationAccess, mail: Mail, invitation: Invitation, text: str) -> None:
     """An invitation that cannot be delivered is deleted: its link is lost."""
     try:
         send_mail(mail, to=invitation.email, subject="Invitation to ClickHouse", text=text)
     except UnreachableError:
-        with known.plane.database.write() as session:
+        with access.plane.database.write() as session:
             if found := session.get(Invitation, invitation.id):
                 session.delete(found)
-        known.record("organization_invite_delete", before={"email": invitation.email})
+        access.record("organization_invite_delete", before={"email": invitation.email})
         raise
 
 
@@ -147,9 +147,9 @@ def find_invitation(
     return with_roles(session, found)
 
 
-def withdraw(known: OrganizationAccess, invitation_id: UUID) -> None:
-    with access_change(known, Permission.MANAGE) as change:
-        found = find_invitation(change.session, known.organization_id, invitation_id)
+def withdraw(access: OrganizationAccess, invitation_id: UUID) -> None:
+    with access_change(access, Permission.MANAGE) as change:
+        found = find_invitation(change.session, access.organization_id, invitation_id)
         change.record(
             "organization_invite_delete",
             before=activity_values(found.invitation.email, found.roles),

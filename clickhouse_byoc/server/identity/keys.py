@@ -11,7 +11,7 @@ from uuid import UUID
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from clickhouse_byoc.server.api.access import OrganizationAccess, changed
+from clickhouse_byoc.server.api.access import OrganizationAccess, update_fields
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.database.tables.organization import ActorKind, Key
@@ -73,8 +73,8 @@ UPDATE_TYPES = {
 """An activity for each field, with the update type that the API gives it."""
 
 
-def create_key(known: OrganizationAccess, wanted: NewKey) -> CreatedKey:
-    organization_id = known.organization_id
+def create_key(access: OrganizationAccess, wanted: NewKey) -> CreatedKey:
+    organization_id = access.organization_id
     refuse_past_expiry(wanted.expire_at)
     key_id, secret = new_key_id(), new_key_secret()
     hashes = wanted.hashes or KeyHashes(
@@ -82,12 +82,12 @@ def create_key(known: OrganizationAccess, wanted: NewKey) -> CreatedKey:
         key_id_suffix=key_id[-SUFFIX_LENGTH:],
         secret_hash=digest(secret),
     )
-    with access_change(known, Permission.CREATE_KEYS) as change:
+    with access_change(access, Permission.CREATE_KEYS) as change:
         session = change.session
         roles = roles_by_id(session, organization_id, wanted.role_ids)
         change.refuse_beyond(policies_of_roles(session, organization_id, wanted.role_ids))
         refuse_beyond_quota(
-            known.plane.settings, QuotaCode.KEYS, count_keys(session, organization_id) + 1
+            access.plane.settings, QuotaCode.KEYS, count_keys(session, organization_id) + 1
         )
         if session.scalar(select(Key.id).where(Key.key_id_hash == hashes.key_id_hash)):
             raise ApiError(Problem.CONFLICT, "hashData.keyIdHash: Choose another key id.")
@@ -111,17 +111,17 @@ def create_key(known: OrganizationAccess, wanted: NewKey) -> CreatedKey:
 
 
 def update_key(
-    known: OrganizationAccess,
+    access: OrganizationAccess,
     key_id: UUID,
     fields: Mapping[str, Any],
     role_ids: Sequence[UUID] | None,
 ) -> KeyWithRoles:
     """`fields` are columns of Key. Without role ids, the roles stay."""
-    with access_change(known, Permission.CREATE_KEYS) as change:
-        session, organization_id = change.session, known.organization_id
+    with access_change(access, Permission.CREATE_KEYS) as change:
+        session, organization_id = change.session, access.organization_id
         key = find_key(session, organization_id, key_id)
         change.refuse_actor_beyond(actor_of(key))
-        before, after = changed(session, key, dict(fields))
+        before, after = update_fields(session, key, dict(fields))
         refuse_past_expiry(after.get("expire_at"))  # only a changed one
         for name, value in after.items():
             change.record(
@@ -164,11 +164,11 @@ def change_roles(change: AccessChange, key: Key, role_ids: Sequence[UUID]) -> No
     )
 
 
-def delete_key(known: OrganizationAccess, key_id: UUID) -> None:
-    if known.caller.id == key_id:
+def delete_key(access: OrganizationAccess, key_id: UUID) -> None:
+    if access.caller.id == key_id:
         raise ApiError(Problem.BAD_REQUEST, "A key cannot delete itself. Use another key.")
-    with access_change(known, Permission.DELETE_KEYS) as change:
-        session, organization_id = change.session, known.organization_id
+    with access_change(access, Permission.DELETE_KEYS) as change:
+        session, organization_id = change.session, access.organization_id
         key = find_key(session, organization_id, key_id)
         change.refuse_actor_beyond(actor_of(key))
         change.record(

@@ -58,10 +58,10 @@ def find_member(session: Session, organization_id: UUID, person_id: UUID) -> Mem
 
 
 def change_member_roles(
-    known: OrganizationAccess, person_id: UUID, role_ids: Sequence[UUID]
+    access: OrganizationAccess, person_id: UUID, role_ids: Sequence[UUID]
 ) -> MemberWithRoles:
-    with access_change(known, Permission.MANAGE) as change:
-        session, organization_id = change.session, known.organization_id
+    with access_change(access, Permission.MANAGE) as change:
+        session, organization_id = change.session, access.organization_id
         before = find_member(session, organization_id, person_id)
         roles = roles_by_id(session, organization_id, role_ids)
         if {each.id for each in before.roles} == {each.id for each in roles}:
@@ -82,14 +82,14 @@ def change_member_roles(
         return find_member(session, organization_id, person_id)
 
 
-def remove_member(known: OrganizationAccess, person_id: UUID) -> None:
+def remove_member(access: OrganizationAccess, person_id: UUID) -> None:
     """The person keeps their account, and what they may do in other organizations."""
-    with access_change(known, Permission.MANAGE) as change:
-        session, organization_id = change.session, known.organization_id
+    with access_change(access, Permission.MANAGE) as change:
+        session, organization_id = change.session, access.organization_id
         found = find_member(session, organization_id, person_id)
         actor = Actor(kind=ActorKind.USER, id=person_id)
         change.refuse_actor_beyond(actor)
-        leaves = known.caller.id == person_id
+        leaves = access.caller.id == person_id
         change.record(
             "organization_member_leave" if leaves else "organization_member_delete",
             before={

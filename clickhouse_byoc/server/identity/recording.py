@@ -9,7 +9,7 @@ from pydantic.alias_generators import to_camel
 
 from clickhouse_byoc.operations.redaction import MASK
 from clickhouse_byoc.server.api.bodies import is_secret
-from clickhouse_byoc.server.api.responses import plain
+from clickhouse_byoc.server.api.responses import json_value
 from clickhouse_byoc.server.database.tables.organization import Activity
 from clickhouse_byoc.server.identity.caller import Caller
 
@@ -39,7 +39,7 @@ def activity(
         infrastructure_id=infrastructure_id,
         before=json_values(before),
         after=json_values(after),
-        details=plain(details),
+        details=json_value(details),
     )
 
 
@@ -48,5 +48,6 @@ def json_values(values: dict[str, Any] | None) -> dict[str, Any] | None:
     if values is None:
         return None
     return {
-        to_camel(name): MASK if is_secret(name) else plain(value) for name, value in values.items()
+        to_camel(name): MASK if is_secret(name) else json_value(value)
+        for name, value in values.items()
     }

@@ -64,13 +64,13 @@ def find_role(session: Session, organization_id: UUID, role_id: UUID) -> RoleDes
 
 
 def create_role(
-    known: OrganizationAccess,
+    access: OrganizationAccess,
     name: str,
     policies: Sequence[dict[str, Any]],
     actors: Sequence[Actor],
 ) -> RoleDescription:
-    organization_id = known.organization_id
-    with access_change(known, Permission.MANAGE) as change:
+    organization_id = access.organization_id
+    with access_change(access, Permission.MANAGE) as change:
         refuse_duplicate_name(change.session, organization_id, name)
         change.refuse_beyond([stored_policy(each) for each in policies])
         role = Role(organization_id=organization_id, name=name, policies=with_ids(policies))
@@ -88,7 +88,7 @@ def create_role(
 
 
 def update_role(
-    known: OrganizationAccess,
+    access: OrganizationAccess,
     role_id: UUID,
     *,
     name: str | None = None,
@@ -96,8 +96,8 @@ def update_role(
     actors: Sequence[Actor] | None = None,
 ) -> RoleDescription:
     """None leaves a field unchanged. For a system role, only the actors can change."""
-    with access_change(known, Permission.MANAGE) as change:
-        session, organization_id = change.session, known.organization_id
+    with access_change(access, Permission.MANAGE) as change:
+        session, organization_id = change.session, access.organization_id
         before = find_role(session, organization_id, role_id)
         if name is not None or policies is not None:
             change_definition(change, role_id, name, policies)
@@ -117,9 +117,9 @@ def update_role(
         return after
 
 
-def delete_role(known: OrganizationAccess, role_id: UUID) -> None:
-    with access_change(known, Permission.MANAGE) as change:
-        session, organization_id = change.session, known.organization_id
+def delete_role(access: OrganizationAccess, role_id: UUID) -> None:
+    with access_change(access, Permission.MANAGE) as change:
+        session, organization_id = change.session, access.organization_id
         role = find_custom_role(session, organization_id, role_id)
         before = describe(session, role)
         change.refuse_beyond([stored_policy(each) for each in role.policies])

@@ -37,13 +37,13 @@ from clickhouse_byoc.server.provisioning.new_infrastructure import (
     check_account,
     denials,
     planned_stack_file,
-    unsupported,
+    unsupported_region_error,
 )
 from clickhouse_byoc.server.provisioning.projects import Projects
 from clickhouse_byoc.server.provisioning.run_queue import cancel, enqueue, open_runs
 from clickhouse_byoc.server.provisioning.stack_file import Changes, changed_stack_file
 
-ENDING = (InfrastructureState.TERMINATING, InfrastructureState.TERMINATED)
+ENDING_STATES = (InfrastructureState.TERMINATING, InfrastructureState.TERMINATED)
 Recorded = Callable[[Infrastructure, Mapping[str, Any]], Activity]
 """Makes the activity of a change from the infrastructure and the values that changed."""
 
@@ -62,7 +62,7 @@ class Infrastructures:
 
     def find(self, organization_id: UUID, infrastructure_id: UUID) -> Infrastructure:
         with self.database.read() as session:
-            return found_in(session, organization_id, infrastructure_id)
+            return require_infrastructure(session, organization_id, infrastructure_id)
 
     def facts(self, infrastructure: Infrastructure) -> StackFacts:
         return facts_of(self.projects.stack_text(infrastructure))
@@ -81,7 +81,7 @@ class Infrastructures:
         """Raises InvalidRequestError if the account is not ready."""
         name = self.projects.settings.provisioning.deployment
         if not request.is_supported:
-            raise unsupported(request)
+            raise unsupported_region_error(request)
         self._refuse_second(request, name)
         text = planned_stack_file(request, self.projects)
         if problems := denials(check_account(text, self.projects)):
@@ -107,7 +107,7 @@ class Infrastructures:
                 enqueue(session, infrastructure, RunOperation.UP, activity.actor_id)
                 session.add(activity)
         except IntegrityError:
-            raise second(request, name, request.region) from None
+            raise duplicate_error(request, name, request.region) from None
         return infrastructure
 
     def change(
@@ -121,7 +121,7 @@ class Infrastructures:
         """Checks everything before the first change. The same changes again start a run only if the
         last one failed."""
         with self.database.write() as session:
-            found = found_in(session, organization_id, infrastructure_id, lock=True)
+            found = require_infrastructure(session, organization_id, infrastructure_id, lock=True)
             refuse_ending(found)
             defaults = self.projects.settings.provisioning.defaults_of(found.cloud_provider)
             after = change_stack_file(found, changes, defaults)
@@ -149,9 +149,9 @@ class Infrastructures:
         """Deletes everything in the account; guarded buckets only `with_data`. Callers make sure
         that no service is left."""
         with self.database.write() as session:
-            found = found_in(session, organization_id, infrastructure_id, lock=True)
+            found = require_infrastructure(session, organization_id, infrastructure_id, lock=True)
             refuse_maintained(found)
-            if found.state in ENDING:
+            if found.state in ENDING_STATES:
                 return found
             after = change_stack_file(found, Changes(deletes_data=True), {}) if with_data else {}
             cancel(session, found.id)
@@ -183,16 +183,16 @@ class Infrastructures:
             same = same.where(Infrastructure.region_id == request.region)
         with self.database.read() as session:
             if (region := session.scalar(same)) is not None:
-                raise second(request, name, region)
+                raise duplicate_error(request, name, region)
 
 
-def second(request: NewInfrastructure, name: str, region: str) -> AlreadyExistsError:
+def duplicate_error(request: NewInfrastructure, name: str, region: str) -> AlreadyExistsError:
     return AlreadyExistsError(
         f"The account {request.account} already has the deployment {name!r} in {region}."
     )
 
 
-def found_in(
+def require_infrastructure(
     session: Session, organization_id: UUID, infrastructure_id: UUID, *, lock: bool = False
 ) -> Infrastructure:
     found = session.get(Infrastructure, infrastructure_id, with_for_update=lock)
@@ -226,7 +226,7 @@ def change_stack_file(
 
 
 def refuse_ending(infrastructure: Infrastructure) -> None:
-    if infrastructure.state in ENDING:
+    if infrastructure.state in ENDING_STATES:
         raise OperationError(
             "An infrastructure cannot be changed while it is being removed.",
             f"Current state: {infrastructure.state!r}",

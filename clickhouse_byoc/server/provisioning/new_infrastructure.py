@@ -24,8 +24,8 @@ from clickhouse_byoc.server.provisioning.clouds import OPERATOR_SETTINGS, cloud_
 from clickhouse_byoc.server.provisioning.projects import Projects
 from clickhouse_byoc.server.provisioning.stack_file import (
     NAMESPACE,
-    filled,
-    merged,
+    deep_merge,
+    fill_placeholders,
     new_stack_file,
     text_of,
 )
@@ -92,7 +92,7 @@ class NewInfrastructure:
         )
 
 
-def unsupported(request: NewInfrastructure) -> InvalidRequestError:
+def unsupported_region_error(request: NewInfrastructure) -> InvalidRequestError:
     return InvalidRequestError(
         f"regionId: {request.region} is a region of {request.cloud}, not supported yet."
     )
@@ -101,7 +101,7 @@ def unsupported(request: NewInfrastructure) -> InvalidRequestError:
 def planned_stack_file(request: NewInfrastructure, projects: Projects) -> str:
     """Reads zones and subnets from the account. Raises InvalidRequestError."""
     if not request.is_supported:
-        raise unsupported(request)
+        raise unsupported_region_error(request)
     settings = projects.settings.provisioning
     found = configuration(request.site(settings), projects.new_environment())
     if request.vpc and request.zones and set(found["network"]["zones"]) != set(request.zones):
@@ -110,26 +110,26 @@ def planned_stack_file(request: NewInfrastructure, projects: Projects) -> str:
             f" not in {', '.join(request.zones)}."
         )
     return new_stack_file(
-        found, usual(request.cloud, settings), support_of(request.cloud).stack_form()
+        found, default_keys(request.cloud, settings), support_of(request.cloud).stack_form()
     )
 
 
-def usual(cloud: str, settings: Provisioning) -> dict[str, Any]:
+def default_keys(cloud: str, settings: Provisioning) -> dict[str, Any]:
     """The keys that every deployment gets."""
-    return merged(stack_defaults(cloud), settings.defaults_of(cloud))
+    return deep_merge(stack_defaults(cloud), settings.defaults_of(cloud))
 
 
 def onboarding_template(request: NewInfrastructure, tool: str, settings: Provisioning) -> Any:
     """The roles that the account's owner creates first. Nothing is read from the account."""
     if not request.is_supported:
-        raise unsupported(request)
+        raise unsupported_region_error(request)
     form = support_of(request.cloud).stack_form()
     if tool not in form.tools:
         raise InvalidRequestError(f"tool: {tool!r} is not one of {', '.join(form.tools)}.")
     if problem := onboarding_problem(request.cloud, settings):
         raise InvalidRequestError(problem)
     values = {"region": request.region, "account": request.account}
-    defaults = filled(usual(request.cloud, settings), values)
+    defaults = fill_placeholders(default_keys(request.cloud, settings), values)
     keys = support_of(request.cloud).onboarding_keys(request.site(settings), defaults)
     text = text_of({"config": {f"{NAMESPACE}{name}": value for name, value in keys.items()}})
     with tempfile.TemporaryDirectory() as folder:

@@ -8,7 +8,7 @@ from typing import Any
 from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.operation import Operation
 from clickhouse_byoc.operations.deployments.progress import Progress
-from clickhouse_byoc.operations.redaction import redacted
+from clickhouse_byoc.operations.redaction import redact
 from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.database.tables.infrastructure import RunOperation
 from clickhouse_byoc.server.provisioning.stages import (
@@ -16,11 +16,11 @@ from clickhouse_byoc.server.provisioning.stages import (
     Stage,
     Status,
     documents,
+    final_stages,
     layer_stages,
-    settled,
 )
 
-LOOK_EVERY_S = 1.0
+UPDATE_INTERVAL_S = 1.0
 
 
 class RunListener(Listener):
@@ -63,7 +63,7 @@ class RunListener(Listener):
             interrupt()
         return interrupt is not None
 
-    def tell(self, text: str) -> None:
+    def report(self, text: str) -> None:
         self._set(self._step, Status.IN_PROGRESS, text)
 
     def started(self, operation: Operation, stack: str, interrupt: Callable[[], None]) -> None:
@@ -73,7 +73,7 @@ class RunListener(Listener):
         self._interrupt = interrupt
 
     def progressed(self, progress: Progress, now_s: float) -> None:
-        if not self._is_preview and now_s - self._looked_s >= LOOK_EVERY_S:
+        if not self._is_preview and now_s - self._looked_s >= UPDATE_INTERVAL_S:
             self._looked_s = now_s
             self._follow(layer_stages(progress, self._clean))
 
@@ -82,7 +82,7 @@ class RunListener(Listener):
         if not self._is_preview:
             found = layer_stages(progress, self._clean)
             is_whole = progress.closed and not progress.broken and not progress.running
-            self._follow(settled(found) if is_whole and not progress.failures else found)
+            self._follow(final_stages(found) if is_whole and not progress.failures else found)
 
     def _set(
         self, name: str, status: Status, message: str = "", stages: tuple[Stage, ...] = ()
@@ -91,7 +91,7 @@ class RunListener(Listener):
         self._follow({name: stage})
 
     def _clean(self, text: str) -> str:
-        return redacted(text, self._environment)
+        return redact(text, self._environment)
 
     def _follow(self, changed: Mapping[str, Stage]) -> None:
         self._known.update(changed)

@@ -35,7 +35,7 @@ OPEN = (RunState.QUEUED, RunState.RUNNING)
 
 
 @dataclass(frozen=True, kw_only=True)
-class Hold:
+class Lease:
     """A run, held by a worker."""
 
     run_id: UUID
@@ -91,7 +91,7 @@ def newest_run(session: Session, infrastructure_id: UUID) -> Run | None:
     return next(running, runs[0] if runs else None)
 
 
-def claim(database: Database, limits: Provisioning, machine: str | None = None) -> Hold | None:
+def claim(database: Database, limits: Provisioning, machine: str | None = None) -> Lease | None:
     """Starts the next run, if this machine has memory for it."""
     machine = machine or socket.gethostname()
     worker = f"{machine}/{uuid4()}"
@@ -118,10 +118,10 @@ def claim(database: Database, limits: Provisioning, machine: str | None = None) 
         run.state, run.worker, run.heard_at = RunState.RUNNING, worker, moment
         run.started_at = run.started_at or moment
         run.attempts += 1
-        return Hold(run_id=run.id, worker=worker)
+        return Lease(run_id=run.id, worker=worker)
 
 
-def report(database: Database, hold: Hold, progress: Mapping[str, Any] | None = None) -> bool:
+def report(database: Database, hold: Lease, progress: Mapping[str, Any] | None = None) -> bool:
     """Extends the lease. Returns whether the run has to stop: it was cancelled, or another worker
     has it."""
     fields: dict[str, Any] = {"heard_at": now()}
@@ -129,20 +129,20 @@ def report(database: Database, hold: Hold, progress: Mapping[str, Any] | None = 
         fields["progress"] = dict(progress)
     with database.write() as session:
         done = session.execute(
-            update(Run).where(*held(hold)).values(**fields).returning(Run.cancel)
+            update(Run).where(*lease_conditions(hold)).values(**fields).returning(Run.cancel)
         )
         cancelled = done.scalar()
     return cancelled is None or cancelled
 
 
-def held(hold: Hold) -> tuple[Any, ...]:
+def lease_conditions(hold: Lease) -> tuple[Any, ...]:
     return Run.id == hold.run_id, Run.worker == hold.worker, Run.state == RunState.RUNNING
 
 
-def hand_back(database: Database, hold: Hold) -> None:
+def requeue(database: Database, hold: Lease) -> None:
     """The worker has to stop. Another one continues."""
     with database.write() as session:
-        run = session.scalar(select(Run).where(*held(hold)).with_for_update())
+        run = session.scalar(select(Run).where(*lease_conditions(hold)).with_for_update())
         if run is not None:
             run.state, run.worker = RunState.QUEUED, None
             run.attempts -= 1
@@ -150,25 +150,25 @@ def hand_back(database: Database, hold: Hold) -> None:
 
 def finish(
     database: Database,
-    hold: Hold,
+    hold: Lease,
     state: RunState,
     progress: Mapping[str, Any],
     error: str | None = None,
 ) -> None:
     """Does nothing if another worker has the run."""
     with database.write() as session:
-        run = session.scalar(select(Run).where(*held(hold)).with_for_update())
+        run = session.scalar(select(Run).where(*lease_conditions(hold)).with_for_update())
         if run is not None:
             run.progress = dict(progress)
             end(session, run, state, error)
 
 
-def release_dead(database: Database, limits: Provisioning, hold: Hold | None = None) -> None:
+def release_dead(database: Database, limits: Provisioning, hold: Lease | None = None) -> None:
     """Puts runs without a living worker back into the queue. `hold` is a run whose worker is known
     to be dead."""
     silent = (Run.state == RunState.RUNNING, Run.heard_at < now() - LEASE)
     with database.write() as session:
-        found = select(Run).where(*(held(hold) if hold else silent)).with_for_update()
+        found = select(Run).where(*(lease_conditions(hold) if hold else silent)).with_for_update()
         for run in session.scalars(found).all():
             if run.attempts >= limits.attempts:
                 end(

@@ -34,7 +34,7 @@ class Changes:
 def new_stack_file(configuration: Document, defaults: Document, form: StackForm) -> str:
     """`configuration` has the values of the request. Tags come only from there."""
     values = {"region": configuration["region"], "account": configuration[form.account]}
-    chosen = merged(filled(defaults, values), configuration)
+    chosen = deep_merge(fill_placeholders(defaults, values), configuration)
     chosen[form.tags] = configuration.get(form.tags) or {}
     ordered = {name: chosen.pop(name) for name in ("name", "region", form.account)} | chosen
     return text_of({"config": {f"{NAMESPACE}{name}": value for name, value in ordered.items()}})
@@ -58,11 +58,13 @@ def changed_stack_file(text: str, changes: Changes, defaults: Document, form: St
     images = (defaults.get("platform") or {}).get("images")
     if images and changes != Changes():  # else no run would follow
         platform = config.get(f"{NAMESPACE}platform") or {}
-        config[f"{NAMESPACE}platform"] = merged(platform, {"images": filled(images, values)})
+        config[f"{NAMESPACE}platform"] = deep_merge(
+            platform, {"images": fill_placeholders(images, values)}
+        )
     endpoints = config.get(f"{NAMESPACE}endpoints") or {}
-    own = filled(form.own_clients, values)
+    own = fill_placeholders(form.own_clients, values)
     usual = defaults.get("endpoints") or {}
-    endpoints |= switched(changes, endpoints, usual)
+    endpoints |= switch_settings(changes, endpoints, usual)
     if changes.private_link is False:
         endpoints.pop(form.private_link, None)
     elif changes.private_link and not endpoints.get(form.private_link):
@@ -72,7 +74,7 @@ def changed_stack_file(text: str, changes: Changes, defaults: Document, form: St
     return text if config == before else text_of(document)
 
 
-def switched(changes: Changes, held: Document, usual: Document) -> Document:
+def switch_settings(changes: Changes, held: Document, usual: Document) -> Document:
     """Settings that are already enabled are left unchanged."""
     found: Document = {}
     if changes.private_load_balancer not in (None, held.get("private", True)):
@@ -91,26 +93,26 @@ def with_engine_keys(text: str, engine_text: str) -> str:
     return text_of(keys | {"config": held["config"]}) if keys else text
 
 
-def merged(first: Document, second: Document) -> Document:
+def deep_merge(first: Document, second: Document) -> Document:
     """Sections are merged; lists and plain values of `second` replace those of `first`."""
     result = copy.deepcopy(first)
     for name, value in second.items():
         held = result.get(name)
         both = isinstance(held, dict) and isinstance(value, dict)
-        result[name] = merged(held, value) if both and held else copy.deepcopy(value)
+        result[name] = deep_merge(held, value) if both and held else copy.deepcopy(value)
     return result
 
 
-def filled(value: Any, values: Mapping[str, str]) -> Any:
+def fill_placeholders(value: Any, values: Mapping[str, str]) -> Any:
     """Replaces {region} and {account} in texts."""
     if isinstance(value, str):
         for name, text in values.items():
             value = value.replace(f"{{{name}}}", text)
         return value
     if isinstance(value, Mapping):
-        return {name: filled(each, values) for name, each in value.items()}
+        return {name: fill_placeholders(each, values) for name, each in value.items()}
     if isinstance(value, Sequence):
-        return [filled(each, values) for each in value]
+        return [fill_placeholders(each, values) for each in value]
     return value
 
 

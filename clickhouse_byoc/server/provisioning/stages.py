@@ -77,7 +77,7 @@ def status_of(stages: Iterable[Stage], *, is_last: bool) -> Status:
     return Status.IN_PROGRESS if is_last or Status.IN_PROGRESS in statuses else Status.READY
 
 
-def settled(stages: Mapping[str, Stage]) -> dict[str, Stage]:
+def final_stages(stages: Mapping[str, Stage]) -> dict[str, Stage]:
     """The layers after the engine succeeded."""
     return {
         name: Stage(name=name, status=Status.READY, stages=stage.stages)

@@ -31,13 +31,13 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
 )
 from clickhouse_byoc.server.provisioning.projects import Projects
 from clickhouse_byoc.server.provisioning.run_listener import RunListener
-from clickhouse_byoc.server.provisioning.run_queue import LEASE, Hold, finish, hand_back, report
+from clickhouse_byoc.server.provisioning.run_queue import LEASE, Lease, finish, report, requeue
 from clickhouse_byoc.server.provisioning.steps import Steps
 from clickhouse_byoc.server.settings import Settings
 
-REPORT_EVERY_S = 2.0
-LOCK_LOOK_EVERY_S = 5.0
-LONGEST_WINDING_DOWN_S = 35 * 60.0
+REPORT_INTERVAL_S = 2.0
+LOCK_POLL_INTERVAL_S = 5.0
+SHUTDOWN_TIMEOUT_S = 35 * 60.0
 """An engine without its worker finishes what it is creating. A cluster takes the longest."""
 
 log = structlog.get_logger("worker")
@@ -49,7 +49,7 @@ class StoppedError(BaseException):
 
 
 class Worker:
-    def __init__(self, settings: Settings, hold: Hold) -> None:
+    def __init__(self, settings: Settings, hold: Lease) -> None:
         self._database = Database(settings.database)
         self._hold = hold
         with self._database.read() as session:
@@ -79,7 +79,7 @@ class Worker:
             self._ended.set()
             reports.join()
         if state is RunState.CANCELLED and not self._is_cancelled:
-            hand_back(self._database, self._hold)
+            requeue(self._database, self._hold)
             return
         if error:
             self._listener.fail(error)
@@ -90,7 +90,7 @@ class Worker:
     def _result(self) -> tuple[RunState, str | None]:
         work = {RunOperation.UP: self._steps.up, RunOperation.DESTROY: self._steps.destroy}
         try:
-            self._once_unlocked(work[RunOperation(self._run.operation)])
+            self._run_when_unlocked(work[RunOperation(self._run.operation)])
         except StoppedError:
             return RunState.CANCELLED, None
         except DeploymentFailedError as error:
@@ -105,7 +105,7 @@ class Worker:
             signal.signal(signal.SIGTERM, signal.SIG_IGN)
         return RunState.SUCCEEDED, None
 
-    def _once_unlocked(self, work: Callable[[], None]) -> None:
+    def _run_when_unlocked(self, work: Callable[[], None]) -> None:
         """The engine of a dead worker keeps the stack's lock while it winds down. All steps can be
         repeated."""
         started_s = time.monotonic()
@@ -115,10 +115,10 @@ class Worker:
             except LockedError as error:
                 if self._run.attempts == 1:
                     raise
-                if time.monotonic() - started_s > LONGEST_WINDING_DOWN_S:
+                if time.monotonic() - started_s > SHUTDOWN_TIMEOUT_S:
                     self._steps.unlock()  # its machine is gone
-                self._listener.tell(f"Waiting for the previous engine. {error.problem}")
-                time.sleep(LOCK_LOOK_EVERY_S)
+                self._listener.report(f"Waiting for the previous engine. {error.problem}")
+                time.sleep(LOCK_POLL_INTERVAL_S)
 
     def _stop(self, number: int, frame: FrameType | None) -> None:
         if not self._listener.interrupt():
@@ -129,7 +129,7 @@ class Worker:
         heard_s = time.monotonic()
         sent: dict[str, Any] | None = None
         is_stopped = False
-        while not self._ended.wait(REPORT_EVERY_S):
+        while not self._ended.wait(REPORT_INTERVAL_S):
             stages = self._stages()
             try:
                 must_stop = report(self._database, self._hold, stages if stages != sent else None)
@@ -149,7 +149,7 @@ class Worker:
 def main() -> None:
     configure_logs()
     run, worker, settings = sys.argv[1:]
-    hold = Hold(run_id=UUID(run), worker=worker)
+    hold = Lease(run_id=UUID(run), worker=worker)
     Worker(Settings.model_validate_json(settings), hold).execute()
 
 

@@ -14,11 +14,11 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables.infrastructure import Run
-from clickhouse_byoc.server.provisioning.run_queue import OPEN, Hold, claim, release_dead
+from clickhouse_byoc.server.provisioning.run_queue import OPEN, Lease, claim, release_dead
 from clickhouse_byoc.server.settings import Settings
 
-LOOK_EVERY_S = 1.0
-STOPS_WITHIN_S = 20.0
+POLL_INTERVAL_S = 1.0
+STOP_TIMEOUT_S = 20.0
 """After that, workers finish on their own, or end with the machine."""
 
 log = structlog.get_logger("server")
@@ -34,7 +34,7 @@ class Workers:
         self._database = database
         self._settings = settings
         self._module = module
-        self._processes: dict[Hold, subprocess.Popen[bytes]] = {}
+        self._processes: dict[Lease, subprocess.Popen[bytes]] = {}
         self._stopping = threading.Event()
         self._thread = threading.Thread(target=self._run, name="workers", daemon=True)
 
@@ -48,7 +48,7 @@ class Workers:
             self._thread.join()
         for process in self._processes.values():
             process.terminate()
-        until_s = time.monotonic() + STOPS_WITHIN_S
+        until_s = time.monotonic() + STOP_TIMEOUT_S
         while time.monotonic() < until_s and any(p.poll() is None for p in self.processes):
             time.sleep(0.05)
 
@@ -59,12 +59,12 @@ class Workers:
     def _run(self) -> None:
         while not self._stopping.is_set():
             try:
-                self._look()
+                self._poll()
             except SQLAlchemyError:
                 log.exception("the database does not respond")
-            self._stopping.wait(LOOK_EVERY_S)
+            self._stopping.wait(POLL_INTERVAL_S)
 
-    def _look(self) -> None:
+    def _poll(self) -> None:
         limits = self._settings.provisioning
         for hold, process in list(self._processes.items()):
             if process.poll() is not None:
@@ -76,9 +76,9 @@ class Workers:
                 return
         release_dead(self._database, limits)
         while not self._stopping.is_set() and (next_ := claim(self._database, limits)):
-            self._processes[next_] = self._started(next_)
+            self._processes[next_] = self._start_worker(next_)
 
-    def _started(self, hold: Hold) -> subprocess.Popen[bytes]:
+    def _start_worker(self, hold: Lease) -> subprocess.Popen[bytes]:
         settings = self._settings.model_dump_json(by_alias=True)
         file = self._log_of(hold)
         file.parent.mkdir(parents=True, exist_ok=True)
@@ -91,10 +91,10 @@ class Workers:
                 start_new_session=True,
             )
 
-    def _log_of(self, hold: Hold) -> Path:
+    def _log_of(self, hold: Lease) -> Path:
         return self._settings.data_folder / "runs" / f"{hold.run_id}.log"
 
-    def _drop_empty_log(self, hold: Hold) -> None:
+    def _drop_empty_log(self, hold: Lease) -> None:
         file = self._log_of(hold)
         if file.is_file() and not file.stat().st_size:
             file.unlink()

@@ -71,12 +71,12 @@ class RenderedServices:
             return known
         with self._lock:
             reusable = known if known is not None and known.place == place else None
-            found = rendered(infrastructure, state, place, reusable)
+            found = render_cluster(infrastructure, state, place, reusable)
             self._clusters[infrastructure.id] = found
             return found
 
 
-def rendered(
+def render_cluster(
     infrastructure: Infrastructure,
     state: ClusterState,
     place: tuple[str, str],
@@ -87,7 +87,11 @@ def rendered(
     def reuse_or_render(service: Document) -> RenderedService:
         same = known.get(UUID(service["metadata"]["uid"]))
         unchanged = same is not None and same.service is service
-        if same and unchanged and same.warehouse is state.named(WAREHOUSE, same.spec.warehouse):
+        if (
+            same
+            and unchanged
+            and same.warehouse is state.find_by_name(WAREHOUSE, same.spec.warehouse)
+        ):
             return same
         return render_service(infrastructure, state, service)
 
@@ -99,7 +103,7 @@ def render_service(
     infrastructure: Infrastructure, state: ClusterState, service: Document
 ) -> RenderedService:
     spec = service_from(service)
-    warehouse = state.named(WAREHOUSE, spec.warehouse)
+    warehouse = state.find_by_name(WAREHOUSE, spec.warehouse)
     document = service_document(infrastructure, service, warehouse)
     return RenderedService(spec, service, warehouse, document)
 

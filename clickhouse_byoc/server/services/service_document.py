@@ -12,7 +12,7 @@ from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.services.progress_document import progress_document, restore_document
 from clickhouse_byoc.server.services.scaling_document import scaling_fields
-from clickhouse_byoc.server.services.service_state import signs_in, state_of
+from clickhouse_byoc.server.services.service_state import state_inputs, state_of
 
 PROTOCOLS = {
     "ingress-https": "https",
@@ -31,7 +31,7 @@ def service_document(
     """Fields without a value are left out."""
     spec, shared = service_from(service), requested_warehouse(warehouse or {})
     status: Document = service.get("status") or {}
-    state = state_of(signs_in(spec, status))
+    state = state_of(state_inputs(spec, status))
     found: Document = {
         "id": spec.uid,
         "name": spec.shown_name,

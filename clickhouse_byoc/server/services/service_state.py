@@ -27,7 +27,7 @@ class ServiceState(StrEnum):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Signs:
+class StateInputs:
     """What the state depends on."""
 
     phase: Phase | None = Phase.RUNNING
@@ -44,7 +44,7 @@ class Signs:
     restore_failed: bool = False
 
 
-def state_of(signs: Signs) -> ServiceState:
+def state_of(signs: StateInputs) -> ServiceState:
     phase = signs.phase
     if signs.deleting or phase is Phase.DELETING:
         return ServiceState.TERMINATING
@@ -69,9 +69,9 @@ def state_of(signs: Signs) -> ServiceState:
     return ServiceState.RUNNING
 
 
-def signs_in(service: Service, status: Mapping[str, Any]) -> Signs:
+def state_inputs(service: Service, status: Mapping[str, Any]) -> StateInputs:
     wake = service.requests.wake
-    return Signs(
+    return StateInputs(
         phase=phase_from(status.get("phase")),
         deleting=service.deleting,
         stop_wanted=service.stop_wanted,

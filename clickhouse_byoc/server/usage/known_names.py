@@ -51,9 +51,9 @@ class KnownNames:
             .order_by(DailyCost.day.desc())
             .limit(1)
         )
-        current = self.current(*names)
+        current = self.current_identity(*names)
         if known is None:
-            return current or self.unknown(*names)
+            return current or self.fallback_identity(*names)
         earlier = Identity(
             warehouse_id=known.warehouse_id,
             service_id=known.service_id,
@@ -67,7 +67,7 @@ class KnownNames:
             return earlier
         return current
 
-    def current(self, warehouse: str, service: str) -> Identity | None:
+    def current_identity(self, warehouse: str, service: str) -> Identity | None:
         owner = self.warehouses.get(warehouse)
         found = self.services.get((warehouse, service)) if service else self.primary(warehouse)
         if owner is None or (service and found is None):
@@ -79,7 +79,7 @@ class KnownNames:
             tags=dict(found.tags) if found else {},
         )
 
-    def unknown(self, warehouse: str, service: str) -> Identity:
+    def fallback_identity(self, warehouse: str, service: str) -> Identity:
         """Deleted before anything about it was recorded."""
         owner = self.warehouses.get(warehouse)
         return Identity(

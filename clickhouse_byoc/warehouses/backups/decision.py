@@ -165,7 +165,7 @@ def follow(seen: BackupsSeen, now: datetime) -> BackupStep | None:
         return None
     look, limits = seen.limits.poll, seen.limits
     if progress.state is not OnReplica.UNKNOWN:
-        backup = backup.lacking(map(describe_unapplied, progress.changing))
+        backup = backup.with_missing(map(describe_unapplied, progress.changing))
     match progress.state:
         case OnReplica.CREATED:
             return act(BackupAction.FINISH, BackupReason.DONE, finish(backup, progress, seen, now))
@@ -201,7 +201,7 @@ def send_when_caught_up(
     if missing and now - (backup.started_at or now) < limits.catch_up:
         message = f"replica {backup.rid} waits for {', '.join(missing)}"
         return follow_on(backup.because(BackupReason.STARTED, message), limits.poll)
-    sent = replace(backup.lacking(missing), sent=True).because(BackupReason.STARTED)
+    sent = replace(backup.with_missing(missing), sent=True).because(BackupReason.STARTED)
     return act(BackupAction.SEND, BackupReason.STARTED, sent)
 
 
@@ -228,7 +228,7 @@ def finish(backup: Backup, progress: Progress, seen: BackupsSeen, now: datetime)
         size_bytes=progress.size_bytes,
         total_bytes=progress.total_bytes,
     )
-    return done.because(BackupReason.DONE).lacking(())
+    return done.because(BackupReason.DONE).with_missing(())
 
 
 def failure(

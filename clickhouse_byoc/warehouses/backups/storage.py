@@ -47,7 +47,7 @@ def backup_disks(deployment: Deployment, warehouse: Warehouse) -> dict[str, Node
             "object_storage_type": "s3",
             "metadata_type": "plain",
             "endpoint": f"{storage.endpoint_in(place.region)}/{place.bucket}/{place.prefix}",
-            **storage.signing(place.region),
+            **storage.region_setting(place.region),
             "skip_access_check": True,
             **identity(storage, place, number),
         }

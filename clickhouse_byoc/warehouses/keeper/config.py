@@ -47,7 +47,7 @@ def config_files(warehouse: Warehouse) -> dict[str, str]:
     """File names and contents. All members get the same list of servers, except that a member in
     preparation is only in its own."""
     ensemble = warehouse.ensemble
-    preparing = ensemble.standing({Standing.PREPARING})
+    preparing = ensemble.numbers_with({Standing.PREPARING})
     return {
         config_file(warehouse, number): keeper_config(
             warehouse, {*ensemble.listed, number} if number in preparing else ensemble.listed
@@ -95,7 +95,7 @@ def keeper_config(warehouse: Warehouse, servers: Collection[int]) -> str:
 
 
 def servers_of(warehouse: Warehouse, servers: Collection[int]) -> list[Node]:
-    coming = warehouse.ensemble.standing({Standing.PREPARING, Standing.JOINING})
+    coming = warehouse.ensemble.numbers_with({Standing.PREPARING, Standing.JOINING})
     rows: list[Node] = []
     for number in sorted(servers):
         row: dict[str, Node] = {

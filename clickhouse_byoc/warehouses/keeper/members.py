@@ -102,7 +102,7 @@ def next_member_step(seen: EnsembleSeen) -> MemberStep:
 
 def clear_volumes(seen: EnsembleSeen) -> MemberStep | None:
     """A recovery has dismissed all members. The new ones start once no old volume is left."""
-    if len(seen.ensemble.standing({Standing.DISMISSED})) < len(seen.ensemble.members):
+    if len(seen.ensemble.numbers_with({Standing.DISMISSED})) < len(seen.ensemble.members):
         return None
     if any(look.has_pod or look.volume_ending for look in seen.members.values()):
         return wait(seen, Reason.MEMBER_ENDING, "waiting for pods and volumes to be deleted")
@@ -211,7 +211,7 @@ def dismissal(seen: EnsembleSeen) -> MemberStep | None:
         )
     message = f"member {number}"
     return MemberStep(
-        reason=Reason.MEMBER_GONE, ensemble=seen.ensemble.without(number), message=message
+        reason=Reason.MEMBER_GONE, ensemble=seen.ensemble.without_member(number), message=message
     )
 
 

@@ -127,7 +127,7 @@ def object_disks(deployment: Deployment, warehouse: Warehouse, rid: str) -> dict
             "object_storage_type": "s3",
             "metadata_type": "local",
             "endpoint": object_url(deployment, warehouse, rid),
-            **storage.signing(),
+            **storage.region_setting(),
             **dict(storage.identity),
             "path": "/var/lib/clickhouse/disks/objects/",
         },

@@ -53,7 +53,7 @@ from clickhouse_byoc.components.kubernetes.workloads import (
     create_deployment,
     create_service_account,
 )
-from clickhouse_byoc.contract.ingress import CERTIFICATE_FOLDER, NOTICED_AFTER, IngressFiles
+from clickhouse_byoc.contract.ingress import CERTIFICATE_FOLDER, DEREGISTRATION_DELAY, IngressFiles
 from clickhouse_byoc.contract.ports import (
     INGRESS_HEALTH_PORT,
     INGRESS_METRICS_PORT,
@@ -190,7 +190,7 @@ def ingress_workload(
         replicas=args.replicas,
         metrics=Metrics(port=INGRESS_METRICS_PORT),
         config=config,
-        grace=NOTICED_AFTER + LONGEST_DRAIN + timedelta(seconds=20),
+        grace=DEREGISTRATION_DELAY + LONGEST_DRAIN + timedelta(seconds=20),
         awaited=awaited,
     )
 

@@ -12,11 +12,11 @@ from clickhouse_byoc.components.kubernetes.platform.proxy_routing import (
 )
 from clickhouse_byoc.contract.ingress import (
     ADDRESS_HEADER,
+    DEREGISTRATION_DELAY,
     DIRECT,
-    FILLED,
     MAX_HEADER_BYTES,
     MIGRATIONS,
-    NOTICED_AFTER,
+    TABLES_LOADED,
     IngressFiles,
     Table,
 )
@@ -199,7 +199,7 @@ global
     lua-load-per-thread {files.progress_filter}
 {spellings}\
     ssl-default-bind-options ssl-min-ver TLSv1.2
-    grace {NOTICED_AFTER.seconds}s
+    grace {DEREGISTRATION_DELAY.seconds}s
     hard-stop-after {LONGEST_DRAIN.seconds}s
 """
 
@@ -313,7 +313,7 @@ frontend health
     bind "${{LISTEN_ADDRESS}}:{INGRESS_HEALTH_PORT}"
     option dontlog-normal
     monitor-uri /ping
-    monitor fail if !{{ str({FILLED}),map_str({files.table(Table.STATE)}) -m found }}
+    monitor fail if !{{ str({TABLES_LOADED}),map_str({files.table(Table.STATE)}) -m found }}
     monitor fail if {{ stopping }}
     http-request return status 200 if {{ path /alive }}
     http-request return status 404

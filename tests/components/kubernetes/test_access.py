@@ -31,7 +31,7 @@ from clickhouse_byoc.operations.access.requests import AccessRequests
 from clickhouse_byoc.operations.cluster import ACCESS_REQUEST, EVENT, POD, SECRET
 from clickhouse_byoc.operations.cluster import Cluster as Operations
 from clickhouse_byoc.operations.kubeconfig import cluster_from_text
-from clickhouse_byoc.server.api.problems import Problem, translated
+from clickhouse_byoc.server.api.problems import Problem, to_api_error
 from tests.components.kubernetes.cluster import Cluster
 from tests.control.controller.memory_access import MemoryAccessSql, access_tools
 from tests.kube_api import KubeApi
@@ -273,7 +273,7 @@ def test_a_denial_by_policy_is_forbidden_in_the_api(jane: AccessRequests, people
     jane.request({Scope.METRICS}, "not theirs", HOUR, name="not-theirs")
     with pytest.raises(OperationError) as refused:
         people(COLLEAGUE, REQUESTERS).end("not-theirs")
-    assert translated(refused.value).problem is Problem.FORBIDDEN
+    assert to_api_error(refused.value).problem is Problem.FORBIDDEN
 
 
 def test_nobody_asks_in_another_name_or_approves_in_advance_without_permission(

@@ -23,7 +23,7 @@ from clickhouse_byoc.cli.kube_token import main as kube_token
 from clickhouse_byoc.infra.access.profile import profile
 from clickhouse_byoc.operations.aws.profile import (
     Profile,
-    current,
+    current_profile,
     defines,
     profile_of,
     section,
@@ -131,13 +131,13 @@ def test_without_an_external_id_none_is_told() -> None:
 
 
 def test_no_configuration_is_an_empty_one(tmp_path: Path) -> None:
-    assert current({"AWS_CONFIG_FILE": str(tmp_path / "none")}) == ""
+    assert current_profile({"AWS_CONFIG_FILE": str(tmp_path / "none")}) == ""
     assert not defines("", "byoc-acme")
 
 
 def test_a_configuration_that_cannot_be_read_is_named(tmp_path: Path) -> None:
     with pytest.raises(UsageError, match="Cannot read"):
-        current({"AWS_CONFIG_FILE": str(tmp_path)})
+        current_profile({"AWS_CONFIG_FILE": str(tmp_path)})
     with pytest.raises(UsageError, match="is not valid"):
         defines("no section\n", "byoc-acme")
 

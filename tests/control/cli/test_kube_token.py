@@ -16,7 +16,7 @@ from urllib.parse import parse_qsl, urlsplit
 
 import pytest
 
-from clickhouse_byoc.cli.exec_credential import VALID_FOR
+from clickhouse_byoc.cli.exec_credential import TOKEN_LIFETIME
 from clickhouse_byoc.cli.kube_token import first_token, main
 from clickhouse_byoc.components.aws.kubeconfig import kubeconfig
 
@@ -64,7 +64,7 @@ def test_the_credential_ends_before_the_token_does(capsys: pytest.CaptureFixture
     assert answer["kind"] == "ExecCredential"
     assert answer["apiVersion"] == "client.authentication.k8s.io/v1"
     ends = datetime.fromisoformat(answer["status"]["expirationTimestamp"])
-    assert abs(ends - datetime.now(UTC) - VALID_FOR) < timedelta(seconds=30)
+    assert abs(ends - datetime.now(UTC) - TOKEN_LIFETIME) < timedelta(seconds=30)
 
 
 @pytest.mark.parametrize("version", ["v1", "v1beta1"])

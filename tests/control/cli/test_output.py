@@ -9,11 +9,19 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.cli.output import age, column, counted, plain, print_facts, print_table, span
+from clickhouse_byoc.cli.output import (
+    age,
+    column,
+    json_value,
+    pluralize,
+    print_facts,
+    print_table,
+    span,
+)
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.wording import Tense, sentence
 from clickhouse_byoc.operations.durations import duration
-from clickhouse_byoc.operations.redaction import redacted
+from clickhouse_byoc.operations.redaction import redact
 
 SPANS = {
     0: "0s",
@@ -71,7 +79,7 @@ def test_sentence(counts: dict[Change, int], tense: Tense, text: str) -> None:
 
 
 def test_counted() -> None:
-    assert (counted(1, "row"), counted(0, "row"), counted(2, "row")) == (
+    assert (pluralize(1, "row"), pluralize(0, "row"), pluralize(2, "row")) == (
         "1 row",
         "0 rows",
         "2 rows",
@@ -95,7 +103,7 @@ def test_json_has_camel_case_keys_and_plain_values() -> None:
     thing = Thing(ready_replicas=None, colour=Colour.RED, made_at=made_at)
     outer = Thing(ready_replicas=2, colour=Colour.RED, made_at=made_at, inner=(thing,))
     inner = {"readyReplicas": None, "colour": "red", "madeAt": "2026-01-02T00:00:00Z", "inner": []}
-    assert plain({"a": outer}) == {"a": inner | {"readyReplicas": 2, "inner": [inner]}}
+    assert json_value({"a": outer}) == {"a": inner | {"readyReplicas": 2, "inner": [inner]}}
 
 
 def test_a_table_in_a_pipe_has_one_line_for_a_row(capsys: pytest.CaptureFixture[str]) -> None:
@@ -132,4 +140,4 @@ SECRETS = {
 @pytest.mark.parametrize(("text", "expected"), SECRETS.items(), ids=SECRETS.keys())
 def test_secrets_are_taken_out(text: str, expected: str) -> None:
     environment = {"AWS_SECRET_ACCESS_KEY": "wJalrXUtnFEMI/K7MDENG", "AWS_SESSION_TOKEN": ""}
-    assert redacted(text, environment) == expected
+    assert redact(text, environment) == expected

@@ -22,7 +22,7 @@ from clickhouse_byoc.contract.names import (
 )
 from clickhouse_byoc.operations import waiting
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
-from clickhouse_byoc.operations.pod_logs import merged
+from clickhouse_byoc.operations.pod_logs import merge_streams
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play, play_on
 from tests.kube_api import KubeApi
@@ -41,7 +41,7 @@ PRIMARY = {
 @pytest.fixture
 def play(kube_api: KubeApi, folder: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Play]:
     monkeypatch.setenv("KUBECONFIG", str(kube_api.kubeconfig))
-    monkeypatch.setattr(waiting, "LOOK_EVERY_S", 0.05)
+    monkeypatch.setattr(waiting, "POLL_INTERVAL_S", 0.05)
     made = play_on(kube_api)
     made.make(SERVICE, "primary", PRIMARY)
     yield made
@@ -363,13 +363,13 @@ def test_a_log_that_cannot_be_read_is_told_in_the_api_server_s_words(
 
 
 def test_lines_of_several_logs_come_as_they_are_written() -> None:
-    assert sorted(merged([iter(["a 1", "a 2"]), iter(["b 1"])])) == ["a 1", "a 2", "b 1"]
+    assert sorted(merge_streams([iter(["a 1", "a 2"]), iter(["b 1"])])) == ["a 1", "a 2", "b 1"]
 
     def broken() -> Iterator[str]:
         yield "c 1"
         raise CliError("gone")
 
-    lines = merged([broken()])
+    lines = merge_streams([broken()])
     assert next(lines) == "c 1"
     with pytest.raises(CliError, match="gone"):
         next(lines)

@@ -59,7 +59,7 @@ def take_down(play: Play) -> list[str]:
 @pytest.fixture
 def play(kube_api: KubeApi, folder: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Play]:
     made = play_on(kube_api)
-    monkeypatch.setattr(waiting, "LOOK_EVERY_S", 0.05)
+    monkeypatch.setattr(waiting, "POLL_INTERVAL_S", 0.05)
     made.client.delete(WAREHOUSE.resource(), "main", namespace=NAMESPACE)
     for kind, name, spec in (
         (WAREHOUSE, "lake", {}),

@@ -133,7 +133,7 @@ def opened(folder: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     """The recorded state of the stack; tests set its outputs."""
     deployment = recorded()
     monkeypatch.setattr(stack, "choose", lambda name: (folder, name))
-    monkeypatch.setattr(stack, "exported", lambda _project, _name: deployment)
+    monkeypatch.setattr(stack, "export_state", lambda _project, _name: deployment)
     return deployment
 
 

@@ -31,7 +31,7 @@ SPACE = "clickhouse"
 @pytest.fixture
 def play(kube_api: KubeApi, folder: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Play]:
     monkeypatch.setenv("KUBECONFIG", str(kube_api.kubeconfig))
-    monkeypatch.setattr(waiting, "LOOK_EVERY_S", 0.05)
+    monkeypatch.setattr(waiting, "POLL_INTERVAL_S", 0.05)
     made = play_on(kube_api)
     yield made
     for kind in (SERVICE, WAREHOUSE):

@@ -18,7 +18,7 @@ from clickhouse_byoc.operations.services.services import Services
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState, Documents
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
-from clickhouse_byoc.server.services.rendered_services import rendered
+from clickhouse_byoc.server.services.rendered_services import render_cluster
 from clickhouse_byoc.telemetry.deployment_state import deployment_state
 from tests.control.warehouses.documents import BACKUP, PRIMARY, READER, WAREHOUSE, changed
 
@@ -47,7 +47,7 @@ def names_in_the_api(*services: dict[str, Any]) -> list[str]:
     infrastructure = Infrastructure(id=UUID(int=1), cloud_provider="aws", region_id="eu-central-1")
     documents = Documents({SERVICE.name: [stored(each) for each in services]})
     state = ClusterState(infrastructure_id=infrastructure.id, seen_at=None, documents=documents)
-    return [each.spec.name for each in rendered(infrastructure, state, (), None).services]
+    return [each.spec.name for each in render_cluster(infrastructure, state, (), None).services]
 
 
 @unreadable

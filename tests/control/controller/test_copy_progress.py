@@ -11,7 +11,7 @@ from clickhouse_byoc.contract.names import GROUP, PROGRESS
 from clickhouse_byoc.errors import InterruptedWaitError
 from clickhouse_byoc.operations import waiting
 from clickhouse_byoc.operations.services.services import Services
-from clickhouse_byoc.operations.services.state import describe, running
+from clickhouse_byoc.operations.services.state import describe, is_running
 from clickhouse_byoc.operations.services.view import ServiceView, service_view
 from clickhouse_byoc.telemetry.state_exporter import StateMetrics
 from tests.control.controller.stage import PRIMARY, Stage
@@ -129,7 +129,7 @@ def test_only_a_given_timeout_ends_the_wait_for_a_moving_copy(
     watched = Watched(lake, copies_for_h=5)
     monkeypatch.setattr(waiting, "time", watched)
     with pytest.raises(InterruptedWaitError, match="copied"):
-        Services(cluster=watched, namespace="clickhouse").wait("main", running, timeout)
+        Services(cluster=watched, namespace="clickhouse").wait("main", is_running, timeout)
     assert watched.hours == hours
 
 

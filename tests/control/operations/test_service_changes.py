@@ -21,7 +21,13 @@ from clickhouse_byoc.operations.services.changes import (
     tls_of,
 )
 from clickhouse_byoc.operations.services.scaling import Scaling, memory_after, scaling_patch
-from clickhouse_byoc.operations.services.state import deleted, describe, failure, running, stopped
+from clickhouse_byoc.operations.services.state import (
+    describe,
+    failure,
+    is_deleted,
+    is_running,
+    is_stopped,
+)
 from clickhouse_byoc.operations.services.view import ConditionView, OperationView, ServiceView
 
 NEW = NewService(
@@ -157,21 +163,21 @@ REFUSED = ConditionView(type="Accepted", status="False", reason="NoPrimary", mes
 
 
 def test_running_is_as_wanted_and_seen_and_at_rest() -> None:
-    assert running(READY)
-    assert running(replace(READY, operation=None))
-    assert not running(replace(READY, ready_replicas=1))
-    assert not running(replace(READY, ready_replicas=None))
-    assert not running(replace(READY, generation=4))
-    assert not running(replace(READY, phase="Scaling"))
-    assert not running(replace(READY, operation=UNDER_WAY))
-    assert not running(None)
+    assert is_running(READY)
+    assert is_running(replace(READY, operation=None))
+    assert not is_running(replace(READY, ready_replicas=1))
+    assert not is_running(replace(READY, ready_replicas=None))
+    assert not is_running(replace(READY, generation=4))
+    assert not is_running(replace(READY, phase="Scaling"))
+    assert not is_running(replace(READY, operation=UNDER_WAY))
+    assert not is_running(None)
 
 
 def test_stopped_and_deleted() -> None:
-    assert stopped(replace(READY, phase="Stopped"))
-    assert not stopped(replace(READY, phase="Stopped", generation=4))
-    assert deleted(None)
-    assert not deleted(READY)
+    assert is_stopped(replace(READY, phase="Stopped"))
+    assert not is_stopped(replace(READY, phase="Stopped", generation=4))
+    assert is_deleted(None)
+    assert not is_deleted(READY)
 
 
 def test_a_refusal_counts_only_for_the_state_that_it_is_about() -> None:

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.contract.names import REPLICA_LABEL
-from clickhouse_byoc.operations.pod_logs import LogLine, LogQuery, merged
+from clickhouse_byoc.operations.pod_logs import LogLine, LogQuery, merge_streams
 from clickhouse_byoc.operations.services.logs import ServiceLogs
 from clickhouse_byoc.operations.services.view import service_view
 
@@ -103,4 +103,4 @@ def test_following_repeats_no_line() -> None:
 
 
 def test_lines_of_several_logs_come_as_they_are_written() -> None:
-    assert sorted(merged([iter(["a 1", "a 2"]), iter(["b 1"])])) == ["a 1", "a 2", "b 1"]
+    assert sorted(merge_streams([iter(["a 1", "a 2"]), iter(["b 1"])])) == ["a 1", "a 2", "b 1"]

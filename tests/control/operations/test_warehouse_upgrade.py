@@ -7,7 +7,12 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.cli.errors import UsageError
-from clickhouse_byoc.operations.warehouses.upgrade import describe, ended, requested_change, view_of
+from clickhouse_byoc.operations.warehouses.upgrade import (
+    describe,
+    has_ended,
+    requested_change,
+    view_of,
+)
 
 NEW, OLD = "clickhouse/clickhouse-server:26.9.4", "clickhouse/clickhouse-server:26.9.1"
 NOTHING: dict[str, Any] = {
@@ -105,7 +110,7 @@ def test_it_waits_until_every_running_service_has_rolled(
     document: dict[str, Any], services: list[dict[str, Any]], over: bool, line: str
 ) -> None:
     view = view_of(document, document["status"], services)
-    assert ended(view) is over
+    assert has_ended(view) is over
     assert describe(view).endswith(line)
 
 

@@ -7,7 +7,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from clickhouse_byoc.contract.scaling import MOST_ENTRIES, Weekday
+from clickhouse_byoc.contract.scaling import MAX_SCHEDULE_RULES, Weekday
 from clickhouse_byoc.scaling.schedule import (
     Entry,
     Target,
@@ -154,7 +154,7 @@ def test_the_number_of_entries_is_bounded() -> None:
             start=(datetime.min + number * hour).time(),
             end=(datetime.min + (number + 1) * hour).time(),
         )
-        for number in range(MOST_ENTRIES + 1)
+        for number in range(MAX_SCHEDULE_RULES + 1)
     ]
     assert list(problems(entries[:-1], TODAY)) == []
     [found] = problems(entries, TODAY)

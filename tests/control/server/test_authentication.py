@@ -2,7 +2,7 @@ from datetime import timedelta
 
 import pytest
 
-from clickhouse_byoc.server.body_limit import LARGEST_BODY_BYTES
+from clickhouse_byoc.server.body_limit import MAX_BODY_BYTES
 from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.database.tables.organization import Key
 from tests.control.server.conftest import Api, found
@@ -69,6 +69,6 @@ def test_a_bad_id_in_the_path_is_named(api: Api) -> None:
 
 
 def test_a_body_that_would_fill_the_memory_is_refused(api: Api) -> None:
-    chunk = b" " * (LARGEST_BODY_BYTES // 2)
+    chunk = b" " * (MAX_BODY_BYTES // 2)
     answer = api.client.post("/auth/sign-in", content=iter((chunk, chunk, b"{}")))
     assert answer.json()["error"].startswith("BAD_REQUEST: The body has more than")

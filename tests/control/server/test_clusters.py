@@ -40,7 +40,7 @@ def test_a_write_shows_at_once_and_the_last_state_outlives_the_connection(
     assert (known := state_of(plane.clusters, own)) == ("events-primary", "events", True)
     plane.clusters.stop()
 
-    monkeypatch.setattr(clusters, "FIRST_LIST", timedelta())
+    monkeypatch.setattr(clusters, "FIRST_LIST_TIMEOUT", timedelta())
     later = Clusters(plane.database, no_answer)
     assert state_of(later, own) == (*known[:2], False)
     with pytest.raises(UnreachableError):
@@ -53,7 +53,7 @@ def test_a_cluster_that_stays_away_delays_only_the_first_read(
 ) -> None:
     own = infrastructure(api, api.add_infrastructure())
     away = Clusters(api.plane.database, no_answer)
-    monkeypatch.setattr(clusters, "FIRST_LIST", timedelta(seconds=2))
+    monkeypatch.setattr(clusters, "FIRST_LIST_TIMEOUT", timedelta(seconds=2))
     away.state(own)
     started_s = time.monotonic()
     assert away.state(own).problem == "The API server does not respond."

@@ -20,7 +20,7 @@ from clickhouse_byoc.operations.sql.target import Target
 from clickhouse_byoc.server.api import queries
 from clickhouse_byoc.server.api.query_exchange import QueryResponse
 from clickhouse_byoc.server.app import create_app
-from clickhouse_byoc.server.body_limit import LARGEST_BODY_BYTES
+from clickhouse_byoc.server.body_limit import MAX_BODY_BYTES
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState
 from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
@@ -237,7 +237,7 @@ def test_rows_may_be_larger_than_other_bodies(
     api: Api, service: httpx.Client, upstream: Upstream
 ) -> None:
     admit(api, "sql_console_admin")
-    rows = b"1\n" * (LARGEST_BODY_BYTES // 2 + 1)
+    rows = b"1\n" * (MAX_BODY_BYTES // 2 + 1)
     answer = service.post("/run", params={"sql": "INSERT INTO t FORMAT CSV"}, content=rows)
     assert answer.status_code == 200
     assert sum(map(len, upstream.seen[2:])) == len(rows)

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clickhouse_byoc.cli.simulate.recording import Recording, of_minutes, recorded
+from clickhouse_byoc.cli.simulate.recording import Recording, read_recording, recording_from_minutes
 from clickhouse_byoc.common.text_files import FileError
 from clickhouse_byoc.simulate.samples import samples_in
 
@@ -20,7 +20,7 @@ CPU, MEMORY = [1.5, 2.5], [4.0, 5.0]
 def saved(folder: Path, content: str | bytes) -> Recording:
     file = folder / "load.csv"
     file.write_bytes(content if isinstance(content, bytes) else content.encode())
-    return recorded(file)
+    return read_recording(file)
 
 
 SAME = {
@@ -129,7 +129,7 @@ def test_any_rows_are_read_or_refused(rows: list[list[str]], separator: str) -> 
     header = separator.join(["time", "cpu_cores", "memory_gib"])
     text = "\n".join([header, *(separator.join(row) for row in rows)])
     try:
-        found = of_minutes(samples_in(text))
+        found = recording_from_minutes(samples_in(text))
     except FileError:
         return
     assert np.isfinite(found.load.cpu_cores).all()

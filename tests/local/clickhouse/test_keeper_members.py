@@ -56,7 +56,7 @@ class Running:
                 keeper.kill()
                 keeper.running = None
                 continue
-            preparing = number in self.ensemble.standing({Standing.PREPARING})
+            preparing = number in self.ensemble.numbers_with({Standing.PREPARING})
             listed = sorted({*told, number}) if preparing else told
             write_keeper(keeper.config_file.parent, [self.addresses[n - 1] for n in listed])
             if not alive:

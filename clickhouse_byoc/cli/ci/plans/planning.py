@@ -13,7 +13,7 @@ from clickhouse_byoc.cli.ci.plans.saved_plan import PLAN, Facts, make_saved_plan
 from clickhouse_byoc.cli.ci.plans.source import Source
 from clickhouse_byoc.cli.ci.plans.steps import Step, step_of
 from clickhouse_byoc.cli.ci.risks.danger import dangers
-from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.cli.redaction import redact
 from clickhouse_byoc.operations.deployments.state_digest import state_digest
 
 if TYPE_CHECKING:
@@ -90,7 +90,7 @@ def preview(
         rules=tuple(known_rules(policy_rules(), results)) if policy_packs else (),
         failures=tuple(failures(outcome, results)),
         warnings=tuple(
-            redacted(text) for text in outcome.progress.warnings if POLICY_NOTE not in text
+            redact(text) for text in outcome.progress.warnings if POLICY_NOTE not in text
         ),
         edited=source.edited,
     )
@@ -112,4 +112,4 @@ def failures(outcome: Outcome, results: tuple[PolicyResult, ...]) -> list[str]:
     ]
     if results and outcome.progress.failures and not found:
         return []
-    return [redacted(text) for text in found]
+    return [redact(text) for text in found]

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
-from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.cli.redaction import redact
 from clickhouse_byoc.infra.state_layers import Resource, resource_of
 from clickhouse_byoc.operations.deployments.events import ANSI
 
@@ -56,7 +56,7 @@ def result_of(event: EngineEvent) -> PolicyResult | None:
     policy = event.policy_event
     if not policy:
         return None
-    message = redacted(ANSI.sub("", policy.message)).strip()
+    message = redact(ANSI.sub("", policy.message)).strip()
     text, _, remedy = message.rpartition(REMEDY) if REMEDY in message else (message, "", "")
     if NOT_RUN in text:  # keep only the reason, as rule and resource are shown separately
         text = text.rpartition(PREVIEW_PREFIX)[2]

@@ -13,7 +13,7 @@ from typing import Any
 from clickhouse_byoc.cli.ci.plans.actor import Actor
 from clickhouse_byoc.cli.ci.plans.saved_plan import SHORT_DIGEST_LENGTH, Facts, SavedPlan
 from clickhouse_byoc.cli.ci.reports.markdown import code, escape_prose, table
-from clickhouse_byoc.cli.output import plain
+from clickhouse_byoc.cli.output import json_value
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.wording import Tense, sentence
 from clickhouse_byoc.operations.durations import duration
@@ -40,7 +40,7 @@ def message(plan: SavedPlan, by: Actor) -> str:
 
 def document(record: Record) -> dict[str, Any]:
     return {
-        "at": plain(record.at),
+        "at": json_value(record.at),
         "by": record.by.name,
         "run": record.by.run,
         "stack": record.plan.facts.stack,

@@ -19,7 +19,7 @@ from clickhouse_byoc.cli.ci.reports.markdown import (
     table,
 )
 from clickhouse_byoc.cli.ci.risks.danger import TITLES, RiskCategory
-from clickhouse_byoc.cli.output import counted
+from clickhouse_byoc.cli.output import pluralize
 from clickhouse_byoc.infra.state_layers import ORDER
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.wording import WORDS, Tense, sentence
@@ -77,9 +77,9 @@ def verdict(review: Review) -> list[str]:
     else:
         causes = []
         if review.violations:
-            causes.append(counted(len(review.violations), "mandatory policy violation"))
+            causes.append(pluralize(len(review.violations), "mandatory policy violation"))
         if review.failures:
-            causes.append(counted(len(review.failures), "error"))
+            causes.append(pluralize(len(review.failures), "error"))
         lines = ["> [!CAUTION]", f"> **This cannot be applied**: {', '.join(causes)}."]
         if review.dangers:
             lines.append(f"> {danger_counts(review)}")
@@ -138,7 +138,7 @@ def changes(review: Review) -> Iterator[str]:
         if steps:
             listed = [line for step in sorted(steps, key=urgency) for line in step_lines(step)]
             yield from details_block(
-                f"{name}: {counted(len(steps), 'resource')}",
+                f"{name}: {pluralize(len(steps), 'resource')}",
                 first_lines(listed, MAX_RESOURCES, MORE),
             )
 
@@ -177,7 +177,7 @@ def policies(review: Review) -> Iterator[str]:
         f"{len(review.results_at(level))} {title}" for level, title in LEVEL_TITLES.items()
     )
     partly = " They checked only part of the plan, because it failed." if review.failures else ""
-    rules = counted(len(review.rules), "rule")
+    rules = pluralize(len(review.rules), "rule")
     yield from ("### Policies", "", f"{rules}; violations: {counts}.{partly}", "")
     for level in (Level.MANDATORY, Level.ADVISORY):
         found = review.results_at(level)
@@ -220,7 +220,7 @@ def permissions(review: Review) -> Iterator[str]:
             for change in narrower
             for line in (code(change.holder), "", *permission_lines(change)[:MAX_RIGHTS], "")
         ]
-        yield from details_block(f"narrowed: {counted(len(narrower), 'holder')}", listed)
+        yield from details_block(f"narrowed: {pluralize(len(narrower), 'holder')}", listed)
 
 
 def plan(review: Review) -> Iterator[str]:
@@ -243,4 +243,4 @@ def plan(review: Review) -> Iterator[str]:
         yield "applies exactly this plan. It fails if files, base or recorded state have changed."
     if review.warnings:
         listed = [f"- {escape_prose(text)}" for text in review.warnings[:MAX_RESULTS]]
-        yield from ("", *details_block(counted(len(review.warnings), "warning"), listed))
+        yield from ("", *details_block(pluralize(len(review.warnings), "warning"), listed))

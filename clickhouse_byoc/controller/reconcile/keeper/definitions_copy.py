@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.common.cluster_error import ClusterError
-from clickhouse_byoc.contract.keeper_ensemble import COUNTED, Standing
+from clickhouse_byoc.contract.keeper_ensemble import COUNTED_STANDINGS, Standing
 from clickhouse_byoc.contract.keeper_recovery import RecoveryPhase
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.moments import moment_text
@@ -67,6 +67,6 @@ def serving_address(warehouse: Warehouse, observed: WarehouseObservation) -> str
 
 def volumes_are_lost(warehouse: Warehouse, observed: WarehouseObservation) -> bool:
     """Too few members have their data for a majority. One that is leaving may still vote."""
-    voting = warehouse.ensemble.standing({*COUNTED, Standing.LEAVING})
+    voting = warehouse.ensemble.numbers_with({*COUNTED_STANDINGS, Standing.LEAVING})
     lost = sum(each.lost for number, each in observed.members.items() if number in voting)
     return bool(voting) and 2 * lost >= len(voting)

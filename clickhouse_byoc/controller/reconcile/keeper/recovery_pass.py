@@ -13,7 +13,7 @@ import structlog
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.keeper_ensemble import Standing
-from clickhouse_byoc.contract.keeper_recovery import Recovery, RecoveryPhase, limited
+from clickhouse_byoc.contract.keeper_recovery import Recovery, RecoveryPhase, limit_notes
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.controller.cluster import Login, Peer, WarehouseObservation
@@ -122,7 +122,7 @@ class RecoveryPass:
             return replace(recovery, phase=RecoveryPhase.REFUSED, message=self.refusal, notes=())
         answering = [each.peer for each in self.replicas if each.ready]
         lost = [n for peer in answering for n in self.tools.replicas.prepare_stop(self.login, peer)]
-        notes = limited([*recovery.notes, *lost])
+        notes = limit_notes([*recovery.notes, *lost])
         if len(notes) > len(recovery.notes):
             return replace(recovery, notes=notes)
         if waiting := self.stop_all() or self.refusal:
@@ -144,7 +144,7 @@ class RecoveryPass:
                 "users, roles, grants, functions, named collections and workloads are as they"
                 f" were at {moment_text(copy.changed_at)}, when their copy last changed"
             )
-        notes = limited([note, *recovery.notes])
+        notes = limit_notes([note, *recovery.notes])
         return replace(recovery, phase=RecoveryPhase.RESTORING, message="", notes=notes)
 
     def restore_tables(self, recovery: Recovery) -> Recovery:
@@ -181,7 +181,7 @@ class RecoveryPass:
             recovery,
             phase=RecoveryPhase.RESTARTING,
             message="",
-            notes=limited([*recovery.notes, *notes]),
+            notes=limit_notes([*recovery.notes, *notes]),
             renumbered_at=recovery.started_at,
         )
 

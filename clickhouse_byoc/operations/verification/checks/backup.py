@@ -6,12 +6,17 @@ from dataclasses import dataclass
 
 from clickhouse_byoc.contract.credentials import PASSWORD_KEYS
 from clickhouse_byoc.operations.backups.backups import (
-    REFUSED,
+    REFUSAL_REASONS,
     Source,
     describe_backup,
     describe_restore,
 )
-from clickhouse_byoc.operations.backups.view import BackupView, RestoreView, restore_view, sized
+from clickhouse_byoc.operations.backups.view import (
+    BackupView,
+    RestoreView,
+    format_bytes,
+    restore_view,
+)
 from clickhouse_byoc.operations.services import state as service_state
 from clickhouse_byoc.operations.sql.target import find_target, kept_password
 from clickhouse_byoc.operations.verification.checks.check import Check
@@ -43,7 +48,11 @@ def observe_backup(scratch: Scratch) -> BackupView:
 def has_ended(view: BackupView) -> bool:
     """The controller would wait minutes before it repeats a failed attempt."""
     is_retried = view.phase == "Pending" and view.attempt > 0 and bool(view.message)
-    return view.phase in ("Done", "Failed", "Incomplete") or view.reason in REFUSED or is_retried
+    return (
+        view.phase in ("Done", "Failed", "Incomplete")
+        or view.reason in REFUSAL_REASONS
+        or is_retried
+    )
 
 
 def judge_backup(view: BackupView) -> Verdict:
@@ -51,7 +60,7 @@ def judge_backup(view: BackupView) -> Verdict:
         return failed(f"The backup is {view.phase}: {view.message or view.reason}", BACKUP_BUCKET)
     if not any((each.table, each.rows) == (TABLE, ROWS) for each in view.tables):
         return failed(f"The backup lacks the {ROWS:,} rows of the table {TABLE}.", REPORT)
-    return ok(f"{view.files} files with {sized(view.size_bytes)} are in the backup bucket.")
+    return ok(f"{view.files} files with {format_bytes(view.size_bytes)} are in the backup bucket.")
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -40,7 +40,7 @@ def observe_sleep(scratch: Scratch) -> Sleep:
     before = scratch.ask_service(checksum_of(TABLE)).require()
     time.sleep(2 * scratch.poller.pause_s)  # a query in the same second would cancel the request
     scratch.services.sleep(scratch.name)
-    scratch.poller.until(scratch.view, service_state.idle, service_state.describe)
+    scratch.poller.until(scratch.view, service_state.is_idle, service_state.describe)
     pods = [pod for pod in scratch.pods() if SERVICE_LABEL in pod["metadata"]["labels"]]
     scratch.poller.show("asleep; a query waits for the first replica")
     started_s = time.monotonic()

@@ -31,7 +31,7 @@ from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.warehouses.server.credentials import random_password
 
-AT_ONCE = timedelta(0)
+NO_GRACE_PERIOD = timedelta(0)
 """The old password is revoked, because it may have leaked."""
 QUERY_ENDPOINT = SERVICE + "/serviceQueryEndpoint"
 
@@ -40,18 +40,18 @@ router = APIRouter()
 
 @router.patch(SERVICE + "/password")
 def change_password(
-    known: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)], asked: PasswordBody
+    access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)], asked: PasswordBody
 ) -> Response:
     """All services of a warehouse share it."""
-    warehouses, name = warehouses_of(known), known.service.warehouse_name
+    warehouses, name = warehouses_of(access), access.service.warehouse_name
     result: dict[str, Any] = {}
     if asked.new_password_hash is None:
         result["password"] = random_password()
-        warehouses.change_password(name, result["password"], AT_ONCE)
+        warehouses.change_password(name, result["password"], NO_GRACE_PERIOD)
     else:
-        warehouses.change_password_hash(name, in_hex(asked.new_password_hash), AT_ONCE)
-    known.record("service_update_password", service_id=known.service_id)
-    return success(known.request, result)
+        warehouses.change_password_hash(name, in_hex(asked.new_password_hash), NO_GRACE_PERIOD)
+    access.record("service_update_password", service_id=access.service_id)
+    return success(access.request, result)
 
 
 def in_hex(encoded: str) -> str:
@@ -63,56 +63,56 @@ def in_hex(encoded: str) -> str:
 
 @router.get(SERVICE + "/privateEndpointConfig")
 def private_endpoint_config(
-    known: Annotated[ServiceAccess, on_service(Permission.VIEW_PRIVATE_ENDPOINTS)],
+    access: Annotated[ServiceAccess, on_service(Permission.VIEW_PRIVATE_ENDPOINTS)],
 ) -> Response:
     """Empty without private link. Clients need an answer in any case."""
     result = {"endpointServiceId": "", "privateDnsHostname": ""}
     with suppress(OperationError, OSError):
-        found = known.plane.infrastructures.private_endpoint(known.service.infrastructure)
-        hostname = f"{known.service.name}.{found.hostname}"
+        found = access.plane.infrastructures.private_endpoint(access.service.infrastructure)
+        hostname = f"{access.service.name}.{found.hostname}"
         result = {"endpointServiceId": found.service, "privateDnsHostname": hostname}
-    return success(known.request, result)
+    return success(access.request, result)
 
 
 @router.post(SERVICE + "/privateEndpoint")
 def add_private_endpoint(
-    known: Annotated[ServiceAccess, on_service(Permission.MANAGE_PRIVATE_ENDPOINTS)],
+    access: Annotated[ServiceAccess, on_service(Permission.MANAGE_PRIVATE_ENDPOINTS)],
     asked: PrivateEndpointBody,
 ) -> Response:
     entry = asked.model_dump(exclude_none=True)
 
-    def added(spec: Document) -> Document:
+    def with_endpoint(spec: Document) -> Document:
         return {"privateEndpoints": private_endpoints_after(spec, [entry], {asked.id})}
 
-    services_of(known).edit(known.service.name, added)
-    known.record(
-        "service_update_private_endpoints", service_id=known.service_id, after={"added": entry}
+    services_of(access).edit(access.service.name, with_endpoint)
+    access.record(
+        "service_update_private_endpoints", service_id=access.service_id, after={"added": entry}
     )
-    infrastructure = known.service.infrastructure
+    infrastructure = access.service.infrastructure
     place = {"cloudProvider": infrastructure.cloud_provider, "region": infrastructure.region_id}
-    return success(known.request, entry | place)
+    return success(access.request, entry | place)
 
 
 @router.get(QUERY_ENDPOINT)
 def query_endpoint(
-    known: Annotated[ServiceAccess, on_service(Permission.VIEW_QUERY_ENDPOINTS)],
+    access: Annotated[ServiceAccess, on_service(Permission.VIEW_QUERY_ENDPOINTS)],
 ) -> Response:
-    with known.plane.database.read() as session:
-        found = session.get(QueryEndpoint, known.service_id)
+    with access.plane.database.read() as session:
+        found = session.get(QueryEndpoint, access.service_id)
     if found is None:
         raise ApiError(Problem.NOT_FOUND, "The service has no query endpoint.")
-    return success(known.request, endpoint_document(found))
+    return success(access.request, endpoint_document(found))
 
 
 @router.post(QUERY_ENDPOINT)
 def replace_query_endpoint(
-    known: Annotated[ServiceAccess, on_service(Permission.MANAGE_QUERY_ENDPOINTS)],
+    access: Annotated[ServiceAccess, on_service(Permission.MANAGE_QUERY_ENDPOINTS)],
     asked: QueryEndpointBody,
 ) -> Response:
-    with known.plane.database.write() as session:
-        refuse_unknown_keys(session, known, asked)
-        found = session.get(QueryEndpoint, known.service_id) or QueryEndpoint(
-            service_id=known.service_id, organization_id=known.organization_id
+    with access.plane.database.write() as session:
+        refuse_unknown_keys(session, access, asked)
+        found = session.get(QueryEndpoint, access.service_id) or QueryEndpoint(
+            service_id=access.service_id, organization_id=access.organization_id
         )
         before = endpoint_document(found) if found.id else None
         found.roles = list(asked.roles)
@@ -122,18 +122,18 @@ def replace_query_endpoint(
         session.flush()
         result = endpoint_document(found)
         session.add(
-            known.activity(
+            access.activity(
                 "service_update_query_endpoints",
-                service_id=known.service_id,
+                service_id=access.service_id,
                 before=before,
                 after=result,
             )
         )
-    return success(known.request, result)
+    return success(access.request, result)
 
 
-def refuse_unknown_keys(session: Session, known: ServiceAccess, asked: QueryEndpointBody) -> None:
-    own = select(Key.id).where(Key.organization_id == known.organization_id)
+def refuse_unknown_keys(session: Session, access: ServiceAccess, asked: QueryEndpointBody) -> None:
+    own = select(Key.id).where(Key.organization_id == access.organization_id)
     unknown = set(asked.open_api_keys) - set(session.scalars(own))
     if unknown:
         names = ", ".join(sorted(map(str, unknown)))
@@ -151,12 +151,12 @@ def endpoint_document(found: QueryEndpoint) -> dict[str, Any]:
 
 @router.delete(QUERY_ENDPOINT)
 def delete_query_endpoint(
-    known: Annotated[ServiceAccess, on_service(Permission.MANAGE_QUERY_ENDPOINTS)],
+    access: Annotated[ServiceAccess, on_service(Permission.MANAGE_QUERY_ENDPOINTS)],
 ) -> Response:
-    with known.plane.database.write() as session:
-        if found := session.get(QueryEndpoint, known.service_id):
+    with access.plane.database.write() as session:
+        if found := session.get(QueryEndpoint, access.service_id):
             session.delete(found)
             session.add(
-                known.activity("service_update_query_endpoints", service_id=known.service_id)
+                access.activity("service_update_query_endpoints", service_id=access.service_id)
             )
-    return success(known.request)
+    return success(access.request)

@@ -15,7 +15,7 @@ from clickhouse_byoc.contract.limits import (
     MAX_ENDPOINT_ID_LENGTH,
     MAX_RULE_NAME_LENGTH,
 )
-from clickhouse_byoc.contract.service_schema import MOST_TAGS, TAG_KEY, TAG_VALUE
+from clickhouse_byoc.contract.service_schema import MAX_TAGS, TAG_KEY, TAG_VALUE
 from clickhouse_byoc.operations.services.allowlist import Network, cidr_of
 from clickhouse_byoc.operations.services.scaling import Scaling
 from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry
@@ -78,8 +78,8 @@ class ScalingBody(Body):
 
     def scaling(self) -> Scaling:
         return Scaling(
-            min_gib=self.min_replica_memory_gb or of_one(self.min_total_memory_gb),
-            max_gib=self.max_replica_memory_gb or of_one(self.max_total_memory_gb),
+            min_gib=self.min_replica_memory_gb or per_replica(self.min_total_memory_gb),
+            max_gib=self.max_replica_memory_gb or per_replica(self.max_total_memory_gb),
             replicas=self.num_replicas,
             min_replicas=self.min_replicas,
             max_replicas=self.max_replicas,
@@ -89,7 +89,7 @@ class ScalingBody(Body):
         )
 
 
-def of_one(total_gib: int | None) -> int | None:
+def per_replica(total_gib: int | None) -> int | None:
     return None if total_gib is None else total_gib // WORKERS
 
 
@@ -104,7 +104,7 @@ class NewServiceBody(ScalingBody):
     is_readonly: bool | None = None
     backup_id: UUID | None = None
     release_channel: Literal["slow", "default", "fast"] | None = None
-    tags: tuple[TagBody, ...] = Field(default=(), max_length=MOST_TAGS)
+    tags: tuple[TagBody, ...] = Field(default=(), max_length=MAX_TAGS)
     has_transparent_data_encryption: bool | None = None
     endpoints: tuple[EndpointBody, ...] = ()
     compliance_type: str | None = None

@@ -67,7 +67,7 @@ from clickhouse_byoc.server.services.service_document import service_document
 from clickhouse_byoc.server.services.service_state import (
     CAN_BE_DELETED,
     ServiceState,
-    signs_in,
+    state_inputs,
     state_of,
 )
 
@@ -90,38 +90,38 @@ router = APIRouter()
 
 @router.get(SERVICES)
 def services(
-    known: Annotated[OrganizationAccess, on_organization()],
+    access: Annotated[OrganizationAccess, on_organization()],
     filter: Annotated[tuple[str, ...], Query()] = (),
 ) -> Response:
-    return services_answer(known, wanted_tags(filter))
+    return services_answer(access, wanted_tags(filter))
 
 
 @router.get(SERVICE)
-def service(known: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]) -> Response:
-    return service_answer(known)
+def service(access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]) -> Response:
+    return service_answer(access)
 
 
 @router.post(SERVICES)
 def create_service(
-    known: Annotated[
+    access: Annotated[
         OrganizationAccess, on_organization(Permission.CREATE_SERVICE, Permission.MANAGE_SERVICE)
     ],
     asked: NewServiceBody,
 ) -> Response:
     refuse_mysql(asked.endpoints)
-    infrastructure = chosen_infrastructure(known, asked)
-    cluster = known.plane.clusters.cluster(infrastructure)
-    request = request_for(known, infrastructure, asked)
+    infrastructure = chosen_infrastructure(access, asked)
+    cluster = access.plane.clusters.cluster(infrastructure)
+    request = request_for(access, infrastructure, asked)
     refuse_new_service_beyond_quotas(
-        known.plane,
+        access.plane,
         infrastructure,
         replicas=largest_replicas(draft_service(service_spec(request, ""))),
         warehouse=request.warehouse,
     )
     created = ServiceCreation(cluster=cluster).create(request)
     service_id = uid_of(created.service)
-    known.record("service_create", service_id=service_id, after={"name": asked.name})
-    return success(known.request, created_document(infrastructure, created))
+    access.record("service_create", service_id=service_id, after={"name": asked.name})
+    return success(access.request, created_document(infrastructure, created))
 
 
 def created_document(infrastructure: Infrastructure, created: CreatedService) -> Document:
@@ -129,15 +129,17 @@ def created_document(infrastructure: Infrastructure, created: CreatedService) ->
     return {"service": document, "password": created.password}
 
 
-def chosen_infrastructure(known: OrganizationAccess, asked: NewServiceBody) -> Infrastructure:
+def chosen_infrastructure(access: OrganizationAccess, asked: NewServiceBody) -> Infrastructure:
     """The one with this id, that of the warehouse, or the only one in the region."""
     found = [
         each
-        for each in known.plane.clusters.infrastructures(known.organization_id)
+        for each in access.plane.clusters.infrastructures(access.organization_id)
         if each.state != InfrastructureState.TERMINATED
         and (each.cloud_provider, each.region_id) == (asked.provider, asked.region)
         and asked.byoc_id in (None, each.id)
-        and (asked.data_warehouse_id is None or has_warehouse(known, each, asked.data_warehouse_id))
+        and (
+            asked.data_warehouse_id is None or has_warehouse(access, each, asked.data_warehouse_id)
+        )
     ]
     if len(found) == 1:
         return found[0]
@@ -153,15 +155,15 @@ def chosen_infrastructure(known: OrganizationAccess, asked: NewServiceBody) -> I
 
 
 def has_warehouse(
-    known: OrganizationAccess, infrastructure: Infrastructure, warehouse_id: UUID
+    access: OrganizationAccess, infrastructure: Infrastructure, warehouse_id: UUID
 ) -> bool:
-    return known.plane.clusters.state(infrastructure).find(WAREHOUSE, warehouse_id) is not None
+    return access.plane.clusters.state(infrastructure).find(WAREHOUSE, warehouse_id) is not None
 
 
 def request_for(
-    known: OrganizationAccess, infrastructure: Infrastructure, asked: NewServiceBody
+    access: OrganizationAccess, infrastructure: Infrastructure, asked: NewServiceBody
 ) -> ServiceRequest:
-    state = known.plane.clusters.state(infrastructure)
+    state = access.plane.clusters.state(infrastructure)
     spec: dict[str, Any] = {}
     # The API offers no way back to data that is kept, nor to delete it later. Backups stay.
     fixed = {"dataRetention": "delete"}
@@ -172,7 +174,7 @@ def request_for(
             problem = f"backupId: there is no backup {asked.backup_id} in this region."
             raise ApiError(Problem.BAD_REQUEST, problem)
         source = Source(backup=backup["metadata"]["name"])
-        backups = Backups(cluster=known.plane.clusters.cluster(infrastructure))
+        backups = Backups(cluster=access.plane.clusters.cluster(infrastructure))
         spec = backups.restored_spec(source, encrypted=encrypted)
     elif encrypted:
         spec = {"encryption": {}}
@@ -192,7 +194,7 @@ def request_for(
 
 @router.patch(SERVICE)
 def change_service(
-    known: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)], asked: ServiceChange
+    access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)], asked: ServiceChange
 ) -> Response:
     refuse_mysql(asked.endpoints)
     if asked.transparent_data_encryption_key_id is not None:
@@ -201,34 +203,36 @@ def change_service(
         )
     if asked.enable_core_dumps:
         raise ApiError(Problem.FORBIDDEN, "Core dumps are not available in this organization.")
-    before = known.service.warehouse_spec.channel.value
+    before = access.service.warehouse_spec.channel.value
     if asked.release_channel is not None:
         # The whole warehouse has one channel, so the primary's permission counts as well.
-        known.require(Permission.MANAGE_SERVICE, primary_id(known))
-        require_warehouse(known)
-    changed = services_of(known).edit(known.service.name, lambda spec: changed_fields(spec, asked))
-    record_changes(known, changed)
+        access.require(Permission.MANAGE_SERVICE, primary_id(access))
+        require_warehouse(access)
+    changed = services_of(access).edit(
+        access.service.name, lambda spec: changed_fields(spec, asked)
+    )
+    record_changes(access, changed)
     if asked.release_channel not in (None, before):
         change = {"channel": asked.release_channel}
-        warehouses_of(known).change(known.service.warehouse_name, change)
-        known.record(
+        warehouses_of(access).change(access.service.warehouse_name, change)
+        access.record(
             "service_update_release_channel",
-            service_id=known.service_id,
+            service_id=access.service_id,
             before={"releaseChannel": before},
             after={"releaseChannel": asked.release_channel},
         )
-    return changed_answer(known)
+    return changed_answer(access)
 
 
 def changed_fields(spec: Document, asked: ServiceChange) -> Document:
     found: Document = {}
     if asked.name is not None:
         found["displayName"] = asked.name
-    if access := asked.ip_access_list:
+    if addresses := asked.ip_access_list:
         found["allowlist"] = allowlist_after(
             draft_service(spec).allowlist,
-            [each.network() for each in access.add],
-            [each.source for each in access.remove],
+            [each.network() for each in addresses.add],
+            [each.source for each in addresses.remove],
         )
     if tags := asked.tags:
         added = {each.key: each.value or "" for each in tags.add}
@@ -239,11 +243,11 @@ def changed_fields(spec: Document, asked: ServiceChange) -> Document:
     return differing_fields(spec, found)
 
 
-def record_changes(known: ServiceAccess, changed: Document) -> None:
+def record_changes(access: ServiceAccess, changed: Document) -> None:
     for activity, fields in ACTIVITIES.items():
-        old, new = (shown_fields(each, fields) for each in (known.service.document, changed))
+        old, new = (shown_fields(each, fields) for each in (access.service.document, changed))
         if old != new:
-            known.record(activity, service_id=known.service_id, before=old, after=new)
+            access.record(activity, service_id=access.service_id, before=old, after=new)
 
 
 def shown_fields(service: Document, names: Sequence[str]) -> Document:
@@ -251,26 +255,26 @@ def shown_fields(service: Document, names: Sequence[str]) -> Document:
     return {SHOWN_AS.get(name, name): stored.get(name) or None for name in names}
 
 
-def require_warehouse(known: ServiceAccess) -> None:
-    if known.service.warehouse is None:
+def require_warehouse(access: ServiceAccess) -> None:
+    if access.service.warehouse is None:
         raise OperationError("The warehouse of the service does not exist yet.", "Try again.")
 
 
-def primary_id(known: ServiceAccess) -> UUID:
-    cluster = known.plane.rendered.of(known.service.infrastructure, known.service.state)
+def primary_id(access: ServiceAccess) -> UUID:
+    cluster = access.plane.rendered.of(access.service.infrastructure, access.service.state)
     found = (
         each.id
         for each in cluster.services
-        if each.spec.is_primary and each.spec.warehouse == known.service.warehouse_name
+        if each.spec.is_primary and each.spec.warehouse == access.service.warehouse_name
     )
-    return next(found, known.service_id)
+    return next(found, access.service_id)
 
 
 @router.patch(SERVICE + "/state")
-def change_state(known: Annotated[ServiceAccess, on_service()], asked: StateBody) -> Response:
+def change_state(access: Annotated[ServiceAccess, on_service()], asked: StateBody) -> Response:
     if asked.command != "awake":
-        known.require(Permission.MANAGE_SERVICE, known.service_id)
-    changes, name = services_of(known), known.service.name
+        access.require(Permission.MANAGE_SERVICE, access.service_id)
+    changes, name = services_of(access), access.service.name
     match asked.command:
         case "start":
             changes.start(name)
@@ -279,30 +283,30 @@ def change_state(known: Annotated[ServiceAccess, on_service()], asked: StateBody
         case "awake":
             changes.wake(name)
     activity = {"start": "service_start", "stop": "service_stop", "awake": "service_awaken"}
-    known.record(activity[asked.command], service_id=known.service_id)
-    return changed_answer(known)
+    access.record(activity[asked.command], service_id=access.service_id)
+    return changed_answer(access)
 
 
 @router.delete(SERVICE)
 def delete_service(
-    known: Annotated[ServiceAccess, on_service(Permission.DELETE_SERVICE)], force: bool = False
+    access: Annotated[ServiceAccess, on_service(Permission.DELETE_SERVICE)], force: bool = False
 ) -> Response:
     """Deletion is asynchronous. Until it finishes, the service is in the state terminating.
     `force` is not in the cloud's API: it stands for a stop and a deletion in one request."""
-    state = state_of(signs_in(known.service.spec, known.service.status))
+    state = state_of(state_inputs(access.service.spec, access.service.status))
     if force and state in (ServiceState.RUNNING, ServiceState.PARTIALLY_RUNNING):
-        known.require(Permission.MANAGE_SERVICE, known.service_id)
+        access.require(Permission.MANAGE_SERVICE, access.service_id)
     elif state not in CAN_BE_DELETED:
         allowed = ", ".join(sorted(CAN_BE_DELETED))
         raise ApiError(
             Problem.CONFLICT,
             f"A service can be deleted in the states {allowed}. Current state: '{state}'",
         )
-    services_of(known).delete_with_warehouse(known.service.name)
-    with known.plane.database.write() as session:
-        session.execute(delete(QueryEndpoint).where(QueryEndpoint.service_id == known.service_id))
-        session.add(known.activity("service_delete", service_id=known.service_id))
-    return success(known.request)
+    services_of(access).delete_with_warehouse(access.service.name)
+    with access.plane.database.write() as session:
+        session.execute(delete(QueryEndpoint).where(QueryEndpoint.service_id == access.service_id))
+        session.add(access.activity("service_delete", service_id=access.service_id))
+    return success(access.request)
 
 
 def refuse_mysql(endpoints: tuple[EndpointBody, ...]) -> None:
@@ -310,12 +314,14 @@ def refuse_mysql(endpoints: tuple[EndpointBody, ...]) -> None:
         raise ApiError(Problem.FORBIDDEN, "MySQL endpoints are not available in this organization.")
 
 
-def services_of(known: ServiceAccess) -> Services:
+def services_of(access: ServiceAccess) -> Services:
     return Services(
-        cluster=known.plane.clusters.cluster(known.service.infrastructure),
-        check_spec=partial(refuse_growth_beyond_quotas, known.plane, known.service.infrastructure),
+        cluster=access.plane.clusters.cluster(access.service.infrastructure),
+        check_spec=partial(
+            refuse_growth_beyond_quotas, access.plane, access.service.infrastructure
+        ),
     )
 
 
-def warehouses_of(known: ServiceAccess) -> Warehouses:
-    return Warehouses(cluster=known.plane.clusters.cluster(known.service.infrastructure))
+def warehouses_of(access: ServiceAccess) -> Warehouses:
+    return Warehouses(cluster=access.plane.clusters.cluster(access.service.infrastructure))

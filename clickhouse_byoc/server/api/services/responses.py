@@ -24,32 +24,32 @@ INCOMPLETE = "X-Incomplete"
 """Sent with a list if a cluster was never reached. Names its infrastructure."""
 
 
-def service_answer(known: ServiceAccess) -> Response:
-    return answer_with(known, known.service)
+def service_answer(access: ServiceAccess) -> Response:
+    return answer_with(access, access.service)
 
 
-def changed_answer(known: ServiceAccess) -> Response:
+def changed_answer(access: ServiceAccess) -> Response:
     """After a change: the service is looked up again."""
-    found = known.plane.clusters.service(known.organization_id, known.service_id)
-    return answer_with(known, found or known.service)
+    found = access.plane.clusters.service(access.organization_id, access.service_id)
+    return answer_with(access, found or access.service)
 
 
-def answer_with(known: ServiceAccess, found: KnownService) -> Response:
+def answer_with(access: ServiceAccess, found: KnownService) -> Response:
     state = found.state
-    cluster = known.plane.rendered.of(found.infrastructure, state)
+    cluster = access.plane.rendered.of(found.infrastructure, state)
     # What the list leaves out cannot be read. Rendering it again raises the reason.
-    service = cluster.by_id.get(known.service_id) or render_service(
+    service = cluster.by_id.get(access.service_id) or render_service(
         found.infrastructure, state, found.document
     )
-    return answer(known.request, [with_age(service.text, state)], [state])
+    return answer(access.request, [with_age(service.text, state)], [state])
 
 
-def services_answer(known: OrganizationAccess, tags: dict[str, str | None]) -> Response:
+def services_answer(access: OrganizationAccess, tags: dict[str, str | None]) -> Response:
     """`tags` maps keys to values; None stands for any value."""
-    plane = known.plane
-    admitted = visible(known)
+    plane = access.plane
+    admitted = visible_services(access)
     states, texts = [], []
-    for infrastructure in plane.clusters.recent_infrastructures(known.organization_id):
+    for infrastructure in plane.clusters.recent_infrastructures(access.organization_id):
         state = plane.clusters.state(infrastructure)
         cluster = plane.rendered.of(infrastructure, state)
         states.append(state)
@@ -61,23 +61,23 @@ def services_answer(known: OrganizationAccess, tags: dict[str, str | None]) -> R
             for each in cluster.services
             if (admitted is None or admitted(each.id)) and has_tags(each.tags, tags)
         ]
-    found = answer(known.request, [b"[", *separated(texts), b"]"], states)
-    if unseen := plane.clusters.unseen(known.organization_id):
+    found = answer(access.request, [b"[", *comma_separated_chunks(texts), b"]"], states)
+    if unseen := plane.clusters.unseen_infrastructures(access.organization_id):
         found.headers[INCOMPLETE] = str(unseen.id)
     return found
 
 
-def visible(known: OrganizationAccess) -> Callable[[UUID], bool] | None:
+def visible_services(access: OrganizationAccess) -> Callable[[UUID], bool] | None:
     """None if the caller may see every service."""
-    policies = known.caller.policies.get(known.organization_id, ())
+    policies = access.caller.policies.get(access.organization_id, ())
     by_service = any(
         each.startswith("instance/") and each != "instance/*"
         for policy in policies
         for each in policy.resources
     )
-    if not by_service and known.may(Permission.VIEW_SERVICE, UNNAMED_SERVICE):
+    if not by_service and access.may(Permission.VIEW_SERVICE, UNNAMED_SERVICE):
         return None
-    return lambda service_id: known.may(Permission.VIEW_SERVICE, service_id)
+    return lambda service_id: access.may(Permission.VIEW_SERVICE, service_id)
 
 
 def with_age(text: bytes, state: ClusterState) -> bytes:
@@ -86,7 +86,7 @@ def with_age(text: bytes, state: ClusterState) -> bytes:
     return text[:-1] + b',"lastSeenAt":"' + instant(state.seen_at).encode() + b'"}'
 
 
-def separated(texts: Iterable[bytes]) -> Iterator[bytes]:
+def comma_separated_chunks(texts: Iterable[bytes]) -> Iterator[bytes]:
     """Joins many short ones, and leaves a long one as it is."""
     found = list(filter(None, texts))
     if len(found) == 1:

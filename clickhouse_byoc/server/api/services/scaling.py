@@ -41,26 +41,26 @@ Viewer = Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]
 
 @router.patch(SERVICE + "/replicaScaling")
 @router.patch(SERVICE + "/scaling")
-def change_scaling(known: Scaler, asked: ScalingBody) -> Response:
+def change_scaling(access: Scaler, asked: ScalingBody) -> Response:
     """`scaling` is the deprecated path."""
-    record_changes(known, services_of(known).rescale(known.service.name, asked.scaling()))
-    return changed_answer(known)
+    record_changes(access, services_of(access).rescale(access.service.name, asked.scaling()))
+    return changed_answer(access)
 
 
 @router.get(SERVICE + "/scalingSchedule")
-def schedule(known: Viewer) -> Response:
-    if not known.service.spec.schedule:
+def schedule(access: Viewer) -> Response:
+    if not access.service.spec.schedule:
         raise ApiError(Problem.NOT_FOUND, "The service has no scaling schedule.")
-    return success(known.request, schedule_document(known.service.spec, known.service.status))
+    return success(access.request, schedule_document(access.service.spec, access.service.status))
 
 
 @router.post(SERVICE + "/scalingSchedule")
-def replace_schedule(known: Scaler, asked: ScheduleBody) -> Response:
+def replace_schedule(access: Scaler, asked: ScheduleBody) -> Response:
     """An empty list removes the schedule."""
     if not asked.entries:
-        remove(known)
-        return success(known.request, {"entries": [], "baseConfig": {}})
-    base = base_sizes(known.service.spec, known.service.status)
+        remove(access)
+        return success(access.request, {"entries": [], "baseConfig": {}})
+    base = base_sizes(access.service.spec, access.service.status)
     own = {
         "autoscaling_mode": base.mode,
         "idle_scaling": base.sleeps,
@@ -68,12 +68,12 @@ def replace_schedule(known: Scaler, asked: ScheduleBody) -> Response:
     }
     entries = [entry_of(each, own) for each in asked.entries]
     today = datetime.now(UTC).date()
-    changed = services_of(known).edit(
-        known.service.name, lambda spec: {"schedule": rules(entries, spec, today)}
+    changed = services_of(access).edit(
+        access.service.name, lambda spec: {"schedule": rules(entries, spec, today)}
     )
-    known.record("service_update_autoscaling_schedule", service_id=known.service_id)
+    access.record("service_update_autoscaling_schedule", service_id=access.service_id)
     return success(
-        known.request, schedule_document(service_from(changed), changed.get("status") or {})
+        access.request, schedule_document(service_from(changed), changed.get("status") or {})
     )
 
 
@@ -85,23 +85,23 @@ def entry_of(asked: EntryBody, own: dict[str, Any]) -> WeeklyEntry:
 
 
 @router.delete(SERVICE + "/scalingSchedule")
-def delete_schedule(known: Scaler) -> Response:
-    remove(known)
-    return success(known.request)
+def delete_schedule(access: Scaler) -> Response:
+    remove(access)
+    return success(access.request)
 
 
-def remove(known: ServiceAccess) -> None:
+def remove(access: ServiceAccess) -> None:
     """Restores the sizes from before an active entry."""
-    services_of(known).rescale(known.service.name, Scaling(schedule=()))
-    known.record("service_update_autoscaling_schedule", service_id=known.service_id)
+    services_of(access).rescale(access.service.name, Scaling(schedule=()))
+    access.record("service_update_autoscaling_schedule", service_id=access.service_id)
 
 
 @router.get(SERVICE + "/upgradeWindow")
-def upgrade_window(known: Viewer) -> Response:
-    window = known.service.warehouse_spec.window
+def upgrade_window(access: Viewer) -> Response:
+    window = access.service.warehouse_spec.window
     if window is None:
         raise ApiError(Problem.NOT_FOUND, "The service has no upgrade window.")
-    return success(known.request, window_document(DAYS[window.weekday], window.start_hour))
+    return success(access.request, window_document(DAYS[window.weekday], window.start_hour))
 
 
 def window_document(day: str, start_hour: int) -> Document:
@@ -113,23 +113,23 @@ def window_document(day: str, start_hour: int) -> Document:
 
 
 @router.put(SERVICE + "/upgradeWindow")
-def set_upgrade_window(known: Manager, asked: WindowBody) -> Response:
+def set_upgrade_window(access: Manager, asked: WindowBody) -> Response:
     day = SUNDAY_FIRST[asked.weekday]
-    change_window(known, {"weekday": day, "startHourUtc": asked.start_hour_utc})
-    return success(known.request, window_document(day, asked.start_hour_utc))
+    change_window(access, {"weekday": day, "startHourUtc": asked.start_hour_utc})
+    return success(access.request, window_document(day, asked.start_hour_utc))
 
 
 @router.delete(SERVICE + "/upgradeWindow")
-def delete_upgrade_window(known: Manager) -> Response:
-    change_window(known, None)
-    return success(known.request)
+def delete_upgrade_window(access: Manager) -> Response:
+    change_window(access, None)
+    return success(access.request)
 
 
-def change_window(known: ServiceAccess, window: Document | None) -> None:
-    if not known.service.spec.is_primary:
+def change_window(access: ServiceAccess, window: Document | None) -> None:
+    if not access.service.spec.is_primary:
         raise ApiError(Problem.BAD_REQUEST, "cannot set upgrade window on a secondary service")
-    require_warehouse(known)
-    warehouses_of(known).change(known.service.warehouse_name, {"maintenanceWindow": window})
-    known.record(
-        "service_update_upgrade_window", service_id=known.service_id, after={"window": window}
+    require_warehouse(access)
+    warehouses_of(access).change(access.service.warehouse_name, {"maintenanceWindow": window})
+    access.record(
+        "service_update_upgrade_window", service_id=access.service_id, after={"window": window}
     )

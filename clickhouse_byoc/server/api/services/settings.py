@@ -23,17 +23,19 @@ Viewer = Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]
 
 
 @router.get(SETTINGS)
-def settings(known: Viewer) -> Response:
-    found = [{"name": name, "value": shown(value)} for name, value in own(known).items()]
-    return success(known.request, {"settings": found})
+def settings(access: Viewer) -> Response:
+    found = [
+        {"name": name, "value": api_value(value)} for name, value in own_settings(access).items()
+    ]
+    return success(access.request, {"settings": found})
 
 
 @router.get(SETTINGS + "/schema")
-def schema(known: Viewer) -> Response:
-    return success(known.request, {"settings": list(map(described, QUERY_SETTINGS))})
+def schema(access: Viewer) -> Response:
+    return success(access.request, {"settings": list(map(setting_schema, QUERY_SETTINGS))})
 
 
-def described(setting: QuerySetting) -> dict[str, Any]:
+def setting_schema(setting: QuerySetting) -> dict[str, Any]:
     named = {bool: "boolean", int: "integer", str: "string"}
     texts = f" One of {', '.join(setting.choices)}." if setting.choices else ""
     return {
@@ -42,55 +44,55 @@ def described(setting: QuerySetting) -> dict[str, Any]:
         "description": setting.description + texts,
         "enum": [0, 1] if isinstance(setting.default, bool) else None,
         "warning": setting.warning or None,
-        "example": str(shown(setting.default)),
+        "example": str(api_value(setting.default)),
     }
 
 
 @router.patch(SETTINGS)
-def change_settings(known: Manager, asked: SettingsBody) -> Response:
+def change_settings(access: Manager, asked: SettingsBody) -> Response:
     values = checked_settings(asked.settings)
-    change(known, dict(values))
+    change(access, dict(values))
     warnings = [
         {"name": name, "message": known_setting(name).warning}
         for name in values
         if known_setting(name).warning
     ]
-    shown_values = {name: shown(value) for name, value in values.items()}
-    return success(known.request, {"settings": shown_values, "warnings": warnings})
+    shown_values = {name: api_value(value) for name, value in values.items()}
+    return success(access.request, {"settings": shown_values, "warnings": warnings})
 
 
 @router.get(SETTINGS + "/{name}")
-def setting(known: Viewer, name: str) -> Response:
+def setting(access: Viewer, name: str) -> Response:
     known_setting(name)
-    if name not in own(known):
+    if name not in own_settings(access):
         raise ApiError(Problem.NOT_FOUND, f"{name} is not set.")
-    return success(known.request, {"name": name, "value": shown(own(known)[name])})
+    return success(access.request, {"name": name, "value": api_value(own_settings(access)[name])})
 
 
 @router.delete(SETTINGS + "/{name}")
-def delete_setting(known: Manager, name: str) -> Response:
+def delete_setting(access: Manager, name: str) -> Response:
     """Resets the setting to its default. Idempotent."""
     known_setting(name)
-    if name in own(known):
-        change(known, {name: None})
-    return success(known.request)
+    if name in own_settings(access):
+        change(access, {name: None})
+    return success(access.request)
 
 
-def change(known: ServiceAccess, values: dict[str, Value | None]) -> None:
-    before = own(known)
-    services_of(known).change(known.service.name, {"spec": {"settings": values}})
-    known.record(
+def change(access: ServiceAccess, values: dict[str, Value | None]) -> None:
+    before = own_settings(access)
+    services_of(access).change(access.service.name, {"spec": {"settings": values}})
+    access.record(
         "service_update_clickhouse_settings",
-        service_id=known.service_id,
+        service_id=access.service_id,
         before={name: before.get(name) for name in values},
         after=dict(values),
     )
 
 
-def own(known: ServiceAccess) -> dict[str, Value]:
-    return dict(known.service.spec.settings)
+def own_settings(access: ServiceAccess) -> dict[str, Value]:
+    return dict(access.service.spec.settings)
 
 
-def shown(value: Value) -> str | int:
+def api_value(value: Value) -> str | int:
     """The API knows strings and integers only."""
     return int(value) if isinstance(value, bool) else value

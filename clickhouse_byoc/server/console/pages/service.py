@@ -59,11 +59,11 @@ class ServicePage:
         return charts(metrics) if metrics else []
 
 
-async def of_service(page: Opened, service_id: UUID) -> ServicePage:
+async def open_service_page(page: Opened, service_id: UUID) -> ServicePage:
     return ServicePage(page, service_id)
 
 
-Shown = Annotated[ServicePage, Depends(of_service)]
+Shown = Annotated[ServicePage, Depends(open_service_page)]
 
 
 @router.get("")

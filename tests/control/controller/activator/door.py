@@ -25,6 +25,7 @@ from clickhouse_byoc.controller.activator.metrics import Metrics
 from clickhouse_byoc.controller.activator.target import Network, target_from
 from clickhouse_byoc.controller.activator.waker import Waker
 from clickhouse_byoc.controller.cluster import Key
+from tests.control.warehouses.documents import PRIMARY
 
 PORT = 20_400
 QUICK = Limits(
@@ -66,6 +67,7 @@ def document(name: str = "main", *, port: int | None = PORT, **fields: Any) -> d
     return {
         "metadata": {"namespace": "clickhouse", "name": name},
         "spec": {
+            **PRIMARY["spec"],
             "desired": fields.get("desired", "Running"),
             "allowlist": [{"cidr": cidr} for cidr in fields.get("allow", ())],
             "tls": {"secret": "certificate", "hosts": list(fields.get("hosts", ()))},

@@ -4,7 +4,7 @@ from datetime import timedelta
 
 import pytest
 
-from clickhouse_byoc.server.body_limit import LARGEST_BODY_BYTES
+from clickhouse_byoc.server.body_limit import MAX_BODY_BYTES
 from clickhouse_byoc.server.console.pages import services
 from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.database.tables.organization import Invitation, Key
@@ -31,7 +31,7 @@ def test_only_a_missing_page_is_reported_as_missing(browser: FakeBrowser) -> Non
     for path in ("/nothing", "/services/not-an-id"):
         assert "This page does not exist" in browser.open(path).text
     assert "after: 'x' is not valid" in browser.open("/services?after=x").text
-    large = browser.client.post("/sign-in", data={"email": "x" * LARGEST_BODY_BYTES})
+    large = browser.client.post("/sign-in", data={"email": "x" * MAX_BODY_BYTES})
     assert large.status_code == 413
     assert "The body has more than" in Document(large.text).text
 

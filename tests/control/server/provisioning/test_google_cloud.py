@@ -133,6 +133,6 @@ def test_an_operator_who_is_admitted_acts_as_the_account_of_onboarding() -> None
     request = new_infrastructure.NewInfrastructure(region="europe-west4", account="acme-clickhouse")
     found = site.configuration(request.site(settings), {})
     assert found["access"]["serviceAccount"].startswith("clickhouse-provision@acme-clickhouse.")
-    defaults = new_infrastructure.usual("gcp", settings)
+    defaults = new_infrastructure.default_keys("gcp", settings)
     text = new_infrastructure.new_stack_file(found, defaults, support_of("gcp").stack_form())
     assert yaml.safe_load(text)["config"]["byoc:monitoring"] == {"longTerm": False}

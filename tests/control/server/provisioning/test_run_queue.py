@@ -24,14 +24,14 @@ from clickhouse_byoc.server.database.tables.organization import Organization
 from clickhouse_byoc.server.database.upgrade import upgrade
 from clickhouse_byoc.server.provisioning.run_queue import (
     LEASE,
-    Hold,
+    Lease,
     cancel,
     claim,
     enqueue,
     finish,
-    hand_back,
     release_dead,
     report,
+    requeue,
 )
 from clickhouse_byoc.server.settings import Provisioning
 from tests.control.server.postgres import new_database
@@ -94,7 +94,7 @@ def test_fifty_runs_wait_for_memory_whoever_asks(database: Database) -> None:
         add(database, RunOperation.UP)
     others = [Database(str(database.url.render_as_string(hide_password=False))) for _ in range(4)]
 
-    def claimed(number: int) -> list[Hold]:
+    def claimed(number: int) -> list[Lease]:
         found = [claim(others[number], LIMITS, f"machine-{number % 2}") for _ in range(6)]
         return [each for each in found if each]
 
@@ -157,7 +157,7 @@ def test_a_run_that_was_handed_back_does_not_count_as_a_crash(database: Database
     for _ in range(5):
         hold = claim(database, LIMITS)
         assert hold
-        hand_back(database, hold)
+        requeue(database, hold)
     assert only_run(database).attempts == 0
 
 

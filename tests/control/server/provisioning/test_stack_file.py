@@ -14,7 +14,7 @@ from clickhouse_byoc.server.provisioning.infrastructures import facts_of
 from clickhouse_byoc.server.provisioning.stack_file import (
     Changes,
     changed_stack_file,
-    merged,
+    deep_merge,
     new_stack_file,
     with_engine_keys,
 )
@@ -32,7 +32,7 @@ OPERATOR = {
 }
 FORM = support_of("aws").stack_form()
 DEFAULTS = stack_defaults("aws")
-TEXT = new_stack_file(REQUEST, merged(DEFAULTS, OPERATOR), FORM)
+TEXT = new_stack_file(REQUEST, deep_merge(DEFAULTS, OPERATOR), FORM)
 
 
 def test_a_new_stack_file_is_valid_and_as_byoc_new_suggests(tmp_path: Path) -> None:
@@ -102,7 +102,7 @@ def test_a_change_brings_the_images_of_todays_settings() -> None:
     def naming(image: str) -> dict[str, dict[str, dict[str, str]]]:
         return {"platform": {"images": {"control": image}}}
 
-    old = new_stack_file(REQUEST, merged(DEFAULTS, naming("own/control:0.1.0")), FORM)
+    old = new_stack_file(REQUEST, deep_merge(DEFAULTS, naming("own/control:0.1.0")), FORM)
     today = naming("{region}.example/control:0.2.0")
     new = changed_stack_file(old, Changes(tags=REQUEST["tags"]), today, FORM)
     assert new == old.replace("own/control:0.1.0", "eu-central-1.example/control:0.2.0")
@@ -113,7 +113,7 @@ def test_the_documented_settings_leave_nothing_that_up_refuses(tmp_path: Path) -
     page = (Path(__file__).parents[4] / "docs" / "provisioning.md").read_text()
     aws, gcp = (yaml.safe_load(part.partition("```")[0]) for part in page.split("```yaml")[1:])
     file = tmp_path / "Pulumi.new.yaml"
-    defaults = merged(DEFAULTS, aws["provisioning"]["defaults"])
+    defaults = deep_merge(DEFAULTS, aws["provisioning"]["defaults"])
     request = {**REQUEST, "access": {"externalId": "agreed-with-acme"}}
     file.write_text(new_stack_file(request, defaults, FORM))
     assert not reach_in_doubt(load_file(file), {})
