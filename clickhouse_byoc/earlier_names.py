@@ -40,7 +40,7 @@ MOVED = {
     "control.operations.service_creation": "operations.services.creation",
     "control.operations.service_health": "operations.services.health",
     "control.operations.service_logs": "operations.services.logs",
-    "control.operations.service_names": "operations.services.names",
+    "control.operations.service_names": "operations.services.creation",
     "control.operations.service_queries": "operations.services.queries",
     "control.operations.service_rules": "operations.services.rules",
     "control.operations.service_scaling": "operations.services.scaling",

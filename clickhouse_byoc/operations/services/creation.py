@@ -13,14 +13,17 @@ a service that waits for its warehouse, or a complete one:
 from __future__ import annotations
 
 import base64
+import re
 import time
-from collections.abc import Mapping, Sequence
+import unicodedata
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import count
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import API_REPLICAS
-from clickhouse_byoc.contract.names import GROUP, NAMESPACE
+from clickhouse_byoc.contract.names import GROUP, MAX_SERVICE_NAME_LENGTH, NAMESPACE
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.outline import outline_from, warehouse_name_of
 from clickhouse_byoc.errors import (
@@ -32,7 +35,6 @@ from clickhouse_byoc.operations.cluster import SECRET, SERVICE, WAREHOUSE, Clust
 from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.services.allowlist import Network, allowlist
 from clickhouse_byoc.operations.services.changes import new_spec, object_document
-from clickhouse_byoc.operations.services.names import object_name
 from clickhouse_byoc.operations.services.scaling import Scaling, clamp
 from clickhouse_byoc.operations.services.services import Services
 from clickhouse_byoc.operations.warehouses.warehouses import AS_NEW
@@ -40,6 +42,7 @@ from clickhouse_byoc.warehouses.server.credentials import credentials_manifest
 
 WITH_WAREHOUSE = f"{GROUP}/created-with-warehouse"
 """Annotation on a service whose warehouse is created right after it."""
+FALLBACK_NAME = "service"
 MAX_ATTEMPTS = 5
 COLLECTION_TIMEOUT_S, RETRY_S = 10, 0.1
 PASSWORD = "default_password"  # noqa: S105 - a key
@@ -169,3 +172,16 @@ def service_spec(asked: ServiceRequest, warehouse: str) -> Document:
     if asked.tags:
         spec["tags"] = [{"key": key, "value": value} for key, value in asked.tags.items()]
     return spec | {"displayName": asked.display_name, "allowlist": allowlist(asked.admits)}
+
+
+def object_name(display_name: str, taken: Container[str]) -> str:
+    """Valid for services and warehouses, and not in `taken`."""
+    plain = unicodedata.normalize("NFKD", display_name).encode("ascii", "ignore").decode().lower()
+    words = re.sub(r"[^a-z0-9]+", "-", plain).strip("-")
+    name = re.sub(r"^[0-9-]+", "", words) or FALLBACK_NAME
+    for number in count(1):
+        ending = f"-{number}" if number > 1 else ""
+        candidate = name[: MAX_SERVICE_NAME_LENGTH - len(ending)].rstrip("-") + ending
+        if candidate not in taken:
+            return candidate
+    raise AssertionError("unreachable")

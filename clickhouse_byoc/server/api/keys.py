@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import binascii
+import ipaddress
 from datetime import UTC, datetime
 from typing import Annotated, Any, Final, Literal
 from uuid import UUID
@@ -13,7 +14,6 @@ from pydantic import AwareDatetime, BeforeValidator, Field, field_validator
 from sqlalchemy import select
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
-from clickhouse_byoc.server.api.access_lists import ListedAddress
 from clickhouse_byoc.server.api.assigned_roles import legacy_names, role_documents, wanted_roles
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.paging import OnePage
@@ -38,6 +38,17 @@ Expiry = Annotated[
     BeforeValidator(lambda value: value or None),
 ]
 """An empty string also means never."""
+
+
+class ListedAddress(Body):
+    source: str
+    description: str = ""
+
+    @field_validator("source")
+    @classmethod
+    def is_network(cls, source: str) -> str:
+        ipaddress.ip_network(source.strip(), strict=False)
+        return source.strip()
 
 
 class HashData(Body):
