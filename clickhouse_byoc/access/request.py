@@ -5,9 +5,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
-from clickhouse_byoc.contract.access_schema import MAX_LOG_ENTRIES, SPEC
 from clickhouse_byoc.contract.access_scopes import Scope
-from clickhouse_byoc.contract.defaults import with_defaults
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import (
     moment_from,
@@ -15,6 +13,8 @@ from clickhouse_byoc.contract.moments import (
     optional_moment,
     optional_text,
 )
+from clickhouse_byoc.contract.schemas.access import MAX_LOG_ENTRIES, SPEC
+from clickhouse_byoc.contract.schemas.defaults import with_defaults
 
 
 class Phase(StrEnum):

@@ -2,8 +2,11 @@
 
 from copy import deepcopy
 
-from clickhouse_byoc.contract import access_schema, backup_schema, service_schema, warehouse_schema
-from clickhouse_byoc.contract.schema_parts import Schema, column, crd
+from clickhouse_byoc.contract.schemas import access as access_schema
+from clickhouse_byoc.contract.schemas import backup as backup_schema
+from clickhouse_byoc.contract.schemas import service as service_schema
+from clickhouse_byoc.contract.schemas import warehouse as warehouse_schema
+from clickhouse_byoc.contract.schemas.parts import Schema, column, crd
 
 
 def crd_documents() -> list[Schema]:

@@ -5,9 +5,7 @@ import json
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 
-from clickhouse_byoc.contract import service_schema, warehouse_schema
 from clickhouse_byoc.contract.backup_record import plan_from
-from clickhouse_byoc.contract.defaults import with_defaults
 from clickhouse_byoc.contract.documents import DRAFT, ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_ensemble import ensemble_from
 from clickhouse_byoc.contract.keeper_recovery import recovery_from
@@ -43,6 +41,9 @@ from clickhouse_byoc.contract.scaling import (
     Policy,
     ScheduleRule,
 )
+from clickhouse_byoc.contract.schemas import service as service_schema
+from clickhouse_byoc.contract.schemas import warehouse as warehouse_schema
+from clickhouse_byoc.contract.schemas.defaults import with_defaults
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.contract.unreadable import parser
 from clickhouse_byoc.contract.verification import run_of

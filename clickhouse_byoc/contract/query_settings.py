@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from clickhouse_byoc.contract.schema_parts import Schema, choice, integer, record, switch, text
+from clickhouse_byoc.contract.schemas.parts import Schema, choice, integer, record, switch, text
 
 Value = str | int | bool
 GIB = 1024**3

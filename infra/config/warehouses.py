@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from clickhouse_byoc.contract.defaults import default_and_limits
 from clickhouse_byoc.contract.limits import (
     DEFAULT_IDLING,
     KEEPER_MEMBERS,
@@ -23,9 +22,10 @@ from clickhouse_byoc.contract.model import Role as Role
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH, MAX_WAREHOUSE_NAME_LENGTH
 from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel
-from clickhouse_byoc.contract.service_schema import HOST_NAME, MAX_HOSTS, OBJECT_NAME
-from clickhouse_byoc.contract.service_schema import SPEC as SERVICE
-from clickhouse_byoc.contract.warehouse_schema import SPEC as WAREHOUSE
+from clickhouse_byoc.contract.schemas.defaults import default_and_limits
+from clickhouse_byoc.contract.schemas.service import HOST_NAME, MAX_HOSTS, OBJECT_NAME
+from clickhouse_byoc.contract.schemas.service import SPEC as SERVICE
+from clickhouse_byoc.contract.schemas.warehouse import SPEC as WAREHOUSE
 from clickhouse_byoc.infra.config.cidr import Cidr
 from clickhouse_byoc.infra.config.section import (
     AnyCase,

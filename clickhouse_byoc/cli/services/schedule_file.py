@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from clickhouse_byoc.cli.errors import UsageError
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.contract.schema_parts import Schema
+    from clickhouse_byoc.contract.schemas.parts import Schema
     from clickhouse_byoc.scaling.schedule import Entry
 
 RIGHT = "Use a list such as [{name: morning, at: '07:30', memoryGib: 64}]."
@@ -96,7 +96,7 @@ DAY_NAMES = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday",
 
 def entry_of(where: str, rule: Any) -> Entry:
     """Validates a rule against the Service schema, as the cluster does."""
-    from clickhouse_byoc.contract.scaling_schema import SCHEDULE
+    from clickhouse_byoc.contract.schemas.scaling import SCHEDULE
     from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
 
     schema: Schema = SCHEDULE["items"]

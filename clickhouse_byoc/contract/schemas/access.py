@@ -2,7 +2,7 @@
 
 from clickhouse_byoc.contract.access_scopes import Scope
 from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH
-from clickhouse_byoc.contract.schema_parts import (
+from clickhouse_byoc.contract.schemas.parts import (
     Schema,
     choice,
     immutable_rule,

@@ -7,7 +7,7 @@ from clickhouse_byoc.contract.limits import (
     PERIOD_HOURS,
     RETENTION_HOURS,
 )
-from clickhouse_byoc.contract.schema_parts import (
+from clickhouse_byoc.contract.schemas.parts import (
     Schema,
     choice,
     immutable_rule,

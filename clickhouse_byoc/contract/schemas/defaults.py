@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import Any
 
-from clickhouse_byoc.contract.schema_parts import Schema
+from clickhouse_byoc.contract.schemas.parts import Schema
 
 
 def with_defaults(schema: Schema, value: Mapping[str, Any]) -> dict[str, Any]:

@@ -18,7 +18,7 @@ from clickhouse_byoc.contract.scaling import (
     Policy,
     ScheduleRule,
 )
-from clickhouse_byoc.contract.schema_parts import (
+from clickhouse_byoc.contract.schemas.parts import (
     Schema,
     choice,
     integer,

@@ -16,15 +16,7 @@ from clickhouse_byoc.contract.limits import (
 from clickhouse_byoc.contract.model import Access, Desired, Role, Service
 from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH
 from clickhouse_byoc.contract.query_settings import SETTINGS
-from clickhouse_byoc.contract.scaling_schema import (
-    HORIZONTAL_RULES,
-    MEMORY,
-    RECOMMENDATION,
-    SCALING,
-    SCALING_STATUS,
-    SCHEDULE,
-)
-from clickhouse_byoc.contract.schema_parts import (
+from clickhouse_byoc.contract.schemas.parts import (
     CONDITIONS,
     Schema,
     choice,
@@ -39,7 +31,15 @@ from clickhouse_byoc.contract.schema_parts import (
     text,
     values_of,
 )
-from clickhouse_byoc.contract.warehouse_schema import IMAGE_PATTERN
+from clickhouse_byoc.contract.schemas.scaling import (
+    HORIZONTAL_RULES,
+    MEMORY,
+    RECOMMENDATION,
+    SCALING,
+    SCALING_STATUS,
+    SCHEDULE,
+)
+from clickhouse_byoc.contract.schemas.warehouse import IMAGE_PATTERN
 
 
 def fixed_choice(name: str, description: str, values: list[str], **more: Any) -> Schema:

@@ -1,12 +1,5 @@
 """The schema of Warehouse: the settings that its services share."""
 
-from clickhouse_byoc.contract.backup_schema import (
-    BUCKET_PATTERN,
-    OBJECT_PATTERN,
-    PLAN,
-    RESTORE_FROM,
-    RESTORE_STATUS,
-)
 from clickhouse_byoc.contract.keeper_ensemble import Standing
 from clickhouse_byoc.contract.keeper_recovery import RecoveryPhase
 from clickhouse_byoc.contract.limits import (
@@ -21,7 +14,14 @@ from clickhouse_byoc.contract.model import Disk, Encryption, Retention, Warehous
 from clickhouse_byoc.contract.names import MAX_WAREHOUSE_NAME_LENGTH
 from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel
 from clickhouse_byoc.contract.scaling import DAYS
-from clickhouse_byoc.contract.schema_parts import (
+from clickhouse_byoc.contract.schemas.backup import (
+    BUCKET_PATTERN,
+    OBJECT_PATTERN,
+    PLAN,
+    RESTORE_FROM,
+    RESTORE_STATUS,
+)
+from clickhouse_byoc.contract.schemas.parts import (
     CONDITIONS,
     Schema,
     choice,

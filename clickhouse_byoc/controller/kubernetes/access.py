@@ -27,7 +27,6 @@ from clickhouse_byoc.access.tailnet_path import (
     destination_of,
     path_policies,
 )
-from clickhouse_byoc.contract.access_schema import POLICY_NAME
 from clickhouse_byoc.contract.access_scopes import roles
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import (
@@ -36,6 +35,7 @@ from clickhouse_byoc.contract.names import (
     TAILSCALE_NAMESPACE,
     WAREHOUSE_LABEL,
 )
+from clickhouse_byoc.contract.schemas.access import POLICY_NAME
 from clickhouse_byoc.controller.access_interfaces import Session
 from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.kubernetes.client import (

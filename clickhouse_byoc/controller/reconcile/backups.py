@@ -9,9 +9,9 @@ import structlog
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import MAX_MISSING_ENTRIES, Backup, BackupReason
-from clickhouse_byoc.contract.backup_schema import MAX_TABLES
 from clickhouse_byoc.contract.model import Desired, Service, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.schemas.backup import MAX_TABLES
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, keys_of
 from clickhouse_byoc.controller.cluster import Key, Login, Peer, ReplicaObservation

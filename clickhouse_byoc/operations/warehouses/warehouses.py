@@ -8,13 +8,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
-from clickhouse_byoc.contract.defaults import field_of
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import KEEPER_MEMBERS, NEW_SYSTEM_TABLES
 from clickhouse_byoc.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.contract.schemas.defaults import field_of
+from clickhouse_byoc.contract.schemas.warehouse import MAX_DATA_KEYS, SPEC
 from clickhouse_byoc.contract.unreadable import parse_readable
-from clickhouse_byoc.contract.warehouse_schema import MAX_DATA_KEYS, SPEC
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, SECRET, SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.existing_objects import existing_object

@@ -32,7 +32,7 @@ from clickhouse_byoc.server.provisioning.new_infrastructure import (
     onboarding_template,
     passes,
 )
-from clickhouse_byoc.server.provisioning.run_progress import progress_of
+from clickhouse_byoc.server.provisioning.runs.progress import progress_of
 from clickhouse_byoc.server.provisioning.stack_file import Changes
 
 router = APIRouter(prefix="/organizations/{organization_id}/byocInfrastructure")

@@ -18,7 +18,7 @@ from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.provisioning.infrastructures import facts_of
 from clickhouse_byoc.server.provisioning.projects import Projects
-from clickhouse_byoc.server.provisioning.run_listener import RunListener
+from clickhouse_byoc.server.provisioning.runs.listener import RunListener
 from clickhouse_byoc.server.provisioning.stack_file import with_engine_keys
 from clickhouse_byoc.server.provisioning.stages import LEFTOVERS, SERVICES, Stage, Status
 

@@ -30,8 +30,8 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
     RunState,
 )
 from clickhouse_byoc.server.provisioning.projects import Projects
-from clickhouse_byoc.server.provisioning.run_listener import RunListener
-from clickhouse_byoc.server.provisioning.run_queue import LEASE, Lease, finish, report, requeue
+from clickhouse_byoc.server.provisioning.runs.listener import RunListener
+from clickhouse_byoc.server.provisioning.runs.queue import LEASE, Lease, finish, report, requeue
 from clickhouse_byoc.server.provisioning.steps import Steps
 from clickhouse_byoc.server.settings import Settings
 

@@ -14,7 +14,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables.infrastructure import Run
-from clickhouse_byoc.server.provisioning.run_queue import OPEN, Lease, claim, release_dead
+from clickhouse_byoc.server.provisioning.runs.queue import OPEN, Lease, claim, release_dead
 from clickhouse_byoc.server.settings import Settings
 
 POLL_INTERVAL_S = 1.0

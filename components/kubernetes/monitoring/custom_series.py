@@ -6,7 +6,8 @@ from typing import Any
 import yaml
 
 from clickhouse_byoc.components.kubernetes.names import API_GROUP
-from clickhouse_byoc.contract import service_schema, warehouse_schema
+from clickhouse_byoc.contract.schemas import service as service_schema
+from clickhouse_byoc.contract.schemas import warehouse as warehouse_schema
 
 VERSION = "v1alpha1"
 

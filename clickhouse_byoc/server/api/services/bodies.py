@@ -15,7 +15,7 @@ from clickhouse_byoc.contract.limits import (
     MAX_ENDPOINT_ID_LENGTH,
     MAX_RULE_NAME_LENGTH,
 )
-from clickhouse_byoc.contract.service_schema import MAX_TAGS, TAG_KEY, TAG_VALUE
+from clickhouse_byoc.contract.schemas.service import MAX_TAGS, TAG_KEY, TAG_VALUE
 from clickhouse_byoc.operations.services.allowlist import Network, cidr_of
 from clickhouse_byoc.operations.services.scaling import Scaling
 from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry

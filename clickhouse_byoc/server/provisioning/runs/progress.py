@@ -12,7 +12,7 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
     RunOperation,
     RunState,
 )
-from clickhouse_byoc.server.provisioning.run_queue import newest_run
+from clickhouse_byoc.server.provisioning.runs.queue import newest_run
 from clickhouse_byoc.server.provisioning.stages import Status, documents
 
 STATUSES = {

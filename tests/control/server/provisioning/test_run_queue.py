@@ -22,7 +22,7 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
 )
 from clickhouse_byoc.server.database.tables.organization import Organization
 from clickhouse_byoc.server.database.upgrade import upgrade
-from clickhouse_byoc.server.provisioning.run_queue import (
+from clickhouse_byoc.server.provisioning.runs.queue import (
     LEASE,
     Lease,
     cancel,
