@@ -23,7 +23,13 @@ WAREHOUSE: dict[str, Any] = {
 }
 SERVICE: dict[str, Any] = {
     "metadata": {"name": "primary"},
-    "spec": {"warehouse": "main", "role": "primary", "access": "readWrite", "replicas": 3},
+    "spec": {
+        "warehouse": "main",
+        "role": "primary",
+        "memory": {"minGib": 16, "maxGib": 16},
+        "access": "readWrite",
+        "replicas": 3,
+    },
     "status": {
         "phase": "Running",
         "version": "26.9.4",

@@ -49,7 +49,7 @@ CHANGES: dict[str, tuple[Document, Document, tuple[Any, ...]]] = {
 def test_a_change_of_the_schedule(
     before: Document, body: Document, expected: tuple[Any, ...]
 ) -> None:
-    change = schedule_change(before, Configuration.model_validate(body).given())
+    change = schedule_change(before, Configuration.model_validate(body).sent_fields())
     after = {key: value for key, value in (before | change).items() if value is not None}
     assert tuple(configuration_document(after).values()) == expected
 
