@@ -10,8 +10,10 @@ from urllib.parse import urlsplit
 
 from benchmarks.measure import command, in_turn, report_ratio
 from benchmarks.stack_env import ROOT, local_env
-from clickhouse_byoc.cli.connection import services_of
+from clickhouse_byoc.cli.connection import connect
 from clickhouse_byoc.cli.sql.password import password
+from clickhouse_byoc.contract.serving_state import serving_state
+from clickhouse_byoc.operations import cluster as kinds
 from clickhouse_byoc.operations.sql.target import find_target
 
 GOAL = 3.0
@@ -41,8 +43,8 @@ def main() -> None:
 def target(env: dict[str, str]) -> str:
     """Where the command itself would send it."""
     os.environ.update(env)
-    services = services_of("local", NAMESPACE)
-    cluster, view = services.cluster, services.get(SERVICE)
+    cluster = connect("local")
+    view = serving_state(cluster.get(kinds.SERVICE, SERVICE, NAMESPACE))
     found = find_target(
         cluster, view, "default", lambda: password(cluster, view, "default"), stay=False
     )

@@ -12,11 +12,7 @@ from typing import TYPE_CHECKING, Any
 from clickhouse_byoc.cli import kube_token
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.local_environment import find_local_environment, stack_of
-from clickhouse_byoc.operations.deployments.environment import with_variables
-from clickhouse_byoc.operations.deployments.library_stacks import (
-    DEPLOYMENT_VARIABLE,
-    component_state,
-)
+from clickhouse_byoc.operations.deployments.environment import DEPLOYMENT_VARIABLE, with_variables
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.access.requests import AccessRequests
@@ -103,6 +99,7 @@ def read_stack(stack: str | None, modules: Sequence[str] = ()) -> RecordedStack:
 
     from clickhouse_byoc.cli.stack import choose_and_export
     from clickhouse_byoc.operations.deployments.deployment import kubeconfig_of
+    from clickhouse_byoc.operations.deployments.library_stacks import component_state
 
     with ThreadPoolExecutor(1) as thread:
         export = thread.submit(choose_and_export, stack)

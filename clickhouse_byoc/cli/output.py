@@ -15,7 +15,7 @@ from datetime import UTC, datetime, timedelta
 from enum import Enum
 from typing import Any
 
-from clickhouse_byoc.operations.services.view import UNKNOWN
+from clickhouse_byoc.contract.documents import UNKNOWN
 
 PIPE_WIDTH = 10_000
 COLOURS: Mapping[str, str] = {

@@ -12,7 +12,7 @@ import typer
 from typer.core import TyperGroup
 
 from clickhouse_byoc.cli.errors import exit_on_error
-from clickhouse_byoc.operations.deployments.library_stacks import DEPLOYMENT_VARIABLE
+from clickhouse_byoc.operations.deployments.environment import DEPLOYMENT_VARIABLE
 
 
 @dataclass(frozen=True, kw_only=True)

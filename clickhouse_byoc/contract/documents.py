@@ -5,5 +5,7 @@ from typing import Any
 
 Document = dict[str, Any]
 ReadOnlyDocument = Mapping[str, Any]
+UNKNOWN = "unknown"
+"""Shown for a value that an object does not report."""
 DRAFT = {"name": "", "namespace": "", "uid": "", "creationTimestamp": "9999-01-01T00:00:00Z"}
 """Metadata of an object that is not stored yet. It will be newer than all existing ones."""

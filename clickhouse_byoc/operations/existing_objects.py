@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.outline import display_name_of
 from clickhouse_byoc.errors import NotFoundError
 from clickhouse_byoc.operations.cluster import Cluster, Kind
 
@@ -22,5 +21,7 @@ def existing_object(cluster: Cluster, kind: Kind, name: str, namespace: str) -> 
 
 def name_of(document: Document) -> str:
     """The name, with the display name if it has one."""
+    from clickhouse_byoc.contract.outline import display_name_of  # slow to import
+
     name, given = str(document["metadata"]["name"]), display_name_of(document)
     return f"{name} ({given})" if given not in ("", name) else name

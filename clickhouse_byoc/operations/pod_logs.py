@@ -12,11 +12,11 @@ from datetime import timedelta
 from heapq import merge
 from typing import TypeVar
 
-from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.documents import UNKNOWN, Document
 from clickhouse_byoc.contract.log_levels import NAMED_LEVEL, SHORT
 from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
 from clickhouse_byoc.operations.cluster import POD, Cluster
-from clickhouse_byoc.operations.services.view import UNKNOWN, ServiceView
+from clickhouse_byoc.operations.services.view import ServiceView
 
 CONTAINER_ANNOTATION = "kubectl.kubernetes.io/default-container"
 Item = TypeVar("Item")

@@ -14,8 +14,8 @@ from clickhouse_byoc.cli.output import (
     print_table,
     span,
 )
+from clickhouse_byoc.contract.documents import UNKNOWN
 from clickhouse_byoc.operations.access.view import AccessPolicyView, AccessRequestView
-from clickhouse_byoc.operations.services.view import UNKNOWN
 
 INFRASTRUCTURE = "infrastructure"
 

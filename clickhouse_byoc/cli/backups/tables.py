@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from clickhouse_byoc.cli.output import age, column, heading, print_facts, print_line, print_table
+from clickhouse_byoc.contract.documents import UNKNOWN
 from clickhouse_byoc.operations.backups.view import BackupView, RestoreView, format_bytes
-from clickhouse_byoc.operations.services.view import UNKNOWN
 
 
 def print_backups(backups: Sequence[BackupView]) -> None:

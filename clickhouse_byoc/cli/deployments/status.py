@@ -18,7 +18,7 @@ from clickhouse_byoc.cli.output import (
     print_line,
 )
 from clickhouse_byoc.cli.stack import StackOption
-from clickhouse_byoc.operations.services.view import UNKNOWN
+from clickhouse_byoc.contract.documents import UNKNOWN
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.cluster_state import (

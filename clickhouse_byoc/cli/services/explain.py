@@ -19,10 +19,10 @@ from clickhouse_byoc.cli.output import (
     print_table,
 )
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.documents import UNKNOWN
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.operations.services.view import UNKNOWN
 
 if TYPE_CHECKING:
     from clickhouse_byoc.contract.documents import Document

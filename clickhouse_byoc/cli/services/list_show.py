@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 from clickhouse_byoc.cli.options import JsonOption, NameArgument, NamespaceOption
 from clickhouse_byoc.cli.output import age, heading, print_facts, print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.documents import UNKNOWN
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.operations.services.view import UNKNOWN
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.services.view import ServiceView

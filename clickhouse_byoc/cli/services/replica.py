@@ -10,8 +10,8 @@ from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption
 from clickhouse_byoc.cli.output import print_facts, print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.documents import UNKNOWN
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.operations.services.view import UNKNOWN
 
 if TYPE_CHECKING:
     from clickhouse_byoc.contract.documents import Document

@@ -5,12 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from clickhouse_byoc.cli.output import age, column, print_line, print_table
-from clickhouse_byoc.operations.services.view import (
-    UNKNOWN,
-    ConditionView,
-    ReplicaView,
-    ServiceView,
-)
+from clickhouse_byoc.contract.documents import UNKNOWN
+from clickhouse_byoc.operations.services.view import ConditionView, ReplicaView, ServiceView
 from clickhouse_byoc.operations.warehouses.view import WarehouseView
 
 

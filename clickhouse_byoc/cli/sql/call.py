@@ -77,12 +77,12 @@ def run(call: SqlCall) -> None:
         # Only now, so that httpx is imported while Pulumi exports the state.
         from clickhouse_byoc.cli.sql.password import password
         from clickhouse_byoc.cli.sql.session import send_all
+        from clickhouse_byoc.contract.serving_state import serving_state
         from clickhouse_byoc.operations.cluster import SERVICE
         from clickhouse_byoc.operations.existing_objects import existing_object
-        from clickhouse_byoc.operations.services.view import service_view
         from clickhouse_byoc.operations.sql.target import client_for, find_target, replica_target
 
-        view = service_view(existing_object(cluster, SERVICE, call.service, call.namespace))
+        view = serving_state(existing_object(cluster, SERVICE, call.service, call.namespace))
         user, direct, database = call.user, call.direct, call.database
         secret = partial(password, cluster, view, user)
         if call.replica is None:

@@ -7,14 +7,14 @@ import sys
 
 from clickhouse_byoc.cli.errors import UsageError
 from clickhouse_byoc.contract.credentials import PASSWORD_KEYS
+from clickhouse_byoc.contract.serving_state import ServingState
 from clickhouse_byoc.operations.cluster import Cluster
-from clickhouse_byoc.operations.services.view import ServiceView
 from clickhouse_byoc.operations.sql.target import kept_password
 
 PASSWORD_VARIABLE = "BYOC_SQL_PASSWORD"  # noqa: S105 - a variable's name
 
 
-def password(cluster: Cluster, view: ServiceView, user: str) -> str:
+def password(cluster: Cluster, view: ServingState, user: str) -> str:
     given = os.environ.get(PASSWORD_VARIABLE)
     if given is not None:
         return given

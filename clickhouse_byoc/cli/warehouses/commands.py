@@ -16,8 +16,8 @@ from clickhouse_byoc.cli.warehouses import password as warehouse_password
 from clickhouse_byoc.cli.warehouses import recovery as warehouse_recovery
 from clickhouse_byoc.cli.warehouses import system_tables as warehouse_system_tables
 from clickhouse_byoc.cli.warehouses import upgrading as warehouse_upgrading
+from clickhouse_byoc.contract.documents import UNKNOWN
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.operations.services.view import UNKNOWN
 
 if TYPE_CHECKING:
     from clickhouse_byoc.contract.documents import Document

@@ -9,11 +9,11 @@ from datetime import datetime
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.names import NAMESPACE, POOL_LABEL, SERVICE_LABEL
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.services.view import UNKNOWN, ServiceView
+from clickhouse_byoc.operations.services.view import ServiceView
 from clickhouse_byoc.operations.warehouses.view import WarehouseView
 
 if TYPE_CHECKING:

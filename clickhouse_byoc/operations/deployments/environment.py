@@ -8,6 +8,7 @@ from pathlib import Path
 
 from clickhouse_byoc.errors import OperationError
 
+DEPLOYMENT_VARIABLE = "BYOC_DEPLOYMENT"
 LOCAL_STACK = "local"
 PATH_PREFIX = "PATH_PREFIX"
 """Folders that go in front of the caller's PATH."""

@@ -8,8 +8,7 @@ from typing import Any
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.fixed.state import name_of
 from clickhouse_byoc.infra.nesting import as_own_stack, find_components
-
-DEPLOYMENT_VARIABLE = "BYOC_DEPLOYMENT"
+from clickhouse_byoc.operations.deployments.environment import DEPLOYMENT_VARIABLE
 
 
 def component_state(

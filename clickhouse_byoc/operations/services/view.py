@@ -5,12 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
-from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.serving_state import EndpointView, serving_state
 from clickhouse_byoc.contract.unreadable import parser
-
-UNKNOWN = "unknown"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -34,16 +33,6 @@ class ReplicaView:
     address: str
     reason: str
     copy: CopyView | None = None
-
-
-@dataclass(frozen=True, kw_only=True)
-class EndpointView:
-    name: str
-    host: str
-    port: int
-
-    def __str__(self) -> str:
-        return f"{self.name} {self.host}:{self.port}"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -107,7 +96,7 @@ class ServiceView:
 
 @parser
 def service_view(document: ReadOnlyDocument) -> ServiceView:
-    service = service_from(document)
+    service, serving = service_from(document), serving_state(document)
     status: ReadOnlyDocument = document.get("status") or {}
     operation = status.get("op")
     return ServiceView(
@@ -118,8 +107,8 @@ def service_view(document: ReadOnlyDocument) -> ServiceView:
         role=service.role.value,
         access=service.access.value,
         desired=service.desired.value,
-        phase="Deleting" if service.deleting else status.get("phase", UNKNOWN),
-        ready_replicas=status.get("readyReplicas"),
+        phase=serving.phase,
+        ready_replicas=serving.ready_replicas,
         wanted_replicas=service.replicas,
         size=status.get("size") or str(service.asked_size or service.smallest),
         memory_gib=(service.smallest.memory_gib, service.largest.memory_gib),
@@ -127,15 +116,11 @@ def service_view(document: ReadOnlyDocument) -> ServiceView:
         generation=service.generation,
         observed_generation=status.get("observedGeneration", 0),
         created_at=optional_moment(document["metadata"].get("creationTimestamp")),
-        endpoints=tuple(endpoint_view(each) for each in status.get("endpoints") or ()),
+        endpoints=serving.endpoints,
         operation=operation_view(operation) if operation else None,
         replicas=tuple(replica_view(each) for each in status.get("replicas") or ()),
         conditions=conditions_of(status),
     )
-
-
-def endpoint_view(document: ReadOnlyDocument) -> EndpointView:
-    return EndpointView(name=document["name"], host=document["host"], port=document["port"])
 
 
 def operation_view(document: ReadOnlyDocument) -> OperationView:

@@ -12,13 +12,16 @@ from typing import TYPE_CHECKING, Any
 from clickhouse_byoc.contract.credentials import password_in
 from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.services.view import ServiceView
 
 if TYPE_CHECKING:
     import httpx
 
+    from clickhouse_byoc.contract.serving_state import ServingState
     from clickhouse_byoc.operations.cluster import Cluster
+    from clickhouse_byoc.operations.services.view import ServiceView
     from clickhouse_byoc.operations.sql.tunnel import PodPort
+
+    Reachable = ServiceView | ServingState
 
 HTTP = "http"
 HTTP_PORT = 8123
@@ -45,7 +48,7 @@ class Target:
 
 def find_target(
     cluster: Cluster,
-    view: ServiceView,
+    view: Reachable,
     user: str,
     password: Callable[[], str],
     *,
@@ -78,7 +81,7 @@ def find_target(
 
 def replica_target(
     cluster: Cluster,
-    view: ServiceView,
+    view: Reachable,
     rid: str,
     user: str,
     password: Callable[[], str],
@@ -103,7 +106,7 @@ def replica_target(
     return Target(base=base, user=user, password=password(), through=through)
 
 
-def not_serving(view: ServiceView) -> OperationError:
+def not_serving(view: Reachable) -> OperationError:
     if view.desired == "Stopped":
         remedy = f"Start it: `byoc service start {view.name}`."
     else:
@@ -111,7 +114,7 @@ def not_serving(view: ServiceView) -> OperationError:
     return OperationError(f"{view.name} has no ready replica. Its phase is {view.phase}.", remedy)
 
 
-def endpoint(view: ServiceView) -> tuple[str, int]:
+def endpoint(view: Reachable) -> tuple[str, int]:
     """The name and HTTP port of the Kubernetes Service."""
     for each in view.endpoints:
         if each.name == HTTP:
@@ -126,7 +129,7 @@ def client_service(cluster: Cluster, name: str, namespace: str) -> dict[str, Any
 
 
 def answering_pod(
-    cluster: Cluster, view: ServiceView, spec: Mapping[str, Any], port: int
+    cluster: Cluster, view: Reachable, spec: Mapping[str, Any], port: int
 ) -> tuple[dict[str, Any], int]:
     """A pod behind the Kubernetes Service and its port: a replica, or the activator, which wakes
     the service."""
@@ -142,7 +145,7 @@ def answering_pod(
 
 
 def pod_address(
-    cluster: Cluster, view: ServiceView, spec: Mapping[str, Any], port: int
+    cluster: Cluster, view: Reachable, spec: Mapping[str, Any], port: int
 ) -> tuple[str, int] | None:
     """Empty if pods cannot be read; the call then depends on a single connection."""
     try:
@@ -174,26 +177,33 @@ def is_reachable(address: str) -> bool:
         return False
 
 
-def kept_password(cluster: Cluster, view: ServiceView, key: str) -> str:
+def kept_password(cluster: Cluster, view: Reachable, key: str) -> str:
     from clickhouse_byoc.operations.cluster import SECRET, WAREHOUSE
-    from clickhouse_byoc.operations.warehouses.view import warehouse_view
 
-    warehouse = warehouse_view(cluster.get(WAREHOUSE, view.warehouse, view.namespace))
-    secret = cluster.get(SECRET, warehouse.credentials_secret, view.namespace)
+    name = credentials_secret(cluster.get(WAREHOUSE, view.warehouse, view.namespace))
+    secret = cluster.get(SECRET, name, view.namespace)
     held = (secret.get("data") or {}).get(key)
     if held is None:
         raise OperationError(
-            f"Secret {warehouse.credentials_secret} has no key {key}.",
+            f"Secret {name} has no key {key}.",
             "The controller adds it when it creates the warehouse: `byoc warehouse show"
             f" {view.warehouse}`.",
         )
     found = password_in({key: base64.b64decode(held).decode()}, key)
     if not found:
         raise OperationError(
-            f"Secret {warehouse.credentials_secret} only has a hash of the password.",
+            f"Secret {name} only has a hash of the password.",
             "Use the matching password, or set a new one.",
         )
     return found
+
+
+def credentials_secret(warehouse: Mapping[str, Any]) -> str:
+    if reported := (warehouse.get("status") or {}).get("credentialsSecret"):
+        return str(reported)
+    from clickhouse_byoc.contract.objects import requested_warehouse  # slow to import
+
+    return requested_warehouse(warehouse).secret_name
 
 
 def client_for(cluster: Cluster, target: Target) -> httpx.Client:

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
 
-from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.documents import UNKNOWN, Document
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.contract.releases import WINDOW_HOURS
@@ -16,7 +16,7 @@ from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.services.copy_progress import active_copies, describe_slowest
 from clickhouse_byoc.operations.services.state import failure, is_running
-from clickhouse_byoc.operations.services.view import UNKNOWN, CopyView, conditions_of, service_view
+from clickhouse_byoc.operations.services.view import CopyView, conditions_of, service_view
 from clickhouse_byoc.operations.waiting import (
     PROGRESS_TIMEOUT,
     Progress,

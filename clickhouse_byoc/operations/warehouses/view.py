@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
-from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_recovery import Recovery, recovery_from
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.contract.unreadable import parser
-from clickhouse_byoc.operations.services.view import UNKNOWN, ConditionView, conditions_of
+from clickhouse_byoc.operations.services.view import ConditionView, conditions_of
 
 NOT_HEARD = "the controller has not seen the change yet"
 

@@ -39,7 +39,7 @@ finally:
 LIBRARIES = {"anyio", "certifi", "h11", "httpcore", "httpx", "idna", "sniffio"}
 """Before you add one, measure it with `python -m benchmarks.first_answer`."""
 SLOW = (
-    *("asyncio", "subprocess", "xml"),
+    *("asyncio", "subprocess", "xml", "clickhouse_byoc.contract.model"),
     *("clickhouse_byoc.controller", "clickhouse_byoc.infra", "clickhouse_byoc.warehouses"),
 )
 """Of the standard library and of our own."""
@@ -58,6 +58,7 @@ def objects(port: int) -> dict[str, object]:
         f"{ours}/warehouses/main": {
             "metadata": {"name": "main", "namespace": "clickhouse"},
             "spec": {"version": "26.9"},
+            "status": {"credentialsSecret": "main-credentials"},
         },
         f"{core}/services/main-primary": {"spec": {"clusterIP": "127.0.0.1"}},
         f"{core}/secrets/main-credentials": {

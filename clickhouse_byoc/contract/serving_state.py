@@ -1,0 +1,47 @@
+"""What a client needs to know to reach a Service.
+
+It does without the typed model, whose import would add a third to the time of `byoc sql`.
+"""
+
+from dataclasses import dataclass
+
+from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
+from clickhouse_byoc.contract.unreadable import parser
+
+
+@dataclass(frozen=True, kw_only=True)
+class EndpointView:
+    name: str
+    host: str
+    port: int
+
+    def __str__(self) -> str:
+        return f"{self.name} {self.host}:{self.port}"
+
+
+@dataclass(frozen=True, kw_only=True)
+class ServingState:
+    name: str
+    namespace: str
+    warehouse: str
+    desired: str
+    phase: str
+    ready_replicas: int | None
+    endpoints: tuple[EndpointView, ...]
+
+
+@parser
+def serving_state(document: ReadOnlyDocument) -> ServingState:
+    meta, spec, status = document["metadata"], document["spec"], document.get("status") or {}
+    return ServingState(
+        name=meta["name"],
+        namespace=meta["namespace"],
+        warehouse=spec["warehouse"],
+        desired=spec.get("desired", UNKNOWN),
+        phase="Deleting" if "deletionTimestamp" in meta else status.get("phase", UNKNOWN),
+        ready_replicas=status.get("readyReplicas"),
+        endpoints=tuple(
+            EndpointView(name=each["name"], host=each["host"], port=each["port"])
+            for each in status.get("endpoints") or ()
+        ),
+    )
