@@ -14,7 +14,7 @@ from clickhouse_byoc.cli.root import STANDALONE_COMMANDS, app
 from tests.test_readme import PAGES, ROOT, named
 
 CODE = re.compile(r"```\w*\n(.*?)```|`([^`\n]+)`", re.DOTALL)
-COMMAND = re.compile(r"^ *(?:\$ |\w+=\S+ )?byoc (.*)", re.MULTILINE)
+COMMAND = re.compile(r"^ *(?:\$ |\w+=\S+ )?byoc (?!= )(.*)", re.MULTILINE)
 QUOTED = re.compile(r"\"[^\"]*\"?|'[^']*'?")
 END = re.compile(r" #| [<>|&]|;")
 OF_EVERY_COMMAND = {"-h", "--help"}
@@ -31,7 +31,7 @@ def unknown(words: list[str]) -> str | None:
     if words[0] in dict(STANDALONE_COMMANDS) or words[0].isupper():
         return None
     command: Any = typer.main.get_command(app)
-    for word in words:
+    for word in words[2:] if words[0] == "--deployment" else words:
         context = typer.Context(command)
         names = command.list_commands(context) if hasattr(command, "list_commands") else ()
         if word.startswith("-"):

@@ -111,7 +111,10 @@ def test_with_outputs_it_registers_what_the_stack_file_does_with_plain_values(do
     seen = run_program(lambda: deployment(with_outputs(document, pulumi.Output.from_input)))
     assert plan(seen) == plan(from_file)
     assert seen.component_outputs["byoc"] == from_file.outputs
-    assert all(each.name.startswith("byoc.") for each in seen.resources[1:])
+    names = {each.urn: each.name for each in seen.resources}
+    for each in seen.resources[1:]:
+        assert each.name.startswith("byoc.")
+        assert each.name.startswith(names[each.parent]), "else it would not inherit an alias"
 
 
 def test_those_documents_have_every_field_that_takes_an_output():

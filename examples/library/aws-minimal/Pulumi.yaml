@@ -1,0 +1,3 @@
+name: aws-minimal
+description: A deployment on AWS with one warehouse and one service
+runtime: python

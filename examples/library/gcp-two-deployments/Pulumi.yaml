@@ -1,0 +1,3 @@
+name: gcp-two-deployments
+description: Two deployments on Google Cloud in one stack
+runtime: python
