@@ -72,6 +72,15 @@ RENAMED = {
         "write_program": "operations.projects.files:write_program",
     },
     "control.operations.backup_view": {"sized": "operations.backups.view:format_bytes"},
+    "control.operations.deployments.environment": {
+        "applied": "operations.deployments.environment:with_variables"
+    },
+    "control.operations.deployments.unrecorded": {
+        "take_in_lost": "operations.deployments.unrecorded:import_unrecorded"
+    },
+    "control.operations.verification.ownership": {
+        "Owned": "operations.verification.ownership:OwnedObject"
+    },
     "control.operations.pod_logs": {"merged": "operations.pod_logs:merge_streams"},
     "control.operations.redaction": {"redacted": "operations.redaction:redact"},
     "control.operations.service_state": {

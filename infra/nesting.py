@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
+from clickhouse_byoc.common.clouds import Cloud
+
 if TYPE_CHECKING:
     import pulumi
 
@@ -28,11 +30,8 @@ def deployment_type(cloud: str) -> str:
 
 def find_components(resources: Iterable[Resource]) -> list[Resource]:
     """The `Deployment` components in a state."""
-    return [
-        each
-        for each in resources
-        if each["type"] == deployment_type(each["type"].split(":")[1]) and not each.get("delete")
-    ]
+    types = {deployment_type(cloud) for cloud in Cloud}
+    return [each for each in resources if each.get("type") in types and not each.get("delete")]
 
 
 def as_own_stack(component: Resource, resources: Iterable[Resource]) -> list[Resource]:

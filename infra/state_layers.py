@@ -61,7 +61,7 @@ LAYERS = (
             "PodIdentities",
         ),
     ),
-    Layer(name="platform", components=("Platform", "CertManager")),
+    Layer(name="platform", components=("Platform", "Foundation", "CertManager")),
     Layer(name="monitoring", components=("Monitoring", "Logs")),
     Layer(name="tailscale", components=("SubnetRouter",)),
     Layer(name=WAREHOUSES, components=()),
