@@ -22,6 +22,7 @@ from clickhouse_byoc.server.quotas import (
 from clickhouse_byoc.server.settings import Quotas
 from tests.control.server.conftest import Api, found, no_cluster, open_plane
 from tests.control.server.identity.holders import activities, error, new_key, result
+from tests.control.warehouses.documents import READER
 
 
 def test_an_organization_changes_what_was_sent(api: Api) -> None:
@@ -44,7 +45,7 @@ def service(name: str, warehouse: str, replicas: int, most: int = 0) -> dict:
     scaling = {"horizontal": {"minReplicas": 1, "maxReplicas": most}} if most else {}
     return {
         "metadata": {"name": name, "uid": str(uuid4())},
-        "spec": {"warehouse": warehouse, "replicas": replicas, "scaling": scaling},
+        "spec": READER["spec"] | {"warehouse": warehouse, "replicas": replicas, "scaling": scaling},
     }
 
 

@@ -28,6 +28,7 @@ from clickhouse_byoc.server.database.tables.organization import Activity
 from clickhouse_byoc.server.provisioning import new_infrastructure
 from clickhouse_byoc.server.provisioning.infrastructures import register, unregister
 from tests.control.server.conftest import Api, found
+from tests.control.warehouses.documents import PRIMARY
 
 REQUEST = {
     "regionId": "eu-central-1",
@@ -234,7 +235,7 @@ def test_services_keep_their_infrastructure_and_its_private_link(
     one = created(api, infrastructures)
     service = {
         "metadata": {"name": "events", "uid": str(UUID(int=1))},
-        "spec": {"privateEndpoints": [{"id": "vpce-0123456789abcdef0"}]},
+        "spec": PRIMARY["spec"] | {"privateEndpoints": [{"id": "vpce-0123456789abcdef0"}]},
     }
     with api.plane.database.write() as session:
         id_ = UUID(one.rpartition("/")[2])
