@@ -81,7 +81,7 @@ def cluster_of_stack(stack: str | None) -> Cluster:
     found = read_stack(stack)
     if found.kubeconfig is None:
         raise no_cluster(found.name)
-    return signed_in(found.kubeconfig, found.name)
+    return connect_with_token(found.kubeconfig, found.name)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -93,8 +93,8 @@ class RecordedStack:
 
 
 def read_stack(stack: str | None, modules: Sequence[str] = ()) -> RecordedStack:
-    """While Pulumi exports the state, imports the modules and what `signed_in` needs, which takes
-    about as long."""
+    """While Pulumi exports the state, imports the modules and what `connect_with_token` needs,
+    which takes about as long."""
     from concurrent.futures import ThreadPoolExecutor
 
     from clickhouse_byoc.cli.stack import choose_and_export
@@ -112,7 +112,7 @@ def read_stack(stack: str | None, modules: Sequence[str] = ()) -> RecordedStack:
     return RecordedStack(name=name, state=state, kubeconfig=kubeconfig)
 
 
-def signed_in(kubeconfig: str, stack: str) -> Cluster:
+def connect_with_token(kubeconfig: str, stack: str) -> Cluster:
     from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 
     cluster = cluster_from_text(kubeconfig, stack)

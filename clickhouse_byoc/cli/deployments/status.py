@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from clickhouse_byoc.cli.connection import read_stack, signed_in
+from clickhouse_byoc.cli.connection import connect_with_token, read_stack
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import JsonOption
 from clickhouse_byoc.cli.output import (
@@ -58,7 +58,7 @@ def cluster_of(stack: str, kubeconfig: str) -> ClusterState:
     from clickhouse_byoc.operations.deployments.cluster_state import ClusterState, read_cluster
 
     try:
-        return read_cluster(signed_in(kubeconfig, stack))
+        return read_cluster(connect_with_token(kubeconfig, stack))
     except CliError as error:
         return ClusterState(server=UNKNOWN, reachable=False, problem=error.problem)
 

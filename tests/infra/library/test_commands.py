@@ -40,8 +40,8 @@ def stack(folder, monkeypatch):
         monkeypatch.setattr("clickhouse_byoc.cli.stack.choose_and_export", lambda _: found)
         return clusters
 
-    monkeypatch.setattr(connection, "signed_in", signed_in)
-    monkeypatch.setattr("clickhouse_byoc.cli.deployments.status.signed_in", signed_in)
+    monkeypatch.setattr(connection, "connect_with_token", signed_in)
+    monkeypatch.setattr("clickhouse_byoc.cli.deployments.status.connect_with_token", signed_in)
     return with_deployments
 
 
