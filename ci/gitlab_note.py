@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 
 WITHIN_S = 30
-MOST_NOTES = 100
+MAX_NOTES = 100
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -77,7 +77,7 @@ def last_own(gitlab: GitLab, notes: str, marker: str) -> str:
     if not marker.startswith("<!--"):
         return ""
     me = gitlab.ask("GET", gitlab.user)["id"]
-    newest = gitlab.ask("GET", f"{notes}?sort=desc&per_page={MOST_NOTES}")
+    newest = gitlab.ask("GET", f"{notes}?sort=desc&per_page={MAX_NOTES}")
     own = (n for n in newest if n["author"]["id"] == me and n["body"].startswith(marker))
     return str(next(own, {}).get("id", ""))
 

@@ -58,7 +58,7 @@ def accepts_earlier(names: Mapping[str, str]) -> Callable[[Class], Class]:
     return decorate
 
 
-def resolved(value: Any, deployment: Any) -> Any:
+def resolve_value(value: Any, deployment: Any) -> Any:
     """Resolves all arguments that depend on the deployment."""
     if isinstance(value, OfDeployment):
         return value.value_for(deployment)
@@ -77,6 +77,6 @@ def resolve_fields(args: Any, *names: str) -> None:
     """For `__post_init__` of frozen argument classes that refer to their deployment."""
     for name in names:
         before = getattr(args, name)
-        after = resolved(before, args.deployment)
+        after = resolve_value(before, args.deployment)
         if after is not before:
             object.__setattr__(args, name, after)

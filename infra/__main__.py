@@ -5,8 +5,8 @@ import pulumi
 from clickhouse_byoc.common.garbage_collection import collect_rarely
 from clickhouse_byoc.infra.operation import is_destroy, is_removal
 from clickhouse_byoc.infra.preview_speed import (
-    collector_at_rest,
     drop_debug_lines,
+    pause_garbage_collection,
     registrations,
     shorten_stack_traces,
 )
@@ -16,7 +16,7 @@ async def main() -> None:
     collect_rarely()
     drop_debug_lines()
     shorten_stack_traces()
-    with collector_at_rest():
+    with pause_garbage_collection():
         answered = registrations()
         await create()
         await answered()
@@ -40,7 +40,7 @@ async def create() -> None:
         if config.is_onboarding:
             support.onboard(config)
         elif is_destroy():
-            await deploy(support.taking_down(config))
+            await deploy(support.config_for_removal(config))
         else:
             if not is_removal():  # a deployment that is deleted needs no new image
                 require_current_image(config)

@@ -9,7 +9,7 @@ from clickhouse_byoc.infra.access.values import Step as AccessStep
 from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan
-from clickhouse_byoc.infra.pending.plan import Pending, Sight
+from clickhouse_byoc.infra.pending.plan import LookupResult, Pending
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
 from clickhouse_byoc.infra.site import Site
 from clickhouse_byoc.infra.stack_form import StackForm
@@ -39,7 +39,7 @@ class CloudSupport(Protocol[Config]):
     def onboard(self, config: Config) -> None:
         """Registers the resources that the account's owner creates for the operator."""
 
-    def taking_down(self, config: Config) -> Any:
+    def config_for_removal(self, config: Config) -> Any:
         """The same deployment, with the identity that may delete it."""
 
     def profile(self, config: Config) -> dict[str, Any] | None:
@@ -86,14 +86,14 @@ class CloudSupport(Protocol[Config]):
     def rights_for_leftovers(self, config: Config) -> dict[str, Any]:
         """The policy document with the permissions to look for leftovers."""
 
-    def pending(
+    def look_up_pending(
         self,
         creates: Sequence[Pending],
         config: Config,
         environment: Environment,
         *,
         leaving: bool,
-    ) -> dict[str, Sight]:
+    ) -> dict[str, LookupResult]:
         """What happened to resources whose creation was interrupted, by URN."""
 
     def fixed_changes(self, standing: Iterable[Resource], config: Config) -> tuple[Problem, ...]:

@@ -38,7 +38,7 @@ from clickhouse_byoc.infra.config.section import Secret
 from clickhouse_byoc.infra.config.tailscale import MonitoringAccess
 from clickhouse_byoc.infra.images.deployed import chosen_images
 from clickhouse_byoc.infra.nesting import nested_name
-from clickhouse_byoc.infra.tailscale_key import opened
+from clickhouse_byoc.infra.tailscale_key import read_secret
 
 PRIVATE = "private"
 """Subdomain whose names lead to the private load balancer."""
@@ -147,7 +147,9 @@ def metrics_endpoint(config: AnyConfig) -> MetricsEndpointArgs | None:
     tokens = config.monitoring.scrape_tokens
     if tokens is None:
         return None
-    return MetricsEndpointArgs(host=f"metrics.{config.endpoints.domain}", tokens=opened(tokens))
+    return MetricsEndpointArgs(
+        host=f"metrics.{config.endpoints.domain}", tokens=read_secret(tokens)
+    )
 
 
 def host_patterns(config: AnyConfig, offered: PrivateService | None) -> tuple[str, ...]:
@@ -213,8 +215,8 @@ def create_monitoring(
             thanos=facts.metrics_store if monitoring.long_term else None,
             long_term=long_term(config),
             alertmanager=AlertmanagerArgs(
-                webhook_url=found(monitoring.alert_webhook),
-                operator_webhook_url=found(monitoring.operator_webhook),
+                webhook_url=optional_secret(monitoring.alert_webhook),
+                operator_webhook_url=optional_secret(monitoring.operator_webhook),
                 email=email(monitoring),
             ),
             grafana=GrafanaArgs() if monitoring.grafana else None,
@@ -242,8 +244,8 @@ def prometheus(monitoring: SharedMonitoringConfig) -> PrometheusArgs:
     return replace(settings, cpu=str(cpus), cpu_limit=str(3 * cpus))
 
 
-def found(secret: Secret | None) -> pulumi.Output[str] | None:
-    return None if secret is None else opened(secret)
+def optional_secret(secret: Secret | None) -> pulumi.Output[str] | None:
+    return None if secret is None else read_secret(secret)
 
 
 def email(monitoring: SharedMonitoringConfig) -> EmailArgs | None:
@@ -255,7 +257,7 @@ def email(monitoring: SharedMonitoringConfig) -> EmailArgs | None:
         sender=settings.sender,
         server=settings.server,
         user=settings.user,
-        password=found(monitoring.alert_email_password),
+        password=optional_secret(monitoring.alert_email_password),
     )
 
 

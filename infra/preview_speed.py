@@ -63,16 +63,16 @@ def registrations() -> Callable[[], Awaitable[None]]:
     def note(args: pulumi.ResourceTransformationArgs) -> None:
         resources.append(args.resource)
 
-    async def answered() -> None:
+    async def wait_for_urns() -> None:
         urns = [resource.urn.future() for resource in resources]
         await asyncio.gather(*urns, return_exceptions=True)
 
     pulumi.runtime.register_stack_transformation(note)
-    return answered
+    return wait_for_urns
 
 
 @contextmanager
-def collector_at_rest() -> Iterator[None]:
+def pause_garbage_collection() -> Iterator[None]:
     """Disables garbage collection, because the SDK creates very many objects that are never
     freed."""
     enabled = gc.isenabled()

@@ -17,7 +17,7 @@ def find_auth_key(tailscale: TailscaleConfig, root: Path) -> pulumi.Output[str] 
     if not tailscale.enabled or tailscale.existing_secret is not None:
         return None
     if tailscale.auth_key is not None:
-        return opened(tailscale.auth_key)
+        return read_secret(tailscale.auth_key)
     assert tailscale.auth_key_file is not None
     try:
         key = (root / tailscale.auth_key_file).read_text(encoding="utf-8").strip()
@@ -34,6 +34,6 @@ def find_auth_key(tailscale: TailscaleConfig, root: Path) -> pulumi.Output[str] 
     return pulumi.Output.secret(key)
 
 
-def opened(secret: Secret | pulumi.Output[str]) -> pulumi.Output[str]:
+def read_secret(secret: Secret | pulumi.Output[str]) -> pulumi.Output[str]:
     """Becomes a Pulumi secret immediately, and stays one."""
     return pulumi.Output.secret(secret.text or "" if isinstance(secret, Secret) else secret)

@@ -16,8 +16,8 @@ from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
 from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
 from clickhouse_byoc.infra.nesting import nested_name
 
-LONGEST_START = "20m"
-LONGEST_REMOVAL = "20m"
+CREATE_TIMEOUT = "20m"
+DELETE_TIMEOUT = "20m"
 LABELS = {"app.kubernetes.io/part-of": "clickhouse-byoc", "app.kubernetes.io/managed-by": "pulumi"}
 
 
@@ -63,7 +63,7 @@ def create_object(
     spec: Mapping[str, Any],
     opts: pulumi.ResourceOptions,
 ) -> pulumi.CustomResource:
-    timeouts = pulumi.CustomTimeouts(create=LONGEST_START, delete=LONGEST_REMOVAL)
+    timeouts = pulumi.CustomTimeouts(create=CREATE_TIMEOUT, delete=DELETE_TIMEOUT)
     resource: pulumi.CustomResource = kubernetes.apiextensions.CustomResource(
         name,
         api_version=API_VERSION,

@@ -63,7 +63,7 @@ def check(
     from clickhouse_byoc.infra.config import load_file
     from clickhouse_byoc.infra.config.document import from_file
     from clickhouse_byoc.infra.config.file_problems import configuration_problems
-    from clickhouse_byoc.infra.config.node_autoscaler import older_words
+    from clickhouse_byoc.infra.config.node_autoscaler import deprecation_warnings
     from clickhouse_byoc.infra.config.notes import notes
 
     failed = False
@@ -73,7 +73,10 @@ def check(
             typer.echo(found, err=True)
             continue
         typer.echo(f"{path.name}: ok")
-        for words in (*older_words(from_file(path).values), *notes(load_file(path), today())):
+        for words in (
+            *deprecation_warnings(from_file(path).values),
+            *notes(load_file(path), today()),
+        ):
             typer.echo(f"{path.name}: {words}", err=True)
     if failed:
         raise typer.Exit(EXIT_BAD_CONFIG)

@@ -117,7 +117,7 @@ def misfits(kubernetes: str, versions: Mapping[Addon, str]) -> Iterator[Misfit]:
                 addon=pair.needs,
                 version=needed or "",
                 why=f"{pair.addon.value} needs it: {pair.why}",
-                right=f"Use {written(pair.from_release)} or later",
+                right=f"Use {format_version(pair.from_release)} or later",
             )
 
 
@@ -149,9 +149,9 @@ def release(version: str) -> Version:
     return first, second, third
 
 
-def written(version: Version) -> str:
+def format_version(version: Version) -> str:
     return "v" + ".".join(map(str, version))
 
 
 def _range(fit: Fit) -> str:
-    return f"Use {written(fit.oldest)} or later, before {written(fit.below)}"
+    return f"Use {format_version(fit.oldest)} or later, before {format_version(fit.below)}"

@@ -44,7 +44,7 @@ class Boundary(pulumi.ComponentResource):
         self, name: str, args: BoundaryArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("byoc:aws:Boundary", name, None, opts)
-        own, document, whose = described(args)
+        own, document, whose = describe_boundary(args)
         policy = iam.Policy(
             name,
             name=own,
@@ -57,7 +57,7 @@ class Boundary(pulumi.ComponentResource):
         self.register_outputs({"arn": self.arn})
 
 
-def described(args: BoundaryArgs) -> tuple[str, dict[str, Any], str]:
+def describe_boundary(args: BoundaryArgs) -> tuple[str, dict[str, Any], str]:
     if args.kind is BoundaryKind.OPERATOR:
         name = args.scope.operator_boundary_name
         document = operator_boundary(args.scope, args.features)

@@ -57,127 +57,129 @@ class ResourceType:
         return self.listing
 
 
-def listed(type_: str, service: str, operation: str, key: str, id_: str) -> ResourceType:
+def listed_type(type_: str, service: str, operation: str, key: str, id_: str) -> ResourceType:
     listing = Listing(service=service, operation=operation, key=key, id=id_)
     return ResourceType(type=f"aws:{type_}", listing=listing)
 
 
-ADDRESS = listed("ec2/eip:Eip", "ec2", "describe_addresses", "Addresses", "AllocationId")
-FLOW_LOG = listed("ec2/flowLog:FlowLog", "ec2", "describe_flow_logs", "FlowLogs", "FlowLogId")
-INTERNET_GATEWAY = listed(
+ADDRESS = listed_type("ec2/eip:Eip", "ec2", "describe_addresses", "Addresses", "AllocationId")
+FLOW_LOG = listed_type("ec2/flowLog:FlowLog", "ec2", "describe_flow_logs", "FlowLogs", "FlowLogId")
+INTERNET_GATEWAY = listed_type(
     "ec2/internetGateway:InternetGateway",
     "ec2",
     "describe_internet_gateways",
     "InternetGateways",
     "InternetGatewayId",
 )
-LAUNCH_TEMPLATE = listed(
+LAUNCH_TEMPLATE = listed_type(
     "ec2/launchTemplate:LaunchTemplate",
     "ec2",
     "describe_launch_templates",
     "LaunchTemplates",
     "LaunchTemplateId",
 )
-NAT_GATEWAY = listed(
+NAT_GATEWAY = listed_type(
     "ec2/natGateway:NatGateway", "ec2", "describe_nat_gateways", "NatGateways", "NatGatewayId"
 )
-ROUTE_TABLE = listed(
+ROUTE_TABLE = listed_type(
     "ec2/routeTable:RouteTable", "ec2", "describe_route_tables", "RouteTables", "RouteTableId"
 )
-SECURITY_GROUP = listed(
+SECURITY_GROUP = listed_type(
     "ec2/securityGroup:SecurityGroup",
     "ec2",
     "describe_security_groups",
     "SecurityGroups",
     "GroupId",
 )
-SUBNET = listed("ec2/subnet:Subnet", "ec2", "describe_subnets", "Subnets", "SubnetId")
-VPC = listed("ec2/vpc:Vpc", "ec2", "describe_vpcs", "Vpcs", "VpcId")
-VPC_ENDPOINT = listed(
+SUBNET = listed_type("ec2/subnet:Subnet", "ec2", "describe_subnets", "Subnets", "SubnetId")
+VPC = listed_type("ec2/vpc:Vpc", "ec2", "describe_vpcs", "Vpcs", "VpcId")
+VPC_ENDPOINT = listed_type(
     "ec2/vpcEndpoint:VpcEndpoint",
     "ec2",
     "describe_vpc_endpoints",
     "VpcEndpoints",
     "VpcEndpointId",
 )
-ENDPOINT_SERVICE = listed(
+ENDPOINT_SERVICE = listed_type(
     "ec2/vpcEndpointService:VpcEndpointService",
     "ec2",
     "describe_vpc_endpoint_service_configurations",
     "ServiceConfigurations",
     "ServiceId",
 )
-VPC_PEERING = listed(
+VPC_PEERING = listed_type(
     "ec2/vpcPeeringConnection:VpcPeeringConnection",
     "ec2",
     "describe_vpc_peering_connections",
     "VpcPeeringConnections",
     "VpcPeeringConnectionId",
 )
-TRANSIT_ATTACHMENT = listed(
+TRANSIT_ATTACHMENT = listed_type(
     "ec2transitgateway/vpcAttachment:VpcAttachment",
     "ec2",
     "describe_transit_gateway_vpc_attachments",
     "TransitGatewayVpcAttachments",
     "TransitGatewayAttachmentId",
 )
-LOG_GROUP = listed(
+LOG_GROUP = listed_type(
     "cloudwatch/logGroup:LogGroup", "logs", "describe_log_groups", "logGroups", "logGroupName"
 )
-INSTANCE_PROFILE = listed(
+INSTANCE_PROFILE = listed_type(
     "iam/instanceProfile:InstanceProfile",
     "iam",
     "list_instance_profiles",
     "InstanceProfiles",
     "InstanceProfileName",
 )
-POLICY = listed("iam/policy:Policy", "iam", "list_policies", "Policies", "Arn")
-ROLE = listed("iam/role:Role", "iam", "list_roles", "Roles", "RoleName")
-KEY = listed("kms/key:Key", "kms", "list_keys", "Keys", "KeyId")
+POLICY = listed_type("iam/policy:Policy", "iam", "list_policies", "Policies", "Arn")
+ROLE = listed_type("iam/role:Role", "iam", "list_roles", "Roles", "RoleName")
+KEY = listed_type("kms/key:Key", "kms", "list_keys", "Keys", "KeyId")
 KEY_ALIAS = replace(
-    listed("kms/alias:Alias", "kms", "list_aliases", "Aliases", "AliasName"), mark=Mark.HOLDER
+    listed_type("kms/alias:Alias", "kms", "list_aliases", "Aliases", "AliasName"), mark=Mark.HOLDER
 )
 BUCKET = replace(
-    listed("s3/bucket:Bucket", "s3", "list_buckets", "Buckets", "Name"), mark=Mark.TAGS_LATER
+    listed_type("s3/bucket:Bucket", "s3", "list_buckets", "Buckets", "Name"), mark=Mark.TAGS_LATER
 )
 CLUSTER = ResourceType(type="aws:eks/cluster:Cluster")
 NODE_GROUP = ResourceType(type="aws:eks/nodeGroup:NodeGroup")
 
 # Created by the cluster, its controllers and drivers, so they are not in the Pulumi state.
-INSTANCE = listed(
+INSTANCE = listed_type(
     "ec2/instance:Instance", "ec2", "describe_instances", "Reservations", "InstanceId"
 )
-NETWORK_INTERFACE = listed(
+NETWORK_INTERFACE = listed_type(
     "ec2/networkInterface:NetworkInterface",
     "ec2",
     "describe_network_interfaces",
     "NetworkInterfaces",
     "NetworkInterfaceId",
 )
-VOLUME = listed("ebs/volume:Volume", "ec2", "describe_volumes", "Volumes", "VolumeId")
-SNAPSHOT = listed("ebs/snapshot:Snapshot", "ec2", "describe_snapshots", "Snapshots", "SnapshotId")
-SCALING_GROUP = listed(
+VOLUME = listed_type("ebs/volume:Volume", "ec2", "describe_volumes", "Volumes", "VolumeId")
+SNAPSHOT = listed_type(
+    "ebs/snapshot:Snapshot", "ec2", "describe_snapshots", "Snapshots", "SnapshotId"
+)
+SCALING_GROUP = listed_type(
     "autoscaling/group:Group",
     "autoscaling",
     "describe_auto_scaling_groups",
     "AutoScalingGroups",
     "AutoScalingGroupName",
 )
-LOAD_BALANCER = listed(
+LOAD_BALANCER = listed_type(
     "lb/loadBalancer:LoadBalancer",
     "elbv2",
     "describe_load_balancers",
     "LoadBalancers",
     "LoadBalancerArn",
 )
-CLASSIC_LOAD_BALANCER = listed(
+CLASSIC_LOAD_BALANCER = listed_type(
     "elb/loadBalancer:LoadBalancer",
     "elb",
     "describe_load_balancers",
     "LoadBalancerDescriptions",
     "LoadBalancerName",
 )
-TARGET_GROUP = listed(
+TARGET_GROUP = listed_type(
     "lb/targetGroup:TargetGroup",
     "elbv2",
     "describe_target_groups",

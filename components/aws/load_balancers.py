@@ -27,7 +27,7 @@ TARGET_GROUP = {
 """Only for the AWS Load Balancer Controller. EKS's own refuses a Service that asks for draining."""
 
 
-def listed(pairs: dict[str, str]) -> str:
+def format_pairs(pairs: dict[str, str]) -> str:
     return ",".join(f"{key}={value}" for key, value in pairs.items())
 
 
@@ -36,7 +36,7 @@ CLOUD_PROVIDER = COMMON | {f"{ANNOTATION}-type": "nlb"}
 AWS_CONTROLLER = COMMON | {
     f"{ANNOTATION}-type": "external",
     f"{ANNOTATION}-nlb-target-type": "ip",
-    f"{ANNOTATION}-target-group-attributes": listed(TARGET_GROUP),
+    f"{ANNOTATION}-target-group-attributes": format_pairs(TARGET_GROUP),
     f"{ANNOTATION}-healthcheck-protocol": "http",
     f"{ANNOTATION}-healthcheck-port": "8080",
     f"{ANNOTATION}-healthcheck-path": "/ping",
@@ -57,14 +57,14 @@ ANNOTATIONS = {
 def load_balancers(deployment: str, controller: LoadBalancerController) -> LoadBalancers:
     made = ANNOTATIONS[controller]
     return LoadBalancers(
-        public={**made.public, **tagged(public_load_balancer_tags(deployment))},
-        private={**made.private, **tagged(private_load_balancer_tags(deployment))},
+        public={**made.public, **tag_annotation(public_load_balancer_tags(deployment))},
+        private={**made.private, **tag_annotation(private_load_balancer_tags(deployment))},
         offered=made.offered,
     )
 
 
-def tagged(tags: dict[str, str]) -> dict[str, str]:
-    return {f"{ANNOTATION}-additional-resource-tags": listed(tags)}
+def tag_annotation(tags: dict[str, str]) -> dict[str, str]:
+    return {f"{ANNOTATION}-additional-resource-tags": format_pairs(tags)}
 
 
 def public_load_balancer_tags(deployment: str) -> dict[str, str]:

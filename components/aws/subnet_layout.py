@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from ipaddress import IPv4Network
 
 BLOCK_BITS = 3
-MOST_ZONES = 6
+MAX_ZONES = 6
 PUBLIC_BLOCK, LAST_BLOCK = 6, 7
-SMALLEST_PREFIX = 28
+MAX_PREFIX_LENGTH = 28
 """The smallest subnet that AWS allows."""
 
 
@@ -33,14 +33,14 @@ class SubnetLayout:
 
 
 def lay_out(network: IPv4Network, zones: tuple[str, ...]) -> SubnetLayout:
-    if len(zones) > MOST_ZONES:
-        raise ValueError(f"{len(zones)} zones, but at most {MOST_ZONES} are supported")
-    if network.prefixlen + 2 * BLOCK_BITS > SMALLEST_PREFIX:
-        raise ValueError(f"{network} is too small for subnets of /{SMALLEST_PREFIX}")
+    if len(zones) > MAX_ZONES:
+        raise ValueError(f"{len(zones)} zones, but at most {MAX_ZONES} are supported")
+    if network.prefixlen + 2 * BLOCK_BITS > MAX_PREFIX_LENGTH:
+        raise ValueError(f"{network} is too small for subnets of /{MAX_PREFIX_LENGTH}")
     blocks = list(network.subnets(prefixlen_diff=BLOCK_BITS))
     public = list(blocks[PUBLIC_BLOCK].subnets(prefixlen_diff=BLOCK_BITS))
-    kept = next(blocks[LAST_BLOCK].subnets(new_prefix=SMALLEST_PREFIX - BLOCK_BITS))
-    attachments = list(kept.subnets(new_prefix=SMALLEST_PREFIX))
+    kept = next(blocks[LAST_BLOCK].subnets(new_prefix=MAX_PREFIX_LENGTH - BLOCK_BITS))
+    attachments = list(kept.subnets(new_prefix=MAX_PREFIX_LENGTH))
     return SubnetLayout(
         zones=tuple(
             ZoneSubnets(

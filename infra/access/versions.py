@@ -35,7 +35,7 @@ def compare(before: str, after: str, cloud: str | None = None) -> Difference:
 def cloud_of(versions: Iterable[str], named: str | None) -> Cloud:
     """The named cloud, or that of the saved files. Earlier releases saved only rows of AWS."""
     files = [file for file in map(Path, versions) if file.is_file()]
-    names = [str(saved(file).get("cloud", Cloud.AWS)) for file in files]
+    names = [str(read_saved_rows(file).get("cloud", Cloud.AWS)) for file in files]
     names += [named.lower()] if named else []
     if unknown := [name for name in names if name not in tuple(Cloud)]:
         raise InvalidRequestError(f"The cloud {unknown[0]!r} is not one of {', '.join(Cloud)}.")
@@ -53,7 +53,7 @@ def rows_of(version: str, project: Path, cloud: Cloud = Cloud.AWS) -> list[Row]:
         return read_rows(project, cloud)
     file = Path(version)
     if file.is_file():
-        return list(saved(file)["rows"])
+        return list(read_saved_rows(file)["rows"])
     if file.suffix == ".json" or file.is_absolute():
         raise UnknownVersionError(f"There is no file {version}.")
     with tempfile.TemporaryDirectory() as folder:
@@ -61,7 +61,7 @@ def rows_of(version: str, project: Path, cloud: Cloud = Cloud.AWS) -> list[Row]:
         return read_rows(Path(folder), cloud)
 
 
-def saved(file: Path) -> dict[str, Any]:
+def read_saved_rows(file: Path) -> dict[str, Any]:
     try:
         document = read_json(file)
     except FileError as error:

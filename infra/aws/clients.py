@@ -29,7 +29,7 @@ FILES = {
 }
 SCHEMES = ("http", "https")
 SESSION_NAME = "clickhouse-byoc"
-SHORTEST_SESSION_S = 900
+MIN_SESSION_S = 900
 
 
 def clients(
@@ -56,13 +56,13 @@ def clients(
     lock = Lock()
 
     @cache
-    def made(service: str) -> Any:
+    def client_for(service: str) -> Any:
         name, _, elsewhere = service.partition("@")
-        return connected(session, environment, name, elsewhere or region, settings, keys)
+        return create_client(session, environment, name, elsewhere or region, settings, keys)
 
     def client(service: str) -> Any:
         with lock:  # clients are thread-safe, sessions are not
-            return made(service)
+            return client_for(service)
 
     return client
 
@@ -101,7 +101,7 @@ def session_in(environment: Environment) -> Any:
     return session
 
 
-def connected(
+def create_client(
     session: Any,
     environment: Environment,
     service: str,
@@ -169,7 +169,7 @@ def assume_role(own: ClientOf, role_arn: str, external_id: str | None) -> Mappin
     answer = own("sts").assume_role(
         RoleArn=role_arn,
         RoleSessionName=SESSION_NAME,
-        DurationSeconds=SHORTEST_SESSION_S,
+        DurationSeconds=MIN_SESSION_S,
         **given,
     )
     key: Mapping[str, str] = answer["Credentials"]

@@ -191,7 +191,7 @@ def create_cluster(
             addon_versions=cluster.own_addon_versions,
             addon_settings=addon_settings(config),
             reading_role_arn=scope.reading_entry(config),
-            assumed=assumed(config),
+            assumed=assumed_role(config),
             after=network.endpoints,
         ),
         opts,
@@ -226,7 +226,7 @@ def addon_settings(config: StackConfig) -> dict[Addon, dict[str, object]]:
     return {Addon.EXTERNAL_DNS: {**names, "policy": "sync"}}
 
 
-def assumed(config: StackConfig) -> Assumed | None:
+def assumed_role(config: StackConfig) -> Assumed | None:
     access = config.access
     if access.role_arn is None:
         return None

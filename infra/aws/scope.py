@@ -87,7 +87,7 @@ def operator_features(config: StackConfig) -> frozenset[Feature]:
     return frozenset(feature for feature, granted in chosen.items() if granted)
 
 
-GRANTED = {
+PHASES_BY_GRANT = {
     Granted.ALL: frozenset(Phase),
     Granted.OPERATE: frozenset({Phase.OPERATE}),
     Granted.NONE: frozenset[Phase](),
@@ -95,7 +95,7 @@ GRANTED = {
 
 
 def operator_phases(config: StackConfig) -> frozenset[Phase]:
-    return GRANTED[config.access.granted]
+    return PHASES_BY_GRANT[config.access.granted]
 
 
 def role_features(config: StackConfig) -> frozenset[RoleFeature]:
@@ -167,7 +167,7 @@ def api_networks(config: StackConfig) -> tuple[IPv4Network, ...]:
     return tuple(dict.fromkeys(networks))
 
 
-def taking_down(config: StackConfig) -> StackConfig:
+def config_for_removal(config: StackConfig) -> StackConfig:
     """The same deployment, but with the role for deleting it, if onboarding created one."""
     arns = {role.phase: role.arn for role in phase_roles(scope(config))}
     if config.access.role_arn not in arns.values():

@@ -11,7 +11,7 @@ from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.config.stack import StackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan
-from clickhouse_byoc.infra.pending.plan import Pending, Sight
+from clickhouse_byoc.infra.pending.plan import LookupResult, Pending
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
 from clickhouse_byoc.infra.site import Site
 from clickhouse_byoc.infra.stack_form import StackForm
@@ -36,10 +36,10 @@ def onboard(config: StackConfig) -> None:
     onboard(config)
 
 
-def taking_down(config: StackConfig) -> StackConfig:
-    from clickhouse_byoc.infra.aws.scope import taking_down
+def config_for_removal(config: StackConfig) -> StackConfig:
+    from clickhouse_byoc.infra.aws.scope import config_for_removal
 
-    return taking_down(config)
+    return config_for_removal(config)
 
 
 def profile(config: StackConfig) -> dict[str, Any] | None:
@@ -75,9 +75,9 @@ def access_steps(
 
 
 def preflight(config: StackConfig, environment: Environment) -> list[AccountCheck]:
-    from clickhouse_byoc.infra.aws.preflight.run import look_at_account
+    from clickhouse_byoc.infra.aws.preflight.run import check_account
 
-    return look_at_account(config, environment)
+    return check_account(config, environment)
 
 
 def stack_form() -> StackForm:
@@ -116,21 +116,23 @@ def rights_for_leftovers(config: StackConfig) -> dict[str, Any]:
     return policy(config)
 
 
-def pending(
+def look_up_pending(
     creates: Sequence[Pending], config: StackConfig, environment: Environment, *, leaving: bool
-) -> dict[str, Sight]:
-    from clickhouse_byoc.infra.aws.pending.find import found
-    from clickhouse_byoc.infra.aws.scope import taking_down
+) -> dict[str, LookupResult]:
+    from clickhouse_byoc.infra.aws.pending.find import look_up_pending
+    from clickhouse_byoc.infra.aws.scope import config_for_removal
 
-    return found(creates, config, taking_down(config) if leaving else config, environment)
+    return look_up_pending(
+        creates, config, config_for_removal(config) if leaving else config, environment
+    )
 
 
 def fixed_changes(standing: Iterable[Resource], config: StackConfig) -> tuple[Problem, ...]:
-    from clickhouse_byoc.infra.aws.fixed.fields import changed
-    from clickhouse_byoc.infra.aws.fixed.recorded import recorded
+    from clickhouse_byoc.infra.aws.fixed.fields import forbidden_changes
+    from clickhouse_byoc.infra.aws.fixed.recorded import recorded_settings
 
-    was = recorded(standing)
-    return () if was is None else tuple(changed(was, config))
+    was = recorded_settings(standing)
+    return () if was is None else tuple(forbidden_changes(was, config))
 
 
 def upgrade_steps(config: StackConfig, environment: Environment, version: str) -> tuple[Step, ...]:

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from clickhouse_byoc.infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 MailAddress = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[^@\s,<>{}]{1,64}@[A-Za-z0-9.-]{1,255}",
             "is not an email address",
             "Use an address such as oncall@example.com",
@@ -33,7 +33,7 @@ class AlertEmailConfig(Section):
     server: Annotated[
         str,
         AfterValidator(
-            matching(
+            pattern_validator(
                 r"[A-Za-z0-9.-]+:(465|587)",
                 "is not a mail server with TLS",
                 "Use its name with port 587 or 465, such as smtp.example.com:587",

@@ -7,7 +7,7 @@ from pydantic import BeforeValidator, PlainSerializer, WithJsonSchema
 
 from clickhouse_byoc.infra.config.section import wrong
 
-WIDEST_LIKELY = 16
+MIN_LIKELY_PREFIX = 16
 PRIVATE_RANGES = tuple(
     IPv4Network(cidr) for cidr in ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")
 )
@@ -33,7 +33,7 @@ def _network(value: Any) -> Any:
 def likely_network(address: IPv4Network) -> str:
     """Guesses the prefix: /16 for 10.40.0.0, /32 for 198.51.100.7."""
     octets = str(address.network_address).split(".")
-    while len(octets) > WIDEST_LIKELY // 8 and octets[-1] == "0":
+    while len(octets) > MIN_LIKELY_PREFIX // 8 and octets[-1] == "0":
         octets.pop()
     return f"{address.network_address}/{8 * len(octets)}"
 

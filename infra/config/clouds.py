@@ -13,14 +13,14 @@ AnyConfig: TypeAlias = StackConfig | GcpStackConfig
 Check = Callable[[Any], Iterator[Finding]]
 
 
-class Named(NamedTuple):
+class CloudModel(NamedTuple):
     title: str
     model: type[StackConfig] | type[GcpStackConfig]
 
 
 CLOUDS = {
-    Cloud.AWS: Named("AWS", StackConfig),
-    Cloud.GCP: Named("Google Cloud", GcpStackConfig),
+    Cloud.AWS: CloudModel("AWS", StackConfig),
+    Cloud.GCP: CloudModel("Google Cloud", GcpStackConfig),
 }
 COUNTERPARTS = {"account": "project", "tags": "labels"}
 """Keys with the same meaning in AWS and in Google Cloud."""
@@ -38,7 +38,7 @@ def checks_of(config: AnyConfig) -> tuple[Check, ...]:
     return checks
 
 
-def clouds_with(path: Path) -> tuple[Named, ...]:
+def clouds_with(path: Path) -> tuple[CloudModel, ...]:
     return tuple(each for each in CLOUDS.values() if field_at(each.model, path) is not None)
 
 

@@ -12,7 +12,7 @@ from clickhouse_byoc.infra.config.aws.identifiers import RoleArn
 from clickhouse_byoc.infra.config.aws.node_pools import DEFAULT_POOLS, NodePoolConfig
 from clickhouse_byoc.infra.config.cidr import Cidr, is_private, private_network
 from clickhouse_byoc.infra.config.node_autoscaler import ChosenAutoscaler, NodeAutoscaler
-from clickhouse_byoc.infra.config.section import Section, rewritten, wrong
+from clickhouse_byoc.infra.config.section import Section, rewrite_validator, wrong
 
 ANYWHERE = IPv4Network("0.0.0.0/0")
 
@@ -43,7 +43,7 @@ def _service_network(network: IPv4Network) -> IPv4Network:
 
 
 ServiceCidr = Annotated[Cidr, AfterValidator(private_network), AfterValidator(_service_network)]
-AddonVersion = Annotated[str, rewritten(lambda text: re.sub(r"^V?(?=\d)", "v", text))]
+AddonVersion = Annotated[str, rewrite_validator(lambda text: re.sub(r"^V?(?=\d)", "v", text))]
 ListedCidr = Annotated[Cidr, AfterValidator(_not_anywhere)]
 
 

@@ -4,7 +4,7 @@ from typing import Annotated
 
 from pydantic import AfterValidator
 
-from clickhouse_byoc.infra.config.section import AnyCase, matching
+from clickhouse_byoc.infra.config.section import AnyCase, pattern_validator
 
 DESCRIPTION = (
     "Buckets, volumes, warehouses and services that a change of this file may delete with their"
@@ -15,7 +15,7 @@ Deletion = Annotated[
     str,
     AnyCase,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"(bucket|volumes|warehouse|service)/[a-z0-9][a-z0-9.-]*",
             "does not name something that can be deleted",
             "Use an entry that `byoc preview` prints, such as warehouse/main",

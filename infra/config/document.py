@@ -17,11 +17,11 @@ from clickhouse_byoc.common.yaml_files import (
 )
 from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.config.model_fields import value_at
-from clickhouse_byoc.infra.config.node_autoscaler import older_words
+from clickhouse_byoc.infra.config.node_autoscaler import deprecation_warnings
 from clickhouse_byoc.infra.config.parsing import parse
 from clickhouse_byoc.infra.config.problem import ConfigError, Problem
 from clickhouse_byoc.infra.config.section import Secret
-from clickhouse_byoc.infra.config.spelling import NOTHING_TYPED, Typed
+from clickhouse_byoc.infra.config.spelling import NOTHING_TYPED, LiteralTexts
 from clickhouse_byoc.infra.config.spelling import Path as FieldPath
 
 NAMESPACE = "byoc:"
@@ -39,7 +39,7 @@ class Document(NamedTuple):
 
     values: dict[str, Any]
     secret_keys: frozenset[str]
-    typed: Typed = NOTHING_TYPED
+    typed: LiteralTexts = NOTHING_TYPED
 
 
 def load() -> AnyConfig:
@@ -51,18 +51,18 @@ def load() -> AnyConfig:
     secret = {key for key in raw if runtime.is_config_secret(key)}
     secret.update(runtime.get_config_secret_keys_env())
     document = from_stack(raw, secret)
-    for words in older_words(document.values):
+    for words in deprecation_warnings(document.values):
         pulumi.log.warn(words)
     file = Path(pulumi.get_root_directory(), f"Pulumi.{pulumi.get_stack()}.yaml")
     return parse(
         document.values,
         source=f"stack {pulumi.get_stack()}",
         secret_keys=document.secret_keys,
-        typed=typed_in(file, document.values),
+        typed=literal_texts(file, document.values),
     )
 
 
-def typed_in(file: Path, values: Mapping[str, Any]) -> Typed:
+def literal_texts(file: Path, values: Mapping[str, Any]) -> LiteralTexts:
     """The text as written in the stack file. The engine only passes the parsed value, such as 313
     for 00471. Text is used only where both values agree, because --config-file may name another
     file."""
@@ -70,7 +70,7 @@ def typed_in(file: Path, values: Mapping[str, Any]) -> Typed:
         there = from_file(file)
     except ConfigError:
         return NOTHING_TYPED
-    return Typed(
+    return LiteralTexts(
         {path: text for path, text in there.typed.values.items()
          if value_at(values, path) == value_at(there.values, path)},
         {path: text for path, text in there.typed.keys.items()
@@ -94,7 +94,7 @@ def from_stack(raw: Mapping[str, str], secret: Collection[str]) -> Document:
     values: dict[str, Any] = {}
     for key, text in raw.items():
         if key.startswith(NAMESPACE) and text:  # the engine passes "" for a key without a value
-            values[key.removeprefix(NAMESPACE)] = _structured(text)
+            values[key.removeprefix(NAMESPACE)] = _parse_if_json(text)
     secret_keys = frozenset(key.removeprefix(NAMESPACE) for key in secret)
     for section, name in SECRET_FIELDS:
         fields = values.get(section)
@@ -107,7 +107,7 @@ def from_stack(raw: Mapping[str, str], secret: Collection[str]) -> Document:
     return Document(values, secret_keys)
 
 
-def _structured(text: str) -> Any:
+def _parse_if_json(text: str) -> Any:
     if not text.startswith(("{", "[")):
         return text
     try:
@@ -129,8 +129,10 @@ def from_file(path: Path) -> Document:
             if key.typed.startswith(NAMESPACE):
                 reader.add(key.typed.removeprefix(NAMESPACE), node)
     except FileError as error:
-        raise _unreadable(path, str(error)) from error
-    return Document(reader.values, frozenset(reader.sealed), Typed(reader.typed, reader.keys))
+        raise _unreadable_error(path, str(error)) from error
+    return Document(
+        reader.values, frozenset(reader.sealed), LiteralTexts(reader.typed, reader.keys)
+    )
 
 
 def _pairs(root: Node) -> Iterable[tuple[Scalar, Node]]:
@@ -151,7 +153,7 @@ class _Reader:
         elif isinstance(value, dict | list):
             self.values[name] = value
         elif value not in (None, ""):
-            self.values[name] = _structured(go_text(value))
+            self.values[name] = _parse_if_json(go_text(value))
 
     def read(self, node: Node, path: FieldPath) -> Any:
         """The value; encrypted parts become a Secret without text."""
@@ -172,6 +174,6 @@ class _Reader:
         return Secret(None) if set(found) == {"secure"} else found
 
 
-def _unreadable(path: Path, why: str) -> ConfigError:
+def _unreadable_error(path: Path, why: str) -> ConfigError:
     problem = Problem(field=str(path), held="the file", wrong=f"cannot be read: {why}", right="")
     return ConfigError(path.name, (problem,))

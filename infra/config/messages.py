@@ -16,7 +16,7 @@ from clickhouse_byoc.infra.config.model_fields import Path, field_at, fields_in,
 from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.config.section import AsTyped, Finding, Secret, Section
 
-LONGEST_SHOWN = 100
+MAX_SHOWN_LENGTH = 100
 SMELLS_OF_SECRET = re.compile(r"key|secret|password|token|credential", re.IGNORECASE)
 LOOKS_SECRET = re.compile(r"tskey-|AKIA[0-9A-Z]{16}|-----BEGIN ")
 
@@ -31,12 +31,16 @@ class Messages:
     def of_error(self, error: ErrorDetails) -> Problem:
         path = clean(error["loc"])
         what, right = self._explain(error, path)
-        held = None if error["type"] == "missing" else self._shown(path, error["input"])
+        held = None if error["type"] == "missing" else self._display_value(path, error["input"])
         return Problem(field=field_name(path), held=held, wrong=what, right=right)
 
     def of_finding(self, finding: Finding) -> Problem:
         value = value_at(self.document, finding.path)
-        held = self._default(finding.path) if value is None else self._shown(finding.path, value)
+        held = (
+            self._default(finding.path)
+            if value is None
+            else self._display_value(finding.path, value)
+        )
         return Problem(
             field=field_name(finding.path), held=held, wrong=finding.wrong, right=finding.right
         )
@@ -93,7 +97,7 @@ class Messages:
             wrong = f"is set for a key that only {named} has"
             return wrong, f"Use {instead}" if instead else "Remove it"
         known = [field.alias or name for name, field in fields_in(self.model, path[:-1]).items()]
-        near = _nearest(str(path[-1]), known)
+        near = _nearest_key(str(path[-1]), known)
         right = f"Did you mean {near}?" if near else f"Use one of {', '.join(sorted(known))}"
         return "is set for an unknown key", right
 
@@ -105,7 +109,7 @@ class Messages:
             else "Set a value"
         )
 
-    def _shown(self, path: Path, value: object) -> str:
+    def _display_value(self, path: Path, value: object) -> str:
         """The value as shown in messages; hidden if it could be a secret."""
         field = field_at(self.model, path)
         names = [part for part in path if isinstance(part, str)]
@@ -118,7 +122,7 @@ class Messages:
         text = _text(value)
         if secret or LOOKS_SECRET.search(text):
             return "(value not shown)"
-        return text if len(text) <= LONGEST_SHOWN else f"{text[:LONGEST_SHOWN]}..."
+        return text if len(text) <= MAX_SHOWN_LENGTH else f"{text[:MAX_SHOWN_LENGTH]}..."
 
 
 def field_name(path: Path) -> str:
@@ -162,7 +166,7 @@ def _choices(expected: str, given: object) -> str:
     )
 
 
-def _nearest(key: str, known: list[str]) -> str | None:
+def _nearest_key(key: str, known: list[str]) -> str | None:
     folded = {name.lower(): name for name in known}
     near = difflib.get_close_matches(key.replace("_", "").lower(), folded, n=1, cutoff=0.6)
     return folded[near[0]] if near else None

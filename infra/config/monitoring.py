@@ -23,15 +23,15 @@ def _webhook(value: Secret) -> Secret:
     return value
 
 
-FEWEST_TOKEN_LETTERS = 24
+MIN_TOKEN_LENGTH = 24
 
 
 def _tokens(value: Secret) -> Secret:
     tokens = None if value.text is None else value.text.split()
-    if tokens is not None and (not tokens or min(map(len, tokens)) < FEWEST_TOKEN_LETTERS):
+    if tokens is not None and (not tokens or min(map(len, tokens)) < MIN_TOKEN_LENGTH):
         raise wrong(
             "has a token that could be guessed",
-            f"Use at least {FEWEST_TOKEN_LETTERS} random letters, such as: openssl rand -hex 24",
+            f"Use at least {MIN_TOKEN_LENGTH} random letters, such as: openssl rand -hex 24",
         )
     return value
 

@@ -6,11 +6,11 @@ from ipaddress import IPv4Network
 from clickhouse_byoc.infra.config.section import Finding
 
 TAILNET = IPv4Network("100.64.0.0/10")
-Taken = tuple[IPv4Network, tuple[str | int, ...], str]
+UsedRange = tuple[IPv4Network, tuple[str | int, ...], str]
 """A network, its path in the configuration, and what uses it."""
 
 
-def overlaps(taken: Sequence[Taken], sections: Collection[str]) -> Iterator[Finding]:
+def overlaps(taken: Sequence[UsedRange], sections: Collection[str]) -> Iterator[Finding]:
     """Reports networks in these sections that overlap an earlier one.
 
     CIDR blocks never overlap partially, so only blocks that contain each other are compared."""

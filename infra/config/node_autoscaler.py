@@ -32,7 +32,7 @@ def _by_name(value: Any) -> Any:
 ChosenAutoscaler = Annotated[NodeAutoscaler, BeforeValidator(_by_name)]
 
 
-def older_words(document: Any) -> Iterator[str]:
+def deprecation_warnings(document: Any) -> Iterator[str]:
     """Warnings for values that still work but have a newer spelling."""
     cluster = document.get("cluster") if isinstance(document, dict) else None
     said = cluster.get("autoscaling") if isinstance(cluster, dict) else None

@@ -6,7 +6,7 @@ from typing import Annotated, Protocol
 
 from pydantic import AfterValidator
 
-from clickhouse_byoc.infra.config.section import Finding, matching, wrong
+from clickhouse_byoc.infra.config.section import Finding, pattern_validator, wrong
 
 
 class PoolPurpose(StrEnum):
@@ -28,7 +28,7 @@ class TaintEffect(StrEnum):
 PoolName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[a-z]([a-z0-9-]{0,18}[a-z0-9])?",
             "is not a valid name",
             "Use 1 to 20 lower-case letters, digits and hyphens, beginning with a letter",
@@ -37,12 +37,12 @@ PoolName = Annotated[
 ]
 
 NAME = r"[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?"
-_label_name = matching(
+_label_name = pattern_validator(
     rf"([a-z0-9]([a-z0-9.-]{{0,251}}[a-z0-9])?/)?{NAME}",
     "is not a valid label name",
     "Use a name such as team or example.com/team",
 )
-RESERVED = ("kubernetes.io", "k8s.io", "byoc.clickhouse.dev")
+RESERVED_DOMAINS = ("kubernetes.io", "k8s.io", "byoc.clickhouse.dev")
 
 
 def own_name(*reserved: str) -> Callable[[str], str]:
@@ -51,7 +51,9 @@ def own_name(*reserved: str) -> Callable[[str], str]:
 
     def check(value: str) -> str:
         domain = _label_name(value).rpartition("/")[0]
-        if any(domain == name or domain.endswith(f".{name}") for name in (*RESERVED, *reserved)):
+        if any(
+            domain == name or domain.endswith(f".{name}") for name in (*RESERVED_DOMAINS, *reserved)
+        ):
             raise wrong(
                 f"uses the reserved domain {domain}",
                 "Use a name of your own, such as example.com/team",
@@ -64,7 +66,7 @@ def own_name(*reserved: str) -> Callable[[str], str]:
 LabelValue = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             rf"({NAME})?",
             "is not a valid label value",
             "Use up to 63 letters, digits, dots and hyphens",

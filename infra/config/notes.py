@@ -9,7 +9,7 @@ from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.config.cluster import NEW_CLUSTERS
 from clickhouse_byoc.infra.config.stack import StackConfig
 from clickhouse_byoc.infra.config.warehouses import StorageProfile
-from clickhouse_byoc.infra.end_of_support.dates import NOTICE
+from clickhouse_byoc.infra.end_of_support.dates import NOTICE_PERIOD
 
 
 def notes(config: AnyConfig, day: date) -> Iterator[str]:
@@ -71,7 +71,7 @@ def version_notes(version: str, day: date) -> Iterator[str]:
                 f" {release.standard_ends}; a new cluster gets extended support, which AWS"
                 f" charges for by the hour; {instead}"
             )
-        case Support.STANDARD if day >= release.standard_ends - NOTICE:
+        case Support.STANDARD if day >= release.standard_ends - NOTICE_PERIOD:
             yield (
                 f"byoc:cluster.version: standard support for {version} ends on"
                 f" {release.standard_ends}. AWS then upgrades the control plane"

@@ -12,9 +12,9 @@ from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.infra.config.clouds import AnyConfig, checks_of, model_of
 from clickhouse_byoc.infra.config.messages import Messages, clean
 from clickhouse_byoc.infra.config.model_fields import Path, field_at, value_at
-from clickhouse_byoc.infra.config.problem import MOST_PROBLEMS, ConfigError
+from clickhouse_byoc.infra.config.problem import MAX_PROBLEMS, ConfigError
 from clickhouse_byoc.infra.config.section import Section
-from clickhouse_byoc.infra.config.spelling import NOTHING_TYPED, Typed, spelled
+from clickhouse_byoc.infra.config.spelling import NOTHING_TYPED, LiteralTexts, normalize
 
 
 def parse(
@@ -22,7 +22,7 @@ def parse(
     *,
     source: str = "configuration",
     secret_keys: frozenset[str] = frozenset(),
-    typed: Typed = NOTHING_TYPED,
+    typed: LiteralTexts = NOTHING_TYPED,
     unknown: Collection[Path] = (),
 ) -> AnyConfig:
     """Validate the keys of the byoc: namespace. Values of `secret_keys` are never shown.
@@ -31,22 +31,22 @@ def parse(
     problems. Fields at the `unknown` paths hold stand-ins, so findings about them are skipped.
     """
     model = model_of(document)
-    document, lost = spelled(document, model, typed)
+    document, lost = normalize(document, model, typed)
     messages = Messages(model=model, document=document, secret_keys=secret_keys)
-    problems = [messages.of_error(error) for error in lost[:MOST_PROBLEMS]]
+    problems = [messages.of_error(error) for error in lost[:MAX_PROBLEMS]]
     suspects = {_field_path(error) for error in lost}
-    document = _without(document, lost, model)
+    document = _without_invalid_fields(document, lost, model)
     messages = Messages(model=model, document=document, secret_keys=secret_keys)
     try:
         config = model.model_validate(document)
     except ValidationError as invalid:
         errors = _own_errors(invalid.errors(include_url=False))
-        problems += [messages.of_error(error) for error in errors[:MOST_PROBLEMS]]
-        if len(problems) >= MOST_PROBLEMS:
+        problems += [messages.of_error(error) for error in errors[:MAX_PROBLEMS]]
+        if len(problems) >= MAX_PROBLEMS:
             raise ConfigError(source, tuple(problems)) from None
         suspects |= {_field_path(error) for error in errors}
         try:
-            config = model.model_validate(_without(document, errors, model))
+            config = model.model_validate(_without_invalid_fields(document, errors, model))
         except ValidationError:
             raise ConfigError(source, tuple(problems)) from None
     found = (
@@ -56,7 +56,7 @@ def parse(
         if finding.path not in unknown
         and not any(_touches(path, suspects) for path in (finding.path, *finding.also))
     )
-    problems += islice(found, MOST_PROBLEMS)
+    problems += islice(found, MAX_PROBLEMS)
     if problems:
         raise ConfigError(source, tuple(problems))
     return config
@@ -76,7 +76,7 @@ def _field_path(error: ErrorDetails) -> Path:
     return path
 
 
-def _without(
+def _without_invalid_fields(
     document: Mapping[str, Any], errors: list[ErrorDetails], model: type[Section]
 ) -> Document:
     """The document without its invalid fields; required ones get an example value."""

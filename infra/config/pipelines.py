@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from clickhouse_byoc.infra.config.section import DnsName, Finding, Section, matching
+from clickhouse_byoc.infra.config.section import DnsName, Finding, Section, pattern_validator
 from clickhouse_byoc.permissions.ci import CiSystem
 
 if TYPE_CHECKING:
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 Repository = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[A-Za-z0-9_.-]+(/[A-Za-z0-9_.-]+)+",
             "is not a valid repository",
             "Use owner and name, such as acme/clickhouse; patterns are not allowed",
@@ -25,7 +25,7 @@ Repository = Annotated[
 RefName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[A-Za-z0-9_./-]{1,200}",
             "is not a valid name",
             "Use one name without spaces; patterns are not allowed",
@@ -36,7 +36,7 @@ RefName = Annotated[
 BucketName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]",
             "is not a valid bucket name",
             "Use the bucket's name alone, such as acme-pulumi-state",

@@ -15,7 +15,13 @@ from clickhouse_byoc.contract.schemas.warehouse import VERSION_PATTERN
 from clickhouse_byoc.infra.config.aws.private_link import PrivateLinkConfig
 from clickhouse_byoc.infra.config.cidr import Cidr
 from clickhouse_byoc.infra.config.notations import bare_version
-from clickhouse_byoc.infra.config.section import DnsName, Finding, Section, matching, rewritten
+from clickhouse_byoc.infra.config.section import (
+    DnsName,
+    Finding,
+    Section,
+    pattern_validator,
+    rewrite_validator,
+)
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
@@ -24,9 +30,9 @@ if TYPE_CHECKING:
 
 ReleasedVersion = Annotated[
     str,
-    rewritten(bare_version),
+    rewrite_validator(bare_version),
     AfterValidator(
-        matching(
+        pattern_validator(
             VERSION_PATTERN.removeprefix("^").removesuffix("$"),
             "is not a valid version",
             'Use a version such as "26.10"',
@@ -60,9 +66,9 @@ class PlatformConfig(Section):
 
 HostedZoneId = Annotated[
     str,
-    rewritten(lambda name: name.removeprefix("/hostedzone/")),  # as the AWS CLI prints it
+    rewrite_validator(lambda name: name.removeprefix("/hostedzone/")),  # as the AWS CLI prints it
     AfterValidator(
-        matching(
+        pattern_validator(
             r"Z[A-Z0-9]{1,31}", "is not a valid hosted zone ID", "Use an ID such as Z0123456789ABC"
         )
     ),
@@ -71,7 +77,7 @@ HostedZoneId = Annotated[
 Email = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[^@\s]+@[^@\s]+\.[a-z]+",
             "is not a valid e-mail address",
             "Use an address such as ops@example.com",
@@ -82,7 +88,7 @@ Email = Annotated[
 AcmeServer = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"https://[^\s/@]+/\S*",
             "is not an https URL with a path",
             f"Use a URL such as {LETS_ENCRYPT}",

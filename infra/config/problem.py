@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-MOST_PROBLEMS = 100
+MAX_PROBLEMS = 100
 """Stop after this many; an invalid file could have thousands."""
 
 
@@ -34,7 +34,7 @@ class ConfigError(Exception):
         self.source = source
         self.problems = tuple(sorted(problems, key=lambda problem: problem.field))
         count = "1 problem" if len(problems) == 1 else f"{len(problems)} problems"
-        if len(problems) >= MOST_PROBLEMS:
+        if len(problems) >= MAX_PROBLEMS:
             count += " or more"
         lines = [f"  {problem}" for problem in self.problems]
         super().__init__("\n".join([f"{source}: {count}, nothing was planned.", *lines]))

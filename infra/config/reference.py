@@ -90,19 +90,19 @@ def rows() -> Iterator[Row]:
             found = _rows(f"{NAMESPACE}{field.alias}", field)
             section += [row._replace(cloud=named.title) for row in found]
     for section in by_section.values():
-        yield from _merged(section)
+        yield from _merge_rows(section)
 
 
-def _merged(section: list[Row]) -> Iterator[Row]:
+def _merge_rows(section: list[Row]) -> Iterator[Row]:
     """One row where all clouds agree, at the place of the first."""
     same: dict[Row, list[Row]] = {}
     for row in section:
-        same.setdefault(row._replace(cloud=EVERY, **_ignored(row)), []).append(row)
+        same.setdefault(row._replace(cloud=EVERY, **_ignored_columns(row)), []).append(row)
     for rows in same.values():
         yield rows[0]._replace(cloud=EVERY) if len(rows) == len(CLOUDS) else rows[0]
 
 
-def _ignored(row: Row) -> dict[str, str]:
+def _ignored_columns(row: Row) -> dict[str, str]:
     return {"default": ""} if row.key == MODEL_CHOICE else {}
 
 
@@ -145,10 +145,10 @@ def _type_name(annotation: Any) -> str:
 def _default(field: FieldInfo) -> str:
     if field.is_required():
         return "required"
-    return _shown(field.default)
+    return _format_value(field.default)
 
 
-def _shown(value: Any) -> str:
+def _format_value(value: Any) -> str:
     if value is None or value in ((), {}):
         return "none"
     if isinstance(value, Enum):
@@ -156,7 +156,7 @@ def _shown(value: Any) -> str:
     if isinstance(value, bool):
         return f"`{str(value).lower()}`"
     if isinstance(value, tuple):
-        return ", ".join(map(_shown, value))
+        return ", ".join(map(_format_value, value))
     if isinstance(value, BaseModel):
         return f"`{getattr(value, 'name', type(value).__name__)}`"
     if isinstance(value, Mapping):

@@ -62,7 +62,7 @@ def wrong(what: str, right: str) -> PydanticCustomError:
     return PydanticCustomError("byoc", "{wrong}", {"wrong": what, "right": right})
 
 
-def matching(pattern: str, what: str, right: str) -> Callable[[str], str]:
+def pattern_validator(pattern: str, what: str, right: str) -> Callable[[str], str]:
     compiled = re.compile(pattern)
 
     def check(value: str) -> str:
@@ -73,14 +73,14 @@ def matching(pattern: str, what: str, right: str) -> Callable[[str], str]:
     return check
 
 
-def rewritten(rewrite: Callable[[str], str]) -> BeforeValidator:
+def rewrite_validator(rewrite: Callable[[str], str]) -> BeforeValidator:
     """Accepts another notation of a text."""
     return BeforeValidator(lambda value: rewrite(value) if isinstance(value, str) else value)
 
 
-AnyCase = rewritten(str.lower)
+AnyCase = rewrite_validator(str.lower)
 """For values that are always lower-case."""
-FinalDot = rewritten(lambda name: name.removesuffix("."))
+FinalDot = rewrite_validator(lambda name: name.removesuffix("."))
 """For DNS names, which Route 53 and Cloud DNS show with one."""
 
 DnsName = Annotated[
@@ -88,7 +88,7 @@ DnsName = Annotated[
     AnyCase,
     FinalDot,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"(?=.{4,200}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z]{2,63}",
             "is not a valid DNS name",
             "Use a name in lower-case labels, such as byoc.example.com",

@@ -24,20 +24,20 @@ from clickhouse_byoc.infra.config.section import AsTyped, Section
 Path = tuple[str | int, ...]
 
 
-class Typed(NamedTuple):
+class LiteralTexts(NamedTuple):
     """The text in the stack file, where YAML parsed it as something else."""
 
     values: Mapping[Path, str] = {}
     keys: Mapping[Path, str] = {}
 
 
-NOTHING_TYPED = Typed()
+NOTHING_TYPED = LiteralTexts()
 
 
-class Speller:
+class Normalizer:
     """Normalizes a document along its models; `lost` collects values that cannot be recovered."""
 
-    def __init__(self, typed: Typed) -> None:
+    def __init__(self, typed: LiteralTexts) -> None:
         self.typed = typed
         self.lost: list[ErrorDetails] = []
         self.entries_left = MAX_YAML_ENTRIES
@@ -76,7 +76,7 @@ class Speller:
         if issubclass(kind, date):
             return self.day(value, path)
         if issubclass(kind, Enum):
-            return chosen(value if isinstance(value, bool) else self.text(value, path), kind)
+            return match_choice(value if isinstance(value, bool) else self.text(value, path), kind)
         return self.text(value, path)
 
     def entries(self, value: Any, annotation: Any, path: Path) -> Any:
@@ -181,17 +181,17 @@ def tidy(text: str) -> str:
     return unicodedata.normalize("NFC", text.strip())
 
 
-def chosen(value: Any, kind: type[Enum]) -> Any:
+def match_choice(value: Any, kind: type[Enum]) -> Any:
     """Finds a choice in any letter case and with any separator between its words, or by its full
     name, such as Sunday for Sun."""
-    wanted = joined(go_text(value))
+    wanted = fold_words(go_text(value))
     for choice, name in choices(kind):
-        if wanted in (joined(choice), joined(name)):
+        if wanted in (fold_words(choice), fold_words(name)):
             return choice
     return value
 
 
-def joined(words: str) -> str:
+def fold_words(words: str) -> str:
     return re.sub(r"(?<=\w)[-_ ](?=[a-z])", "", words.casefold())
 
 
@@ -201,9 +201,9 @@ def choices(kind: type[Enum]) -> Iterator[tuple[str, str]]:
         yield choice, name if name.startswith(choice.casefold()) else choice.casefold()
 
 
-def spelled(
-    document: Mapping[str, Any], model: type[Section], typed: Typed
+def normalize(
+    document: Mapping[str, Any], model: type[Section], typed: LiteralTexts
 ) -> tuple[dict[str, Any], list[ErrorDetails]]:
     """The normalized document, and errors for values that YAML has changed."""
-    speller = Speller(typed)
+    speller = Normalizer(typed)
     return speller.section(document, model, ()), speller.lost

@@ -19,7 +19,7 @@ from clickhouse_byoc.infra.config.aws.storage import StorageConfig
 from clickhouse_byoc.infra.config.cluster import ClusterConfig
 from clickhouse_byoc.infra.config.monitoring import MonitoringConfig
 from clickhouse_byoc.infra.config.platform import EndpointsConfig, PlatformConfig
-from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, matching
+from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, pattern_validator
 from clickhouse_byoc.infra.config.tailscale import TailscaleConfig
 from clickhouse_byoc.infra.config.warehouses import WarehouseConfig
 from clickhouse_byoc.permissions.aws.names import MAX_NAME_LENGTH
@@ -33,10 +33,10 @@ class StackKind(StrEnum):
     ONBOARDING = "onboarding"
 
 
-SpokenName = Annotated[
+DeploymentName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             rf"(?=.{{2,{MAX_NAME_LENGTH}}}$)[a-z][a-z0-9-]*[a-z0-9]",
             "is not a valid deployment name",
             f"Use 2 to {MAX_NAME_LENGTH} lower-case letters, digits and hyphens, beginning"
@@ -52,7 +52,7 @@ class StackConfig(Section):
         description="deployment, or onboarding: only the IAM roles, applied by the owner of the"
         " account",
     )
-    name: SpokenName = Field(
+    name: DeploymentName = Field(
         description="Name of the deployment; the names of all resources begin with it",
         examples=["acme"],
     )

@@ -13,7 +13,7 @@ from clickhouse_byoc.infra.config.section import (
     Secret,
     SecretText,
     Section,
-    matching,
+    pattern_validator,
     wrong,
 )
 
@@ -36,7 +36,7 @@ def _auth_key(value: Secret) -> Secret:
 TailnetTag = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"tag:[a-zA-Z][a-zA-Z0-9-]*",
             "is not a valid tailnet tag",
             "Use a tag such as tag:clickhouse-byoc",
@@ -47,7 +47,7 @@ TailnetTag = Annotated[
 KubernetesName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"(?=.{1,63}$)[a-z0-9]([a-z0-9-]*[a-z0-9])?",
             "is not a valid Kubernetes name",
             "Use 1 to 63 lower-case letters, digits and hyphens",
@@ -59,7 +59,7 @@ KubernetesName = Annotated[
 LoginServer = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             LOGIN_SERVER,
             "is not an https URL on port 443",
             "Use a URL such as https://headscale.example.com",

@@ -12,12 +12,12 @@ from clickhouse_byoc.infra.config.problem import ConfigError
 
 def load_valid(file: Path) -> AnyConfig:
     """Raises InvalidRequestError with all problems of the file."""
-    with explained():
+    with explain_errors():
         return load_file(file)
 
 
 @contextmanager
-def explained() -> Iterator[None]:
+def explain_errors() -> Iterator[None]:
     try:
         yield
     except ConfigError as error:

@@ -32,7 +32,7 @@ from clickhouse_byoc.infra.config.section import (
     FinalDot,
     Finding,
     Section,
-    matching,
+    pattern_validator,
     wrong,
 )
 from clickhouse_byoc.warehouses.admission import MAX_SERVICES
@@ -64,7 +64,7 @@ class Day(StrEnum):
 
 def _name(longest: int) -> AfterValidator:
     return AfterValidator(
-        matching(
+        pattern_validator(
             rf"(?=.{{1,{longest}}}$)[a-z]([-a-z0-9]*[a-z0-9])?",
             "is not a valid name",
             f"Use 1 to {longest} lower-case letters, digits and hyphens, beginning with a letter",
@@ -101,7 +101,7 @@ SecretName = Annotated[
     str,
     Field(max_length=253),
     AfterValidator(
-        matching(OBJECT_NAME, "is not a valid Secret name", "Use a name such as main-tls")
+        pattern_validator(OBJECT_NAME, "is not a valid Secret name", "Use a name such as main-tls")
     ),
 ]
 HostName = Annotated[
@@ -110,7 +110,9 @@ HostName = Annotated[
     FinalDot,
     Field(max_length=253),
     AfterValidator(
-        matching(HOST_NAME, "is not a valid host name", "Use a name such as main.example.com")
+        pattern_validator(
+            HOST_NAME, "is not a valid host name", "Use a name such as main.example.com"
+        )
     ),
 ]
 

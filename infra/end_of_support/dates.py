@@ -10,7 +10,7 @@ from datetime import date, timedelta
 from clickhouse_byoc.components.aws.eks_releases import RELEASES
 from clickhouse_byoc.components.gcp.gke_releases import STANDARD_SUPPORT_ENDS
 
-NOTICE = timedelta(days=90)
+NOTICE_PERIOD = timedelta(days=90)
 
 KUBERNETES = {
     "EKS": {release.version: release.standard_ends for release in RELEASES},
@@ -39,7 +39,7 @@ class SupportEnd:
     is_estimate: bool = False
 
     def is_near(self, today: date) -> bool:
-        return today >= self.day - NOTICE
+        return today >= self.day - NOTICE_PERIOD
 
     def describe(self, today: date) -> str:
         verb = "ends" if today < self.day else "ended"

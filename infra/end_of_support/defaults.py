@@ -32,7 +32,9 @@ def main() -> int:
     if found:
         sys.stderr.write("docs/decisions/0088-end-of-support.md says what to update.\n")
     else:
-        sys.stdout.write(f"The defaults are supported for more than {dates.NOTICE.days} days.\n")
+        sys.stdout.write(
+            f"The defaults are supported for more than {dates.NOTICE_PERIOD.days} days.\n"
+        )
     return 1 if found else 0
 
 

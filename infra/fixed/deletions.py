@@ -60,7 +60,7 @@ def cluster_holders(resources: Sequence[Resource], config: AnyConfig) -> Iterato
             yield Holder(entry=f"service/{name}", field=field, is_kept=name in services)
 
 
-def unconfirmed(holders: Iterable[Holder], allowed: Sequence[str]) -> Iterator[Problem]:
+def confirmation_problems(holders: Iterable[Holder], allowed: Sequence[str]) -> Iterator[Problem]:
     """An entry for something that stays is refused too, because it would confirm a later
     accident."""
     ordered = sorted(holders, key=lambda holder: (holder.field, holder.entry))

@@ -7,8 +7,8 @@ from pathlib import Path
 from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config import AnyConfig, ConfigError, Problem, load_file
 from clickhouse_byoc.infra.config.stack import Cloud
-from clickhouse_byoc.infra.fixed.deletions import cluster_holders, unconfirmed
-from clickhouse_byoc.infra.fixed.refusal import ANEW, problem
+from clickhouse_byoc.infra.fixed.deletions import cluster_holders, confirmation_problems
+from clickhouse_byoc.infra.fixed.refusal import NEW_STACK_REMEDY, problem
 from clickhouse_byoc.infra.fixed.state import Resource, name_of, of_type
 from clickhouse_byoc.infra.nesting import find_components
 
@@ -28,7 +28,10 @@ def refused_changes(resources: Sequence[Resource], wanted: AnyConfig) -> tuple[P
     if other := tuple(other_stack(resources, wanted)):
         return other
     found = support_of(wanted.cloud).fixed_changes(resources, wanted)
-    return (*found, *unconfirmed(cluster_holders(resources, wanted), wanted.allow_deletion))
+    return (
+        *found,
+        *confirmation_problems(cluster_holders(resources, wanted), wanted.allow_deletion),
+    )
 
 
 def other_stack(resources: Sequence[Resource], wanted: AnyConfig) -> Iterator[Problem]:
@@ -42,6 +45,6 @@ def other_stack(resources: Sequence[Resource], wanted: AnyConfig) -> Iterator[Pr
             continue
         wrong = "would delete the existing deployment with its keys, buckets and cluster"
         if cloud is not wanted.cloud:
-            yield problem("cloud", wanted.cloud, wrong, f"Use {cloud}, or {ANEW}")
+            yield problem("cloud", wanted.cloud, wrong, f"Use {cloud}, or {NEW_STACK_REMEDY}")
         elif wanted.is_onboarding:
             yield problem("kind", wanted.kind, wrong, "Use a stack of its own for onboarding")

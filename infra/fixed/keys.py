@@ -5,12 +5,12 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
 from clickhouse_byoc.infra.config.problem import Problem
-from clickhouse_byoc.infra.fixed.refusal import ANEW, problem
+from clickhouse_byoc.infra.fixed.refusal import NEW_STACK_REMEDY, problem
 from clickhouse_byoc.infra.fixed.state import Resource, name_of
 
 TDE = "tde"
-CREATED = "encryption-"
-ENCRYPTED = {
+CREATED_KEY_PREFIX = "encryption-"
+DATA_BY_PURPOSE = {
     "secrets": "the cluster's Secrets",
     "buckets": "the data and backups in the buckets",
     "volumes": "the volumes",
@@ -38,7 +38,7 @@ def recorded_keys(
         for purpose, key in used.items()
         if key is not None
     }
-    return own | {name_of(key).removeprefix(CREATED): RecordedKey() for key in created}
+    return own | {name_of(key).removeprefix(CREATED_KEY_PREFIX): RecordedKey() for key in created}
 
 
 def key_changes(
@@ -46,14 +46,20 @@ def key_changes(
 ) -> Iterator[Problem]:
     """`own` are the customer's keys in the stack file, whose fields end with `suffix`."""
     for purpose, key in was.items():
-        field, wanted, data = f"encryption.{purpose}{suffix}", own.get(purpose), ENCRYPTED[purpose]
+        field, wanted, data = (
+            f"encryption.{purpose}{suffix}",
+            own.get(purpose),
+            DATA_BY_PURPOSE[purpose],
+        )
         if purpose == TDE and not tde:
             loss = "take away the access to" if key.own else "delete"
             wrong = f"would {loss} the key that encrypts {data}"
-            yield problem("encryption.tde", False, wrong, f"Set it to true, or {ANEW}")
+            yield problem("encryption.tde", False, wrong, f"Set it to true, or {NEW_STACK_REMEDY}")
         elif not key.own and wanted is not None:
             wrong = f"would delete the key that encrypts {data}"
-            yield problem(field, wanted, wrong, f"Remove it, or {ANEW}")
+            yield problem(field, wanted, wrong, f"Remove it, or {NEW_STACK_REMEDY}")
         elif key.own and wanted not in key.own and purpose != TDE:  # data keys are re-encrypted
             wrong = f"would abandon the key that encrypts {data}, {key.own[0]}"
-            yield problem(field, wanted or "no key", wrong, f"Use {key.own[0]}, or {ANEW}")
+            yield problem(
+                field, wanted or "no key", wrong, f"Use {key.own[0]}, or {NEW_STACK_REMEDY}"
+            )

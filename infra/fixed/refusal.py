@@ -2,7 +2,9 @@
 
 from clickhouse_byoc.infra.config.problem import Problem
 
-ANEW = "create a new stack and restore the data from a backup with `byoc backup restore`"
+NEW_STACK_REMEDY = (
+    "create a new stack and restore the data from a backup with `byoc backup restore`"
+)
 
 
 def problem(field: str, held: object, wrong: str, right: str) -> Problem:

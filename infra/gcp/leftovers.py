@@ -205,14 +205,14 @@ def scan(config: GcpStackConfig, google: Google, standing: Sequence[Mapping[str,
     unknown: list[Unknown] = []
     for kind in KINDS:
         try:
-            orphans += (each for each in left(kind, of, google) if each.id not in known)
+            orphans += (each for each in find_orphans(kind, of, google) if each.id not in known)
         except GoogleError as error:
             unknown.append(Unknown(kind=kind.name, why=str(error)))
     return Scan(orphans=tuple(orphans), unknown=tuple(unknown))
 
 
-def left(kind: LeftoverKind, of: Scope, google: Google) -> Iterator[Orphan]:
-    for item in listed(kind, of, google):
+def find_orphans(kind: LeftoverKind, of: Scope, google: Google) -> Iterator[Orphan]:
+    for item in list_items(kind, of, google):
         if why := kind.why(item, of):
             name = str(item.get("email") or item["name"])
             zone = str(item.get("zone", "")).rpartition("/")[2]
@@ -224,7 +224,7 @@ def left(kind: LeftoverKind, of: Scope, google: Google) -> Iterator[Orphan]:
             )
 
 
-def listed(kind: LeftoverKind, of: Scope, google: Google) -> Iterator[Item]:
+def list_items(kind: LeftoverKind, of: Scope, google: Google) -> Iterator[Item]:
     """All pages."""
     path = kind.path.format(
         place=f"projects/{of.project}",

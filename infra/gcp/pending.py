@@ -7,11 +7,11 @@ from datetime import datetime
 from typing import Any
 
 from clickhouse_byoc.infra.gcp.google import Google, GoogleError
-from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight, is_older
+from clickhouse_byoc.infra.pending.plan import LookupResult, LookupStatus, Pending, is_older
 from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
 Found = Mapping[str, Any]
-MADE_AT = ("creationTimestamp", "createTime", "timeCreated")
+CREATION_TIME_FIELDS = ("creationTimestamp", "createTime", "timeCreated")
 IN_PROJECT = "projects/{project}"
 IN_REGION = f"{IN_PROJECT}/regions/{{region}}"
 GKE = f"{IN_PROJECT}/locations/{{location}}/clusters"
@@ -91,7 +91,7 @@ KINDS = {
     )
 }  # fmt: skip
 
-AGAIN = frozenset(
+IDEMPOTENT_TYPES = frozenset(
     {
         "gcp:dns/dnsManagedZoneIamMember:DnsManagedZoneIamMember",
         "gcp:kms/cryptoKeyIAMMember:CryptoKeyIAMMember",
@@ -102,39 +102,43 @@ AGAIN = frozenset(
     }
 )
 """Granting a role or enabling a service a second time changes nothing."""
-MAKING = frozenset({"PROVISIONING"})
-FAILED = frozenset({"ERROR"})
+CREATING_STATES = frozenset({"PROVISIONING"})
+FAILED_STATES = frozenset({"ERROR"})
 
 
-def found(creates: Sequence[Pending], deployment: str, google: Google) -> dict[str, Sight]:
+def look_up_pending(
+    creates: Sequence[Pending], deployment: str, google: Google
+) -> dict[str, LookupResult]:
     told = {}
     for each in creates:
-        if each.type in AGAIN:
-            told[each.urn] = Sight(fate=Fate.AGAIN)
+        if each.type in IDEMPOTENT_TYPES:
+            told[each.urn] = LookupResult(fate=LookupStatus.AGAIN)
         elif each.type in KINDS:
             told[each.urn] = find_pending(KINDS[each.type], each, deployment, google)
     return told
 
 
-def find_pending(kind: PendingKind, pending: Pending, deployment: str, google: Google) -> Sight:
+def find_pending(
+    kind: PendingKind, pending: Pending, deployment: str, google: Google
+) -> LookupResult:
     try:
-        names = filled(pending)
+        names = normalize_inputs(pending)
         path, id_ = kind.path.format(**names), (kind.id or kind.path).format(**names)
         if {id_, kind.recorded.format(**names)} & pending.recorded:
-            return Sight(fate=Fate.ABSENT)
+            return LookupResult(fate=LookupStatus.ABSENT)
         seen = google.find(kind.service, path)
     except KeyError as error:
-        return Sight(fate=Fate.UNKNOWN, why=f"its {error.args[0]} is unknown")
+        return LookupResult(fate=LookupStatus.UNKNOWN, why=f"its {error.args[0]} is unknown")
     except GoogleError as error:
-        return Sight(fate=Fate.UNKNOWN, why=str(error))
+        return LookupResult(fate=LookupStatus.UNKNOWN, why=str(error))
     if seen is not None and kind.within:
-        seen = named(seen.get(kind.within) or (), str(names["name"]))
+        seen = find_by_name(seen.get(kind.within) or (), str(names["name"]))
     if seen is None or seen.get("deleted") or seen.get("state") == "DELETED":
-        return Sight(fate=Fate.ABSENT)
-    return judged(kind, pending, deployment, seen, id_)
+        return LookupResult(fate=LookupStatus.ABSENT)
+    return classify_resource(kind, pending, deployment, seen, id_)
 
 
-def filled(pending: Pending) -> dict[str, Any]:
+def normalize_inputs(pending: Pending) -> dict[str, Any]:
     """The inputs, in which links to networks are paths, and other places are names."""
     names = {**{k: v for k, v in pending.provider.items() if v}, **pending.inputs}
     for name, value in pending.inputs.items():
@@ -148,24 +152,30 @@ def filled(pending: Pending) -> dict[str, Any]:
     return names
 
 
-def named(items: Iterable[Found], name: str) -> Found | None:
+def find_by_name(items: Iterable[Found], name: str) -> Found | None:
     return next((item for item in items if item["name"] == name), None)
 
 
-def judged(kind: PendingKind, pending: Pending, deployment: str, seen: Found, id_: str) -> Sight:
+def classify_resource(
+    kind: PendingKind, pending: Pending, deployment: str, seen: Found, id_: str
+) -> LookupResult:
     """Names contain that of the deployment, and labels say it where there are some. `not_before`
     is set if the engine has no record of the creation: then another stack has the same name."""
     label = (seen.get(kind.labels) or {}).get(DEPLOYMENT_TAG, deployment)
     if label != deployment:
-        return Sight(fate=Fate.FOREIGN, id=id_, why=f"{id_} belongs to deployment {label}")
-    made_at = next((moment(seen[key]) for key in MADE_AT if key in seen), None)
+        return LookupResult(
+            fate=LookupStatus.FOREIGN, id=id_, why=f"{id_} belongs to deployment {label}"
+        )
+    made_at = next((moment(seen[key]) for key in CREATION_TIME_FIELDS if key in seen), None)
     if is_older(made_at, pending.not_before) and not kind.is_reusable:
         why = f"{id_} was created at {made_at:%Y-%m-%d %H:%M} UTC, before this stack asked for it"
-        return Sight(fate=Fate.FOREIGN, id=id_, why=why)
+        return LookupResult(fate=LookupStatus.FOREIGN, id=id_, why=why)
     state = seen.get("status")
-    if state in MAKING:
-        return Sight(fate=Fate.MAKING, id=id_)
-    return Sight(fate=Fate.FAILED if state in FAILED else Fate.THERE, id=id_)
+    if state in CREATING_STATES:
+        return LookupResult(fate=LookupStatus.MAKING, id=id_)
+    return LookupResult(
+        fate=LookupStatus.FAILED if state in FAILED_STATES else LookupStatus.THERE, id=id_
+    )
 
 
 def moment(text: str) -> datetime:

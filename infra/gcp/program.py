@@ -27,7 +27,7 @@ from clickhouse_byoc.infra.cluster_layers import (
 )
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.gcp import scope
-from clickhouse_byoc.infra.gcp.access.onboarding_settings import pipelines, planned
+from clickhouse_byoc.infra.gcp.access.onboarding_settings import pipelines, plan_access
 from clickhouse_byoc.infra.gcp.cloud_facts import cloud_facts
 from clickhouse_byoc.infra.gcp.connections import create_peerings, create_private_service_connect
 from clickhouse_byoc.infra.gcp.layers import Layers, create_accounts, create_layers
@@ -87,7 +87,7 @@ def onboard(config: GcpStackConfig) -> None:
     accounts to the operator."""
     provider = gcp_provider(config)
     opts = pulumi.ResourceOptions(providers=[provider])
-    args = AccessArgs(scope=scope.scope(config), accounts=planned(config))
+    args = AccessArgs(scope=scope.scope(config), accounts=plan_access(config))
     access = Access("access", args, opts)
     if chosen := pipelines(config):
         ci = CiAccounts(

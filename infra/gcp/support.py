@@ -11,7 +11,7 @@ from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan
-from clickhouse_byoc.infra.pending.plan import Pending, Sight
+from clickhouse_byoc.infra.pending.plan import LookupResult, Pending
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
 from clickhouse_byoc.infra.site import Site
 from clickhouse_byoc.infra.stack_form import StackForm
@@ -42,10 +42,10 @@ def onboard(config: GcpStackConfig) -> None:
     onboard(config)
 
 
-def taking_down(config: GcpStackConfig) -> GcpStackConfig:
-    from clickhouse_byoc.infra.gcp.taking_down import taking_down
+def config_for_removal(config: GcpStackConfig) -> GcpStackConfig:
+    from clickhouse_byoc.infra.gcp.taking_down import config_for_removal
 
-    return taking_down(config)
+    return config_for_removal(config)
 
 
 def profile(config: GcpStackConfig) -> dict[str, Any] | None:
@@ -80,9 +80,9 @@ def access_steps(
 
 
 def preflight(config: GcpStackConfig, environment: Environment) -> list[AccountCheck]:
-    from clickhouse_byoc.infra.gcp.preflight.run import look_at_project
+    from clickhouse_byoc.infra.gcp.preflight.run import run_project_checks
 
-    return look_at_project(config, environment)
+    return run_project_checks(config, environment)
 
 
 def stack_form() -> StackForm:
@@ -129,28 +129,31 @@ def rights_for_leftovers(config: GcpStackConfig) -> dict[str, Any]:
     return rights()
 
 
-def pending(
+def look_up_pending(
     creates: Sequence[Pending], config: GcpStackConfig, environment: Environment, *, leaving: bool
-) -> dict[str, Sight]:
+) -> dict[str, LookupResult]:
     from clickhouse_byoc.infra.gcp.google import GoogleError, google_in
-    from clickhouse_byoc.infra.gcp.pending import found
+    from clickhouse_byoc.infra.gcp.pending import look_up_pending
     from clickhouse_byoc.infra.gcp.taking_down import with_account
-    from clickhouse_byoc.infra.pending.plan import Fate
+    from clickhouse_byoc.infra.pending.plan import LookupStatus
 
     acting = with_account(config) if leaving else config
     try:
         google = google_in(environment, acting.access.service_account)
     except GoogleError as error:
-        return {create.urn: Sight(fate=Fate.UNKNOWN, why=str(error)) for create in creates}
-    return found(creates, config.name, google)
+        return {
+            create.urn: LookupResult(fate=LookupStatus.UNKNOWN, why=str(error))
+            for create in creates
+        }
+    return look_up_pending(creates, config.name, google)
 
 
 def fixed_changes(standing: Iterable[Resource], config: GcpStackConfig) -> tuple[Problem, ...]:
-    from clickhouse_byoc.infra.gcp.fixed.fields import changed
-    from clickhouse_byoc.infra.gcp.fixed.recorded import recorded
+    from clickhouse_byoc.infra.gcp.fixed.fields import forbidden_changes
+    from clickhouse_byoc.infra.gcp.fixed.recorded import recorded_settings
 
-    was = recorded(standing)
-    return () if was is None else tuple(changed(was, config))
+    was = recorded_settings(standing)
+    return () if was is None else tuple(forbidden_changes(was, config))
 
 
 def upgrade_steps(

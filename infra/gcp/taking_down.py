@@ -6,7 +6,7 @@ from clickhouse_byoc.infra.gcp.scope import scope
 from clickhouse_byoc.permissions.phases import Phase
 
 
-def taking_down(config: GcpStackConfig) -> GcpStackConfig:
+def config_for_removal(config: GcpStackConfig) -> GcpStackConfig:
     """The same deployment, with the account for deleting it, if onboarding created one. The
     provider would refuse to delete a protected cluster only after everything in it is gone."""
     if not config.cluster.deletion_protection:

@@ -7,7 +7,13 @@ import tempfile
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from clickhouse_byoc.infra.images.manifest import Json, Manifest, NotThereError, Store, manifest_of
+from clickhouse_byoc.infra.images.manifest import (
+    ImageNotFoundError,
+    Json,
+    Manifest,
+    Store,
+    manifest_of,
+)
 
 PROVENANCE_OF = "vnd.docker.reference.digest"
 """An index uses this annotation for attestations about its other images."""
@@ -30,7 +36,7 @@ def for_processors(source: Store, image: Manifest, architectures: Sequence[str])
 
 def require(architectures: Sequence[str], there: Iterable[str]) -> None:
     if missing := set(architectures) - set(there):
-        raise NotThereError(f"there is no image for {', '.join(sorted(missing))}")
+        raise ImageNotFoundError(f"there is no image for {', '.join(sorted(missing))}")
 
 
 def configuration(source: Store, image: Manifest) -> Json:

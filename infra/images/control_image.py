@@ -94,12 +94,12 @@ def build(
 ) -> Manifest:
     """Writes the image into the layout, under its name and version."""
     say(f"base: {base}")
-    source, wanted = opened(base)
+    source, wanted = open_base(base)
     below = bases(layout, copy(source, wanted, layout, None, architectures))
     entries = []
     for architecture in architectures:
         say(f"{architecture}: dependencies and programs")
-        image = on_top(layout, below[architecture], recipe, architecture, version)
+        image = build_on_base(layout, below[architecture], recipe, architecture, version)
         layout.put_manifest(image.digest, image)
         platform = {"architecture": architecture, "os": "linux"}
         entries.append({**image.descriptor, "platform": platform})
@@ -108,7 +108,7 @@ def build(
     return index
 
 
-def opened(base: str) -> tuple[Store, str]:
+def open_base(base: str) -> tuple[Store, str]:
     """A layout with one image, or an image in a registry."""
     folder = Path(base)
     if not (folder / "index.json").is_file():
@@ -134,7 +134,9 @@ def bases(layout: Layout, found: Manifest) -> dict[str, Base]:
     return made
 
 
-def on_top(layout: Layout, base: Base, recipe: Recipe, architecture: str, version: str) -> Manifest:
+def build_on_base(
+    layout: Layout, base: Base, recipe: Recipe, architecture: str, version: str
+) -> Manifest:
     python = python_of(base)
     with tempfile.TemporaryDirectory() as folder:
         root = Path(folder)

@@ -10,9 +10,14 @@ from contextlib import suppress
 from pathlib import Path
 
 from clickhouse_byoc.infra.images.architectures import for_processors
-from clickhouse_byoc.infra.images.manifest import BrokenOffError, Manifest, NotThereError, Store
+from clickhouse_byoc.infra.images.manifest import (
+    ImageNotFoundError,
+    Manifest,
+    Store,
+    TransferInterruptedError,
+)
 
-AT_ONCE = 4
+MAX_PARALLEL_COPIES = 4
 PAUSES_S = (0, 2, 4, 8)
 
 
@@ -36,7 +41,7 @@ def copy(
 
 def put(target: Store, version: str, image: Manifest) -> None:
     """Registries with immutable tags reject a second write, even of the same image."""
-    with suppress(NotThereError):
+    with suppress(ImageNotFoundError):
         if target.manifest(version).digest == image.digest:
             return
     target.put_manifest(version, image)
@@ -51,14 +56,14 @@ def copy_blobs(source: Store, image: Manifest, target: Store) -> None:
             transfer(source.download, digest, file)
             transfer(target.upload, digest, file)
 
-    with ThreadPoolExecutor(AT_ONCE) as pool:
+    with ThreadPoolExecutor(MAX_PARALLEL_COPIES) as pool:
         list(pool.map(one, dict.fromkeys(blobs(image))))
 
 
 def transfer(attempt: Callable[[str, Path], None], digest: str, file: Path) -> None:
     """Starts a broken transfer again from its beginning."""
     for pause_s in PAUSES_S:
-        with suppress(BrokenOffError):
+        with suppress(TransferInterruptedError):
             return attempt(digest, file)
         time.sleep(pause_s)
     return attempt(digest, file)

@@ -55,7 +55,7 @@ def made_image(
         "architecture": architecture,
         "os": "linux",
         "created": CREATED,
-        "config": merged(base.config.get("config", {}), settings),
+        "config": merge_settings(base.config.get("config", {}), settings),
         "rootfs": {"type": "layers", "diff_ids": [*below, *(layer.diff_id for layer in layers)]},
         "history": [*base.config.get("history", ()), *map(history, layers)],
     }
@@ -68,7 +68,7 @@ def made_image(
     return manifest_of(manifest, MANIFEST)
 
 
-def merged(below: Json, settings: Settings) -> Json:
+def merge_settings(below: Json, settings: Settings) -> Json:
     env = dict(word.split("=", 1) for word in below.get("Env") or ()) | dict(settings.env)
     wanted = {
         "User": settings.user,

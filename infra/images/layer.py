@@ -24,7 +24,7 @@ class Layer:
     size_bytes: int
 
 
-class Hashing(io.RawIOBase):
+class HashingWriter(io.RawIOBase):
     """Computes the digest of everything that is written through it."""
 
     def __init__(self, target: IO[bytes]) -> None:
@@ -49,11 +49,11 @@ class Hashing(io.RawIOBase):
 def write_layer(root: Path, file: Path) -> Layer:
     """Everything below `root`, owned by root; special files are skipped."""
     with file.open("wb") as opened:
-        outer = Hashing(opened)
+        outer = HashingWriter(opened)
         with gzip.GzipFile(
             filename="", mode="wb", fileobj=outer, compresslevel=6, mtime=0
         ) as zipped:
-            inner = Hashing(zipped)  # type: ignore[arg-type]  # GzipFile writes bytes, as IO does
+            inner = HashingWriter(zipped)  # type: ignore[arg-type]  # GzipFile writes bytes, as IO does
             with tarfile.open(fileobj=inner, mode="w|", format=tarfile.GNU_FORMAT) as tar:
                 for path in below(root):
                     add(tar, path, path.relative_to(root).as_posix())

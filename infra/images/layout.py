@@ -10,9 +10,9 @@ from clickhouse_byoc.infra.images.layer import Layer, write_layer
 from clickhouse_byoc.infra.images.manifest import (
     INDEX,
     MANIFEST,
+    ImageNotFoundError,
     Json,
     Manifest,
-    NotThereError,
     manifest_of,
 )
 
@@ -46,7 +46,7 @@ class Layout:
         digests = {name_of(image): image["digest"] for image in self.images}
         digest = digests.get(version, version)
         if not (digest.startswith("sha256:") and self.has_blob(digest)):
-            raise NotThereError(f"{self.folder} has no image {version}")
+            raise ImageNotFoundError(f"{self.folder} has no image {version}")
         content = self.blob(digest).read_bytes()
         document = json.loads(content)
         implied = INDEX if "manifests" in document else MANIFEST

@@ -27,11 +27,11 @@ class Login(NamedTuple):
 def login(registry: str, env: Mapping[str, str]) -> Login | None:
     """None for anonymous access."""
     if found := ecr.HOST.fullmatch(registry):
-        return decoded(ecr.token(found[2], env))
+        return decode_login(ecr.token(found[2], env))
     names = (HUB_KEY, registry) if registry == DOCKER_HUB else (registry, f"https://{registry}")
     for document in login_files(env):
         for name in names:
-            if known := recorded(document, name, env):
+            if known := stored_login(document, name, env):
                 return known
     return None
 
@@ -48,11 +48,11 @@ def login_files(env: Mapping[str, str]) -> Iterator[Mapping[str, Any]]:
             yield json.loads(file.read_text())
 
 
-def recorded(document: Mapping[str, Any], name: str, env: Mapping[str, str]) -> Login | None:
+def stored_login(document: Mapping[str, Any], name: str, env: Mapping[str, str]) -> Login | None:
     helper = document.get("credHelpers", {}).get(name) or document.get("credsStore")
     entry = document.get("auths", {}).get(name, {})
     if entry.get("auth"):
-        return decoded(entry["auth"])
+        return decode_login(entry["auth"])
     return from_helper(helper, name, env) if helper else None
 
 
@@ -75,7 +75,7 @@ def from_helper(helper: str, name: str, env: Mapping[str, str]) -> Login | None:
         return None  # it has no login for this registry
 
 
-def decoded(pair: str) -> Login:
+def decode_login(pair: str) -> Login:
     try:
         user, _, password = base64.b64decode(pair).decode().partition(":")
     except (binascii.Error, UnicodeDecodeError):

@@ -22,11 +22,11 @@ class ImageError(Exception):
     """An image cannot be read or written; the text is for the user."""
 
 
-class NotThereError(ImageError):
+class ImageNotFoundError(ImageError):
     pass
 
 
-class BrokenOffError(ImageError):
+class TransferInterruptedError(ImageError):
     """The connection ended during the transfer of a blob; a retry can succeed."""
 
 

@@ -14,7 +14,7 @@ from clickhouse_byoc.infra.images.deployed import images_of
 
 LABEL = "org.opencontainers.image.version"
 NUMBERS = r"\d+\.\d+\.\d+"
-TAGGED = re.compile(rf".*/control(?:-gcp)?:v?({NUMBERS})(?:-[0-9a-f]{{12}})?(?:@.*)?")
+RELEASE_TAG_PATTERN = re.compile(rf".*/control(?:-gcp)?:v?({NUMBERS})(?:-[0-9a-f]{{12}})?(?:@.*)?")
 """As `byoc image push`, `byoc image mirror` and the release workflow name the image."""
 
 
@@ -22,12 +22,12 @@ def require_current_image(config: AnyConfig) -> None:
     """Goes by the tag, so it needs no registry."""
     release = release_in_tag(images_of(config)[ImageName.CONTROL])
     if is_older(release):
-        raise ComponentError(f"{outdated(release)}: {how_to_update(config)}.")
+        raise ComponentError(f"{outdated_message(release)}: {how_to_update(config)}.")
 
 
 def release_in_tag(reference: str) -> str:
     """Empty if the tag does not tell."""
-    found = TAGGED.fullmatch(reference)
+    found = RELEASE_TAG_PATTERN.fullmatch(reference)
     return found[1] if found else ""
 
 
@@ -40,7 +40,7 @@ def numbers(release: str) -> list[int]:
     return [int(part) for part in re.findall(r"\d+", release)]
 
 
-def outdated(release: str) -> str:
+def outdated_message(release: str) -> str:
     return f"byoc:platform.images.control is the image of release {release}, but this is {VERSION}"
 
 

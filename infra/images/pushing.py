@@ -10,13 +10,13 @@ from clickhouse_byoc.components.kubernetes.names import ImageName
 from clickhouse_byoc.infra.aws.ecr import ensure_repository
 from clickhouse_byoc.infra.images.copying import copy
 from clickhouse_byoc.infra.images.layout import Layout, name_of
-from clickhouse_byoc.infra.images.manifest import ImageError, NotThereError, Store
+from clickhouse_byoc.infra.images.manifest import ImageError, ImageNotFoundError, Store
 from clickhouse_byoc.infra.images.reference import Reference, parse
 from clickhouse_byoc.infra.images.registry import Repository
 
 Say = Callable[[str], None]
 PREFIX = "clickhouse-byoc"
-SHOWN_OF_DIGEST = 12
+SHORT_DIGEST_LENGTH = 12
 
 
 def push(
@@ -28,13 +28,13 @@ def push(
     names = [name_of(each) for each in store.images]
     built = [name for name in names if name.startswith(f"{PREFIX}/{image}:")]
     if not built:
-        raise NotThereError(
+        raise ImageNotFoundError(
             f"{layout} has no image {image}: run `byoc image build --image {image}` first"
         )
     name = built[-1]
     found = store.manifest(name)
     architectures = [each["platform"]["architecture"] for each in found.document["manifests"]]
-    digest = found.digest.removeprefix("sha256:")[:SHOWN_OF_DIGEST]
+    digest = found.digest.removeprefix("sha256:")[:SHORT_DIGEST_LENGTH]
     own = f"{parse(name).tag}-{digest}"  # a registry may reject a tag that another image has
     wanted = target(registry, image, tag or own)
     return send(store, name, wanted, architectures, say)

@@ -19,10 +19,10 @@ from urllib3.util.retry import Retry
 from clickhouse_byoc.infra.images.login import login
 from clickhouse_byoc.infra.images.manifest import (
     KINDS,
-    BrokenOffError,
     ImageError,
+    ImageNotFoundError,
     Manifest,
-    NotThereError,
+    TransferInterruptedError,
 )
 from clickhouse_byoc.infra.images.reference import DOCKER_HUB, Reference
 
@@ -80,7 +80,7 @@ class Repository(DXF):
     def has_blob(self, digest: str) -> bool:
         try:
             self._ask("head", f"blobs/{digest}")
-        except NotThereError:
+        except ImageNotFoundError:
             return False
         return True
 
@@ -92,7 +92,9 @@ class Repository(DXF):
                     found.update(chunk)
                     opened.write(chunk)
             except requests.RequestException as error:
-                raise BrokenOffError(f"{self.reference.registry}: {reason(error)}") from error
+                raise TransferInterruptedError(
+                    f"{self.reference.registry}: {reason(error)}"
+                ) from error
         if digest != f"sha256:{found.hexdigest()}":
             raise ImageError(
                 f"{self.reference.registry} returned data that does not match {digest}"
@@ -118,7 +120,7 @@ class Repository(DXF):
             status = None if error.response is None else error.response.status_code
             may_pass = status in (None, HTTPStatus.UNAUTHORIZED, *TRANSIENT)  # a token can expire
             problem = f"{self.reference.registry}/{self.reference.repository}: {reason(error)}"
-            raise (BrokenOffError if may_pass else ImageError)(problem) from error
+            raise (TransferInterruptedError if may_pass else ImageError)(problem) from error
 
     def _ask(self, method: str, path: str, **options: Any) -> requests.Response:
         name = f"{self.reference.registry}/{self.reference.repository}"
@@ -129,7 +131,7 @@ class Repository(DXF):
                 return self._answer(method, path, options)
         except requests.HTTPError as error:
             if error.response is not None and error.response.status_code == HTTPStatus.NOT_FOUND:
-                raise NotThereError(f"{name} has no {path.rpartition('/')[2]}") from error
+                raise ImageNotFoundError(f"{name} has no {path.rpartition('/')[2]}") from error
             raise ImageError(f"{name}: {reason(error)}") from error
         except (requests.RequestException, DXFError) as error:
             raise ImageError(f"{name}: {reason(error)}") from error

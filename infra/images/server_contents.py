@@ -48,7 +48,7 @@ def fill(root: Path, architecture: str, python: str) -> None:
 
 def add_product(app: Path) -> None:
     """As an installation has it, also from a checkout."""
-    shutil.copytree(PACKAGE, app / PACKAGE.name, ignore=left_out)
+    shutil.copytree(PACKAGE, app / PACKAGE.name, ignore=ignored_names)
     for file in (*SHARED, GITLAB):
         target = app / PACKAGE.name / file
         target.parent.mkdir(parents=True, exist_ok=True)
@@ -58,7 +58,7 @@ def add_product(app: Path) -> None:
     (about / "METADATA").write_text(distribution(DISTRIBUTION).read_text("METADATA") or "")
 
 
-def left_out(folder: str, _: list[str]) -> set[str]:
+def ignored_names(folder: str, _: list[str]) -> set[str]:
     return {"__pycache__", "local"} if Path(folder) == PACKAGE else {"__pycache__"}
 
 

@@ -7,7 +7,7 @@ import pulumi
 from clickhouse_byoc.infra.config import AnyConfig, Problem
 from clickhouse_byoc.infra.fixed.guard import refused_changes
 from clickhouse_byoc.infra.fixed.own_state import find_own_state
-from clickhouse_byoc.infra.fixed.refusal import ANEW, problem
+from clickhouse_byoc.infra.fixed.refusal import NEW_STACK_REMEDY, problem
 from clickhouse_byoc.infra.fixed.state import STACK, Resource, first_values, name_of, values_of
 from clickhouse_byoc.infra.library.arguments import Arguments
 from clickhouse_byoc.infra.nesting import as_own_stack, find_components
@@ -69,5 +69,5 @@ def stack_file_problems(state: Sequence[Resource]) -> Iterator[Problem]:
     layers = {(each["type"].rpartition(":")[2], name_of(each)) for each in state}
     if name and {("Encryption", "encryption"), ("Storage", "storage")} <= layers:
         wrong = f"has the deployment {name} of a stack file, which this program would delete"
-        right = f"Go on with its stack file, or {ANEW}"
+        right = f"Go on with its stack file, or {NEW_STACK_REMEDY}"
         yield Problem(field="stack", held=pulumi.get_stack(), wrong=wrong, right=right)

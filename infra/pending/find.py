@@ -4,12 +4,12 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from clickhouse_byoc.infra.environment import Environment
-from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight
+from clickhouse_byoc.infra.pending.plan import LookupResult, LookupStatus, Pending
 
 
-def sights(
+def look_up_pending(
     file: Path, creates: Sequence[Pending], environment: Environment, *, leaving: bool
-) -> dict[str, Sight]:
+) -> dict[str, LookupResult]:
     """Only creations in a cloud: a resource type starts with its provider's name."""
     from clickhouse_byoc.infra.clouds import support_of
     from clickhouse_byoc.infra.config import ConfigError, load_file
@@ -22,5 +22,5 @@ def sights(
         config = load_file(file)
     except ConfigError as error:
         why = f"{file.name} cannot be read: {len(error.problems)} problems"
-        return {each.urn: Sight(fate=Fate.UNKNOWN, why=why) for each in ours}
-    return support_of(config.cloud).pending(ours, config, environment, leaving=leaving)
+        return {each.urn: LookupResult(fate=LookupStatus.UNKNOWN, why=why) for each in ours}
+    return support_of(config.cloud).look_up_pending(ours, config, environment, leaving=leaving)

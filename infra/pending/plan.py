@@ -17,11 +17,11 @@ from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.infra.state_layers import Resource, resource_of
 
 CREATING = "creating"
-CLOCKS_DIFFER_BY = timedelta(minutes=5)
+MAX_CLOCK_SKEW = timedelta(minutes=5)
 PROVIDERS = "pulumi:providers:"
 
 
-class Fate(StrEnum):
+class LookupStatus(StrEnum):
     THERE = "there"
     FAILED = "failed"
     """It exists but is unusable and must be replaced."""
@@ -39,10 +39,10 @@ class Fate(StrEnum):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Sight:
+class LookupResult:
     """The result of searching for one resource. `id` is in the provider's import format."""
 
-    fate: Fate
+    fate: LookupStatus
     id: str = ""
     why: str = ""
 
@@ -67,18 +67,18 @@ class Pending:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Settling:
+class RecoveryPlan:
     """What to do with each resource, by URN."""
 
-    taken_in: Mapping[str, Sight]
-    forgotten: Mapping[str, Sight]
-    waiting: Mapping[str, Sight]
-    refused: Mapping[str, Sight]
+    taken_in: Mapping[str, LookupResult]
+    forgotten: Mapping[str, LookupResult]
+    waiting: Mapping[str, LookupResult]
+    refused: Mapping[str, LookupResult]
 
 
 def is_older(made_at: datetime | None, not_before: datetime | None) -> bool:
     """False if either time is unknown."""
-    return bool(made_at and not_before and made_at < not_before - CLOCKS_DIFFER_BY)
+    return bool(made_at and not_before and made_at < not_before - MAX_CLOCK_SKEW)
 
 
 def pending_creates(deployment: ReadOnlyDocument) -> list[Pending]:
@@ -100,11 +100,11 @@ def pending_creates(deployment: ReadOnlyDocument) -> list[Pending]:
                 if each["type"] == made["type"] and each.get("id")
             ),
         )
-        for made in creating(deployment)
+        for made in pending_create_operations(deployment)
     ]
 
 
-def creating(deployment: ReadOnlyDocument) -> Iterator[ReadOnlyDocument]:
+def pending_create_operations(deployment: ReadOnlyDocument) -> Iterator[ReadOnlyDocument]:
     """Removes duplicates, which a second killed engine leaves behind."""
     seen: set[str] = set()
     for operation in deployment.get("pending_operations") or ():
@@ -114,32 +114,36 @@ def creating(deployment: ReadOnlyDocument) -> Iterator[ReadOnlyDocument]:
             yield made
 
 
-def settling(sights: Mapping[str, Sight], *, leaving: bool) -> Settling:
+def plan_recovery(sights: Mapping[str, LookupResult], *, leaving: bool) -> RecoveryPlan:
     """`leaving`: the deployment is being deleted, so resources that belong to someone else do not
     block it."""
-    gone = {Fate.ABSENT, Fate.AGAIN} | ({Fate.FOREIGN} if leaving else set())
-    there = {Fate.THERE, Fate.FAILED} | ({Fate.MAKING} if leaving else set())
-    wait = {Fate.MAKING} - there
+    gone = {LookupStatus.ABSENT, LookupStatus.AGAIN} | (
+        {LookupStatus.FOREIGN} if leaving else set()
+    )
+    there = {LookupStatus.THERE, LookupStatus.FAILED} | (
+        {LookupStatus.MAKING} if leaving else set()
+    )
+    wait = {LookupStatus.MAKING} - there
 
-    def of(fates: Iterable[Fate]) -> dict[str, Sight]:
+    def with_status(fates: Iterable[LookupStatus]) -> dict[str, LookupResult]:
         return {urn: sight for urn, sight in sights.items() if sight.fate in fates}
 
-    return Settling(
-        taken_in=of(there),
-        forgotten=of(gone),
-        waiting=of(wait),
-        refused=of(set(Fate) - gone - there - wait),
+    return RecoveryPlan(
+        taken_in=with_status(there),
+        forgotten=with_status(gone),
+        waiting=with_status(wait),
+        refused=with_status(set(LookupStatus) - gone - there - wait),
     )
 
 
-def lines(settling: Settling) -> list[str]:
+def lines(settling: RecoveryPlan) -> list[str]:
     return [
-        *(sight_text("adopt  ", urn, sight) for urn, sight in settling.taken_in.items()),
-        *(sight_text("drop   ", urn, sight) for urn, sight in settling.forgotten.items()),
+        *(lookup_text("adopt  ", urn, sight) for urn, sight in settling.taken_in.items()),
+        *(lookup_text("drop   ", urn, sight) for urn, sight in settling.forgotten.items()),
     ]
 
 
-def sight_text(what: str, urn: str, sight: Sight) -> str:
+def lookup_text(what: str, urn: str, sight: LookupResult) -> str:
     resource = resource_of(urn)
     why = WORDS[sight.fate].format(id=sight.id)
     if sight.why:
@@ -147,24 +151,26 @@ def sight_text(what: str, urn: str, sight: Sight) -> str:
     return f"  {what}  {resource.layer:<10} {resource}: {why}"
 
 
-WORDS: Mapping[Fate, str] = {
-    Fate.THERE: "exists as {id}",
-    Fate.FAILED: "exists as {id} but failed; `up` replaces it",
-    Fate.MAKING: "is being created as {id}",
-    Fate.ABSENT: "was not created",
-    Fate.AGAIN: "can safely be created again",
-    Fate.FOREIGN: "its name is taken by a resource that is not part of this deployment",
-    Fate.SEVERAL: "there are several candidates",
-    Fate.UNKNOWN: "could not be checked",
+WORDS: Mapping[LookupStatus, str] = {
+    LookupStatus.THERE: "exists as {id}",
+    LookupStatus.FAILED: "exists as {id} but failed; `up` replaces it",
+    LookupStatus.MAKING: "is being created as {id}",
+    LookupStatus.ABSENT: "was not created",
+    LookupStatus.AGAIN: "can safely be created again",
+    LookupStatus.FOREIGN: "its name is taken by a resource that is not part of this deployment",
+    LookupStatus.SEVERAL: "there are several candidates",
+    LookupStatus.UNKNOWN: "could not be checked",
 }
 
 
-def settled(deployment: ReadOnlyDocument, settling: Settling) -> dict[str, Any]:
+def recovered_state(deployment: ReadOnlyDocument, settling: RecoveryPlan) -> dict[str, Any]:
     """The state with the adopted resources and without pending operations. The engine refreshes the
     adopted ones before their next update."""
     state = copy.deepcopy(dict(deployment))
-    made = [each for each in creating(deployment) if each["urn"] in settling.taken_in]
-    resources = beside(state.get("resources") or [], {each["urn"] for each in made})
+    made = [
+        each for each in pending_create_operations(deployment) if each["urn"] in settling.taken_in
+    ]
+    resources = mark_replaced(state.get("resources") or [], {each["urn"] for each in made})
     for each in made:
         sight = settling.taken_in[each["urn"]]
         known: dict[str, Any] = {
@@ -173,13 +179,13 @@ def settled(deployment: ReadOnlyDocument, settling: Settling) -> dict[str, Any]:
             "outputs": {},
             "refreshBeforeUpdate": True,
         }
-        if sight.fate is Fate.FAILED:
+        if sight.fate is LookupStatus.FAILED:
             known["taint"] = True
         resources.append(known)
     return {**state, "resources": resources, "pending_operations": []}
 
 
-def beside(resources: Iterable[ReadOnlyDocument], made: set[str]) -> list[dict[str, Any]]:
+def mark_replaced(resources: Iterable[ReadOnlyDocument], made: set[str]) -> list[dict[str, Any]]:
     """Marks the resources that the adopted ones replace for deletion, unless already deleted."""
     kept = []
     for each in resources:

@@ -7,7 +7,7 @@ from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.config.stack import Cloud
-from clickhouse_byoc.infra.config.valid import explained, load_valid
+from clickhouse_byoc.infra.config.valid import explain_errors, load_valid
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.images.kept import find_resources, with_kept_images
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, Group
@@ -42,7 +42,7 @@ def configuration_of_site(site: Site, environment: Environment) -> dict[str, Any
             f"Deployments in the cloud {site.cloud!r} are not supported.",
             f"Use one of {', '.join(Cloud)}.",
         )
-    with explained():
+    with explain_errors():
         document = support_of(Cloud(site.cloud)).configuration(site, environment)
         parse(document)
     return document

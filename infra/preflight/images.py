@@ -16,7 +16,7 @@ from clickhouse_byoc.infra.images.outdated import (
     how_to_build,
     how_to_update,
     is_older,
-    outdated,
+    outdated_message,
     release_in_tag,
 )
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.infra.images.manifest import ImageError
 
 AREA = "images"
-AT_ONCE = 8
+MAX_PARALLEL_CHECKS = 8
 UNPUBLISHED = "it is published with the first release, and platform.images names no other"
 
 
@@ -40,7 +40,7 @@ def check_images(config: AnyConfig, environment: Environment) -> Iterator[CheckR
         yield ok(AREA, "images", "provided by the local cloud")
         return
     architectures = architectures_of(config)
-    with ThreadPoolExecutor(AT_ONCE) as pool:
+    with ThreadPoolExecutor(MAX_PARALLEL_CHECKS) as pool:
         yield from pool.map(
             lambda item: check(item[0], item[1], architectures, environment), wanted.items()
         )
@@ -56,7 +56,7 @@ def check_release(config: AnyConfig, environment: Environment) -> CheckResult | 
         release = find_release(reference, environment)
     if not is_older(release):
         return None
-    return problem(AREA, ImageName.CONTROL, outdated(release), how_to_update(config))
+    return problem(AREA, ImageName.CONTROL, outdated_message(release), how_to_update(config))
 
 
 def find_release(reference: str, environment: Environment) -> str:
@@ -85,7 +85,7 @@ def check(
     name: ImageName, reference: str, architectures: tuple[str, ...], environment: Environment
 ) -> CheckResult:
     from clickhouse_byoc.infra.images.architectures import for_processors
-    from clickhouse_byoc.infra.images.manifest import ImageError, NotThereError
+    from clickhouse_byoc.infra.images.manifest import ImageError, ImageNotFoundError
     from clickhouse_byoc.infra.images.reference import parse
     from clickhouse_byoc.infra.images.registry import Repository
 
@@ -95,14 +95,14 @@ def check(
     try:
         repository = Repository(where, environment)
         for_processors(repository, repository.manifest(where.version), architectures)
-    except NotThereError as error:
+    except ImageNotFoundError as error:
         return problem(AREA, name, str(error), f"correct platform.images.{name}")
     except ImageError as error:
-        return unanswered(name, error)
+        return no_answer_result(name, error)
     return ok(AREA, name, f"{reference} for {', '.join(architectures)}")
 
 
-def unanswered(name: ImageName, error: "ImageError") -> CheckResult:
+def no_answer_result(name: ImageName, error: "ImageError") -> CheckResult:
     """Nodes may have a login or a network path that this machine does not have."""
     return unknown(
         AREA, name, str(error), "log in with `docker login`, or make sure that nodes can pull it"

@@ -8,8 +8,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from clickhouse_byoc.infra.access.table import LETTERS
-from clickhouse_byoc.infra.aws.access.listing import told
-from clickhouse_byoc.infra.aws.access.onboarding_settings import wanted
+from clickhouse_byoc.infra.aws.access.listing import condition_text
+from clickhouse_byoc.infra.aws.access.onboarding_settings import desired_access
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.permissions.aws.onboarding.counts import PUBLIC, counts
 from clickhouse_byoc.permissions.aws.onboarding.plan import access_plan
@@ -60,7 +60,7 @@ def beside() -> Iterator[str]:
     """The size of each role's rights, and of those that others publish."""
     yield line("role", "actions", "with a wildcard", "statements", "with a condition")
     yield line(*("---" for _ in range(5)))
-    everything = wanted(parse(ONBOARDING))
+    everything = desired_access(parse(ONBOARDING))
     assert everything is not None
     usual = replace(everything, features=everything.features - OPT_IN)
     *_, with_options = counts(access_plan(everything))
@@ -81,7 +81,7 @@ def table() -> Iterator[str]:
         yield line(
             f"`{row.action}`",
             f"`{row.resource}`" + (f"<br>{row.reason}" if row.reason else ""),
-            "<br>".join(f"`{told(condition)}`" for condition in row.conditions),
+            "<br>".join(f"`{condition_text(condition)}`" for condition in row.conditions),
             row.feature,
             row.component,
             "".join(LETTERS[phase] if phase in row.phases else "-" for phase in Phase),

@@ -9,7 +9,7 @@ import pulumi
 import pytest
 import yaml
 
-from clickhouse_byoc.infra.aws.scope import taking_down
+from clickhouse_byoc.infra.aws.scope import config_for_removal
 from clickhouse_byoc.infra.config import parse
 from tests.components.aws.deployments import PROJECT, example
 from tests.engine import Run, run, strings
@@ -84,8 +84,8 @@ TAKEN_ON = {
 @pytest.mark.parametrize(("named", "taken_on"), TAKEN_ON.items())
 def test_a_deployment_is_taken_down_by_the_role_for_it(named: str, taken_on: str) -> None:
     config = parse(changed("access.roleArn", named))
-    assert taking_down(config).access.role_arn == taken_on
-    assert taking_down(parse(GOOD)) == parse(GOOD)
+    assert config_for_removal(config).access.role_arn == taken_on
+    assert config_for_removal(parse(GOOD)) == parse(GOOD)
 
 
 def test_no_resource_falls_back_to_a_provider_of_the_environment() -> None:

@@ -15,11 +15,11 @@ from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.gcp.google import SCOPES, Google
 from clickhouse_byoc.infra.gcp.leftovers import scan
-from clickhouse_byoc.infra.gcp.pending import AGAIN, found
-from clickhouse_byoc.infra.gcp.preflight.run import CHECKS, looked
+from clickhouse_byoc.infra.gcp.pending import IDEMPOTENT_TYPES, look_up_pending
+from clickhouse_byoc.infra.gcp.preflight.run import CHECKS, run_check
 from clickhouse_byoc.infra.gcp.taking_down import with_account
 from clickhouse_byoc.infra.orphans.scan import Scan
-from clickhouse_byoc.infra.pending.plan import Fate, Pending
+from clickhouse_byoc.infra.pending.plan import LookupStatus, Pending
 from clickhouse_byoc.local.gcp.access.gate import TracedCall
 from clickhouse_byoc.local.gcp.call import Request
 from clickhouse_byoc.local.gcp.cloud import Cloud
@@ -116,7 +116,7 @@ def lived(name: str, given: Document, changed: Document | None = None) -> GcpLif
     before, overlooked = scan(config, google, ()), tuple(unfound(engine, config, deployer))
     if changed is not None:
         for check in CHECKS:
-            looked(check, config, deployer)
+            run_check(check, config, deployer)
         change_by_hand(engine, google)
         engine.refresh()
         engine.up(lambda: create(config_of(gcp_account.brought(changed))), {})
@@ -193,9 +193,9 @@ def provider(config: GcpStackConfig) -> dict[str, Any]:
 def unfound(engine: Engine, config: GcpStackConfig, google: Google) -> Iterator[str]:
     """Each resource by its inputs alone, as where the record holds nothing else of it."""
     for name, held in engine.state.items():
-        if held.type in AGAIN:
+        if held.type in IDEMPOTENT_TYPES:
             continue
         pending = Pending(urn=name, type=held.type, inputs=values(held)["inputs"])
-        sight = found([pending], config.name, google).get(name)
-        if sight is None or sight.fate is not Fate.THERE or not sight.id.endswith(held.id):
+        sight = look_up_pending([pending], config.name, google).get(name)
+        if sight is None or sight.fate is not LookupStatus.THERE or not sight.id.endswith(held.id):
             yield f"{name}: {sight}, not {held.id}"

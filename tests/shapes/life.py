@@ -11,14 +11,14 @@ from pathlib import Path
 from typing import Any
 
 from clickhouse_byoc.infra.aws.orphans.expected import of_onboarding
-from clickhouse_byoc.infra.aws.orphans.scan import look
+from clickhouse_byoc.infra.aws.orphans.scan import scan_kinds
 from clickhouse_byoc.infra.aws.pending.candidate import Place
 from clickhouse_byoc.infra.aws.pending.kinds import KINDS
-from clickhouse_byoc.infra.aws.pending.ownership import sight
+from clickhouse_byoc.infra.aws.pending.ownership import classify_candidates
 from clickhouse_byoc.infra.aws.scope import scope
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.orphans.scan import Scan
-from clickhouse_byoc.infra.pending.plan import Fate
+from clickhouse_byoc.infra.pending.plan import LookupStatus
 from clickhouse_byoc.operations.aws.profile import CONFIG_FILE, profile_of, section
 from clickhouse_byoc.operations.deployments.acting import Acting
 from tests.access_proof.record import operator_session
@@ -150,9 +150,9 @@ def unfound(project: Project, document: Document, aws: LocalAws) -> Iterator[str
             deployment=config.name,
         )
         seen = list(kind.look(place, resource["inputs"]))
-        found = sight(seen, kind.mark, deployment=config.name, recorded=())
+        found = classify_candidates(seen, kind.mark, deployment=config.name, recorded=())
         ids = {resource["id"]}.intersection(*[(each.id, *each.also) for each in seen])
-        if found.fate is not Fate.THERE or not ids:
+        if found.fate is not LookupStatus.THERE or not ids:
             yield f"{resource['urn'].rpartition('$')[2]}: {found}"
 
 
@@ -164,7 +164,7 @@ def account_of(provider: Mapping[str, Any]) -> str:
 
 def scan(document: Document, aws: LocalAws) -> Scan:
     config = parse(document)
-    return look(
+    return scan_kinds(
         scope(config),
         lambda service: aws.client(service, region=config.region),
         of_onboarding(config),

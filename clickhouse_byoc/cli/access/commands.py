@@ -158,14 +158,14 @@ def change(stack: str | None, level: "Level", *, yes: bool) -> None:
 
 def plan_of(stack: str | None) -> "AccessPlan":
     from clickhouse_byoc.errors import InvalidRequestError
-    from clickhouse_byoc.infra.aws.access.onboarding_settings import planned
+    from clickhouse_byoc.infra.aws.access.onboarding_settings import plan_access
     from clickhouse_byoc.infra.config.stack import StackConfig
 
     _, config = read_stack(stack)
     with usage_errors():
         if not isinstance(config, StackConfig):
             raise InvalidRequestError("`byoc access count` is only available for AWS.")
-        return planned(config)[0]
+        return plan_access(config)[0]
 
 
 register(app)

@@ -11,7 +11,7 @@ from clickhouse_byoc.operations.deployments.operation import Outcome
 from clickhouse_byoc.operations.deployments.wording import sentence
 from clickhouse_byoc.operations.durations import duration
 
-LONGEST_VALUE = 100
+MAX_VALUE_LENGTH = 100
 
 
 def print_outcome(outcome: Outcome) -> None:
@@ -31,6 +31,6 @@ def print_outputs(outputs: Mapping[str, Any]) -> None:
 
 def shortened(value: Any) -> str:
     text = " ".join(str(value).split())
-    if len(text) <= LONGEST_VALUE:
+    if len(text) <= MAX_VALUE_LENGTH:
         return text
     return f"{text[:60]} … ({len(text)} characters: `pulumi stack output`)"

@@ -11,8 +11,8 @@ from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.progress import Changed, Progress
 from clickhouse_byoc.operations.deployments.wording import WORDS, Tense
 
-MOST_USUAL = 20
-MOST_PROPERTIES = 4
+MAX_ROUTINE_CHANGES = 20
+MAX_PROPERTIES = 4
 
 
 def print_plan(progress: Progress, tense: Tense, *, usual: Change | None) -> None:
@@ -47,15 +47,15 @@ def print_layers(progress: Progress, tense: Tense) -> None:
 def worth_naming(changes: Sequence[Changed], usual: Change | None) -> tuple[list[Changed], int]:
     """The changes to list, and the number left out."""
     many = [each for each in changes if each.change is usual]
-    if len(many) <= MOST_USUAL:
+    if len(many) <= MAX_ROUTINE_CHANGES:
         return list(changes), 0
     return [each for each in changes if each.change is not usual], len(many)
 
 
 def line(changed: Changed) -> str:
     words = WORDS[changed.change]
-    properties = ", ".join(changed.properties[:MOST_PROPERTIES])
-    if len(changed.properties) > MOST_PROPERTIES:
-        properties += f" and {len(changed.properties) - MOST_PROPERTIES} more"
+    properties = ", ".join(changed.properties[:MAX_PROPERTIES])
+    if len(changed.properties) > MAX_PROPERTIES:
+        properties += f" and {len(changed.properties) - MAX_PROPERTIES} more"
     text = f"  {words.sign} {changed.resource.layer:<11} {changed.resource}"
     return typer.style(text, fg=words.colour) + (f"  ({properties})" if properties else "")

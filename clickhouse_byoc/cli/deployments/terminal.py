@@ -16,7 +16,7 @@ from clickhouse_byoc.operations.deployments.operation import Operation
 from clickhouse_byoc.operations.deployments.progress import Progress, Running
 
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-MOST_NAMED = 5
+MAX_NAMED = 5
 TITLES = {
     "up": "Deploying",
     "preview": "Planning",
@@ -69,10 +69,10 @@ class Terminal(Listener):
 def advice(count: int, running: Sequence[Running]) -> list[str]:
     if count > 1:
         return ["Interrupted again. Stopping the engine immediately."]
-    more = len(running) - MOST_NAMED
+    more = len(running) - MAX_NAMED
     return [
         "Interrupted. The engine finishes running operations and starts no new ones.",
-        *(f"  running: {doing(each)}" for each in running[:MOST_NAMED]),
+        *(f"  running: {doing(each)}" for each in running[:MAX_NAMED]),
         *([f"  and {more} more"] if more > 0 else ()),
         "Interrupt again to stop immediately. The state of these resources will then be unknown.",
     ]

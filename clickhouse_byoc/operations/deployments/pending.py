@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.infra.pending.plan import Fate, Pending, Settling, Sight
+from clickhouse_byoc.infra.pending.plan import LookupResult, LookupStatus, Pending, RecoveryPlan
 from clickhouse_byoc.operations.deployments.listener import Listener
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ POLL_INTERVAL_S = 5.0
 CREATION_TIMEOUT_S = 30 * 60.0
 """The longest that AWS takes to create a cluster or its nodes."""
 RECORD = "Record this in the state of {}? Nothing in the account is changed."
-NOBODY = Sight(fate=Fate.UNKNOWN, why="its type is not supported")
+NOBODY = LookupResult(fate=LookupStatus.UNKNOWN, why="its type is not supported")
 
 
 def settle_pending(
@@ -26,14 +26,14 @@ def settle_pending(
     *,
     leaving: bool = False,
     state: Mapping[str, Any] | None = None,
-) -> Settling | None:
+) -> RecoveryPlan | None:
     """Records existing resources and drops missing ones. None if nothing was pending.
 
     This changes only the state, in one step, so it can be interrupted and repeated. Raises
     OperationError, before any change, if the state of a resource is unclear. `state` is the
     recorded one, if the caller has just read it.
     """
-    from clickhouse_byoc.infra.pending.plan import lines, pending_creates, settled
+    from clickhouse_byoc.infra.pending.plan import lines, pending_creates, recovered_state
 
     if not pending_creates(deployment.state() if state is None else state):
         return None
@@ -50,7 +50,7 @@ def settle_pending(
     if settling.refused:
         raise refusal(deployment.name, settling)
     listener.agree(RECORD.format(deployment.name))
-    record(deployment, state, settled(state, settling))
+    record(deployment, state, recovered_state(state, settling))
     return settling
 
 
@@ -64,18 +64,18 @@ def refuse_concurrent_engine(deployment: Deployment, listener: Listener) -> None
 
 def wait_until_created(
     deployment: Deployment, creates: Sequence[Pending], listener: Listener, *, leaving: bool
-) -> Settling:
-    from clickhouse_byoc.infra.pending.plan import settling, sight_text
+) -> RecoveryPlan:
+    from clickhouse_byoc.infra.pending.plan import lookup_text, plan_recovery
 
     started_s, reported = time.monotonic(), set[str]()
     while True:
-        found = settling(look_up(deployment, creates, leaving=leaving), leaving=leaving)
+        found = plan_recovery(look_up(deployment, creates, leaving=leaving), leaving=leaving)
         late = time.monotonic() - started_s > CREATION_TIMEOUT_S
         if not found.waiting:
             return found
         for urn, sight in found.waiting.items():
             if urn not in reported:
-                listener.tell(sight_text("wait   ", urn, sight))
+                listener.tell(lookup_text("wait   ", urn, sight))
                 reported.add(urn)
         if late:
             raise OperationError(
@@ -88,22 +88,24 @@ def wait_until_created(
 
 def look_up(
     deployment: Deployment, creates: Sequence[Pending], *, leaving: bool
-) -> Mapping[str, Sight]:
+) -> Mapping[str, LookupResult]:
     from clickhouse_byoc.infra.pending import find
     from clickhouse_byoc.operations.deployments import pending_objects
 
     sights = dict(
-        find.sights(deployment.stack_file, creates, deployment.environment, leaving=leaving)
+        find.look_up_pending(
+            deployment.stack_file, creates, deployment.environment, leaving=leaving
+        )
     )
     left = [each for each in creates if each.urn not in sights]
     sights |= pending_objects.look_up_objects(deployment, left, leaving=leaving)
     return {each.urn: sights.get(each.urn, NOBODY) for each in creates}
 
 
-def refusal(stack: str, settling: Settling) -> OperationError:
-    from clickhouse_byoc.infra.pending.plan import sight_text
+def refusal(stack: str, settling: RecoveryPlan) -> OperationError:
+    from clickhouse_byoc.infra.pending.plan import lookup_text
 
-    blocked = [sight_text("blocked", urn, sight) for urn, sight in settling.refused.items()]
+    blocked = [lookup_text("blocked", urn, sight) for urn, sight in settling.refused.items()]
     return OperationError(
         "\n".join(
             ["A killed engine was creating these resources, and their state is unclear:", *blocked]

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight, is_older
+from clickhouse_byoc.infra.pending.plan import LookupResult, LookupStatus, Pending, is_older
 from clickhouse_byoc.operations.deployments.unrecorded_plan import OBJECTS
 
 if TYPE_CHECKING:
@@ -24,8 +24,8 @@ NOT_FOUND = 404
 
 def look_up_objects(
     deployment: Deployment, creates: Sequence[Pending], *, leaving: bool
-) -> dict[str, Sight]:
-    found: dict[str, Sight] = {}
+) -> dict[str, LookupResult]:
+    found: dict[str, LookupResult] = {}
     own_cluster = cache(lambda: cluster_of_program(deployment))
     for each in creates:
         if not each.type.startswith(OBJECTS):
@@ -34,8 +34,8 @@ def look_up_objects(
             seen = read(cluster_of(deployment, each) or own_cluster(), each.inputs)
         except OperationError as error:
             why = str(error).splitlines()[0]
-            gone = Sight(fate=Fate.ABSENT, why="or is deleted with its cluster")
-            found[each.urn] = gone if leaving else Sight(fate=Fate.UNKNOWN, why=why)
+            gone = LookupResult(fate=LookupStatus.ABSENT, why="or is deleted with its cluster")
+            found[each.urn] = gone if leaving else LookupResult(fate=LookupStatus.UNKNOWN, why=why)
             continue
         found[each.urn] = classify_object(each, seen)
     return found
@@ -93,20 +93,22 @@ def namespace(metadata: Mapping[str, Any]) -> str:
     return str(metadata.get("namespace") or "default")
 
 
-def classify_object(pending: Pending, seen: Document | None) -> Sight:
+def classify_object(pending: Pending, seen: Document | None) -> LookupResult:
     """An object is ours if it has every planned label, which include the deployment's name."""
     if seen is None:
-        return Sight(fate=Fate.ABSENT)
+        return LookupResult(fate=LookupStatus.ABSENT)
     metadata = seen["metadata"]
     within = metadata.get("namespace")
     id_ = f"{within}/{metadata['name']}" if within else str(metadata["name"])
     if id_ in pending.recorded:
-        return Sight(fate=Fate.ABSENT)
+        return LookupResult(fate=LookupStatus.ABSENT)
     made_at = optional_moment(metadata.get("creationTimestamp"))
     if is_older(made_at, pending.not_before):
         why = f"{id_} was created at {made_at:%Y-%m-%d %H:%M} UTC, before this stack requested it"
-        return Sight(fate=Fate.FOREIGN, id=id_, why=why)
+        return LookupResult(fate=LookupStatus.FOREIGN, id=id_, why=why)
     wanted = (pending.inputs["metadata"].get("labels") or {}).items()
     if not wanted or not wanted <= (metadata.get("labels") or {}).items():
-        return Sight(fate=Fate.FOREIGN, id=id_, why=f"{id_} does not have this deployment's labels")
-    return Sight(fate=Fate.THERE, id=id_)
+        return LookupResult(
+            fate=LookupStatus.FOREIGN, id=id_, why=f"{id_} does not have this deployment's labels"
+        )
+    return LookupResult(fate=LookupStatus.THERE, id=id_)

@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.infra.pending.plan import Fate, Settling
+from clickhouse_byoc.infra.pending.plan import LookupStatus, RecoveryPlan
 from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.unrecorded_plan import (
     Create,
@@ -28,13 +28,13 @@ HEAD = "Resources of a failed deployment, searched for by name or tags:"
 
 def import_unrecorded(
     deployment: Deployment, creates: Sequence[Create], listener: Listener
-) -> Settling:
+) -> RecoveryPlan:
     """Adds those resources to the state that already exist.
 
     Like `settle_pending`, this changes only the state, in one step. The engine creates the missing
     ones. Resources that belong to someone else are reported and left alone.
     """
-    from clickhouse_byoc.infra.pending.plan import settled
+    from clickhouse_byoc.infra.pending.plan import recovered_state
     from clickhouse_byoc.operations.deployments.pending import RECORD, record, wait_until_created
 
     state = deployment.decrypted_state()
@@ -46,7 +46,7 @@ def import_unrecorded(
         listener.tell(line)
     if settling.taken_in:
         listener.agree(RECORD.format(deployment.name))
-        record(deployment, state, settled(pending, settling))
+        record(deployment, state, recovered_state(pending, settling))
     return settling
 
 
@@ -55,12 +55,12 @@ def import_planned(deployment: Deployment, creates: Sequence[Create], listener: 
 
     Raises OperationError if several candidates exist, since the retry would only add another.
     """
-    from clickhouse_byoc.infra.pending.plan import sight_text
+    from clickhouse_byoc.infra.pending.plan import lookup_text
 
     settling = import_unrecorded(deployment, creates, listener)
-    several = {urn: s for urn, s in settling.refused.items() if s.fate is Fate.SEVERAL}
+    several = {urn: s for urn, s in settling.refused.items() if s.fate is LookupStatus.SEVERAL}
     if several:
-        lines = [sight_text("blocked", urn, sight) for urn, sight in several.items()]
+        lines = [lookup_text("blocked", urn, sight) for urn, sight in several.items()]
         raise OperationError(
             "\n".join(["A failed deployment created more than one of these:", *lines]),
             "Remove the extra ones with the commands from `byoc orphans`, then try again.",
@@ -80,14 +80,14 @@ def attempts(deployment: Deployment) -> list[UpdateSummary]:
         return deployment.stack.history(page_size=MAX_ATTEMPTS_READ, show_secrets=False)
 
 
-def report_lines(settling: Settling) -> list[str]:
+def report_lines(settling: RecoveryPlan) -> list[str]:
     """Lists adopted resources and name conflicts. The engine reports the rest."""
-    from clickhouse_byoc.infra.pending.plan import sight_text
+    from clickhouse_byoc.infra.pending.plan import lookup_text
     from clickhouse_byoc.operations.deployments.pending import NOBODY
 
-    lines = [sight_text("adopt  ", urn, sight) for urn, sight in settling.taken_in.items()]
+    lines = [lookup_text("adopt  ", urn, sight) for urn, sight in settling.taken_in.items()]
     lines += [
-        sight_text("skip   ", urn, sight)
+        lookup_text("skip   ", urn, sight)
         for urn, sight in settling.refused.items()
         if sight is not NOBODY
     ]

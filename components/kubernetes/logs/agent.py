@@ -41,7 +41,7 @@ from clickhouse_byoc.contract.log_store import AGENT_SECRET, PASSWORD_KEY
 
 APP = "log-agent"
 ROOT = 0
-LONGEST_START = "25m"
+START_TIMEOUT = "25m"
 CONFIG = Mount(volume="config", path="/etc/otelcol")
 CONFIG_FILE = "config.yaml"
 LOG_FILES = Mount(volume="log-files", path=LOG_FOLDER)
@@ -101,7 +101,7 @@ def node_folder(mount: Mount, *, kind: str) -> dict[str, Any]:
 
 def create_daemon_set(children: Children, workload: Workload, *after: pulumi.Resource) -> None:
     """Its pods wait for their password, which exists once the log store does."""
-    patient = pulumi.ResourceOptions(custom_timeouts=pulumi.CustomTimeouts(create=LONGEST_START))
+    patient = pulumi.ResourceOptions(custom_timeouts=pulumi.CustomTimeouts(create=START_TIMEOUT))
     k8s.apps.v1.DaemonSet(
         f"{children.prefix}-{workload.name}",
         metadata=workload_metadata(workload),

@@ -25,7 +25,7 @@ QUEUE_BYTES = 256 * 2**20
 STORAGE_BYTES = 2 * QUEUE_BYTES
 """The file with the queue also has pages that are free."""
 MEMORY_MIB, MEMORY_SPIKE_MIB = 200, 50
-LONGEST_LINE_BYTES = 256 * 2**10
+MAX_LINE_BYTES = 256 * 2**10
 
 OWN_PODS = (f"{Namespace.LOGS}_*", f"{Namespace.CLICKHOUSE}_{LOG_STORE}-{LOG_STORE}-*")
 """Agents and servers of the log store. Lines about storing lines would never end."""
@@ -108,7 +108,7 @@ def log_files(scope: LogScope) -> dict[str, Any]:
         "compression": "auto",
         "include_file_name": False,
         "include_file_path": True,
-        "max_log_size": LONGEST_LINE_BYTES,
+        "max_log_size": MAX_LINE_BYTES,
         "max_concurrent_files": 256,
         "poll_interval": "1s",
         "storage": "file_storage",
@@ -121,14 +121,14 @@ def log_files(scope: LogScope) -> dict[str, Any]:
                 "regex": r"\.gz$$",
                 "replace_with": "",
             },
-            {"type": "container", "format": "containerd", "max_log_size": LONGEST_LINE_BYTES},
+            {"type": "container", "format": "containerd", "max_log_size": MAX_LINE_BYTES},
         ],
     }
 
 
 def without_secrets() -> dict[str, Any]:
     """The collector expands variables in its configuration, and `$$` is a single `$`."""
-    pattern, replacement = quoted(RE2_SECRET_TEXT), quoted(f"${{lead}}{HIDDEN}")
+    pattern, replacement = quote(RE2_SECRET_TEXT), quote(f"${{lead}}{HIDDEN}")
     statement = f"replace_pattern(log.body, {pattern}, {replacement})"
     return {
         "error_mode": "ignore",
@@ -136,7 +136,7 @@ def without_secrets() -> dict[str, Any]:
     }
 
 
-def quoted(text: str) -> str:
+def quote(text: str) -> str:
     """A string of the transformation language."""
     escaped = text.replace("\\", "\\\\").replace('"', '\\"')
     return f'"{escaped}"'

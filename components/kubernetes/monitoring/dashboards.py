@@ -43,7 +43,7 @@ def dashboard_document(dashboard: Dashboard) -> str:
         "timezone": "browser",
         "templating": {"list": [variable(choice) for choice in dashboard.choices]},
         "panels": [
-            row | {"id": number} for number, row in enumerate(laid_out(dashboard.board), start=1)
+            row | {"id": number} for number, row in enumerate(lay_out(dashboard.board), start=1)
         ],
     }
     return json.dumps(document, indent=1, sort_keys=True)
@@ -63,7 +63,7 @@ def variable(choice: Choice) -> Document:
     }
 
 
-def laid_out(board: Board) -> Iterator[Document]:
+def lay_out(board: Board) -> Iterator[Document]:
     """A heading for each topic, and its panels below in two columns."""
     top = 0
     for topic, panels in groupby(board.panels, key=lambda panel: panel.topic):

@@ -72,7 +72,7 @@ INDEX_VOLUME_GIB = 10
 BUCKET_LEAD = timedelta(days=3)
 """The compactor deletes whole blocks two days after it has marked them. The bucket's own rule
 deletes single objects, and must find none."""
-FEWEST_DAYS_TO_THIN_OUT = timedelta(days=14)
+MIN_RETENTION_FOR_DOWNSAMPLING = timedelta(days=14)
 """Thanos refuses to make blocks that it would delete at once."""
 
 
@@ -195,7 +195,7 @@ def store_flags(settings: LongTermArgs) -> tuple[str, ...]:
 def compactor_flags(settings: LongTermArgs) -> tuple[str, ...]:
     kept = settings.retention - BUCKET_LEAD
     full = min(kept, settings.full_resolution or kept)
-    thins_out = settings.downsampling and kept > FEWEST_DAYS_TO_THIN_OUT
+    thins_out = settings.downsampling and kept > MIN_RETENTION_FOR_DOWNSAMPLING
     return (
         "compact",
         "--wait",

@@ -131,7 +131,7 @@ def checks(name: str, resource: str, validations: dict[str, str]) -> AdmissionAr
     )
 
 
-def added(field: str) -> str:
+def is_added(field: str) -> str:
     return f"has(object.spec.{field}) && !(oldObject != null && has(oldObject.spec.{field}))"
 
 
@@ -144,10 +144,10 @@ ADMISSION = (
                 f"oldObject != null || object.spec.requester == {ME}"
             ),
             "spec.decision.by must be your own user name, and you must be allowed to approve": (
-                f"!({added('decision')}) || (object.spec.decision.by == {ME} && {MAY_APPROVE})"
+                f"!({is_added('decision')}) || (object.spec.decision.by == {ME} && {MAY_APPROVE})"
             ),
             "only the requester or an approver can end access, under their own user name": (
-                f"!({added('end')}) || (object.spec.end.by == {ME}"
+                f"!({is_added('end')}) || (object.spec.end.by == {ME}"
                 f" && (object.spec.requester == {ME} || {MAY_APPROVE}))"
             ),
         },

@@ -150,7 +150,7 @@ def same(path: str) -> str:
     return f"object.{path} == oldObject.{path}"
 
 
-def kept(newer: str, older: str) -> str:
+def keeps_annotations(newer: str, older: str) -> str:
     """All other annotations of `newer` have the same value in `older`."""
     ours, theirs = (f"{each}.metadata.?annotations.orValue({{}})" for each in (newer, older))
     return f"{ours}.all(k, k == '{WAKE_ANNOTATION}' || {theirs}[?k].orValue('') == {ours}[k])"
@@ -158,8 +158,8 @@ def kept(newer: str, older: str) -> str:
 
 UNCHANGED_METADATA = " && ".join(
     [
-        kept("object", "oldObject"),
-        kept("oldObject", "object"),
+        keeps_annotations("object", "oldObject"),
+        keeps_annotations("oldObject", "object"),
         *(
             f"object.metadata.?{name}.orValue({empty})"
             f" == oldObject.metadata.?{name}.orValue({empty})"

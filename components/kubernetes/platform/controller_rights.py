@@ -182,7 +182,7 @@ def session(resource: str, reasons: Mapping[str, str], group: str = "") -> Right
     return right("access", group, resource, reasons, namespace=Namespace.ACCESS)
 
 
-def admitting(namespace: Namespace) -> tuple[Right, Right]:
+def binding_rights(namespace: Namespace) -> tuple[Right, Right]:
     """`bind` lets the controller grant these roles, and no others, without having them itself."""
     names = tuple(role.name for role in sorted(roles()) if role.namespace == namespace)
     bound = {"bind": "grants a session the roles of its scopes"}
@@ -246,7 +246,7 @@ ACCESS_RIGHTS = (
         one
         for namespace in Namespace
         if any(role.namespace == namespace for role in roles())
-        for one in admitting(namespace)
+        for one in binding_rights(namespace)
     ),
 )
 """For time-limited access."""

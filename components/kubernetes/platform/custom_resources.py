@@ -17,7 +17,7 @@ def create_custom_resources(
     return tuple(
         k8s.apiextensions.v1.CustomResourceDefinition(
             f"{children.prefix}-{document['spec']['names']['plural']}",
-            metadata=labelled(deployment, document),
+            metadata=with_labels(deployment, document),
             spec=document["spec"],
             opts=children.options(),
         )
@@ -25,7 +25,7 @@ def create_custom_resources(
     )
 
 
-def labelled(deployment: Deployment, document: Mapping[str, Any]) -> dict[str, Any]:
+def with_labels(deployment: Deployment, document: Mapping[str, Any]) -> dict[str, Any]:
     own = document["metadata"]
     common = labels(deployment, document["spec"]["names"]["plural"], "api")
     return {**own, "labels": {**common, **own.get("labels", {})}}

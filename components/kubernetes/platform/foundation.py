@@ -18,7 +18,7 @@ POD_SECURITY = "pod-security.kubernetes.io"
 POD_SECURITY_LEVEL = "restricted"
 """Pod security level, enforced by the API server for every pod."""
 
-LONGEST_REMOVAL = "20m"
+DELETE_TIMEOUT = "20m"
 """The ingress takes up to 10 minutes to drain, which would exceed the provider's timeout."""
 
 
@@ -51,7 +51,7 @@ def create_namespace(
     described["labels"] |= {
         f"{POD_SECURITY}/{mode}": level for mode in ("enforce", "audit", "warn")
     }
-    own = pulumi.ResourceOptions(custom_timeouts=pulumi.CustomTimeouts(delete=LONGEST_REMOVAL))
+    own = pulumi.ResourceOptions(custom_timeouts=pulumi.CustomTimeouts(delete=DELETE_TIMEOUT))
     if name is Namespace.CLICKHOUSE:
         described["labels"] |= kept_versions.LABELS
         own.ignore_changes = [kept_versions.IGNORED]

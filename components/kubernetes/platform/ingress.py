@@ -36,8 +36,8 @@ from clickhouse_byoc.components.kubernetes.platform.load_balancers import (
 )
 from clickhouse_byoc.components.kubernetes.platform.metrics_endpoint import create_metrics_endpoint
 from clickhouse_byoc.components.kubernetes.platform.proxy_config import (
+    DRAIN_TIMEOUT,
     ENTRANCES,
-    LONGEST_DRAIN,
     FixedRoute,
     ProxyConfig,
 )
@@ -190,7 +190,7 @@ def ingress_workload(
         replicas=args.replicas,
         metrics=Metrics(port=INGRESS_METRICS_PORT),
         config=config,
-        grace=DEREGISTRATION_DELAY + LONGEST_DRAIN + timedelta(seconds=20),
+        grace=DEREGISTRATION_DELAY + DRAIN_TIMEOUT + timedelta(seconds=20),
         awaited=awaited,
     )
 

@@ -28,7 +28,7 @@ from clickhouse_byoc.contract.ports import (
     TCP_PORT,
 )
 
-MOST_CONNECTIONS = 8_000
+MAX_CONNECTIONS = 8_000
 """Each uses two file descriptors, and 22 to 55 KiB of memory."""
 MAX_BUFFERS = 1_200
 """A transfer holds a few while its receiver is slow. Further ones wait, so that the proxy stays
@@ -45,7 +45,7 @@ RESPONSE_HEADERS = (
     ),
 )
 """Scripts look for them in this spelling, and HAProxy would write them in lower case."""
-LONGEST_DRAIN = timedelta(minutes=9)
+DRAIN_TIMEOUT = timedelta(minutes=9)
 """Running queries may finish. EKS gives up on a node that is not empty after 15 minutes."""
 
 
@@ -181,7 +181,7 @@ def global_part(files: IngressFiles) -> str:
 global
     log stdout format raw local0 info
     stats socket {files.runtime_socket} mode 600 level admin
-    maxconn {MOST_CONNECTIONS}
+    maxconn {MAX_CONNECTIONS}
     # On a machine that allows fewer open files, it still starts.
     no strict-limits
     # When HAProxy 2.6 stops, one thread can end while another spins until hard-stop-after.
@@ -200,7 +200,7 @@ global
 {spellings}\
     ssl-default-bind-options ssl-min-ver TLSv1.2
     grace {DEREGISTRATION_DELAY.seconds}s
-    hard-stop-after {LONGEST_DRAIN.seconds}s
+    hard-stop-after {DRAIN_TIMEOUT.seconds}s
 """
 
 

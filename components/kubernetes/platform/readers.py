@@ -12,7 +12,7 @@ GET = {"get": "compares an object with its recorded state"}
 LIST = {"list": "a Deployment whose pods cannot be seen counts as unhealthy, which plans an update"}
 
 
-def seen(
+def drift_rights(
     group: str,
     *resources: str,
     namespaced: bool = True,
@@ -33,25 +33,25 @@ def seen(
 JUDGED_BY = (("apps", "replicasets"), ("", "pods"))
 
 READER_RIGHTS = (
-    *seen("", "configmaps", "services", "serviceaccounts"),
-    *seen("apps", "deployments", "statefulsets"),
-    *seen("cert-manager.io", "certificates"),
-    *seen("cert-manager.io", "clusterissuers", namespaced=False),
-    *seen("networking.k8s.io", "networkpolicies"),
-    *seen("policy", "poddisruptionbudgets"),
-    *seen(RBAC, "roles", "rolebindings"),
-    *seen(API_GROUP, "services", "warehouses"),
-    *seen("", "namespaces", namespaced=False),
-    *seen(
+    *drift_rights("", "configmaps", "services", "serviceaccounts"),
+    *drift_rights("apps", "deployments", "statefulsets"),
+    *drift_rights("cert-manager.io", "certificates"),
+    *drift_rights("cert-manager.io", "clusterissuers", namespaced=False),
+    *drift_rights("networking.k8s.io", "networkpolicies"),
+    *drift_rights("policy", "poddisruptionbudgets"),
+    *drift_rights(RBAC, "roles", "rolebindings"),
+    *drift_rights(API_GROUP, "services", "warehouses"),
+    *drift_rights("", "namespaces", namespaced=False),
+    *drift_rights(
         "admissionregistration.k8s.io",
         "validatingadmissionpolicies",
         "validatingadmissionpolicybindings",
         namespaced=False,
     ),
-    *seen("apiextensions.k8s.io", "customresourcedefinitions", namespaced=False),
-    *seen(RBAC, "clusterroles", "clusterrolebindings", namespaced=False),
-    *seen("scheduling.k8s.io", "priorityclasses", namespaced=False),
-    *seen("storage.k8s.io", "storageclasses", namespaced=False),
+    *drift_rights("apiextensions.k8s.io", "customresourcedefinitions", namespaced=False),
+    *drift_rights(RBAC, "clusterroles", "clusterrolebindings", namespaced=False),
+    *drift_rights("scheduling.k8s.io", "priorityclasses", namespaced=False),
+    *drift_rights("storage.k8s.io", "storageclasses", namespaced=False),
     *(
         Right(
             feature="drift",
@@ -67,10 +67,10 @@ READER_RIGHTS = (
 
 LOGS = (Namespace.LOGS,)
 LOG_READER_RIGHTS = (
-    *seen("", "configmaps", "serviceaccounts", namespaces=LOGS),
-    *seen("apps", "daemonsets", namespaces=LOGS),
-    *seen("networking.k8s.io", "networkpolicies", namespaces=LOGS),
-    *seen(RBAC, "roles", "rolebindings", namespaces=LOGS),
+    *drift_rights("", "configmaps", "serviceaccounts", namespaces=LOGS),
+    *drift_rights("apps", "daemonsets", namespaces=LOGS),
+    *drift_rights("networking.k8s.io", "networkpolicies", namespaces=LOGS),
+    *drift_rights(RBAC, "roles", "rolebindings", namespaces=LOGS),
 )
 """In the namespace that only exists if logs are collected."""
 

@@ -54,7 +54,7 @@ class RoleChange:
     params: dict[str, Any]
 
 
-KEPT = {
+PHASES_BY_LEVEL = {
     Level.ALL: frozenset(Phase),
     Level.OPERATE: frozenset({Phase.OPERATE}),
     Level.NONE: frozenset[Phase](),
@@ -70,7 +70,7 @@ def targets(scope: Scope, level: Level, entering: Mapping[str, Entrance]) -> tup
             Target(
                 role=role.name,
                 arn=role.arn,
-                silenced=role.phase not in KEPT[level],
+                silenced=role.phase not in PHASES_BY_LEVEL[level],
                 entrance=entering.get(role.arn),
             )
             for role in phase_roles(scope)
@@ -106,9 +106,9 @@ def decide(wanted: Iterable[Target], seen: AccessState, scope: Scope) -> Iterato
         if target.role not in seen.roles:
             continue
         if target.silenced and target.role not in seen.silenced:
-            yield silence(target)
+            yield deny_all(target)
         if not target.silenced and target.role in seen.silenced:
-            yield unsilence(target)
+            yield remove_deny_all(target)
         if seen.entries is None:
             continue
         if target.silenced and target.arn in seen.entries:
@@ -118,7 +118,7 @@ def decide(wanted: Iterable[Target], seen: AccessState, scope: Scope) -> Iterato
         yield from reopen(target, target.entrance, scope)
 
 
-def silence(target: Target) -> RoleChange:
+def deny_all(target: Target) -> RoleChange:
     return RoleChange(
         text=f"deny everything to {target.role}",
         service="iam",
@@ -131,7 +131,7 @@ def silence(target: Target) -> RoleChange:
     )
 
 
-def unsilence(target: Target) -> RoleChange:
+def remove_deny_all(target: Target) -> RoleChange:
     return RoleChange(
         text=f"restore the permissions of {target.role}",
         service="iam",
@@ -173,7 +173,9 @@ def reopen(target: Target, entrance: Entrance, scope: Scope) -> Iterator[RoleCha
     )
 
 
-def find_seen(clients: dict[str, Any], wanted: Iterable[Target], scope: Scope) -> AccessState:
+def read_access_state(
+    clients: dict[str, Any], wanted: Iterable[Target], scope: Scope
+) -> AccessState:
     roles, silenced = set(), set()
     for target in wanted:
         try:

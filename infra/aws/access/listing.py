@@ -3,7 +3,7 @@
 from typing import Any
 
 from clickhouse_byoc.infra.access.values import OperatorAccess, Permission, Role
-from clickhouse_byoc.infra.aws.access.onboarding_settings import planned
+from clickhouse_byoc.infra.aws.access.onboarding_settings import plan_access
 from clickhouse_byoc.infra.config.stack import StackConfig
 from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan
 from clickhouse_byoc.permissions.aws.rows import Condition, Grant
@@ -11,7 +11,7 @@ from clickhouse_byoc.permissions.phases import Phase
 
 
 def operator_access(config: StackConfig) -> OperatorAccess:
-    plan, rows = planned(config)
+    plan, rows = plan_access(config)
     return OperatorAccess(
         roles=tuple(Role(name=role.name, description=role.description) for role in plan.roles),
         permissions=tuple(map(permission, rows)),
@@ -25,12 +25,12 @@ def permission(row: Grant) -> Permission:
         resource=row.resource,
         component=row.component,
         phases=tuple(phase.value for phase in Phase if phase in row.phases),
-        conditions=tuple(map(told, row.conditions)),
+        conditions=tuple(map(condition_text, row.conditions)),
         reason=row.reason,
     )
 
 
-def told(condition: Condition) -> str:
+def condition_text(condition: Condition) -> str:
     return f"{condition.operator} {condition.key} {', '.join(condition.values)}"
 
 

@@ -17,9 +17,9 @@ from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
 from clickhouse_byoc.permissions.aws.rows import Grant
 
 
-def planned(config: StackConfig) -> tuple[AccessPlan, tuple[Grant, ...]]:
+def plan_access(config: StackConfig) -> tuple[AccessPlan, tuple[Grant, ...]]:
     """The roles and policies of onboarding, and the operator's permissions."""
-    choices = wanted(config)
+    choices = desired_access(config)
     if choices is None:
         raise InvalidRequestError(
             "This stack has no operator access: byoc:access.operatorAccount is not set."
@@ -27,7 +27,7 @@ def planned(config: StackConfig) -> tuple[AccessPlan, tuple[Grant, ...]]:
     return access_plan(choices), select_rows(OPERATOR_ROWS, choices.features, choices.phases)
 
 
-def wanted(config: StackConfig) -> OnboardingOptions | None:
+def desired_access(config: StackConfig) -> OnboardingOptions | None:
     """None if nobody outside the account has access."""
     operator = scope.operator(config)
     if operator is None:

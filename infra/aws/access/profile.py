@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from clickhouse_byoc.infra.aws.scope import scope, taking_down
+from clickhouse_byoc.infra.aws.scope import config_for_removal, scope
 from clickhouse_byoc.infra.config.stack import StackConfig
 from clickhouse_byoc.permissions.aws.reading import reading_role_arn
 
@@ -19,6 +19,6 @@ def profile(config: StackConfig) -> dict[str, Any] | None:
         "role_arns": {
             "read": reading_role_arn(scope(config)),
             "change": access.role_arn,
-            "remove": taking_down(config).access.role_arn,
+            "remove": config_for_removal(config).access.role_arn,
         },
     }

@@ -6,7 +6,13 @@ from typing import Any
 
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.infra.access.values import Level, Step
-from clickhouse_byoc.infra.aws.access.changes import RoleChange, apply, decide, find_seen, targets
+from clickhouse_byoc.infra.aws.access.changes import (
+    RoleChange,
+    apply,
+    decide,
+    read_access_state,
+    targets,
+)
 from clickhouse_byoc.infra.aws.access.cluster_roles import entrances
 from clickhouse_byoc.infra.aws.clients import clients
 from clickhouse_byoc.infra.aws.scope import scope
@@ -18,7 +24,7 @@ def access_steps(config: StackConfig, level: Level, environment: Environment) ->
     client = clients(config.region, environment)
     of = scope(config)
     wanted = targets(of, level, entrances(config))
-    with explained():
+    with explain_errors():
         account = client("sts").get_caller_identity()["Account"]
         if account != config.account:
             raise InvalidRequestError(
@@ -26,20 +32,20 @@ def access_steps(config: StackConfig, level: Level, environment: Environment) ->
                 f" but the stack is in {config.account}."
             )
         services = {service: client(service) for service in ("iam", "eks")}
-        changes = list(decide(wanted, find_seen(services, wanted, of), of))
+        changes = list(decide(wanted, read_access_state(services, wanted, of), of))
     return tuple(step(services, change) for change in changes)
 
 
 def step(services: dict[str, Any], change: RoleChange) -> Step:
     def make() -> None:
-        with explained():
+        with explain_errors():
             apply(services, change)
 
     return Step(text=change.text, make=make)
 
 
 @contextmanager
-def explained() -> Iterator[None]:
+def explain_errors() -> Iterator[None]:
     from botocore.exceptions import BotoCoreError, ClientError
 
     try:

@@ -5,17 +5,17 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, minor
 from clickhouse_byoc.infra.aws import scope
-from clickhouse_byoc.infra.aws.fixed.recorded import LOG_BUCKET, REPLICA_BUCKET, Recorded
+from clickhouse_byoc.infra.aws.fixed.recorded import LOG_BUCKET, REPLICA_BUCKET, RecordedSettings
 from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.config.stack import StackConfig
-from clickhouse_byoc.infra.fixed.deletions import Holder, bucket_holder, unconfirmed
+from clickhouse_byoc.infra.fixed.deletions import Holder, bucket_holder, confirmation_problems
 from clickhouse_byoc.infra.fixed.keys import key_changes
-from clickhouse_byoc.infra.fixed.refusal import ANEW, problem
+from clickhouse_byoc.infra.fixed.refusal import NEW_STACK_REMEDY, problem
 from clickhouse_byoc.infra.fixed.state import values_of
 from clickhouse_byoc.permissions.names import BucketPurpose
 
 
-def changed(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
+def forbidden_changes(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
     yield from identity(was, wanted)
     if wanted.is_onboarding:
         return
@@ -26,11 +26,11 @@ def changed(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
     encryption = wanted.encryption
     yield from key_changes(was.keys, encryption.own_keys, tde=encryption.tde, suffix="KeyArn")
     yield from replica_key(was, wanted)
-    yield from unconfirmed(optional_buckets(was, wanted), wanted.allow_deletion)
+    yield from confirmation_problems(optional_buckets(was, wanted), wanted.allow_deletion)
     yield from private_link_regions(was, wanted)
 
 
-def identity(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
+def identity(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
     """Names of roles, buckets and the cluster contain these values."""
     for field, held, now in (
         ("name", was.name, wanted.name),
@@ -42,18 +42,18 @@ def identity(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
                 field,
                 now,
                 f"does not match the {field} of the existing deployment, {held}",
-                f"Use {held}, or {ANEW}",
+                f"Use {held}, or {NEW_STACK_REMEDY}",
             )
 
 
-def vpc(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
+def vpc(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
     own = wanted.network.vpc
     if was.made_cidr is not None and own is not None:
         yield problem(
             "network.vpc",
             own.id,
             "would replace the existing VPC and everything in it",
-            f"Remove network.vpc and create a peering to {own.id}, or {ANEW}",
+            f"Remove network.vpc and create a peering to {own.id}, or {NEW_STACK_REMEDY}",
         )
         return
     if was.own_vpc is not None and (own is None or own.id != was.own_vpc):
@@ -61,7 +61,7 @@ def vpc(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
             "network.vpc",
             own.id if own else "no VPC",
             f"is not the VPC of the existing cluster, {was.own_vpc}",
-            f"Use {was.own_vpc}, or {ANEW}",
+            f"Use {was.own_vpc}, or {NEW_STACK_REMEDY}",
         )
         return
     if was.made_cidr is not None and was.made_cidr != str(wanted.network.cidr):
@@ -69,11 +69,11 @@ def vpc(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
             "network.cidr",
             wanted.network.cidr,
             f"does not match the existing network, {was.made_cidr}",
-            f"Use {was.made_cidr}, or {ANEW}",
+            f"Use {was.made_cidr}, or {NEW_STACK_REMEDY}",
         )
 
 
-def zones(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
+def zones(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
     """A subnet's address depends on the position of its zone, so zones can only be added at the
     end."""
     now = wanted.network.zones
@@ -90,14 +90,14 @@ def zones(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
     yield problem("network.zones", ", ".join(now), wrong, right)
 
 
-def cluster(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
+def cluster(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
     config = wanted.cluster
     if was.service_cidr is not None and was.service_cidr != str(config.service_cidr):
         yield problem(
             "cluster.serviceCidr",
             config.service_cidr,
             f"does not match the existing range of Services, {was.service_cidr}",
-            f"Use {was.service_cidr}, or {ANEW}",
+            f"Use {was.service_cidr}, or {NEW_STACK_REMEDY}",
         )
     if was.kubernetes is not None and config.names_version:
         yield from version(was.kubernetes, config.version.value)
@@ -107,7 +107,7 @@ def version(running: str, wanted: str) -> Iterator[Problem]:
     """AWS upgrades a control plane automatically when support for its version ends. The version in
     the stack file is then outdated."""
     if minor(wanted) >= minor(running):
-        yield from skipping(running, wanted)
+        yield from skipped_version_problems(running, wanted)
         return
     stays = (
         "Remove cluster.version: the cluster keeps its version until a release of"
@@ -122,10 +122,10 @@ def version(running: str, wanted: str) -> Iterator[Problem]:
     )
 
 
-def skipping(running: str, wanted: str) -> Iterator[Problem]:
-    from clickhouse_byoc.infra.aws.upgrade.plan import skipped
+def skipped_version_problems(running: str, wanted: str) -> Iterator[Problem]:
+    from clickhouse_byoc.infra.aws.upgrade.plan import first_skipped_version
 
-    if first := skipped(running, wanted):
+    if first := first_skipped_version(running, wanted):
         yield problem(
             "cluster.version",
             wanted,
@@ -135,17 +135,17 @@ def skipping(running: str, wanted: str) -> Iterator[Problem]:
         )
 
 
-def roles(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
+def roles(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
     if was.made_roles and not scope.makes_deployment_roles(wanted):
         yield problem(
             "access.deploymentRoles",
             wanted.access.deployment_roles,
             "would delete the roles of the cluster, with their access to keys and buckets",
-            f"Use deployment, or {ANEW}",
+            f"Use deployment, or {NEW_STACK_REMEDY}",
         )
 
 
-def replica_key(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
+def replica_key(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
     """A key in another region comes with another bucket."""
     replica, held = wanted.storage.backup_replica, was.replica_key
     if replica and held and held != replica.key_arn and held.split(":")[3] == replica.region:
@@ -157,7 +157,7 @@ def replica_key(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
         )
 
 
-def optional_buckets(was: Recorded, wanted: StackConfig) -> Iterator[Holder]:
+def optional_buckets(was: RecordedSettings, wanted: StackConfig) -> Iterator[Holder]:
     storage, name = wanted.storage, scope.scope(wanted).bucket_name
     if logs := was.buckets.get(LOG_BUCKET):
         is_kept = storage.access_logs
@@ -168,7 +168,7 @@ def optional_buckets(was: Recorded, wanted: StackConfig) -> Iterator[Holder]:
         yield bucket_holder(copies, name(BucketPurpose.REPLICA), field, is_kept=is_kept)
 
 
-def private_link_regions(was: Recorded, wanted: StackConfig) -> Iterator[Problem]:
+def private_link_regions(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
     """The provider keeps the present regions if the program names none."""
     link = wanted.endpoints.private_link
     others = sorted(set(was.private_link_regions) - {wanted.region})

@@ -31,7 +31,7 @@ DATA_BUCKET, LOG_BUCKET, REPLICA_BUCKET = "storage-data", "storage-logs", "stora
 
 
 @dataclass(frozen=True, kw_only=True)
-class Recorded:
+class RecordedSettings:
     """Fields are None or empty if the state does not have them yet."""
 
     name: str | None = None
@@ -52,7 +52,7 @@ class Recorded:
     private_link_regions: tuple[str, ...] = ()
 
 
-def recorded(resources: Iterable[Resource]) -> Recorded | None:
+def recorded_settings(resources: Iterable[Resource]) -> RecordedSettings | None:
     """None if nothing has been created yet."""
     held = list(resources)
     if not any(str(each["type"]).startswith("aws:") for each in held):
@@ -60,7 +60,7 @@ def recorded(resources: Iterable[Resource]) -> Recorded | None:
     outputs, cluster = first_values(held, STACK), first_values(held, CLUSTER.type)
     key = first_values(held, KEY.type)  # an interrupted first deployment has no outputs
     arn = (text_at(key, "arn") or "").split(":")
-    return Recorded(
+    return RecordedSettings(
         name=outputs.get("deployment") or text_at(key, "tags", DEPLOYMENT_TAG),
         region=outputs.get("region") or text_at(arn, 3),
         account=outputs.get("account") or text_at(arn, 4),

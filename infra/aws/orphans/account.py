@@ -6,7 +6,7 @@ from typing import Any
 from clickhouse_byoc.infra.aws.clients import ClientOf, clients
 from clickhouse_byoc.infra.aws.orphans.expected import of_onboarding
 from clickhouse_byoc.infra.aws.orphans.recorded import Resource, of_state
-from clickhouse_byoc.infra.aws.orphans.scan import look
+from clickhouse_byoc.infra.aws.orphans.scan import scan_kinds
 from clickhouse_byoc.infra.aws.scope import scope
 from clickhouse_byoc.infra.config.stack import StackConfig
 from clickhouse_byoc.infra.environment import Environment
@@ -20,7 +20,7 @@ def scan(config: StackConfig, environment: Environment, standing: Sequence[Resou
     if other := other_account(config, client):
         return Scan(orphans=(), unknown=(Unknown(kind="everything", why=other),))
     stays = (of_onboarding(config), of_state(standing, scope(config)))
-    return look(
+    return scan_kinds(
         scope(config), client, lambda kind, item: any(expected(kind, item) for expected in stays)
     )
 

@@ -22,7 +22,7 @@ def records(client: ClientOf, scope: Scope) -> Iterator[Raw]:
     ours = {each["Name"] for each in found if owner(each) == scope.name}
     for each in found:
         if owner(each) == scope.name or (
-            each["Type"] in OWNED_TYPES and not ours.isdisjoint(told_by(each))
+            each["Type"] in OWNED_TYPES and not ours.isdisjoint(owner_record_names(each))
         ):
             yield {
                 "id": f"{each['Name']} {each['Type']}",
@@ -54,7 +54,7 @@ def owner(record: Raw) -> str | None:
     return None
 
 
-def told_by(record: Raw) -> Sequence[str]:
+def owner_record_names(record: Raw) -> Sequence[str]:
     """TXT records that name the owner. Before external-dns 0.12 their names do not include the
     type."""
     return f"{record['Type'].lower()}-{record['Name']}", record["Name"]

@@ -22,16 +22,16 @@ from clickhouse_byoc.components.aws.inventory import (
     VPC_PEERING,
 )
 from clickhouse_byoc.infra.aws.clients import ClientOf
-from clickhouse_byoc.infra.aws.orphans.kind import Raw, of_type, paged, state_is_not
+from clickhouse_byoc.infra.aws.orphans.kind import Raw, of_type, paginated_lister, state_is_not
 from clickhouse_byoc.permissions.aws.names import Scope
 
 
 def instances(client: ClientOf, scope: Scope) -> Iterator[Raw]:
-    for reservation in paged(INSTANCE)(client, scope):
+    for reservation in paginated_lister(INSTANCE)(client, scope):
         yield from reservation["Instances"]
 
 
-def instance_lives(raw: Raw) -> bool:
+def is_live_instance(raw: Raw) -> bool:
     return raw["State"]["Name"] not in ("terminated", "shutting-down")
 
 
@@ -45,7 +45,7 @@ def own_table(raw: Raw) -> bool:
     return not any(association.get("Main") for association in raw["Associations"])
 
 
-def peering_lives(raw: Raw) -> bool:
+def is_live_peering(raw: Raw) -> bool:
     dead = ("deleted", "deleting", "rejected", "expired", "failed")
     return raw["Status"]["Code"] not in dead
 
@@ -76,7 +76,7 @@ EC2_KINDS = (
         INSTANCE,
         name="instances",
         list=instances,
-        alive=instance_lives,
+        alive=is_live_instance,
         removal=("ec2 terminate-instances --instance-ids {InstanceId}",),
     ),
     of_type(
@@ -114,7 +114,7 @@ EC2_KINDS = (
     of_type(
         VPC_PEERING,
         name="VPC peerings",
-        alive=peering_lives,
+        alive=is_live_peering,
         removal=(
             "ec2 delete-vpc-peering-connection"
             " --vpc-peering-connection-id {VpcPeeringConnectionId}",
@@ -142,7 +142,7 @@ EC2_KINDS = (
     of_type(
         SNAPSHOT,
         name="snapshots",
-        list=paged(SNAPSHOT, OwnerIds=["self"]),
+        list=paginated_lister(SNAPSHOT, OwnerIds=["self"]),
         removal=("ec2 delete-snapshot --snapshot-id {SnapshotId}",),
     ),
     of_type(

@@ -1,9 +1,9 @@
 """Resources that remain after a deployment is deleted, because onboarding or the account's owner
 created them."""
 
-from clickhouse_byoc.infra.aws.access.onboarding_settings import wanted
+from clickhouse_byoc.infra.aws.access.onboarding_settings import desired_access
 from clickhouse_byoc.infra.aws.orphans.item import Item
-from clickhouse_byoc.infra.aws.orphans.scan import Expected, nothing
+from clickhouse_byoc.infra.aws.orphans.scan import Expected, expect_nothing
 from clickhouse_byoc.infra.config.stack import StackConfig
 from clickhouse_byoc.permissions.aws.onboarding.plan import access_plan
 
@@ -12,17 +12,17 @@ def of_onboarding(config: StackConfig) -> Expected:
     """Roles and policies that the account's owner created for the operator; empty if this stack
     creates them itself."""
     if config.is_onboarding or config.access.role_arn is None:
-        return nothing
-    choices = wanted(config)
+        return expect_nothing
+    choices = desired_access(config)
     if choices is None:
-        return nothing
+        return expect_nothing
     plan = access_plan(choices)
     stays = {
         "roles": {role.name for role in plan.roles},
         "policies": {policy.name for policy in plan.policies},
     }
 
-    def expected(kind: str, item: Item) -> bool:
+    def is_expected(kind: str, item: Item) -> bool:
         return not stays.get(kind, set()).isdisjoint(item.names)
 
-    return expected
+    return is_expected

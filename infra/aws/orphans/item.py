@@ -20,7 +20,7 @@ class Item:
     raw: Mapping[str, Any] = field(default_factory=dict)
 
 
-def belonging(item: Item, scope: Scope) -> str | None:
+def ownership_reason(item: Item, scope: Scope) -> str | None:
     """Why it belongs to this deployment, or None. Tags take precedence over names."""
     deployment = item.tags.get(DEPLOYMENT_TAG)
     if deployment is not None:

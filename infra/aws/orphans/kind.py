@@ -55,7 +55,7 @@ class LeftoverKind:
         return " && ".join(f"aws {each} --region {scope.region}" for each in [*first, *last])
 
 
-def paged(resource: ResourceType, **query: Any) -> List:
+def paginated_lister(resource: ResourceType, **query: Any) -> List:
     """Lists all items, paginated where boto3 supports it."""
     how = resource.listed
     return lambda client, _: entries(client(how.service), how.operation, how.key, **query)
@@ -80,7 +80,7 @@ def of_type(
     """A resource type from the inventory; `rights` are the actions needed to read its tags."""
     return LeftoverKind(
         name=name,
-        list=list or paged(resource),
+        list=list or paginated_lister(resource),
         id=resource.listed.id,
         removal=removal,
         rights=(resource.listed.right, *rights),

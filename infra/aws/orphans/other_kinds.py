@@ -17,11 +17,18 @@ from clickhouse_byoc.components.aws.inventory import (
 from clickhouse_byoc.infra.aws.clients import ClientOf
 from clickhouse_byoc.infra.aws.listing import entries, pairs
 from clickhouse_byoc.infra.aws.orphans.item import is_own_name
-from clickhouse_byoc.infra.aws.orphans.kind import LeftoverKind, List, Raw, Tags, of_type, paged
+from clickhouse_byoc.infra.aws.orphans.kind import (
+    LeftoverKind,
+    List,
+    Raw,
+    Tags,
+    of_type,
+    paginated_lister,
+)
 from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
-MOST_TAGGED_AT_ONCE = 20
+MAX_ARNS_PER_TAG_CALL = 20
 DYING_KEYS = ("PendingDeletion", "PendingReplicaDeletion")
 ALL_VERSIONS = (
     's3api delete-objects --bucket {Name} --delete "$(aws s3api list-object-versions --bucket'
@@ -36,8 +43,8 @@ def tags_of_balancers(service: str, argument: str, field: str, told_by: str) -> 
     def read(client: ClientOf, raws: Sequence[Raw]) -> list[Mapping[str, str]]:
         found: dict[str, Mapping[str, str]] = {}
         ids = [raw[field] for raw in raws]
-        for at in range(0, len(ids), MOST_TAGGED_AT_ONCE):
-            asked = {argument: ids[at : at + MOST_TAGGED_AT_ONCE]}
+        for at in range(0, len(ids), MAX_ARNS_PER_TAG_CALL):
+            asked = {argument: ids[at : at + MAX_ARNS_PER_TAG_CALL]}
             for told in client(service).describe_tags(**asked)["TagDescriptions"]:
                 found[told[told_by]] = pairs(told["Tags"])
         return [found.get(id_, {}) for id_ in ids]
@@ -192,7 +199,7 @@ ACCOUNT_KINDS = (
     of_type(
         INSTANCE_PROFILE,
         name="instance profiles",
-        list=own_names(paged(INSTANCE_PROFILE), "InstanceProfileName"),
+        list=own_names(paginated_lister(INSTANCE_PROFILE), "InstanceProfileName"),
         rights=("iam:GetInstanceProfile",),
         names=("InstanceProfileName",),
         tags=profile_tags,
@@ -202,7 +209,7 @@ ACCOUNT_KINDS = (
     of_type(
         ROLE,
         name="roles",
-        list=own_names(paged(ROLE), "RoleName"),
+        list=own_names(paginated_lister(ROLE), "RoleName"),
         rights=("iam:ListRoleTags", "iam:ListAttachedRolePolicies", "iam:ListRolePolicies"),
         names=("RoleName",),
         tags=tags_by_call("iam", "list_role_tags", "RoleName", "RoleName"),
@@ -212,7 +219,7 @@ ACCOUNT_KINDS = (
     of_type(
         POLICY,
         name="policies",
-        list=own_names(paged(POLICY, Scope="Local"), "PolicyName"),
+        list=own_names(paginated_lister(POLICY, Scope="Local"), "PolicyName"),
         rights=("iam:ListPolicyTags", "iam:ListPolicyVersions"),
         names=("PolicyName",),
         tags=tags_by_call("iam", "list_policy_tags", "PolicyArn", "Arn"),

@@ -17,12 +17,12 @@ def of_state(resources: Iterable[Resource], scope: Scope) -> Expected:
     stands = any(resource["type"] == CLUSTER.type for resource in held)
     marks = cluster_tags(scope)
 
-    def expected(_kind: str, item: Item) -> bool:
+    def is_expected(_kind: str, item: Item) -> bool:
         if not known.isdisjoint({item.id, *item.names}):
             return True
         return stands and any(item.tags.get(key) == value for key, value in marks)
 
-    return expected
+    return is_expected
 
 
 def identities(resource: Resource) -> Iterable[str]:

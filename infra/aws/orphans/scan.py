@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from clickhouse_byoc.infra.aws.clients import ClientOf
 from clickhouse_byoc.infra.aws.orphans.dns_records import DNS_RECORDS
 from clickhouse_byoc.infra.aws.orphans.ec2_kinds import EC2_KINDS
-from clickhouse_byoc.infra.aws.orphans.item import Item, belonging
+from clickhouse_byoc.infra.aws.orphans.item import Item, ownership_reason
 from clickhouse_byoc.infra.aws.orphans.kind import LeftoverKind
 from clickhouse_byoc.infra.aws.orphans.other_kinds import ACCOUNT_KINDS, CLUSTER_KINDS
 from clickhouse_byoc.infra.orphans.scan import Orphan, Scan, Unknown
@@ -20,13 +20,13 @@ Expected = Callable[[str, Item], bool]
 """Whether a resource is expected to remain: type and item."""
 
 
-def nothing(_kind: str, _item: Item) -> bool:
+def expect_nothing(_kind: str, _item: Item) -> bool:
     return False
 
 
-def look(scope: Scope, client: ClientOf, expected: Expected = nothing) -> Scan:
+def scan_kinds(scope: Scope, client: ClientOf, expected: Expected = expect_nothing) -> Scan:
     with ThreadPoolExecutor(THREADS) as pool:
-        told = pool.map(lambda kind: list(left_of(kind, scope, client, expected)), KINDS)
+        told = pool.map(lambda kind: list(find_orphans(kind, scope, client, expected)), KINDS)
         found = [each for several in told for each in several]
     return Scan(
         orphans=tuple(each for each in found if isinstance(each, Orphan)),
@@ -34,14 +34,14 @@ def look(scope: Scope, client: ClientOf, expected: Expected = nothing) -> Scan:
     )
 
 
-def left_of(
+def find_orphans(
     kind: LeftoverKind, scope: Scope, client: ClientOf, expected: Expected
 ) -> Iterator[Orphan | Unknown]:
     from botocore.exceptions import BotoCoreError, ClientError
 
     try:
         for item in kind.items(client, scope):
-            why = belonging(item, scope)
+            why = ownership_reason(item, scope)
             if why is None or expected(kind.name, item):
                 continue
             command = kind.command(client, item, scope)

@@ -13,7 +13,7 @@ from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 Props = Mapping[str, Any]
 
 
-class Life(StrEnum):
+class CreationState(StrEnum):
     READY = "ready"
     MAKING = "making"
     FAILED = "failed"
@@ -26,7 +26,7 @@ class Candidate:
     also: tuple[str, ...] = ()
     """Other forms of the ID, as recorded by the engine."""
     tags: Mapping[str, str] = field(default_factory=dict)
-    life: Life = Life.READY
+    life: CreationState = CreationState.READY
     stranger: str = ""
     """Why it belongs to somebody else, if its tags do not show that."""
     made_at: datetime | None = None
@@ -75,13 +75,15 @@ class PendingKind:
         return INVENTORY[self.type].mark
 
 
-def lives(making: Sequence[str] = (), failed: Sequence[str] = ()) -> Callable[[str], Life]:
+def state_mapper(
+    making: Sequence[str] = (), failed: Sequence[str] = ()
+) -> Callable[[str], CreationState]:
     """Maps AWS states; any other state means ready."""
 
-    def life(state: str) -> Life:
+    def life(state: str) -> CreationState:
         if state.lower() in making:
-            return Life.MAKING
-        return Life.FAILED if state.lower() in failed else Life.READY
+            return CreationState.MAKING
+        return CreationState.FAILED if state.lower() in failed else CreationState.READY
 
     return life
 

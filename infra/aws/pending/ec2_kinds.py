@@ -26,13 +26,13 @@ from clickhouse_byoc.infra.aws.pending.candidate import (
     PendingKind,
     Place,
     Props,
-    lives,
     moment,
     name_of,
     own_tags,
+    state_mapper,
 )
 
-GONE = ("deleted", "deleting", "terminated", "rejected", "expired")
+DELETED_STATES = ("deleted", "deleting", "terminated", "rejected", "expired")
 
 
 def state(raw: Props) -> str:
@@ -45,27 +45,27 @@ MOMENTS = ("CreateTime", "CreationTime", "CreationTimestamp")
 Use = Callable[[Place, Props], str]
 
 
-def unused(place: Place, raw: Props) -> str:
+def no_usage(place: Place, raw: Props) -> str:
     return ""
 
 
-def attached(place: Place, raw: Props) -> str:
+def attachment_usage(place: Place, raw: Props) -> str:
     return "is attached to a VPC" if raw.get("Attachments") else ""
 
 
-def associated(place: Place, raw: Props) -> str:
+def association_usage(place: Place, raw: Props) -> str:
     return "is associated" if raw.get("AssociationId") else ""
 
 
 def with_subnets(place: Place, raw: Props) -> str:
     same = filters(vpc_id=raw["VpcId"])
-    subnets = paged(place, "describe_subnets", "Subnets", Filters=same)
+    subnets = paginate(place, "describe_subnets", "Subnets", Filters=same)
     return "has subnets" if any(subnets) else ""
 
 
 def with_interfaces(place: Place, raw: Props) -> str:
     same = filters(group_id=raw["GroupId"])
-    interfaces = paged(place, "describe_network_interfaces", "NetworkInterfaces", Filters=same)
+    interfaces = paginate(place, "describe_network_interfaces", "NetworkInterfaces", Filters=same)
     return "has network interfaces" if any(interfaces) else ""
 
 
@@ -80,7 +80,7 @@ def by_tags(
     making: tuple[str, ...] = ("pending",),
     failed: tuple[str, ...] = ("failed",),
     argument: str = "Filters",
-    use: Use = unused,
+    use: Use = no_usage,
     **same: str,
 ) -> PendingKind:
     """`same` maps filter names to the properties with their values; reading the usage needs
@@ -93,13 +93,13 @@ def by_tags(
             *({"Name": f"tag:{tag}", "Values": [value]} for tag, value in wanted.items()),
             *filters(**{name: str(inputs[prop]) for name, prop in same.items()}),
         ]
-        for raw in paged(place, how.operation, how.key, **{argument: asked}):
+        for raw in paginate(place, how.operation, how.key, **{argument: asked}):
             tags = pairs(raw.get("Tags"))
-            if state(raw) not in GONE and wanted.items() <= tags.items():
+            if state(raw) not in DELETED_STATES and wanted.items() <= tags.items():
                 yield Candidate(
                     id=raw[how.id],
                     tags=tags,
-                    life=lives(making, failed)(state(raw)),
+                    life=state_mapper(making, failed)(state(raw)),
                     made_at=next((moment(raw[key]) for key in MOMENTS if key in raw), None),
                     in_use=use(place, raw),
                 )
@@ -107,20 +107,20 @@ def by_tags(
     return PendingKind(type=resource.type, look=look, rights=(how.right, *rights))
 
 
-def paged(place: Place, operation: str, key: str, **asked: object) -> Iterator[Props]:
+def paginate(place: Place, operation: str, key: str, **asked: object) -> Iterator[Props]:
     return entries(place.client("ec2"), operation, key, **asked)
 
 
 def by_group_name(place: Place, inputs: Props) -> Iterator[Candidate]:
     same = filters(group_name=inputs["name"], vpc_id=inputs["vpcId"])
-    for raw in paged(place, "describe_security_groups", "SecurityGroups", Filters=same):
+    for raw in paginate(place, "describe_security_groups", "SecurityGroups", Filters=same):
         tags = pairs(raw.get("Tags"))
         yield Candidate(id=raw["GroupId"], tags=tags, in_use=with_interfaces(place, raw))
 
 
 def by_template_name(place: Place, inputs: Props) -> Iterator[Candidate]:
     same = filters(launch_template_name=inputs["name"])
-    for raw in paged(place, "describe_launch_templates", "LaunchTemplates", Filters=same):
+    for raw in paginate(place, "describe_launch_templates", "LaunchTemplates", Filters=same):
         tags, made_at = pairs(raw.get("Tags")), moment(raw.get("CreateTime"))
         yield Candidate(id=raw["LaunchTemplateId"], tags=tags, made_at=made_at)
 
@@ -135,7 +135,7 @@ DESTINATIONS = {
 def by_destination(place: Place, inputs: Props) -> Iterator[Candidate]:
     table = inputs["routeTableId"]
     same = filters(route_table_id=table)
-    for found in paged(place, "describe_route_tables", "RouteTables", Filters=same):
+    for found in paginate(place, "describe_route_tables", "RouteTables", Filters=same):
         for route in found["Routes"]:
             for prop, field in DESTINATIONS.items():
                 wanted = inputs.get(prop)
@@ -148,7 +148,7 @@ def by_place(place: Place, inputs: Props) -> Iterator[Candidate]:
     table = inputs["routeTableId"]
     held = inputs.get("subnetId") or inputs.get("gatewayId")
     same = filters(route_table_id=table)
-    for found in paged(place, "describe_route_tables", "RouteTables", Filters=same):
+    for found in paginate(place, "describe_route_tables", "RouteTables", Filters=same):
         for each in found.get("Associations", []):
             if held in (each.get("SubnetId"), each.get("GatewayId")):
                 yield Candidate(id=f"{held}/{table}", also=(each["RouteTableAssociationId"],))
@@ -157,7 +157,7 @@ def by_place(place: Place, inputs: Props) -> Iterator[Candidate]:
 def by_connection(place: Place, inputs: Props) -> Iterator[Candidate]:
     service, endpoint = inputs["vpcEndpointServiceId"], inputs["vpcEndpointId"]
     same = filters(service_id=service, vpc_endpoint_id=endpoint)
-    found = paged(
+    found = paginate(
         place, "describe_vpc_endpoint_connections", "VpcEndpointConnections", Filters=same
     )
     for raw in found:
@@ -174,7 +174,7 @@ def by_rule(direction: str) -> Look:
 
     def look(place: Place, inputs: Props) -> Iterator[Candidate]:
         same = filters(group_id=inputs["securityGroupId"])
-        found = paged(place, "describe_security_group_rules", "SecurityGroupRules", Filters=same)
+        found = paginate(place, "describe_security_group_rules", "SecurityGroupRules", Filters=same)
         for raw in found:
             tags = pairs(raw.get("Tags"))
             told = "egress" if raw["IsEgress"] else "ingress"
@@ -186,9 +186,9 @@ def by_rule(direction: str) -> Look:
 
 
 EC2_KINDS = (
-    by_tags(ADDRESS, use=associated),
+    by_tags(ADDRESS, use=association_usage),
     by_tags(FLOW_LOG, argument="Filter"),
-    by_tags(INTERNET_GATEWAY, use=attached),
+    by_tags(INTERNET_GATEWAY, use=attachment_usage),
     PendingKind(
         type=LAUNCH_TEMPLATE.type,
         look=by_template_name,

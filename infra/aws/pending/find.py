@@ -9,7 +9,7 @@ from clickhouse_byoc.infra.aws.clients import ClientOf, assume_role, clients
 from clickhouse_byoc.infra.aws.pending.candidate import PendingKind, Place
 from clickhouse_byoc.infra.aws.pending.kinds import KINDS
 from clickhouse_byoc.infra.environment import Environment
-from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight
+from clickhouse_byoc.infra.pending.plan import LookupResult, LookupStatus, Pending
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.stack import StackConfig
@@ -18,46 +18,48 @@ SETTINGS = {each.type for each in INVENTORY.values() if each.mark is Mark.SETTIN
 ABSENT = ("404", "NoSuchBucket", "NoSuchEntity")
 
 
-def found(
+def look_up_pending(
     creates: Iterable[Pending],
     config: "StackConfig",
     acting: "StackConfig",
     environment: Environment,
-) -> dict[str, Sight]:
+) -> dict[str, LookupResult]:
     """`acting` is the role in use now; the recorded provider is the one that created the
     resources."""
     clients = Clients(environment, own={config.access.role_arn: acting.access.role_arn})
     told = {}
     for each in creates:
         if each.type in SETTINGS:
-            told[each.urn] = Sight(fate=Fate.AGAIN)
+            told[each.urn] = LookupResult(fate=LookupStatus.AGAIN)
         elif each.type in KINDS:
-            told[each.urn] = guarded(KINDS[each.type], each, config, clients)
+            told[each.urn] = look_up_one(KINDS[each.type], each, config, clients)
     return told
 
 
-def guarded(
+def look_up_one(
     kind: PendingKind, pending: Pending, config: "StackConfig", clients: "Clients"
-) -> Sight:
+) -> LookupResult:
     from botocore.exceptions import BotoCoreError, ClientError
 
-    from clickhouse_byoc.infra.aws.pending.ownership import sight
+    from clickhouse_byoc.infra.aws.pending.ownership import classify_candidates
 
     try:
         place = clients.place(pending, config)
         seen = list(kind.look(place, pending.inputs))
     except KeyError as error:
-        return Sight(fate=Fate.UNKNOWN, why=f"its {error.args[0]} is unknown")
+        return LookupResult(fate=LookupStatus.UNKNOWN, why=f"its {error.args[0]} is unknown")
     except ClientError as error:
         code = error.response["Error"]["Code"]
         if code in ABSENT or "NotFound" in code:
-            return Sight(fate=Fate.ABSENT)
-        return Sight(fate=Fate.UNKNOWN, why=f"{error.operation_name} was refused: {code}")
+            return LookupResult(fate=LookupStatus.ABSENT)
+        return LookupResult(
+            fate=LookupStatus.UNKNOWN, why=f"{error.operation_name} was refused: {code}"
+        )
     except BotoCoreError as error:
-        return Sight(fate=Fate.UNKNOWN, why=" ".join(str(error).split()))
+        return LookupResult(fate=LookupStatus.UNKNOWN, why=" ".join(str(error).split()))
     except OtherAccountError as error:
-        return Sight(fate=Fate.UNKNOWN, why=str(error))
-    return sight(
+        return LookupResult(fate=LookupStatus.UNKNOWN, why=str(error))
+    return classify_candidates(
         seen,
         kind.mark,
         deployment=config.name,
@@ -93,7 +95,7 @@ class Clients:
         region, roles = str(told or config.region), roles_of(pending.provider, config)
         key = json.dumps([region, *roles], sort_keys=True)
         if key not in self._made:
-            client = self._assumed(region, roles)
+            client = self._assume_roles(region, roles)
             self._made[key] = (client("sts").get_caller_identity()["Account"], client)
         account, client = self._made[key]
         wanted = str(roles[-1]["roleArn"]).split(":")[4] if roles else config.account
@@ -109,7 +111,7 @@ class Clients:
             by_role=bool(roles),
         )
 
-    def _assumed(self, region: str, roles: Sequence[Mapping[str, Any]]) -> ClientOf:
+    def _assume_roles(self, region: str, roles: Sequence[Mapping[str, Any]]) -> ClientOf:
         client = clients(region, self._environment)
         for role in roles:
             arn = self._own.get(role["roleArn"]) or role["roleArn"]

@@ -20,14 +20,14 @@ from clickhouse_byoc.infra.aws.pending.candidate import (
     PendingKind,
     Place,
     Props,
-    lives,
     moment,
     own_tags,
+    state_mapper,
 )
 
-EKS_LIFE = lives(making=("creating", "pending"), failed=("failed", "create_failed"))
+EKS_LIFE = state_mapper(making=("creating", "pending"), failed=("failed", "create_failed"))
 EKS_GONE = ("deleting",)
-DENIED = ("AccessDenied", "AccessDeniedException")
+ACCESS_DENIED_CODES = ("AccessDenied", "AccessDeniedException")
 DYING_KEYS = ("PendingDeletion", "PendingReplicaDeletion")
 
 
@@ -124,7 +124,7 @@ def key_tags(place: Place, kms: Any, key: str) -> dict[str, str]:
     try:
         found = kms.list_resource_tags(KeyId=key)["Tags"]
     except ClientError as error:
-        if place.by_role and error.response["Error"]["Code"] in DENIED:
+        if place.by_role and error.response["Error"]["Code"] in ACCESS_DENIED_CODES:
             return {}
         raise
     return pairs(found)
@@ -151,10 +151,10 @@ def by_bucket(place: Place, inputs: Props) -> Iterator[Candidate]:
         if error.response["Error"]["Code"] != "NoSuchTagSet":
             raise
         tags = []
-    yield Candidate(id=name, tags=pairs(tags), in_use=kept(s3, name))
+    yield Candidate(id=name, tags=pairs(tags), in_use=bucket_usage(s3, name))
 
 
-def kept(s3: Any, bucket: str) -> str:
+def bucket_usage(s3: Any, bucket: str) -> str:
     if s3.list_objects_v2(Bucket=bucket, MaxKeys=1).get("Contents"):
         return "contains objects"
     return (

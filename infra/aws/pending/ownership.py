@@ -4,25 +4,29 @@ from collections.abc import Collection, Iterable
 from datetime import datetime
 
 from clickhouse_byoc.components.aws.inventory import Mark
-from clickhouse_byoc.infra.aws.pending.candidate import Candidate, Life
-from clickhouse_byoc.infra.pending.plan import Fate, Sight, is_older
+from clickhouse_byoc.infra.aws.pending.candidate import Candidate, CreationState
+from clickhouse_byoc.infra.pending.plan import LookupResult, LookupStatus, is_older
 from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
-FATES = {Life.READY: Fate.THERE, Life.MAKING: Fate.MAKING, Life.FAILED: Fate.FAILED}
+FATES = {
+    CreationState.READY: LookupStatus.THERE,
+    CreationState.MAKING: LookupStatus.MAKING,
+    CreationState.FAILED: LookupStatus.FAILED,
+}
 
 
 ANOTHER = "it belongs to another stack with the same name"
 BEFORE = f"before this stack first requested it: {ANOTHER}"
 
 
-def sight(
+def classify_candidates(
     seen: Iterable[Candidate],
     mark: Mark,
     *,
     deployment: str,
     recorded: Collection[str],
     not_before: datetime | None = None,
-) -> Sight:
+) -> LookupResult:
     """Resources whose IDs are in the state (`recorded`) are ignored.
 
     With `not_before`, the engine has no record of the creation, and a second stack with the same
@@ -31,15 +35,17 @@ def sight(
     left = [each for each in seen if not {each.id, *each.also}.intersection(recorded)]
     for each in left:
         if not is_ours(each, mark, deployment):
-            return Sight(fate=Fate.FOREIGN, id=each.id, why=whose(each))
-        if not_before and (why := whose_before(each, not_before)):
-            return Sight(fate=Fate.FOREIGN, id=each.id, why=f"{each.id} {why}")
+            return LookupResult(
+                fate=LookupStatus.FOREIGN, id=each.id, why=foreign_owner_reason(each)
+            )
+        if not_before and (why := earlier_owner_reason(each, not_before)):
+            return LookupResult(fate=LookupStatus.FOREIGN, id=each.id, why=f"{each.id} {why}")
     if not left:
-        return Sight(fate=Fate.ABSENT)
+        return LookupResult(fate=LookupStatus.ABSENT)
     if len(left) > 1:
         several = ", ".join(sorted(each.id for each in left))
-        return Sight(fate=Fate.SEVERAL, why=f"{several}: delete all but one")
-    return Sight(fate=FATES[left[0].life], id=left[0].id)
+        return LookupResult(fate=LookupStatus.SEVERAL, why=f"{several}: delete all but one")
+    return LookupResult(fate=FATES[left[0].life], id=left[0].id)
 
 
 def is_ours(seen: Candidate, mark: Mark, deployment: str) -> bool:
@@ -52,13 +58,13 @@ def is_ours(seen: Candidate, mark: Mark, deployment: str) -> bool:
     return mark is Mark.HOLDER or not seen.tags
 
 
-def whose_before(seen: Candidate, not_before: datetime) -> str:
+def earlier_owner_reason(seen: Candidate, not_before: datetime) -> str:
     if is_older(seen.made_at, not_before):
         return f"was created at {seen.made_at:%Y-%m-%d %H:%M} UTC, {BEFORE}"
     return f"{seen.in_use}: {ANOTHER}" if seen.in_use else ""
 
 
-def whose(seen: Candidate) -> str:
+def foreign_owner_reason(seen: Candidate) -> str:
     tag = seen.tags.get(DEPLOYMENT_TAG)
     if seen.stranger:
         return f"{seen.id} {seen.stranger}"

@@ -106,7 +106,7 @@ def addon_result(
     )
 
 
-def reach_in_doubt(config: StackConfig, environment: Environment) -> bool:
+def needs_reachability_check(config: StackConfig, environment: Environment) -> bool:
     """Whether `byoc up` must check this first. An unreachable API server would only show after
     EKS has created the cluster."""
     listed = config.cluster.api_public_cidrs

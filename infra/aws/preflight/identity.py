@@ -13,7 +13,7 @@ from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
 
 AREA = "credentials"
 ACTIONS = {"access role": "sts:AssumeRole"}
-LARGEST_SKEW = timedelta(minutes=5)
+MAX_CLOCK_SKEW = timedelta(minutes=5)
 """AWS rejects signatures with a larger clock difference."""
 
 
@@ -94,7 +94,7 @@ def clock(answer: Mapping[str, Any], now: datetime) -> CheckResult:
         return unknown(AREA, "clock", "AWS did not return its time")
     skew = abs(now - parsedate_to_datetime(told))
     seconds = f"{skew.total_seconds():.0f} s"
-    if skew >= LARGEST_SKEW:
+    if skew >= MAX_CLOCK_SKEW:
         return problem(
             AREA,
             "clock",

@@ -23,7 +23,7 @@ class Caller:
     context: Mapping[str, str] = field(default_factory=dict)
 
 
-def refused(policy: Statement, caller: Caller, actions: list[str]) -> list[str]:
+def denied_actions(policy: Statement, caller: Caller, actions: list[str]) -> list[str]:
     """The actions that the policy does not allow the caller."""
     return [action for action in actions if not allows(policy, caller, action)]
 
@@ -42,9 +42,9 @@ def statements(policy: Statement) -> Iterator[Statement]:
 def applies(statement: Statement, caller: Caller, action: str) -> bool:
     return (
         _does(statement, action)
-        and _is_meant(statement, caller)
+        and _matches_principal(statement, caller)
         and all(
-            _holds(operator, key, listed(values), caller.context)
+            _holds(operator, key, as_list(values), caller.context)
             for operator, keys in statement.get("Condition", {}).items()
             for key, values in keys.items()
         )
@@ -53,17 +53,17 @@ def applies(statement: Statement, caller: Caller, action: str) -> bool:
 
 def _does(statement: Statement, action: str) -> bool:
     listed_as = "Action" if "Action" in statement else "NotAction"
-    named = any(like(pattern.lower(), action.lower()) for pattern in listed(statement[listed_as]))
+    named = any(like(pattern.lower(), action.lower()) for pattern in as_list(statement[listed_as]))
     return named is (listed_as == "Action")
 
 
-def _is_meant(statement: Statement, caller: Caller) -> bool:
+def _matches_principal(statement: Statement, caller: Caller) -> bool:
     if "Principal" not in statement:
         raise UnclearPolicyError(f"statement {statement.get('Sid', '')} without a Principal")
     principal = statement["Principal"]
     if principal == "*":
         return True
-    names = listed(principal.get(caller.kind, []))
+    names = as_list(principal.get(caller.kind, []))
     return "*" in names or not caller.names.isdisjoint(names)
 
 
@@ -113,5 +113,5 @@ COMPARISONS = {
 }
 
 
-def listed(value: Any) -> list[str]:
+def as_list(value: Any) -> list[str]:
     return [value] if isinstance(value, str) else [str(item) for item in value]

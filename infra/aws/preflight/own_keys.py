@@ -10,8 +10,8 @@ from clickhouse_byoc.infra.aws.clients import ClientOf
 from clickhouse_byoc.infra.aws.preflight.key_policy import (
     Caller,
     UnclearPolicyError,
-    listed,
-    refused,
+    as_list,
+    denied_actions,
 )
 from clickhouse_byoc.infra.config.stack import StackConfig
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
@@ -22,9 +22,9 @@ from clickhouse_byoc.permissions.names import PROVENANCE_TAG
 AREA = "keys"
 KEY_NAME = "default"
 """KMS keys have exactly one policy, with this name."""
-TURNED_BY_OWNER = frozenset({"EXTERNAL", "AWS_CLOUDHSM", "EXTERNAL_KEY_STORE"})
+MANUALLY_ROTATED_ORIGINS = frozenset({"EXTERNAL", "AWS_CLOUDHSM", "EXTERNAL_KEY_STORE"})
 """Origins of key material that KMS cannot rotate."""
-DENIED = frozenset({"AccessDeniedException", "AccessDenied"})
+ACCESS_DENIED_CODES = frozenset({"AccessDeniedException", "AccessDenied"})
 
 
 class OwnKey(NamedTuple):
@@ -78,7 +78,7 @@ def refusal(key: OwnKey, error: Any) -> CheckResult:
             AREA, key.subject, f"{key.arn} does not exist", "correct its ARN, or create the key"
         )
     remedy = f"allow kms:{operation} on {key.arn}"
-    if code in DENIED:
+    if code in ACCESS_DENIED_CODES:
         remedy += (
             f", and add the tag {PROVENANCE_TAG}=true, because the access role can only"
             " see keys with it"
@@ -116,7 +116,7 @@ def policy_results(key: OwnKey, policy: dict[str, Any], of: Scope) -> Iterator[C
     found = False
     for need in needs(key.purpose, of):
         try:
-            missing = refused(policy, caller_of(need), need.actions)
+            missing = denied_actions(policy, caller_of(need), need.actions)
         except UnclearPolicyError as unclear:
             found = True
             yield unknown(
@@ -142,14 +142,16 @@ def policy_results(key: OwnKey, policy: dict[str, Any], of: Scope) -> Iterator[C
 def caller_of(need: Need) -> Caller:
     """The request that our policy statement allows."""
     context = {
-        name: listed(values)[0] for keys in need.condition.values() for name, values in keys.items()
+        name: as_list(values)[0]
+        for keys in need.condition.values()
+        for name, values in keys.items()
     }
     ((kind, name),) = need.principal.items()
     return Caller(kind=kind, names=frozenset({name, *need.also_named}), context=context)
 
 
 def rotation(key: OwnKey, origin: str, kms: Any) -> CheckResult:
-    if origin in TURNED_BY_OWNER:
+    if origin in MANUALLY_ROTATED_ORIGINS:
         return ok(
             AREA, key.subject, f"its key material has the origin {origin}, so its owner rotates it"
         )

@@ -9,7 +9,7 @@ from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.infra.aws.clients import ClientOf
 from clickhouse_byoc.infra.config.aws.interface_endpoints import (
     InterfaceEndpoint,
-    needed_without_egress,
+    required_endpoints,
 )
 from clickhouse_byoc.infra.config.aws.own_vpc import OwnVpcConfig
 from clickhouse_byoc.infra.config.stack import StackConfig
@@ -50,8 +50,8 @@ def check_own_vpc(config: StackConfig, client: ClientOf) -> Iterator[CheckResult
     tables = ec2.describe_route_tables(Filters=[{"Name": "vpc-id", "Values": [own.id]}])
     routes = RouteTables(tables["RouteTables"])
     endpoints = ec2.describe_vpc_endpoints(Filters=[{"Name": "vpc-id", "Values": [own.id]}])
-    reached = served_inside(endpoints["VpcEndpoints"])
-    missing = sorted(e for e in needed_without_egress(config) if e not in reached)
+    reached = private_dns_services(endpoints["VpcEndpoints"])
+    missing = sorted(e for e in required_endpoints(config) if e not in reached)
     yield from subnets(own, ec2, routes, missing)
     yield s3_endpoint(config, own, routes, endpoints["VpcEndpoints"])
 
@@ -77,11 +77,11 @@ def tag_of_vpc(own: OwnVpcConfig, vpc: ReadOnlyDocument) -> CheckResult:
         f"tag of {own.id}",
         f"{PROVENANCE_TAG}=true is missing, and the access role can only create"
         " security groups in a VPC with it",
-        tag_it(own.id, PROVENANCE_TAG, "true"),
+        tag_command(own.id, PROVENANCE_TAG, "true"),
     )
 
 
-def tag_it(resource: str, key: str, value: str) -> str:
+def tag_command(resource: str, key: str, value: str) -> str:
     return f"aws ec2 create-tags --resources {resource} --tags Key={key},Value={value}"
 
 
@@ -108,7 +108,7 @@ def name_servers(ec2: Any, vpc: ReadOnlyDocument) -> CheckResult:
     )
 
 
-def served_inside(endpoints: list[ReadOnlyDocument]) -> frozenset[str]:
+def private_dns_services(endpoints: list[ReadOnlyDocument]) -> frozenset[str]:
     """AWS services with a private address under their usual DNS names."""
     return frozenset(
         ".".join(endpoint["ServiceName"].split(".")[3:])
@@ -126,11 +126,11 @@ def dns_flag(vpc_id: str, flag: str, answer: ReadOnlyDocument) -> CheckResult:
         AREA,
         flag,
         "off: the DNS name of the cluster's API server does not resolve",
-        f"aws ec2 modify-vpc-attribute --vpc-id {vpc_id} --{dashed(flag)}",
+        f"aws ec2 modify-vpc-attribute --vpc-id {vpc_id} --{to_kebab_case(flag)}",
     )
 
 
-def dashed(flag: str) -> str:
+def to_kebab_case(flag: str) -> str:
     return "".join(f"-{letter.lower()}" if letter.isupper() else letter for letter in flag)
 
 
@@ -147,11 +147,11 @@ class RouteTables:
                 elif subnet := association.get("SubnetId"):
                     self.by_subnet[subnet] = table
 
-    def of(self, subnet: str) -> ReadOnlyDocument:
+    def table_of(self, subnet: str) -> ReadOnlyDocument:
         return self.by_subnet.get(subnet, self.main)
 
-    def way_out(self, subnet: str) -> ReadOnlyDocument | None:
-        routes = self.of(subnet)["Routes"]
+    def default_route(self, subnet: str) -> ReadOnlyDocument | None:
+        routes = self.table_of(subnet)["Routes"]
         return next((r for r in routes if r.get("DestinationCidrBlock") == ANYWHERE), None)
 
 
@@ -205,12 +205,12 @@ def tag_problems(kind: str, subnet: ReadOnlyDocument) -> Iterator[tuple[str, str
     if {"Key": role, "Value": "1"} not in tags:
         yield (
             f"the tag {role}=1 is missing, so load balancers cannot find it",
-            tag_it(name, role, "1"),
+            tag_command(name, role, "1"),
         )
     if OURS not in tags:
         yield (
             (f"the tag {PROVENANCE_TAG}=true is missing, which marks it as the deployment's"),
-            tag_it(name, PROVENANCE_TAG, "true"),
+            tag_command(name, PROVENANCE_TAG, "true"),
         )
 
 
@@ -229,9 +229,11 @@ def size_problems(subnet: ReadOnlyDocument) -> Iterator[tuple[str, str]]:
 def route_problems(
     kind: str, subnet: str, routes: RouteTables, missing: list[InterfaceEndpoint]
 ) -> Iterator[tuple[str, str]]:
-    way_out, table = routes.way_out(subnet), routes.of(subnet)["RouteTableId"]
-    to_internet = way_out is not None and str(way_out.get("GatewayId", "")).startswith("igw-")
-    if way_out is not None and way_out.get("State") == "blackhole":
+    default_route, table = routes.default_route(subnet), routes.table_of(subnet)["RouteTableId"]
+    to_internet = default_route is not None and str(default_route.get("GatewayId", "")).startswith(
+        "igw-"
+    )
+    if default_route is not None and default_route.get("State") == "blackhole":
         yield f"its default route in {table} has no working target", "fix the target of the route"
     elif kind == "public" and not to_internet:
         yield (
@@ -243,7 +245,7 @@ def route_problems(
             f"is public: {table} has a route to an internet gateway",
             "route 0.0.0.0/0 to a NAT or transit gateway, or use a private subnet",
         )
-    elif kind == "private" and way_out is None and missing:
+    elif kind == "private" and default_route is None and missing:
         yield (
             (
                 f"has no default route in {table} and no endpoints for AWS services: nodes"
@@ -268,7 +270,7 @@ def s3_endpoint(
         and endpoint["State"].lower() in LIVE
         for table in endpoint.get("RouteTableIds", ())
     }
-    needed = {routes.of(subnet)["RouteTableId"] for subnet in own.private_subnets.values()}
+    needed = {routes.table_of(subnet)["RouteTableId"] for subnet in own.private_subnets.values()}
     if needed <= served:
         return ok(AREA, "S3 gateway endpoint", "in the route tables of all private subnets")
     missing = ", ".join(sorted(needed - served))

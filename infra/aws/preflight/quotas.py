@@ -42,12 +42,14 @@ class Quota:
     """Region of quotas for the whole account; the deployment's region by default."""
 
 
-def counted(service: str, operation: str, key: str, **query: Any) -> Callable[[ClientOf], int]:
-    def used(client: ClientOf) -> int:
+def resource_counter(
+    service: str, operation: str, key: str, **query: Any
+) -> Callable[[ClientOf], int]:
+    def count(client: ClientOf) -> int:
         pages = client(service).get_paginator(operation).paginate(**query)
         return sum(len(page[key]) for page in pages)
 
-    return used
+    return count
 
 
 def addresses_used(client: ClientOf) -> int:
@@ -203,7 +205,7 @@ QUOTAS = (
         service="vpc",
         code="L-F678F1CE",
         adds=makes_vpc,
-        used=counted("ec2", "describe_vpcs", "Vpcs"),
+        used=resource_counter("ec2", "describe_vpcs", "Vpcs"),
     ),
     Quota(
         subject="subnets of a VPC",
@@ -221,7 +223,7 @@ QUOTAS = (
         service="vpc",
         code="L-A4707A72",
         adds=internet_gateways,
-        used=counted("ec2", "describe_internet_gateways", "InternetGateways"),
+        used=resource_counter("ec2", "describe_internet_gateways", "InternetGateways"),
     ),
     Quota(
         subject="routes of a route table",
@@ -275,7 +277,7 @@ QUOTAS = (
         service="vpc",
         code="L-E79EC296",
         adds=lambda config: 10,
-        used=counted("ec2", "describe_security_groups", "SecurityGroups"),
+        used=resource_counter("ec2", "describe_security_groups", "SecurityGroups"),
     ),
     Quota(
         subject="rules of a security group",
@@ -293,7 +295,7 @@ QUOTAS = (
         service="eks",
         code="L-1194D53C",
         adds=lambda config: 1,
-        used=counted("eks", "list_clusters", "clusters"),
+        used=resource_counter("eks", "list_clusters", "clusters"),
     ),
     Quota(
         subject="node groups of a cluster",

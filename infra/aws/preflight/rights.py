@@ -20,7 +20,7 @@ from clickhouse_byoc.permissions.aws.rows import Condition, Grant
 from clickhouse_byoc.permissions.phases import Phase
 
 AREA = "rights"
-SHOWN = 5
+MAX_SHOWN_ACTIONS = 5
 SAMPLE = "preflight"
 """Replaces wildcards, because IAM simulates requests and not patterns."""
 ANOTHER_TAG = "team"
@@ -75,7 +75,7 @@ def check_role(
         denied = {
             action: decision
             for asked in questions(scope.scope(config), rows)
-            for action, decision in refused(iam, role_arn, asked)
+            for action, decision in denied_actions(iam, role_arn, asked)
         }
     except iam.exceptions.NoSuchEntityException:
         return ok(
@@ -83,7 +83,9 @@ def check_role(
         )
     permissions = tuple(permissions_of(rows, denied))
     if denied:
-        listed = ", ".join(sorted(denied)[:SHOWN]) + (" ..." if len(denied) > SHOWN else "")
+        listed = ", ".join(sorted(denied)[:MAX_SHOWN_ACTIONS]) + (
+            " ..." if len(denied) > MAX_SHOWN_ACTIONS else ""
+        )
         found = problem(
             AREA,
             name,
@@ -152,7 +154,7 @@ def entry(name: str, values: list[str]) -> dict[str, Any]:
     return {"ContextKeyName": name, "ContextKeyValues": values, "ContextKeyType": kind}
 
 
-def refused(iam: Any, role_arn: str, asked: dict[str, Any]) -> list[tuple[str, str]]:
+def denied_actions(iam: Any, role_arn: str, asked: dict[str, Any]) -> list[tuple[str, str]]:
     """Each refused action with the decision, such as implicitDeny."""
     pages = iam.get_paginator("simulate_principal_policy").paginate(
         PolicySourceArn=role_arn, **asked

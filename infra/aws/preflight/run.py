@@ -11,7 +11,7 @@ from clickhouse_byoc.infra.aws.preflight.cluster import (
     check_reach,
     check_version,
     names_administrators,
-    reach_in_doubt,
+    needs_reachability_check,
 )
 from clickhouse_byoc.infra.aws.preflight.hosted_zone import check_hosted_zone
 from clickhouse_byoc.infra.aws.preflight.identity import AREA, enter
@@ -126,7 +126,7 @@ CHECKS = (
         area="cluster",
         subject="API server",
         look=check_reach,
-        before_up=reach_in_doubt,
+        before_up=needs_reachability_check,
     ),
     Check(
         name="Administrators of the cluster",
@@ -177,7 +177,7 @@ def image_check(environment: Environment) -> Check:
     )
 
 
-def look_at_account(config: StackConfig, environment: Environment) -> list[AccountCheck]:
+def check_account(config: StackConfig, environment: Environment) -> list[AccountCheck]:
     checks = (*CHECKS, image_check(environment), RIGHTS)
     return run_preflight(config, clients(config.region, environment), environment, checks)
 
@@ -202,7 +202,7 @@ def run_preflight(
         return [*entry.checks, not_checked(config)]
     client = own if entry.key is None else clients(config.region, environment, entry.key)
     with ThreadPoolExecutor(THREADS) as pool:
-        found = pool.map(lambda check: check.with_results(guarded(check, config, client)), checks)
+        found = pool.map(lambda check: check.with_results(run_check(check, config, client)), checks)
         return [*entry.checks, *found]
 
 
@@ -215,7 +215,7 @@ def not_checked(config: StackConfig) -> AccountCheck:
     )
 
 
-def guarded(check: Check, config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def run_check(check: Check, config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
     from botocore.exceptions import BotoCoreError, ClientError
 
     try:

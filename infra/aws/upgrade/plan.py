@@ -15,7 +15,7 @@ from clickhouse_byoc.components.aws.addons import ADDONS
 from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, Addon, minor
 from clickhouse_byoc.infra.upgrade.step import Part, Step, UpgradeError
 
-OLDEST_NODES = 3
+MAX_NODE_VERSION_SKEW = 3
 """How many minor versions a kubelet may be behind the API server. It is never ahead of it."""
 
 
@@ -29,7 +29,7 @@ class Pool:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Running:
+class RunningVersions:
     """The current versions of the cluster."""
 
     control_plane: str
@@ -44,7 +44,7 @@ class TargetVersions:
     """Add-on versions that override the tested set."""
 
 
-def plan(running: Running, wanted: TargetVersions) -> tuple[Step, ...]:
+def plan(running: RunningVersions, wanted: TargetVersions) -> tuple[Step, ...]:
     """The steps; empty if the cluster is up to date. Raises UpgradeError if any step is
     impossible."""
     refuse(running, wanted)
@@ -53,11 +53,11 @@ def plan(running: Running, wanted: TargetVersions) -> tuple[Step, ...]:
     for version in versions_between(running.control_plane, wanted.version):
         for step in steps_to(now, version, wanted):
             steps.append(step)
-            now = taken(now, step)
+            now = versions_after(now, step)
     return tuple(steps)
 
 
-def refuse(running: Running, wanted: TargetVersions) -> None:
+def refuse(running: RunningVersions, wanted: TargetVersions) -> None:
     if wanted.version not in ADDON_VERSIONS:
         raise UpgradeError(
             f"This release has no tested add-ons for Kubernetes {wanted.version}, only"
@@ -70,7 +70,7 @@ def refuse(running: Running, wanted: TargetVersions) -> None:
         )
     for pool in running.pools:
         behind = minor(running.control_plane) - minor(pool.version)
-        if not 0 <= behind <= OLDEST_NODES:
+        if not 0 <= behind <= MAX_NODE_VERSION_SKEW:
             raise UpgradeError(
                 f"Node pool {pool.name} runs {pool.version}, which does not work with the"
                 f" control plane's {running.control_plane}. Upgrade the pool to"
@@ -81,7 +81,7 @@ def refuse(running: Running, wanted: TargetVersions) -> None:
         raise UpgradeError("\n".join(misfit_text(misfit, wanted.version) for misfit in found))
 
 
-def skipped(current: str, wanted: str) -> str | None:
+def first_skipped_version(current: str, wanted: str) -> str | None:
     """The first version to upgrade to, if `wanted` is more than one minor version ahead."""
     return f"1.{minor(current) + 1}" if minor(wanted) - minor(current) > 1 else None
 
@@ -105,11 +105,11 @@ def versions_between(current: str, wanted: str) -> Iterator[str]:
                                " release has no tested add-ons.")  # fmt: skip
 
 
-def steps_to(now: Running, version: str, wanted: TargetVersions) -> Iterator[Step]:
+def steps_to(now: RunningVersions, version: str, wanted: TargetVersions) -> Iterator[Step]:
     target = addon_set(version, wanted.addons if version == wanted.version else {})
     ahead: tuple[Step, ...] = ()
     if minor(version) > minor(now.control_plane):
-        ahead = tuple(unfit_addons(now, version, target))
+        ahead = tuple(incompatible_addons(now, version, target))
         yield from ahead
         yield Step(
             part=Part.CONTROL_PLANE,
@@ -122,9 +122,9 @@ def steps_to(now: Running, version: str, wanted: TargetVersions) -> Iterator[Ste
     elif version != wanted.version:
         return  # unfinished steps are part of the upgrade to the next version
     for step in ahead:
-        now = taken(now, step)
+        now = versions_after(now, step)
     early, late = by_need_of_nodes(now, target)
-    yield from addon_steps(now, version, early, target, EARLY)
+    yield from addon_steps(now, version, early, target, EARLY_REASON)
     for pool in sorted(now.pools, key=lambda pool: (not pool.system, pool.name)):
         if minor(pool.version) < minor(version):
             yield Step(
@@ -138,11 +138,11 @@ def steps_to(now: Running, version: str, wanted: TargetVersions) -> Iterator[Ste
     yield from addon_steps(now, version, late, target, LATE)
 
 
-EARLY = "nodes need it to become ready"
+EARLY_REASON = "nodes need it to become ready"
 LATE = "it runs on the new nodes"
 
 
-def unfit(now: Running, version: str) -> Iterator[tuple[Addon, Misfit]]:
+def incompatibilities(now: RunningVersions, version: str) -> Iterator[tuple[Addon, Misfit]]:
     """Running add-ons that do not work with the next control plane."""
     seen: set[Addon] = set()
     for misfit in misfits(version, now.addons):
@@ -151,12 +151,14 @@ def unfit(now: Running, version: str) -> Iterator[tuple[Addon, Misfit]]:
             yield misfit.addon, misfit
 
 
-def unfit_addons(now: Running, version: str, target: Mapping[Addon, str]) -> Iterator[Step]:
-    for addon, misfit in unfit(now, version):
+def incompatible_addons(
+    now: RunningVersions, version: str, target: Mapping[Addon, str]
+) -> Iterator[Step]:
+    for addon, misfit in incompatibilities(now, version):
         after = target[addon]
         if addon is Addon.KUBE_PROXY:  # the next version would still be ahead of the API server
             after = ADDON_VERSIONS.get(now.control_plane, {}).get(addon, "")
-        if not after or not goes_with(now.control_plane, addon, after):
+        if not after or not is_compatible(now.control_plane, addon, after):
             raise UpgradeError(
                 f"No known version of {addon.value} works with both Kubernetes"
                 f" {now.control_plane} and {version}: {misfit.why}."
@@ -164,26 +166,28 @@ def unfit_addons(now: Running, version: str, target: Mapping[Addon, str]) -> Ite
         yield replace(addon_step(now, version, addon, after, misfit.why), ahead=True)
 
 
-def goes_with(version: str, addon: Addon, release_: str) -> bool:
+def is_compatible(version: str, addon: Addon, release_: str) -> bool:
     known = version if version in ADDON_VERSIONS else min(ADDON_VERSIONS, key=minor)
     return not [m for m in misfits(known, {addon: release_}) if m.addon is addon]
 
 
-def by_need_of_nodes(now: Running, target: Mapping[Addon, str]) -> tuple[list[Addon], list[Addon]]:
+def by_need_of_nodes(
+    now: RunningVersions, target: Mapping[Addon, str]
+) -> tuple[list[Addon], list[Addon]]:
     running = [spec for spec in ADDONS if spec.addon in now.addons and spec.addon in target]
     early = [spec.addon for spec in running if not spec.needs_nodes]
     return early, [spec.addon for spec in running if spec.needs_nodes]
 
 
 def addon_steps(
-    now: Running, version: str, addons: list[Addon], target: Mapping[Addon, str], why: str
+    now: RunningVersions, version: str, addons: list[Addon], target: Mapping[Addon, str], why: str
 ) -> Iterator[Step]:
     for addon in addons:
         if now.addons[addon] != target[addon]:
             yield addon_step(now, version, addon, target[addon], why)
 
 
-def addon_step(now: Running, version: str, addon: Addon, after: str, why: str) -> Step:
+def addon_step(now: RunningVersions, version: str, addon: Addon, after: str, why: str) -> Step:
     return Step(
         part=Part.ADDON,
         name=addon.value,
@@ -194,7 +198,7 @@ def addon_step(now: Running, version: str, addon: Addon, after: str, why: str) -
     )
 
 
-def taken(now: Running, step: Step) -> Running:
+def versions_after(now: RunningVersions, step: Step) -> RunningVersions:
     """The versions after a step."""
     match step.part:
         case Part.CONTROL_PLANE:

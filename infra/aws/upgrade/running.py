@@ -7,7 +7,7 @@ from clickhouse_byoc.components.aws.node_pool import POOL_LABEL, PoolPurpose
 from clickhouse_byoc.infra.aws.clients import clients
 from clickhouse_byoc.infra.aws.preflight.identity import enter
 from clickhouse_byoc.infra.aws.scope import scope
-from clickhouse_byoc.infra.aws.upgrade.plan import Pool, Running, TargetVersions, plan
+from clickhouse_byoc.infra.aws.upgrade.plan import Pool, RunningVersions, TargetVersions, plan
 from clickhouse_byoc.infra.config.stack import StackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.upgrade.step import Step, UpgradeError
@@ -32,21 +32,23 @@ def upgrade_steps(config: StackConfig, environment: Environment, version: str) -
     return plan(running, TargetVersions(version=version, addons=chosen))
 
 
-def find_running(eks: Any, cluster: str) -> Running:
+def find_running(eks: Any, cluster: str) -> RunningVersions:
     """Raises the EKS client's error if the cluster does not exist."""
     described = eks.describe_cluster(name=cluster)["cluster"]
-    return Running(
+    return RunningVersions(
         control_plane=described["version"],
-        pools=tuple(pool(eks, cluster, name) for name in listed(eks, "list_nodegroups", cluster)),
+        pools=tuple(
+            pool(eks, cluster, name) for name in list_names(eks, "list_nodegroups", cluster)
+        ),
         addons={
             Addon(name): addon(eks, cluster, name)
-            for name in listed(eks, "list_addons", cluster)
+            for name in list_names(eks, "list_addons", cluster)
             if name in set(Addon)
         },
     )
 
 
-def listed(eks: Any, operation: str, cluster: str) -> list[str]:
+def list_names(eks: Any, operation: str, cluster: str) -> list[str]:
     key = operation.removeprefix("list_")
     pages = eks.get_paginator(operation).paginate(clusterName=cluster)
     return sorted(name for page in pages for name in page[key])

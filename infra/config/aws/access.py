@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.infra.config.aws.identifiers import AccountId, Region, RoleArn
-from clickhouse_byoc.infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.stack import StackConfig
@@ -29,7 +29,7 @@ class RolesMadeBy(StrEnum):
 ExternalId = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[\w+=,.@:/-]{8,1224}",
             "is not a valid external ID",
             "Use the external ID from the operator: 8 to 1224 letters, digits or +=,.@:/-",
@@ -40,7 +40,7 @@ ExternalId = Annotated[
 PrincipalPattern = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"(?=.*[\w+=,.@-]{4})[\w+=,.@*?/-]{1,128}",
             "is not a valid role name pattern",
             "Use a role name, with * for the part that varies, such as *-CrossplaneWorkloadRole",
@@ -51,7 +51,7 @@ PrincipalPattern = Annotated[
 ProfileName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"(?!default$)[A-Za-z0-9_.-]{1,64}",
             "is not a valid profile name here",
             "Use letters, digits or _.- characters, such as byoc-acme, but not default",
@@ -62,7 +62,7 @@ ProfileName = Annotated[
 RoleName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[\w+=,.@-]{1,52}",
             "is not a valid role name",
             "Use 1 to 52 letters, digits or +=,.@- characters",

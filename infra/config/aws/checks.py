@@ -34,7 +34,7 @@ from clickhouse_byoc.infra.config.warehouses import check_warehouses
 from clickhouse_byoc.permissions.aws.names import max_name_length
 
 OWN_TAG_PREFIX = "clickhouse-byoc"
-MOST_OWNER_TAGS = 40
+MAX_OWNER_TAGS = 40
 TAG_TEXT = re.compile(r"[\w\s.:/=+@-]*")
 
 
@@ -52,11 +52,11 @@ def check_region(config: StackConfig) -> Iterator[Finding]:
 
 
 def check_tags(config: StackConfig) -> Iterator[Finding]:
-    if len(config.tags) > MOST_OWNER_TAGS:
+    if len(config.tags) > MAX_OWNER_TAGS:
         yield Finding(
             ("tags",),
             f"has {len(config.tags)} tags",
-            f"Use {MOST_OWNER_TAGS} or fewer; AWS allows 50 in total",
+            f"Use {MAX_OWNER_TAGS} or fewer; AWS allows 50 in total",
         )
     for key, value in config.tags.items():
         path = ("tags", key)

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Annotated
 from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.infra.config.aws.identifiers import ARN, RoleArn
-from clickhouse_byoc.infra.config.aws.interface_endpoints import needed_without_egress
+from clickhouse_byoc.infra.config.aws.interface_endpoints import required_endpoints
 from clickhouse_byoc.infra.config.aws.own_vpc import OWN_EGRESS
-from clickhouse_byoc.infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.stack import StackConfig
@@ -36,7 +36,7 @@ class HubSubnets(StrEnum):
 TransitGatewayId = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"tgw-[0-9a-f]{17}",
             "is not a valid transit gateway ID",
             "Use an ID such as tgw-0123456789abcdef0",
@@ -46,7 +46,7 @@ TransitGatewayId = Annotated[
 ResourceShareArn = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             ARN + r"ram:[a-z0-9-]+:\d{12}:resource-share/[0-9a-f-]{36}",
             "is not a valid resource share ARN",
             "Use an ARN such as"
@@ -90,7 +90,7 @@ def check_egress(config: "StackConfig") -> Iterator[Finding]:
     if config.network.egress is not Egress.NONE:
         return
     also = (("network", "egress"),)
-    needed, listed = needed_without_egress(config), config.network.interface_endpoints
+    needed, listed = required_endpoints(config), config.network.interface_endpoints
     missing = sorted(set(needed) - set(listed))
     if missing:
         yield Finding(

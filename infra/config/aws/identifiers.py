@@ -5,7 +5,7 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator, BeforeValidator, WithJsonSchema
 
-from clickhouse_byoc.infra.config.section import AnyCase, matching, rewritten
+from clickhouse_byoc.infra.config.section import AnyCase, pattern_validator, rewrite_validator
 
 GROUPED_ACCOUNT = re.compile(r"^(\d{4})[- ](\d{4})[- ](\d{4})$")
 """As the AWS console shows it."""
@@ -19,9 +19,9 @@ def _text_of_number(value: Any) -> Any:
 AccountId = Annotated[
     str,
     BeforeValidator(_text_of_number),
-    rewritten(lambda text: GROUPED_ACCOUNT.sub(r"\1\2\3", text)),
+    rewrite_validator(lambda text: GROUPED_ACCOUNT.sub(r"\1\2\3", text)),
     AfterValidator(
-        matching(
+        pattern_validator(
             r"\d{12}",
             "is not a valid AWS account ID",
             'Use twelve digits in quotes, such as "111111111111"',
@@ -35,7 +35,7 @@ ARN = r"arn:aws[a-z-]*:"
 RoleArn = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             ARN + r"iam::\d{12}:role/[\w+=,.@/-]+",
             "is not a valid role ARN",
             "Use an ARN such as arn:aws:iam::111111111111:role/name",
@@ -46,7 +46,7 @@ RoleArn = Annotated[
 KeyArn = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             ARN + r"kms:[a-z0-9-]+:\d{12}:key/[\w-]+",
             "is not a valid KMS key ARN",
             "Use an ARN such as arn:aws:kms:us-east-1:111111111111:key/"
@@ -59,7 +59,7 @@ Region = Annotated[
     str,
     AnyCase,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[a-z]{2}(-[a-z]+)+-\d", "is not a valid region", "Use a region such as eu-west-1"
         )
     ),

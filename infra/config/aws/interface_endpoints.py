@@ -74,7 +74,7 @@ ENDPOINTS = (
 )
 
 
-def needed_without_egress(config: "StackConfig") -> tuple[InterfaceEndpoint, ...]:
+def required_endpoints(config: "StackConfig") -> tuple[InterfaceEndpoint, ...]:
     return tuple(row.service for row in ENDPOINTS if row.needed(config))
 
 

@@ -11,7 +11,7 @@ from clickhouse_byoc.permissions.aws.names import Scope
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.stack import StackConfig
 
-LONGEST_GROUP_NAME = 63
+MAX_GROUP_NAME_LENGTH = 63
 
 
 def check_node_groups(config: "StackConfig") -> Iterator[Finding]:
@@ -33,11 +33,11 @@ def check_node_groups(config: "StackConfig") -> Iterator[Finding]:
             )
         keys = zonal_groups(zones, config.region) if scaled else {"": zones}
         longest = max((group_name(cluster, pool.name, key) for key in keys), key=len)
-        if len(longest) > LONGEST_GROUP_NAME:
+        if len(longest) > MAX_GROUP_NAME_LENGTH:
             yield Finding(
                 (*path, "name"),
                 f"results in the node group name {longest}, which exceeds the"
-                f" {LONGEST_GROUP_NAME} characters that EKS allows",
-                f"Use a name that is shorter by {len(longest) - LONGEST_GROUP_NAME}",
+                f" {MAX_GROUP_NAME_LENGTH} characters that EKS allows",
+                f"Use a name that is shorter by {len(longest) - MAX_GROUP_NAME_LENGTH}",
                 also=(("name",),),
             )

@@ -48,15 +48,15 @@ InstanceType = Annotated[str, AnyCase, AfterValidator(_instance_type)]
 
 LabelName = Annotated[str, AfterValidator(own_name("amazonaws.com", "karpenter.sh"))]
 
-LONGEST_TAINT = 63
+MAX_TAINT_LENGTH = 63
 """EKS limits the whole key to 63 characters; Kubernetes allows a domain of 253 characters as well.
 """
 
 
 def _taint_key(value: str) -> str:
-    if len(value) > LONGEST_TAINT:
+    if len(value) > MAX_TAINT_LENGTH:
         raise wrong(
-            f"is longer than the {LONGEST_TAINT} characters that EKS allows", "Use a shorter key"
+            f"is longer than the {MAX_TAINT_LENGTH} characters that EKS allows", "Use a shorter key"
         )
     return value
 

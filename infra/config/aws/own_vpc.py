@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from clickhouse_byoc.infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.stack import StackConfig
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 VpcId = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"vpc-([0-9a-f]{8}|[0-9a-f]{17})",
             "is not a valid VPC ID",
             "Use an ID such as vpc-0123456789abcdef0",
@@ -23,7 +23,7 @@ VpcId = Annotated[
 SubnetId = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"subnet-([0-9a-f]{8}|[0-9a-f]{17})",
             "is not a valid subnet ID",
             "Use an ID such as subnet-0123456789abcdef0",
@@ -59,11 +59,11 @@ def check_own_vpc(config: "StackConfig") -> Iterator[Finding]:
                 also=(("network", "vpc"),),
             )
         return
-    yield from left_to_its_owner(config)
+    yield from check_owner_settings(config)
     yield from subnets_of_zones(config)
 
 
-def left_to_its_owner(config: "StackConfig") -> Iterator[Finding]:
+def check_owner_settings(config: "StackConfig") -> Iterator[Finding]:
     network, also = config.network, (("network", "vpc"),)
     if network.egress.value != OWN_EGRESS:
         yield Finding(

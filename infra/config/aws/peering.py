@@ -9,8 +9,8 @@ from clickhouse_byoc.infra.config.aws.identifiers import AccountId, RoleArn
 from clickhouse_byoc.infra.config.aws.own_vpc import VpcId
 from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, nearest_regions
 from clickhouse_byoc.infra.config.cidr import Cidr
-from clickhouse_byoc.infra.config.networks import TAILNET, Taken, overlaps
-from clickhouse_byoc.infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.networks import TAILNET, UsedRange, overlaps
+from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.stack import StackConfig
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 PeeringName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[a-z]([a-z0-9-]{0,28}[a-z0-9])?",
             "is not a valid name",
             "Use 1 to 30 lower-case letters, digits and hyphens, beginning with a letter",
@@ -28,7 +28,7 @@ PeeringName = Annotated[
 RouteTableId = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"rtb-([0-9a-f]{8}|[0-9a-f]{17})",
             "is not a valid route table ID",
             "Use an ID such as rtb-0123456789abcdef0",
@@ -38,7 +38,7 @@ RouteTableId = Annotated[
 SecurityGroupId = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"sg-([0-9a-f]{8}|[0-9a-f]{17})",
             "is not a valid security group ID",
             "Use an ID such as sg-0123456789abcdef0",
@@ -96,9 +96,9 @@ class PeeringConfig(Section):
 
 def check_peering(config: "StackConfig") -> Iterator[Finding]:
     """AWS cannot route between overlapping networks, and would fail in the middle of an update."""
-    yield from repeated(config)
+    yield from check_duplicates(config)
     yield from accepters(config)
-    taken: list[Taken] = [
+    taken: list[UsedRange] = [
         (config.network.cidr, ("network", "cidr"), "this deployment's VPC, nodes and pods"),
         (config.cluster.service_cidr, ("cluster", "serviceCidr"), "the cluster's Services"),
     ]
@@ -113,7 +113,7 @@ def check_peering(config: "StackConfig") -> Iterator[Finding]:
     yield from overlaps(taken, {"peering"})
 
 
-def repeated(config: "StackConfig") -> Iterator[Finding]:
+def check_duplicates(config: "StackConfig") -> Iterator[Finding]:
     names = [peering.name for peering in config.peering]
     vpcs = [peering.vpc_id for peering in config.peering]
     for index, (name, vpc) in enumerate(zip(names, vpcs, strict=True)):

@@ -7,7 +7,7 @@ from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.infra.config.aws.identifiers import ARN
 from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, nearest_regions
-from clickhouse_byoc.infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.stack import StackConfig
@@ -18,7 +18,7 @@ SUBDOMAIN = "vpce"
 Principal = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             ARN + r"iam::\d{12}:(root|role/[\w+=,.@/-]+|user/[\w+=,.@/-]+)",
             "is not an account, role or user",
             "Use an ARN such as arn:aws:iam::333333333333:root",
@@ -28,7 +28,7 @@ Principal = Annotated[
 EndpointId = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"vpce-([0-9a-f]{8}|[0-9a-f]{17})",
             "is not a valid VPC endpoint ID",
             "Use an ID such as vpce-0123456789abcdef0",
@@ -38,7 +38,7 @@ EndpointId = Annotated[
 NetworkLoadBalancerArn = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             ARN + r"elasticloadbalancing:[a-z0-9-]+:\d{12}:loadbalancer/net/[\w-]+/[0-9a-f]+",
             "is not the ARN of a network load balancer",
             "Use an ARN such as"

@@ -2,7 +2,7 @@
 
 from ipaddress import IPv4Network
 
-KEPT_BY_GOOGLE = 4
+RESERVED_ADDRESSES = 4
 """In each subnetwork: the first two and the last two addresses."""
 NOT_FOR_NODES = 4
 """The control plane, the private load balancer, and room for one more of each."""
@@ -18,7 +18,7 @@ def nodes_for_pods(pods: IPv4Network, most_pods: int) -> int:
 
 
 def nodes_for_machines(nodes: IPv4Network) -> int:
-    return max(0, nodes.num_addresses - KEPT_BY_GOOGLE - NOT_FOR_NODES)
+    return max(0, nodes.num_addresses - RESERVED_ADDRESSES - NOT_FOR_NODES)
 
 
 def prefix_for(nodes: int, most_pods: int) -> int:

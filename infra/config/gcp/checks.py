@@ -29,7 +29,7 @@ from clickhouse_byoc.infra.config.stack import onboarding_findings
 from clickhouse_byoc.infra.config.tailscale import check_tailscale
 from clickhouse_byoc.infra.config.warehouses import check_warehouses
 
-MOST_OWNER_LABELS = 50
+MAX_OWNER_LABELS = 50
 LABEL_KEY = re.compile(r"[a-z][a-z0-9_-]{0,62}")
 LABEL_VALUE = re.compile(r"[a-z0-9_-]{0,63}")
 OWN_PREFIX = "clickhouse-byoc"
@@ -46,11 +46,11 @@ def check_region(config: GcpStackConfig) -> Iterator[Finding]:
 
 
 def check_labels(config: GcpStackConfig) -> Iterator[Finding]:
-    if len(config.labels) > MOST_OWNER_LABELS:
+    if len(config.labels) > MAX_OWNER_LABELS:
         yield Finding(
             ("labels",),
             f"has {len(config.labels)} labels",
-            f"Use {MOST_OWNER_LABELS} or fewer; Google Cloud allows 64 in total",
+            f"Use {MAX_OWNER_LABELS} or fewer; Google Cloud allows 64 in total",
         )
     for key, value in config.labels.items():
         path = ("labels", key)

@@ -10,13 +10,13 @@ from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.infra.config.gcp.node_pools import DEFAULT_POOLS, NodePoolConfig
 from clickhouse_byoc.infra.config.node_pools import Architecture
-from clickhouse_byoc.infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 from clickhouse_byoc.infra.config.warehouses import Day
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
-MOST_EXCLUSIONS = 20
+MAX_EXCLUSIONS = 20
 FIRST_FOR_ARM = (1, 35, 0, 2141000)
 """Earlier versions taint every Arm node, so that the deployment's pods cannot run there."""
 
@@ -37,7 +37,7 @@ class ExclusionScope(StrEnum):
 GkeVersion = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"1\.\d{2}(\.\d+(-gke\.\d+)?)?",
             "is not a GKE version",
             'Use a version such as "1.35" or "1.35.1-gke.1396002"',
@@ -48,7 +48,7 @@ GkeVersion = Annotated[
 ExclusionName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[a-z]([a-z0-9-]{0,61}[a-z0-9])?",
             "is not a valid name",
             "Use lower-case letters, digits and hyphens, such as year-end",
@@ -92,7 +92,7 @@ class ClusterConfig(Section):
     )
     maintenance_exclusions: tuple[MaintenanceExclusionConfig, ...] = Field(
         (),
-        max_length=MOST_EXCLUSIONS,
+        max_length=MAX_EXCLUSIONS,
         description="Days without upgrades. With another scope than noUpgrades, they must end"
         " before the support of the cluster's version does",
     )

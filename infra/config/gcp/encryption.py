@@ -7,7 +7,7 @@ from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.infra.config.data_keys import check_encrypted_warehouses
 from clickhouse_byoc.infra.config.gcp.identifiers import KeyName
-from clickhouse_byoc.infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
@@ -17,7 +17,7 @@ PURPOSES = ("secrets", "buckets", "volumes", "tde")
 KeyRingName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[\w-]{1,63}", "is not a valid name", "Use up to 63 letters, digits, hyphens and _"
         )
     ),

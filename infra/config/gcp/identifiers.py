@@ -4,7 +4,7 @@ from typing import Annotated
 
 from pydantic import AfterValidator
 
-from clickhouse_byoc.infra.config.section import AnyCase, matching
+from clickhouse_byoc.infra.config.section import AnyCase, pattern_validator
 
 PROJECT = r"[a-z][a-z0-9-]{4,28}[a-z0-9]"
 RESOURCE_NAME = r"[a-z]([-a-z0-9]{0,61}[a-z0-9])?"
@@ -12,7 +12,7 @@ RESOURCE_NAME = r"[a-z]([-a-z0-9]{0,61}[a-z0-9])?"
 ProjectId = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             PROJECT,
             "is not a valid project ID",
             "Use the project's ID, not its name or number: 6 to 30 lower-case letters, digits and"
@@ -25,7 +25,7 @@ ServiceAccountEmail = Annotated[
     str,
     AnyCase,
     AfterValidator(
-        matching(
+        pattern_validator(
             rf"[a-z][a-z0-9-]{{4,28}}[a-z0-9]@{PROJECT}\.iam\.gserviceaccount\.com",
             "is not the address of a service account",
             "Use an address such as acme-provision@acme-clickhouse.iam.gserviceaccount.com",
@@ -36,7 +36,7 @@ ServiceAccountEmail = Annotated[
 Member = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"(serviceAccount|user|group):[^@\s:]+@[^@\s:]+\.[a-z]+"
             r"|principal(Set)?://iam\.googleapis\.com/[\w./:@=+-]+",
             "is not a supported principal",
@@ -49,7 +49,7 @@ Member = Annotated[
 KeyName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             rf"projects/{PROJECT}/locations/[a-z0-9-]+/keyRings/[\w-]{{1,63}}"
             r"/cryptoKeys/[\w-]{1,63}",
             "is not the name of a Cloud KMS key",
@@ -62,7 +62,7 @@ KeyName = Annotated[
 ResourceName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             RESOURCE_NAME,
             "is not the name of a resource",
             "Use the short name: lower-case letters, digits and hyphens, such as shared-network",

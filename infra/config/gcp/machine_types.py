@@ -59,7 +59,7 @@ FAMILIES: Mapping[str, Family] = {
 }  # fmt: skip
 
 MACHINE_TYPE = re.compile(r"(?P<family>[a-z]\d[a-z]?)-(?P<kind>[a-z]+)-(?P<cpus>\d{1,3})")
-FEWEST_CPUS = 2
+MIN_CPUS = 2
 
 RESERVED_MEMORY = ((4, 0.25), (4, 0.20), (8, 0.10), (112, 0.06), (float("inf"), 0.02))
 """GKE keeps a share of each part of a node's memory, given in GiB:
@@ -96,6 +96,6 @@ def shape(machine_type: str) -> Shape | None:
     if match is None or family is None or match["kind"] not in family.gib_per_cpu:
         return None
     cpus = int(match["cpus"])
-    if not FEWEST_CPUS <= cpus <= family.most_cpus:
+    if not MIN_CPUS <= cpus <= family.most_cpus:
         return None
     return Shape(family=family, cpus=cpus, gib=int(cpus * family.gib_per_cpu[match["kind"]]))

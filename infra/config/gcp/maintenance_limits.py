@@ -35,7 +35,10 @@ def check_maintenance_limits(config: "GcpStackConfig") -> Iterator[Finding]:
             return
         if len(days) > MAX_DAYS:
             wrong = f"makes the exclusion {len(days)} days long"
-        elif days and (hours := fewest_hours(window, list(closed.values()), days)) < MIN_HOURS:
+        elif (
+            days
+            and (hours := min_maintenance_hours(window, list(closed.values()), days)) < MIN_HOURS
+        ):
             wrong = f"leaves {hours} hours for maintenance in {PERIOD_DAYS} days"
         else:
             continue
@@ -48,7 +51,7 @@ def check_maintenance_limits(config: "GcpStackConfig") -> Iterator[Finding]:
         )
 
 
-def fewest_hours(
+def min_maintenance_hours(
     window: MaintenanceWindowConfig | None, closed: Sequence[range], around: range
 ) -> int:
     """Hours for maintenance in the worst period that includes one of the days `around`."""

@@ -6,12 +6,12 @@ from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.infra.config.gcp.identifiers import PROJECT, ServiceAccountEmail
 from clickhouse_byoc.infra.config.monitoring import SharedMonitoringConfig
-from clickhouse_byoc.infra.config.section import matching
+from clickhouse_byoc.infra.config.section import pattern_validator
 
 Topic = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             rf"projects/{PROJECT}/topics/[A-Za-z][A-Za-z0-9._~+-]{{2,254}}",
             "is not the full name of a Pub/Sub topic",
             "Use a name such as projects/acme-operator/topics/state",

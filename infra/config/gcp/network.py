@@ -21,11 +21,11 @@ from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, wron
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 
-FEWEST_ZONES = 3
+MIN_ZONES = 3
 DOCKER = IPv4Network("172.17.0.0/16")
 
 
-def _sized(largest: int, smallest: int) -> AfterValidator:
+def _prefix_between(largest: int, smallest: int) -> AfterValidator:
     def check(network: IPv4Network) -> IPv4Network:
         if not largest <= network.prefixlen <= smallest:
             raise wrong(f"is a /{network.prefixlen}", f"Use a /{largest} to /{smallest}")
@@ -36,9 +36,9 @@ def _sized(largest: int, smallest: int) -> AfterValidator:
     return AfterValidator(check)
 
 
-NodeCidr = Annotated[Cidr, AfterValidator(private_network), _sized(16, 27)]
-PodCidr = Annotated[Cidr, AfterValidator(private_network), _sized(9, 23)]
-ServiceCidr = Annotated[Cidr, AfterValidator(private_network), _sized(16, 26)]
+NodeCidr = Annotated[Cidr, AfterValidator(private_network), _prefix_between(16, 27)]
+PodCidr = Annotated[Cidr, AfterValidator(private_network), _prefix_between(9, 23)]
+ServiceCidr = Annotated[Cidr, AfterValidator(private_network), _prefix_between(16, 26)]
 
 
 class FlowLogs(StrEnum):
@@ -153,10 +153,10 @@ def check_zones(config: "GcpStackConfig") -> Iterator[Finding]:
             yield Finding((*path, index), f"is not a zone of {region}", right, also)
         elif zone in zones[:index]:
             yield Finding((*path, index), "is listed twice", "List each zone once", also)
-    if len(set(zones)) < FEWEST_ZONES:
+    if len(set(zones)) < MIN_ZONES:
         right = f"Use three zones or more, such as {', '.join(offered[:3])}"
         yield Finding(path, "has fewer than three zones", right, also)
 
 
 def zones_of(config: "GcpStackConfig") -> tuple[str, ...]:
-    return config.network.zones or zone_names(config.region)[:FEWEST_ZONES]
+    return config.network.zones or zone_names(config.region)[:MIN_ZONES]

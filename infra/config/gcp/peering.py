@@ -7,7 +7,7 @@ from pydantic import Field
 
 from clickhouse_byoc.infra.config.cidr import Cidr
 from clickhouse_byoc.infra.config.gcp.identifiers import ProjectId, ResourceName
-from clickhouse_byoc.infra.config.networks import TAILNET, Taken, overlaps
+from clickhouse_byoc.infra.config.networks import TAILNET, UsedRange, overlaps
 from clickhouse_byoc.infra.config.section import Finding, Section
 
 if TYPE_CHECKING:
@@ -44,12 +44,12 @@ def check_peering(config: "GcpStackConfig") -> Iterator[Finding]:
             "Remove it, and create the peering with your network",
             also=(("network", "vpc"),),
         )
-    yield from repeated(config)
+    yield from check_duplicates(config)
     # `check_ranges` compares the deployment's own three.
-    yield from overlaps(tuple(taken(config)), {"endpoints", "peering"})
+    yield from overlaps(tuple(used_ranges(config)), {"endpoints", "peering"})
 
 
-def taken(config: "GcpStackConfig") -> Iterator[Taken]:
+def used_ranges(config: "GcpStackConfig") -> Iterator[UsedRange]:
     """Google Cloud refuses a peering between networks with the same addresses."""
     network, offered = config.network, config.endpoints.private_service_connect
     yield network.cidr, ("network", "cidr"), "this deployment's nodes"
@@ -65,7 +65,7 @@ def taken(config: "GcpStackConfig") -> Iterator[Taken]:
             yield cidr, ("peering", index, "cidrs", position), f"peering {peering.name}"
 
 
-def repeated(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_duplicates(config: "GcpStackConfig") -> Iterator[Finding]:
     names = [peering.name for peering in config.peering]
     places = [(peering.project, peering.network) for peering in config.peering]
     for index, (name, place) in enumerate(zip(names, places, strict=True)):

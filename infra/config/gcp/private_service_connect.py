@@ -15,12 +15,12 @@ if TYPE_CHECKING:
 
 PATH = ("endpoints", "privateServiceConnect")
 SUBDOMAIN = "psc"
-SMALLEST = 29
+MAX_PREFIX_LENGTH = 29
 
 
 def _large_enough(network: IPv4Network) -> IPv4Network:
-    if network.prefixlen > SMALLEST:
-        raise wrong(f"is a /{network.prefixlen}", f"Use a /{SMALLEST} or larger")
+    if network.prefixlen > MAX_PREFIX_LENGTH:
+        raise wrong(f"is a /{network.prefixlen}", f"Use a /{MAX_PREFIX_LENGTH} or larger")
     return network
 
 

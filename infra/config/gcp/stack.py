@@ -16,16 +16,16 @@ from clickhouse_byoc.infra.config.gcp.peering import PeeringConfig
 from clickhouse_byoc.infra.config.gcp.pipelines import PipelinesConfig
 from clickhouse_byoc.infra.config.gcp.storage import RetentionConfig, StorageConfig
 from clickhouse_byoc.infra.config.platform import PlatformConfig
-from clickhouse_byoc.infra.config.section import AnyCase, Section, matching
+from clickhouse_byoc.infra.config.section import AnyCase, Section, pattern_validator
 from clickhouse_byoc.infra.config.stack import Cloud, StackKind
 from clickhouse_byoc.infra.config.tailscale import TailscaleConfig
 from clickhouse_byoc.infra.config.warehouses import WarehouseConfig
 from clickhouse_byoc.permissions.gcp.names import MAX_NAME_LENGTH
 
-SpokenName = Annotated[
+DeploymentName = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             rf"(?!.*(google|g00gle))(?=.{{2,{MAX_NAME_LENGTH}}}$)[a-z][a-z0-9-]*[a-z0-9]",
             "is not a valid deployment name",
             f"Use 2 to {MAX_NAME_LENGTH} lower-case letters, digits and hyphens, beginning"
@@ -41,7 +41,7 @@ class GcpStackConfig(Section):
         description="deployment, or onboarding: only the roles and service accounts, applied by the"
         " owner of the project",
     )
-    name: SpokenName = Field(
+    name: DeploymentName = Field(
         description="Name of the deployment, unique in its project; the names of all resources"
         " begin with it",
         examples=["acme"],

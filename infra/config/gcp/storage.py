@@ -20,12 +20,12 @@ class Removal(StrEnum):
     DISPOSABLE = "disposable"
 
 
-FEWEST_SOFT_DELETE_DAYS = 7
+MIN_SOFT_DELETE_DAYS = 7
 
 
 def _soft_delete(days: int) -> int:
-    if 0 < days < FEWEST_SOFT_DELETE_DAYS:
-        raise wrong("is too small", f"Use 0 to disable it, or {FEWEST_SOFT_DELETE_DAYS} to 90")
+    if 0 < days < MIN_SOFT_DELETE_DAYS:
+        raise wrong("is too small", f"Use 0 to disable it, or {MIN_SOFT_DELETE_DAYS} to 90")
     return days
 
 

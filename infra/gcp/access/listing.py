@@ -5,7 +5,11 @@ from typing import Any
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.access.values import OperatorAccess, Permission, Role
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
-from clickhouse_byoc.infra.gcp.access.onboarding_settings import pipelines, planned, wanted
+from clickhouse_byoc.infra.gcp.access.onboarding_settings import (
+    desired_access,
+    pipelines,
+    plan_access,
+)
 from clickhouse_byoc.infra.gcp.scope import features, makes_accounts, scope
 from clickhouse_byoc.permissions.gcp.deployment import created_accounts
 from clickhouse_byoc.permissions.gcp.onboarding.gcloud import gcloud
@@ -20,7 +24,7 @@ NO_RESOURCE = "custom roles are granted on the project"
 
 
 def operator_access(config: GcpStackConfig) -> OperatorAccess:
-    accounts, choices = planned(config), wanted(config)
+    accounts, choices = plan_access(config), desired_access(config)
     rows = (r for r in OPERATOR_ROWS if r.feature in choices.features and r.phases & choices.phases)
     return OperatorAccess(
         roles=tuple(Role(name=each.id, description=each.purpose) for each in accounts),
@@ -60,5 +64,5 @@ def onboarding_template(config: GcpStackConfig, tool: str) -> dict[str, Any]:
         raise InvalidRequestError(f"{tool!r} is not one of {', '.join(TOOLS)}")
     own = created_accounts(features(config), config.access.pod_identity)
     return TOOLS[tool](
-        planned(config), scope(config), pipelines(config), own if makes_accounts(config) else ()
+        plan_access(config), scope(config), pipelines(config), own if makes_accounts(config) else ()
     )

@@ -13,19 +13,19 @@ from clickhouse_byoc.permissions.gcp.onboarding.plan import (
 from clickhouse_byoc.permissions.gcp.rows import Feature
 from clickhouse_byoc.permissions.phases import Phase
 
-GRANTED = {
+PHASES_BY_GRANT = {
     Granted.ALL: frozenset(Phase),
     Granted.OPERATE: frozenset({Phase.OPERATE}),
     Granted.NONE: frozenset[Phase](),
 }
 
 
-def planned(config: GcpStackConfig) -> tuple[AccessAccount, ...]:
+def plan_access(config: GcpStackConfig) -> tuple[AccessAccount, ...]:
     if not config.access.operators:
         raise InvalidRequestError(
             "This stack has no operator access: byoc:access.operators is not set."
         )
-    return access_accounts(wanted(config))
+    return access_accounts(desired_access(config))
 
 
 def pipelines(config: GcpStackConfig) -> Pipelines | None:
@@ -43,7 +43,7 @@ def pipelines(config: GcpStackConfig) -> Pipelines | None:
     )
 
 
-def wanted(config: GcpStackConfig) -> OnboardingOptions:
+def desired_access(config: GcpStackConfig) -> OnboardingOptions:
     access = config.access
     chosen = {
         Feature.CORE: True,
@@ -59,6 +59,6 @@ def wanted(config: GcpStackConfig) -> OnboardingOptions:
         operators=access.operators,
         readers=access.readers,
         features=frozenset(feature for feature, granted in chosen.items() if granted),
-        phases=GRANTED[access.granted],
+        phases=PHASES_BY_GRANT[access.granted],
         pipelines=pipelines(config),
     )

@@ -20,7 +20,7 @@ from clickhouse_byoc.permissions.phases import Phase
 
 PIPELINES = tuple(account.value for account in CiAccount)
 EVERY = (*(phase.value for phase in Phase), READ, *PIPELINES)
-KEPT = {
+PHASES_BY_LEVEL = {
     Level.ALL: frozenset(EVERY),
     Level.OPERATE: frozenset({Phase.OPERATE.value, READ, *PIPELINES}),
     Level.NONE: frozenset[str](),
@@ -42,7 +42,7 @@ def access_steps(
     config: GcpStackConfig, level: Level, environment: Environment
 ) -> tuple[Step, ...]:
     kept = accounts(config, level)
-    with explained():
+    with explain_errors():
         google = google_in(environment)
         enabled = {email: is_enabled(google, config.project, email) for email in kept}
     return tuple(step(google, config.project, change) for change in decide(kept, enabled))
@@ -51,7 +51,7 @@ def access_steps(
 def accounts(config: GcpStackConfig, level: Level) -> dict[str, bool]:
     """Whether each account of the operator stays enabled, by address."""
     of = scope(config)
-    found = {of.account_email(suffix): suffix in KEPT[level] for suffix in EVERY}
+    found = {of.account_email(suffix): suffix in PHASES_BY_LEVEL[level] for suffix in EVERY}
     own = config.access.service_account  # one that onboarding did not create has all permissions
     return found if own is None else {own: level is not Level.NONE, **found}
 
@@ -72,7 +72,7 @@ def is_enabled(google: Google, project: str, email: str) -> bool | None:
 
 def step(google: Google, project: str, change: AccountChange) -> Step:
     def make() -> None:
-        with explained():
+        with explain_errors():
             google.post(
                 "iam", f"projects/{project}/serviceAccounts/{change.email}:{change.verb}", {}
             )
@@ -81,7 +81,7 @@ def step(google: Google, project: str, change: AccountChange) -> Step:
 
 
 @contextmanager
-def explained() -> Iterator[None]:
+def explain_errors() -> Iterator[None]:
     try:
         yield
     except GoogleError as error:

@@ -39,7 +39,7 @@ class OwnNetwork:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Recorded:
+class RecordedSettings:
     """Fields are None or empty if the state does not have them yet."""
 
     name: str | None
@@ -67,7 +67,7 @@ class Recorded:
     buckets: tuple[Resource, ...]
 
 
-def recorded(resources: Iterable[Resource]) -> Recorded | None:
+def recorded_settings(resources: Iterable[Resource]) -> RecordedSettings | None:
     """None if nothing has been created yet that fixes a setting."""
     held = list(resources)
     keys, buckets = of_type(held, KEY), of_type(held, BUCKET)
@@ -79,7 +79,7 @@ def recorded(resources: Iterable[Resource]) -> Recorded | None:
     ring = first_values(held, KEY_RING) if keys else {}
     placed = ring or bucket or cluster  # an interrupted first deployment has no outputs
     ranges = {r["rangeName"]: r["ipCidrRange"] for r in subnetwork.get("secondaryIpRanges") or ()}
-    return Recorded(
+    return RecordedSettings(
         name=outputs.get("deployment") or text_at(key or bucket, "labels", DEPLOYMENT_TAG),
         region=outputs.get("region") or str(placed.get("location") or "").lower() or None,
         project=outputs.get("project") or placed.get("project"),
@@ -90,7 +90,7 @@ def recorded(resources: Iterable[Resource]) -> Recorded | None:
         services=ranges.get("services"),
         zones=tuple(cluster.get("nodeLocations") or ()) if volumes else (),
         disk_type=text_at(volumes, "parameters", "type"),
-        max_pods=whole(cluster.get("defaultMaxPodsPerNode")),
+        max_pods=optional_int(cluster.get("defaultMaxPodsPerNode")),
         identity=identity(outputs.get("serviceAccounts")),
         made_accounts=bool(cluster and of_type(held, ACCOUNTS)),
         keys=keys_of(held),
@@ -147,5 +147,5 @@ def days(seconds: object) -> int | None:
     return timedelta(seconds=float(str(seconds).removesuffix("s"))).days
 
 
-def whole(number: float | None) -> int | None:
+def optional_int(number: float | None) -> int | None:
     return None if number is None else int(number)

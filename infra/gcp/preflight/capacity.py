@@ -11,7 +11,7 @@ from clickhouse_byoc.infra.preflight.account_check import CheckResult
 from clickhouse_byoc.infra.preflight.finding import ok, problem
 from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 
-DESTROYED = ("DESTROY_SCHEDULED", "DESTROYED")
+DESTROYED_STATES = ("DESTROY_SCHEDULED", "DESTROYED")
 
 
 def check_machine_types(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
@@ -80,4 +80,4 @@ def check_key_ring(config: GcpStackConfig, google: Google) -> Iterator[CheckResu
 
 def is_usable(key: Mapping[str, Any], deployment: str) -> bool:
     is_ours = (key.get("labels") or {}).get(DEPLOYMENT_TAG) == deployment
-    return is_ours and (key.get("primary") or {}).get("state") not in DESTROYED
+    return is_ours and (key.get("primary") or {}).get("state") not in DESTROYED_STATES

@@ -109,12 +109,14 @@ def check_own_keys(config: GcpStackConfig, google: Google) -> Iterator[CheckResu
         if state != "ENABLED":
             yield problem("encryption", field, f"{key} is {state}", "enable its primary version")
         elif by_owner and purpose in KEY_AGENTS:
-            yield admitted(config, google, purpose, key)
+            yield check_agent_access(config, google, purpose, key)
         else:
             yield ok("encryption", field, "enabled")
 
 
-def admitted(config: GcpStackConfig, google: Google, purpose: str, key: str) -> CheckResult:
+def check_agent_access(
+    config: GcpStackConfig, google: Google, purpose: str, key: str
+) -> CheckResult:
     """Google's agent must be able to use a key whose policy the operator cannot change."""
     email = agent_email(KEY_AGENTS[purpose], project_number(config, google))
     if has(google.get("cloudkms", f"{key}:getIamPolicy"), KEY_ROLE, email):

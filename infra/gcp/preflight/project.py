@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
-from clickhouse_byoc.infra.gcp.access.onboarding_settings import wanted
+from clickhouse_byoc.infra.gcp.access.onboarding_settings import desired_access
 from clickhouse_byoc.infra.gcp.google import Google, GoogleError
 from clickhouse_byoc.infra.gcp.scope import scope
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
@@ -16,9 +16,9 @@ from clickhouse_byoc.permissions.phases import Phase
 
 ON_OWN_BUCKETS = {f"storage.buckets.{verb}" for verb in ("get", "getIamPolicy", "update")}
 """Owners of a project do not have them there, but get them on each bucket that is created."""
-MOST_TESTED = 100
+MAX_PERMISSIONS_PER_TEST = 100
 """Permissions in one request."""
-MOST_SERVICES = 200
+MAX_SERVICES = 200
 
 
 def check_project(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
@@ -56,7 +56,7 @@ def check_services(config: GcpStackConfig, google: Google) -> Iterator[CheckResu
             "serviceusage",
             f"projects/{config.project}/services",
             filter="state:ENABLED",
-            pageSize=MOST_SERVICES,
+            pageSize=MAX_SERVICES,
             **({"pageToken": page} if page else {}),
         )
         enabled |= {service["config"]["name"] for service in found.get("services", ())}
@@ -73,7 +73,7 @@ def check_services(config: GcpStackConfig, google: Google) -> Iterator[CheckResu
 
 def check_permissions(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
     """Conditional permissions cannot be tested, because they depend on the request."""
-    features = wanted(config).features
+    features = desired_access(config).features
     needed = sorted(
         row.permission
         for row in OPERATOR_ROWS
@@ -83,8 +83,8 @@ def check_permissions(config: GcpStackConfig, google: Google) -> Iterator[CheckR
         and row.permission not in ON_OWN_BUCKETS
     )
     held: set[str] = set()
-    for start in range(0, len(needed), MOST_TESTED):
-        body = {"permissions": needed[start : start + MOST_TESTED]}
+    for start in range(0, len(needed), MAX_PERMISSIONS_PER_TEST):
+        body = {"permissions": needed[start : start + MAX_PERMISSIONS_PER_TEST]}
         path = f"projects/{config.project}:testIamPermissions"
         held |= set(google.post("cloudresourcemanager", path, body).get("permissions", ()))
     missing = [permission for permission in needed if permission not in held]

@@ -27,19 +27,19 @@ UNLIMITED = -1
 
 def check_quotas(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
     project = f"projects/{config.project}"
-    in_region = left(google.get("compute", f"{project}/regions/{config.region}"))
+    in_region = remaining_quotas(google.get("compute", f"{project}/regions/{config.region}"))
     for metric, needed in needs(config).items():
         if metric in in_region:
-            yield compared(metric, needed, in_region[metric], f"left in {config.region}")
+            yield compare_quota(metric, needed, in_region[metric], f"left in {config.region}")
         else:
             yield check_limit(metric, needed, config, google)
-    in_project = left(google.get("compute", project))
+    in_project = remaining_quotas(google.get("compute", project))
     if ALL_CPUS in in_project:
         cpus = sum(pool.min_nodes * pool.shape.cpus for pool in config.cluster.node_pools)
-        yield compared(ALL_CPUS, cpus, in_project[ALL_CPUS], "left in the project")
+        yield compare_quota(ALL_CPUS, cpus, in_project[ALL_CPUS], "left in the project")
 
 
-def left(place: Mapping[str, Any]) -> dict[str, float]:
+def remaining_quotas(place: Mapping[str, Any]) -> dict[str, float]:
     return {q["metric"]: q["limit"] - q.get("usage", 0) for q in place.get("quotas", ())}
 
 
@@ -58,7 +58,7 @@ def needs(config: GcpStackConfig) -> Counter[str]:
     return needed
 
 
-def compared(metric: str, needed: int, room: float, where: str) -> CheckResult:
+def compare_quota(metric: str, needed: int, room: float, where: str) -> CheckResult:
     if room < needed:
         found = f"{room:g} {where}, but the deployment needs {needed}"
         return problem("quotas", metric, found, REMEDY)
@@ -78,7 +78,7 @@ def check_limit(metric: str, needed: int, config: GcpStackConfig, google: Google
         return unknown("quotas", metric, f"needs {needed}; the region does not list it", remedy)
     if limit == UNLIMITED:
         return ok("quotas", metric, f"unlimited, {needed} needed")
-    return compared(metric, needed, limit, f"allowed in {config.region} for the whole project")
+    return compare_quota(metric, needed, limit, f"allowed in {config.region} for the whole project")
 
 
 def find_limit(metric: str, config: GcpStackConfig, google: Google) -> int | None:

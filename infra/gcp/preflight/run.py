@@ -17,7 +17,7 @@ from clickhouse_byoc.infra.preflight.account_check import (
 from clickhouse_byoc.infra.preflight.finding import problem, unknown
 from clickhouse_byoc.infra.preflight.images import check_images
 
-AT_ONCE = 8
+MAX_PARALLEL_CHECKS = 8
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -61,7 +61,7 @@ CHECKS = (
 )  # fmt: skip
 
 
-def look_at_project(config: GcpStackConfig, environment: Environment) -> list[AccountCheck]:
+def run_project_checks(config: GcpStackConfig, environment: Environment) -> list[AccountCheck]:
     images = tuple(check_images(config, environment))
     pulled = AccountCheck(name="Images", action="", group=Group.IMAGES, results=images)
     try:
@@ -84,11 +84,11 @@ def problems_before_up(config: GcpStackConfig, environment: Environment) -> list
 
 
 def run(checks: Iterable[Check], config: GcpStackConfig, google: Google) -> Iterator[AccountCheck]:
-    with ThreadPoolExecutor(AT_ONCE) as pool:
-        yield from pool.map(lambda check: looked(check, config, google), checks)
+    with ThreadPoolExecutor(MAX_PARALLEL_CHECKS) as pool:
+        yield from pool.map(lambda check: run_check(check, config, google), checks)
 
 
-def looked(check: Check, config: GcpStackConfig, google: Google) -> AccountCheck:
+def run_check(check: Check, config: GcpStackConfig, google: Google) -> AccountCheck:
     try:
         results = tuple(check.look(config, google))
     except GoogleError as error:

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.components.aws.key_policies import KEYS, KeyPurpose, key_policy
-from clickhouse_byoc.infra.fixed.keys import CREATED, TDE
+from clickhouse_byoc.infra.fixed.keys import CREATED_KEY_PREFIX, TDE
 from clickhouse_byoc.permissions.aws.names import Scope
 from tests.components.aws.deployments import example, with_change
 
@@ -75,7 +75,7 @@ def test_data_keys_of_servers_have_a_key_and_a_role_that_does_nothing_else() -> 
     seen = with_change("encryption.tde", True)
     assert len(seen.all(KEY)) == len(PURPOSES) + 1
     assert all(key.protect for key in seen.all(KEY))
-    assert seen.one(KEY, f"{CREATED}{TDE}")
+    assert seen.one(KEY, f"{CREATED_KEY_PREFIX}{TDE}")
     role = seen.one("aws:iam/role:Role", "access-role-tde-delegate").inputs
     assert not [r for r in seen.all("aws:iam/rolePolicy:RolePolicy") if "tde-delegate" in r.name]
     (trust,) = json.loads(role["assumeRolePolicy"])["Statement"]

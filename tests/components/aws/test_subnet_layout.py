@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clickhouse_byoc.components.aws.subnet_layout import MOST_ZONES, SubnetLayout, lay_out
+from clickhouse_byoc.components.aws.subnet_layout import MAX_ZONES, SubnetLayout, lay_out
 
 ZONES = tuple(f"us-east-1{letter}" for letter in "abcdef")
 AWS_RESERVED_ADDRESSES = 5
@@ -18,7 +18,7 @@ networks = st.builds(
     st.integers(16, 22),
     st.integers(0, 2**14 - 1),
 )  # fmt: skip
-counts = st.integers(3, MOST_ZONES)
+counts = st.integers(3, MAX_ZONES)
 
 
 def subnets(layout: SubnetLayout) -> list[IPv4Network]:

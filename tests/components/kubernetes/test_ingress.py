@@ -18,7 +18,7 @@ from clickhouse_byoc.components.kubernetes.platform import (
 )
 from clickhouse_byoc.components.kubernetes.platform.proxy_config import (
     DEREGISTRATION_DELAY,
-    LONGEST_DRAIN,
+    DRAIN_TIMEOUT,
     FixedRoute,
     ProxyConfig,
 )
@@ -207,7 +207,7 @@ def test_running_queries_have_time_to_finish_before_the_pod_is_killed():
     grace_s = pod_spec(found(everything(), "Deployment", "ingress"))[
         "terminationGracePeriodSeconds"
     ]
-    assert DEREGISTRATION_DELAY + LONGEST_DRAIN < timedelta(seconds=grace_s) < timedelta(minutes=15)
+    assert DEREGISTRATION_DELAY + DRAIN_TIMEOUT < timedelta(seconds=grace_s) < timedelta(minutes=15)
 
 
 def test_the_load_balancer_keeps_connections_that_long_where_its_controller_can_be_asked():
@@ -222,7 +222,7 @@ def test_the_load_balancer_keeps_connections_that_long_where_its_controller_can_
             "deregistration_delay.timeout_seconds",
             "target_health_state.unhealthy.draining_interval_seconds",
         ):
-            assert timedelta(seconds=int(asked[name])) >= DEREGISTRATION_DELAY + LONGEST_DRAIN
+            assert timedelta(seconds=int(asked[name])) >= DEREGISTRATION_DELAY + DRAIN_TIMEOUT
 
 
 def test_no_two_sections_of_the_proxy_share_a_name():

@@ -9,7 +9,7 @@ import pytest
 CONFIGURATION_PROBLEMS = "clickhouse_byoc.infra.config.file_problems.configuration_problems"
 FIXED_CHANGES = "clickhouse_byoc.infra.fixed.guard.problems"
 PROFILE_OF_STACK = "clickhouse_byoc.infra.access.profile.profile"
-CREATED = "clickhouse_byoc.infra.pending.find.sights"
+CREATED = "clickhouse_byoc.infra.pending.find.look_up_pending"
 LEFTOVERS = "clickhouse_byoc.infra.orphans.search.find_leftovers"
 ANSWERS: dict[str, Any] = {
     CONFIGURATION_PROBLEMS: None,

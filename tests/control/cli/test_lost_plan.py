@@ -8,7 +8,12 @@ from typing import Any
 import pytest
 from pulumi.automation import EngineEvent, UpdateSummary
 
-from clickhouse_byoc.infra.pending.plan import Fate, Sight, settled, settling
+from clickhouse_byoc.infra.pending.plan import (
+    LookupResult,
+    LookupStatus,
+    plan_recovery,
+    recovered_state,
+)
 from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK
 from clickhouse_byoc.operations.deployments.unrecorded_plan import (
     UNKNOWN,
@@ -76,8 +81,8 @@ def test_it_is_looked_for_by_its_provider_and_recorded_behind_all_that_was_there
     pending = as_pending(STATE, failed(failing()))
     [create] = creates_to_look_up(pending, NOW)
     assert (create.provider, create.not_before) == ({"region": "x"}, NOW)
-    there = {ROLE: Sight(fate=Fate.THERE, id="acme-worker")}
-    made = settled(pending, settling(there, leaving=False))["resources"][-1]
+    there = {ROLE: LookupResult(fate=LookupStatus.THERE, id="acme-worker")}
+    made = recovered_state(pending, plan_recovery(there, leaving=False))["resources"][-1]
     assert (made["id"], made["dependencies"]) == ("acme-worker", [PROVIDER])
     assert made["refreshBeforeUpdate"] is True
 

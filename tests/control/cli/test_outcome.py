@@ -121,7 +121,7 @@ def test_an_interrupt_tells_what_was_done_and_what_is_unknown() -> None:
 def test_many_usual_changes_are_counted_and_the_others_named(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("clickhouse_byoc.cli.deployments.plan_view.MOST_USUAL", 2)
+    monkeypatch.setattr("clickhouse_byoc.cli.deployments.plan_view.MAX_ROUTINE_CHANGES", 2)
     print_plan(replayed("plan_of_new"), Tense.PLANNED, usual=Change.CREATE)
     text = capsys.readouterr().out
     assert "  12 resources to create; --all lists them" in text

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from clickhouse_byoc.infra.pending.plan import Fate, Pending, Sight
+from clickhouse_byoc.infra.pending.plan import LookupResult, LookupStatus, Pending
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.no_program import CREATED, no_program
 from tests.control.cli.sample_program import Project, sample_project, set_step
@@ -39,16 +39,16 @@ def forget(project: Project, name: str) -> str:
     return id_
 
 
-THERE = Sight(fate=Fate.THERE, id="lost-1")
+THERE = LookupResult(fate=LookupStatus.THERE, id="lost-1")
 
 
-def sees(monkeypatch: pytest.MonkeyPatch, *sights: Sight) -> None:
+def sees(monkeypatch: pytest.MonkeyPatch, *sights: LookupResult) -> None:
     """One after the other, each time that is looked; the last of them from then on."""
     left = list(sights)
 
     def find(
         _file: Path, creates: Sequence[Pending], *_: object, leaving: bool
-    ) -> Mapping[str, Sight]:
+    ) -> Mapping[str, LookupResult]:
         sight = left.pop(0) if len(left) > 1 else left[0]
         return {each.urn: sight for each in creates}
 
@@ -68,7 +68,7 @@ def test_what_was_made_is_taken_in_and_not_made_twice(
     assert "shelf:index:Book network-vpc: could not be checked" in unknown.err
     assert "pulumi refresh --clear-pending-creates --stack test" in unknown.err
 
-    sees(monkeypatch, Sight(fate=Fate.THERE, id=id_))
+    sees(monkeypatch, LookupResult(fate=LookupStatus.THERE, id=id_))
     declined = byoc("up", typed="n\n")
     assert declined.code == 1
     assert f"shelf:index:Book network-vpc: exists as {id_}" in declined.err
@@ -84,7 +84,7 @@ def test_a_destroy_takes_with_it_what_was_made(
     project: Project, byoc: Byoc, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     byoc("up", "--yes").ok()
-    sees(monkeypatch, Sight(fate=Fate.THERE, id=forget(project, "network-vpc")))
+    sees(monkeypatch, LookupResult(fate=LookupStatus.THERE, id=forget(project, "network-vpc")))
     byoc("destroy", "--yes").ok()
     assert list((project.folder / "shelf").iterdir()) == []
 
@@ -94,14 +94,17 @@ def test_what_was_made_and_never_answered_is_taken_in_and_gone_on_with(
 ) -> None:
     set_step(project, "lost")
     project.up().failed("the shelf did not answer")
-    sees(monkeypatch, Sight(fate=Fate.SEVERAL, why="lost-1, lost-2: delete all but one"))
+    sees(
+        monkeypatch,
+        LookupResult(fate=LookupStatus.SEVERAL, why="lost-1, lost-2: delete all but one"),
+    )
     refused = byoc("up", "--yes")
     assert refused.code == 1
     assert "there are several candidates (lost-1, lost-2: delete all but one)" in refused.err
     assert "stands on the shelf already" not in refused.err
 
     why = "lost-1 is of deployment other"
-    sees(monkeypatch, Sight(fate=Fate.FOREIGN, id="lost-1", why=why), THERE)
+    sees(monkeypatch, LookupResult(fate=LookupStatus.FOREIGN, id="lost-1", why=why), THERE)
     told = byoc("up", "--yes").ok().err
     before, _, after = told.partition("shelf:index:Book cluster-nodes: exists as lost-1")
     assert "The last deployment did not finish." in before

@@ -10,7 +10,7 @@ import pytest
 from lightkube import Client, KubeConfig
 from lightkube.resources.core_v1 import ConfigMap
 
-from clickhouse_byoc.infra.pending.plan import Fate, Pending
+from clickhouse_byoc.infra.pending.plan import LookupStatus, Pending
 from clickhouse_byoc.operations.deployments.pending_objects import look_up_objects
 from tests.kube_api import KubeApi
 
@@ -49,34 +49,34 @@ def api(kube_api: KubeApi) -> Iterator[KubeApi]:
         client.delete(ConfigMap, name, namespace="default")
 
 
-def fate(what: Pending, *, leaving: bool = False) -> tuple[Fate, str]:
+def fate(what: Pending, *, leaving: bool = False) -> tuple[LookupStatus, str]:
     found = look_up_objects(Unopened(), [what], leaving=leaving)[URN]  # type: ignore[arg-type]
     return found.fate, found.id
 
 
 def test_an_object_is_ours_by_its_labels_alone(api: KubeApi) -> None:
-    assert fate(pending(api, "ours")) == (Fate.THERE, "default/ours")
-    assert fate(pending(api, "others")) == (Fate.FOREIGN, "default/others")
-    assert fate(pending(api, "nobodys")) == (Fate.FOREIGN, "default/nobodys")
-    assert fate(pending(api, "nothing")) == (Fate.ABSENT, "")
+    assert fate(pending(api, "ours")) == (LookupStatus.THERE, "default/ours")
+    assert fate(pending(api, "others")) == (LookupStatus.FOREIGN, "default/others")
+    assert fate(pending(api, "nobodys")) == (LookupStatus.FOREIGN, "default/nobodys")
+    assert fate(pending(api, "nothing")) == (LookupStatus.ABSENT, "")
     recorded = frozenset({"default/ours"})
-    assert fate(pending(api, "ours", recorded=recorded)) == (Fate.ABSENT, "")
+    assert fate(pending(api, "ours", recorded=recorded)) == (LookupStatus.ABSENT, "")
     later = datetime.now(UTC) + timedelta(hours=1)
-    assert fate(pending(api, "ours", not_before=later))[0] is Fate.FOREIGN
+    assert fate(pending(api, "ours", not_before=later))[0] is LookupStatus.FOREIGN
     earlier = datetime.now(UTC) - timedelta(hours=1)
-    assert fate(pending(api, "ours", not_before=earlier))[0] is Fate.THERE
+    assert fate(pending(api, "ours", not_before=earlier))[0] is LookupStatus.THERE
 
 
 @pytest.mark.parametrize("version", ["nothing.example.com/v1", "apps/v1"])
 def test_what_is_of_no_kind_of_the_cluster_was_not_made(kube_api: KubeApi, version: str) -> None:
     what = pending(kube_api, "ours", inputs={"apiVersion": version})
-    assert fate(what) == (Fate.ABSENT, "")
+    assert fate(what) == (LookupStatus.ABSENT, "")
 
 
 def test_an_object_of_the_whole_cluster_is_known_by_its_name(kube_api: KubeApi) -> None:
     labels = {"kubernetes.io/metadata.name": "default"}
     inputs = {"kind": "Namespace", "metadata": {"name": "default", "labels": labels}}
-    assert fate(pending(kube_api, "default", inputs=inputs)) == (Fate.THERE, "default")
+    assert fate(pending(kube_api, "default", inputs=inputs)) == (LookupStatus.THERE, "default")
 
 
 def test_a_cluster_that_does_not_answer_is_not_one_without_it(kube_api: KubeApi) -> None:
@@ -84,5 +84,5 @@ def test_a_cluster_that_does_not_answer_is_not_one_without_it(kube_api: KubeApi)
     server = next(line for line in text.splitlines() if "server:" in line)
     silent = text.replace(server, server.partition("server:")[0] + "server: https://127.0.0.1:1")
     what = pending(kube_api, "ours", provider={"kubeconfig": silent})
-    assert fate(what)[0] is Fate.UNKNOWN
-    assert fate(what, leaving=True)[0] is Fate.ABSENT
+    assert fate(what)[0] is LookupStatus.UNKNOWN
+    assert fate(what, leaving=True)[0] is LookupStatus.ABSENT

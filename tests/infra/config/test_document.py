@@ -7,7 +7,7 @@ import pytest
 
 from clickhouse_byoc.infra.config import ConfigError, load, load_file, parse
 from clickhouse_byoc.infra.config.document import SECRET_FIELDS, from_stack
-from clickhouse_byoc.infra.config.node_autoscaler import older_words
+from clickhouse_byoc.infra.config.node_autoscaler import deprecation_warnings
 from clickhouse_byoc.infra.config.section import Secret
 from clickhouse_byoc.infra.config.stack import StackConfig
 from tests.engine import run
@@ -90,7 +90,7 @@ def test_what_an_older_stack_says_of_the_autoscaler_holds_and_is_told(
 ) -> None:
     document = {**GOOD, "cluster": {**GOOD["cluster"], "autoscaling": said}}
     assert parse(document).cluster.autoscaling.value == read
-    (words,) = older_words(document)
+    (words,) = deprecation_warnings(document)
     assert words.startswith("byoc:cluster.autoscaling:")
     assert read in words
-    assert not [*older_words(GOOD)]
+    assert not [*deprecation_warnings(GOOD)]

@@ -16,7 +16,7 @@ from clickhouse_byoc.infra.config import ConfigError, parse
 from clickhouse_byoc.infra.config.clouds import model_of
 from clickhouse_byoc.infra.config.model_fields import sections_in
 from clickhouse_byoc.infra.config.section import Section
-from clickhouse_byoc.infra.config.spelling import NOTHING_TYPED, meant_kind, spelled
+from clickhouse_byoc.infra.config.spelling import NOTHING_TYPED, meant_kind, normalize
 from tests.infra.config.documents import GOOD
 from tests.infra.config.gcp_documents import GOOD_GCP
 
@@ -42,7 +42,7 @@ class Key:
         return meant_kind(get_args(kind)[0]) if self.is_list else kind
 
     def spelled(self, value: Any) -> Any:
-        document, lost = spelled({self.name: value}, self.section, NOTHING_TYPED)
+        document, lost = normalize({self.name: value}, self.section, NOTHING_TYPED)
         assert lost == [], self.path
         return document[self.name]
 

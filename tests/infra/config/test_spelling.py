@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.infra.config import ConfigError, StackConfig, load_file
-from clickhouse_byoc.infra.config.document import from_file, from_stack, typed_in
+from clickhouse_byoc.infra.config.document import from_file, from_stack, literal_texts
 from clickhouse_byoc.infra.config.parsing import parse
 
 FILE = """config:
@@ -196,12 +196,12 @@ def test_a_program_and_a_check_refuse_the_same(tmp_path: Path) -> None:
     file = written(tmp_path, OF_FILE)
     values = from_stack(HANDED, ()).values
     with pytest.raises(ConfigError) as refused:
-        parse(values, source=file.name, typed=typed_in(file, values))
+        parse(values, source=file.name, typed=literal_texts(file, values))
     assert str(refused.value) == refusal(tmp_path, OF_FILE)
     assert len(refused.value.problems) == 5
 
 
 def test_another_file_than_the_one_in_use_says_nothing(tmp_path: Path) -> None:
     file = written(tmp_path, FILE + "  byoc:tags: {a: 00471, b: 4711}\n")
-    assert typed_in(file, {"tags": {"a": 4711, "b": 4711}}).values == {("tags", "b"): "4711"}
-    assert typed_in(tmp_path / "none", {}).values == {}
+    assert literal_texts(file, {"tags": {"a": 4711, "b": 4711}}).values == {("tags", "b"): "4711"}
+    assert literal_texts(tmp_path / "none", {}).values == {}

@@ -10,7 +10,7 @@ import pytest
 from clickhouse_byoc.infra.images.copying import copy
 from clickhouse_byoc.infra.images.image import Base, Settings, made_image
 from clickhouse_byoc.infra.images.layout import Layout
-from clickhouse_byoc.infra.images.manifest import INDEX, Manifest, NotThereError, manifest_of
+from clickhouse_byoc.infra.images.manifest import INDEX, ImageNotFoundError, Manifest, manifest_of
 from clickhouse_byoc.infra.images.reference import parse
 from clickhouse_byoc.infra.images.registry import Repository
 
@@ -85,12 +85,12 @@ def test_a_copy_comes_back_whole(layout: Layout, address: str, tmp_path: Path) -
 
 def test_a_processor_that_the_image_lacks_is_named(layout: Layout, address: str) -> None:
     target = Repository(parse(f"{address}/mirror/lacking"))
-    with pytest.raises(NotThereError, match="no image for riscv64"):
+    with pytest.raises(ImageNotFoundError, match="no image for riscv64"):
         copy(layout, "two:1", target, "1", ("amd64", "riscv64"))
 
 
 def test_a_missing_version_is_named_with_its_repository(address: str) -> None:
-    with pytest.raises(NotThereError, match=f"{address}/no/such has no 9"):
+    with pytest.raises(ImageNotFoundError, match=f"{address}/no/such has no 9"):
         Repository(parse(f"{address}/no/such")).manifest("9")
 
 

@@ -9,7 +9,7 @@ import pytest
 from clickhouse_byoc.cli.ci.gcp.tables import TABLES
 from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN
 from clickhouse_byoc.cli.ci.risks.danger import RiskCategory
-from clickhouse_byoc.infra.gcp.pending import AGAIN, KINDS
+from clickhouse_byoc.infra.gcp.pending import IDEMPOTENT_TYPES, KINDS
 from tests.control.cli.ci.planned import step
 from tests.control.cli.ci.test_danger import found
 
@@ -142,7 +142,7 @@ def test_a_new_machine_type_is_downtime() -> None:
 
 def test_each_type_of_a_deployment_is_in_a_table_or_harmless() -> None:
     known = {*TABLES.holders, *TABLES.stops, *TABLES.openings, *TABLES.grants}
-    assert {*KINDS, *AGAIN} - known == {
+    assert {*KINDS, *IDEMPOTENT_TYPES} - known == {
         "gcp:kms/keyRing:KeyRing",  # Google Cloud never deletes it
         "gcp:projects/service:Service",
     }

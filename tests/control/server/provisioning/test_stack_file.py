@@ -4,7 +4,7 @@ import pytest
 import yaml
 
 from clickhouse_byoc.components.kubernetes.release import VERSION
-from clickhouse_byoc.infra.aws.preflight.cluster import reach_in_doubt
+from clickhouse_byoc.infra.aws.preflight.cluster import needs_reachability_check
 from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config import load_file
 from clickhouse_byoc.infra.config.file_problems import configuration_problems
@@ -116,7 +116,7 @@ def test_the_documented_settings_leave_nothing_that_up_refuses(tmp_path: Path) -
     defaults = deep_merge(DEFAULTS, aws["provisioning"]["defaults"])
     request = {**REQUEST, "access": {"externalId": "agreed-with-acme"}}
     file.write_text(new_stack_file(request, defaults, FORM))
-    assert not reach_in_doubt(load_file(file), {})
+    assert not needs_reachability_check(load_file(file), {})
     assert problem_before_up(file, {}) is None
     google = gcp["provisioning"]["cloudDefaults"]["gcp"]["platform"]["images"]["control"]
     assert f"/control-gcp:{VERSION}" in google

@@ -18,7 +18,7 @@ from clickhouse_byoc.infra.aws.access.changes import (
     RoleChange,
     apply,
     decide,
-    find_seen,
+    read_access_state,
     targets,
 )
 from clickhouse_byoc.infra.aws.access.cluster_roles import entrances
@@ -116,7 +116,7 @@ def changes(
     account: Account, level: Level, entering: Mapping[str, Entrance] = ENTERING
 ) -> list[RoleChange]:
     wanted = targets(SCOPE, level, entering)
-    return list(decide(wanted, find_seen(account.clients, wanted, SCOPE), SCOPE))
+    return list(decide(wanted, read_access_state(account.clients, wanted, SCOPE), SCOPE))
 
 
 def bring_to(account: Account, level: Level, entering: Mapping[str, Entrance] = ENTERING) -> None:

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from clickhouse_byoc.infra.aws.fixed.fields import changed as problems_of
-from clickhouse_byoc.infra.aws.fixed.recorded import Recorded, recorded
+from clickhouse_byoc.infra.aws.fixed.fields import forbidden_changes as problems_of
+from clickhouse_byoc.infra.aws.fixed.recorded import RecordedSettings, recorded_settings
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.fixed.guard import problems
 from clickhouse_byoc.infra.fixed.keys import RecordedKey
@@ -17,7 +17,7 @@ from tests.infra.config.documents import GOOD, OWN_VPC, Document, changed, witho
 
 ZONES = ("us-east-1a", "us-east-1b", "us-east-1c")
 KEY = "arn:aws:kms:us-east-1:111111111111:key/00000000-0000-4000-8000-00000000000{}"
-MADE = Recorded(
+MADE = RecordedSettings(
     name="acme",
     region="us-east-1",
     account="111111111111",
@@ -42,7 +42,7 @@ def with_zones(*zones: str) -> Document:
     return changed("network.zones", list(zones))
 
 
-CASES: Mapping[str, tuple[Recorded, Document, list[str]]] = {
+CASES: Mapping[str, tuple[RecordedSettings, Document, list[str]]] = {
     "nothing changed": (MADE, GOOD, []),
     "nothing changed in an own VPC": (OWN, OWN_VPC, []),
     "another name": (MADE, changed("name", "acme2"), ["name"]),
@@ -96,20 +96,22 @@ CASES: Mapping[str, tuple[Recorded, Document, list[str]]] = {
         replace(MADE, private_link_regions=("us-east-1",)), offered_in(), [],
     ),
     "half made: only what is recorded is fixed": (
-        Recorded(name="acme"), changed("network.cidr", "10.21.0.0/16"), [],
+        RecordedSettings(name="acme"), changed("network.cidr", "10.21.0.0/16"), [],
     ),
 }  # fmt: skip
 
 
 @pytest.mark.parametrize(("was", "document", "fields"), CASES.values(), ids=CASES.keys())
-def test_what_cannot_be_changed(was: Recorded, document: Document, fields: list[str]) -> None:
+def test_what_cannot_be_changed(
+    was: RecordedSettings, document: Document, fields: list[str]
+) -> None:
     found = list(problems_of(was, parse(without("peering", document))))
     assert [problem.field for problem in found] == [f"byoc:{field}" for field in fields]
     for problem in found:
         assert problem.right
 
 
-STATES: Mapping[str, tuple[Document, Callable[[Recorded], bool]]] = {
+STATES: Mapping[str, tuple[Document, Callable[[RecordedSettings], bool]]] = {
     "a made network": (
         GOOD, lambda was: (was.made_cidr, was.zones, was.own_vpc) == ("10.20.0.0/16", ZONES, None),
     ),
@@ -120,10 +122,10 @@ STATES: Mapping[str, tuple[Document, Callable[[Recorded], bool]]] = {
 
 @pytest.mark.parametrize(("document", "right"), STATES.values(), ids=STATES.keys())
 def test_the_state_of_our_own_program_is_read_and_fits_its_configuration(
-    document: Document, right: Callable[[Recorded], bool]
+    document: Document, right: Callable[[RecordedSettings], bool]
 ) -> None:
     config = parse(document)
-    was = recorded(deployed(config).state)
+    was = recorded_settings(deployed(config).state)
     assert was is not None
     assert right(was)
     assert (was.name, was.region, was.account) == ("acme", "us-east-1", "111111111111")
@@ -146,8 +148,8 @@ def test_after_aws_upgraded_the_control_plane_it_is_said_what_to_write(
 
 def test_a_stack_without_resources_has_nothing_fixed() -> None:
     provider = {"type": "pulumi:providers:aws", "urn": "urn:pulumi:t::p::x::aws", "custom": True}
-    assert recorded([]) is None
-    assert recorded([provider]) is None
+    assert recorded_settings([]) is None
+    assert recorded_settings([provider]) is None
 
 
 def test_the_guard_says_what_to_do_instead(tmp_path: Path) -> None:

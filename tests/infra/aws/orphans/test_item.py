@@ -4,7 +4,7 @@ from collections.abc import Mapping
 
 import pytest
 
-from clickhouse_byoc.infra.aws.orphans.item import Item, belonging
+from clickhouse_byoc.infra.aws.orphans.item import Item, ownership_reason
 from clickhouse_byoc.infra.aws.orphans.recorded import of_state
 from clickhouse_byoc.permissions.aws.names import Scope
 
@@ -46,7 +46,7 @@ CASES: Mapping[str, tuple[Item, bool]] = {
 
 @pytest.mark.parametrize(("item", "ours"), CASES.values(), ids=CASES.keys())
 def test_whose_it_is(item: Item, ours: bool) -> None:
-    assert (belonging(item, ACME) is not None) is ours
+    assert (ownership_reason(item, ACME) is not None) is ours
 
 
 def test_what_is_recorded_or_of_the_standing_cluster_stays() -> None:

@@ -18,7 +18,7 @@ from typer.testing import CliRunner
 from clickhouse_byoc.cli.orphans import app
 from clickhouse_byoc.infra.aws.orphans import account
 from clickhouse_byoc.infra.aws.orphans.dns_records import DNS_RECORDS
-from clickhouse_byoc.infra.aws.orphans.scan import KINDS, left_of, look, nothing
+from clickhouse_byoc.infra.aws.orphans.scan import KINDS, expect_nothing, find_orphans, scan_kinds
 from clickhouse_byoc.infra.orphans.scan import Scan
 from clickhouse_byoc.infra.orphans.search import find_leftovers
 from clickhouse_byoc.permissions.aws.audit import AUDIT, ORPHANS
@@ -123,9 +123,9 @@ FOUND: dict[str, tuple[Callable[[], None], set[str]]] = {
 
 @pytest.mark.parametrize(("deed", "kinds"), FOUND.values(), ids=FOUND.keys())
 def test_what_is_there_is_found_and_nothing_else(deed: Callable[[], None], kinds: set[str]) -> None:
-    assert look(ACME, client) == Scan(orphans=(), unknown=())
+    assert scan_kinds(ACME, client) == Scan(orphans=(), unknown=())
     deed()
-    found = look(ACME, client)
+    found = scan_kinds(ACME, client)
     assert {orphan.kind for orphan in found.orphans} == kinds
     assert found.unknown == ()
     for orphan in found.orphans:
@@ -137,10 +137,10 @@ def test_what_is_there_is_found_and_nothing_else(deed: Callable[[], None], kinds
 @pytest.mark.parametrize(("deed", "kinds"), FOUND.values(), ids=FOUND.keys())
 def test_the_commands_remove_it_from_the_top(deed: Callable[[], None], kinds: set[str]) -> None:
     deed()
-    for orphan in look(ACME, client).orphans:
+    for orphan in scan_kinds(ACME, client).orphans:
         for command in orphan.remove.split(" && "):
             typed(command)
-    assert look(ACME, client).orphans == ()
+    assert scan_kinds(ACME, client).orphans == ()
 
 
 def typed(command: str) -> None:
@@ -193,7 +193,7 @@ def test_records_of_external_dns_are_its_owners_and_each_has_its_command() -> No
 
 
 def records_left(scope: Scope) -> list[Any]:
-    return list(left_of(DNS_RECORDS, scope, client, nothing))
+    return list(find_orphans(DNS_RECORDS, scope, client, expect_nothing))
 
 
 def record(zone: str, name: str, type_: str, value: str) -> None:
@@ -212,7 +212,7 @@ def test_what_is_refused_is_unknown_and_never_clean() -> None:
 
             return call
 
-    found = look(ACME, lambda service: Refusing() if service == "iam" else client(service))
+    found = scan_kinds(ACME, lambda service: Refusing() if service == "iam" else client(service))
     assert {unknown.kind for unknown in found.unknown} == {"instance profiles", "roles", "policies"}
     assert found.unknown[0].why == "ListRoles was refused: AccessDenied"
     assert not found.is_clean

@@ -14,8 +14,8 @@ import pytest
 import yaml
 from botocore.exceptions import ClientError
 
-from clickhouse_byoc.infra.pending.find import sights
-from clickhouse_byoc.infra.pending.plan import Fate, Pending
+from clickhouse_byoc.infra.pending.find import look_up_pending
+from clickhouse_byoc.infra.pending.plan import LookupStatus, Pending
 from tests.infra.config.documents import Document, changed
 
 REGION = "us-east-1"
@@ -42,8 +42,8 @@ def pending(type_: str, inputs: dict[str, Any], **provider: Any) -> Pending:
     return Pending(urn=type_, type=type_, inputs=inputs, provider={"region": REGION, **provider})
 
 
-def fate(file: Path, what: Pending) -> Fate:
-    return sights(file, [what], os.environ, leaving=False)[what.urn].fate
+def fate(file: Path, what: Pending) -> LookupStatus:
+    return look_up_pending(file, [what], os.environ, leaving=False)[what.urn].fate
 
 
 def test_a_role_is_ours_by_its_tag(file: Path) -> None:
@@ -51,21 +51,21 @@ def test_a_role_is_ours_by_its_tag(file: Path) -> None:
     tags = {"ours": OURS, "others": OURS | {"clickhouse-byoc-deployment": "other"}}
     for name, told in tags.items():
         iam.create_role(RoleName=name, AssumeRolePolicyDocument=TRUST, Tags=pairs(told))
-    assert fate(file, pending(ROLE, {"name": "ours"})) is Fate.THERE
-    assert fate(file, pending(ROLE, {"name": "others"})) is Fate.FOREIGN
-    assert fate(file, pending(ROLE, {"name": "nothing"})) is Fate.ABSENT
+    assert fate(file, pending(ROLE, {"name": "ours"})) is LookupStatus.THERE
+    assert fate(file, pending(ROLE, {"name": "others"})) is LookupStatus.FOREIGN
+    assert fate(file, pending(ROLE, {"name": "nothing"})) is LookupStatus.ABSENT
 
 
 def test_a_key_has_no_name_and_is_found_by_its_tags(file: Path) -> None:
     wanted = pending(KEY, {"tags": OURS})
     kms = boto3.client("kms", region_name=REGION)
     kms.create_key(Tags=pairs(OURS | {"Name": "acme-another"}, "TagKey", "TagValue"))
-    assert fate(file, wanted) is Fate.ABSENT
+    assert fate(file, wanted) is LookupStatus.ABSENT
     made = kms.create_key(Tags=pairs(OURS, "TagKey", "TagValue"))["KeyMetadata"]["KeyId"]
-    found = sights(file, [wanted], os.environ, leaving=False)[wanted.urn]
-    assert (found.fate, found.id) == (Fate.THERE, made)
+    found = look_up_pending(file, [wanted], os.environ, leaving=False)[wanted.urn]
+    assert (found.fate, found.id) == (LookupStatus.THERE, made)
     kms.schedule_key_deletion(KeyId=made)
-    assert fate(file, wanted) is Fate.ABSENT
+    assert fate(file, wanted) is LookupStatus.ABSENT
 
 
 def test_what_has_no_name_is_not_taken_from_who_uses_it_and_two_are_told(file: Path) -> None:
@@ -76,15 +76,15 @@ def test_what_has_no_name_is_not_taken_from_who_uses_it_and_two_are_told(file: P
         ec2.create_vpc(CidrBlock="10.0.0.0/16", TagSpecifications=tags)["Vpc"]["VpcId"]
         for _ in range(2)
     )
-    two = sights(file, [lost], os.environ, leaving=False)[lost.urn]
-    assert two.fate is Fate.SEVERAL
+    two = look_up_pending(file, [lost], os.environ, leaving=False)[lost.urn]
+    assert two.fate is LookupStatus.SEVERAL
     assert first in two.why
     assert second in two.why
     ec2.delete_vpc(VpcId=second)
-    assert sights(file, [lost], os.environ, leaving=False)[lost.urn].id == first
+    assert look_up_pending(file, [lost], os.environ, leaving=False)[lost.urn].id == first
     ec2.create_subnet(VpcId=first, CidrBlock="10.0.0.0/24")
-    assert fate(file, lost) is Fate.FOREIGN
-    assert fate(file, replace(lost, not_before=None)) is Fate.THERE
+    assert fate(file, lost) is LookupStatus.FOREIGN
+    assert fate(file, replace(lost, not_before=None)) is LookupStatus.THERE
 
 
 def test_a_bucket_with_objects_was_made_and_answered(file: Path) -> None:
@@ -93,14 +93,14 @@ def test_a_bucket_with_objects_was_made_and_answered(file: Path) -> None:
     lost = replace(
         pending("aws:s3/bucket:Bucket", {"bucket": "acme-data"}), not_before=datetime.now(UTC)
     )
-    assert fate(file, lost) is Fate.THERE
+    assert fate(file, lost) is LookupStatus.THERE
     s3.put_object(Bucket="acme-data", Key="x", Body=b"")
-    assert fate(file, lost) is Fate.FOREIGN
+    assert fate(file, lost) is LookupStatus.FOREIGN
 
 
 def test_inputs_that_lack_what_is_looked_for_are_no_reason_to_count_it_as_gone(file: Path) -> None:
-    found = sights(file, [pending(ROLE, {})], os.environ, leaving=False)[ROLE]
-    assert (found.fate, found.why) == (Fate.UNKNOWN, "its name is unknown")
+    found = look_up_pending(file, [pending(ROLE, {})], os.environ, leaving=False)[ROLE]
+    assert (found.fate, found.why) == (LookupStatus.UNKNOWN, "its name is unknown")
 
 
 @pytest.mark.parametrize("region", ["eu-west-1", "us-gov-west-1", "cn-north-1"])
@@ -108,7 +108,7 @@ def test_what_is_found_by_its_arn_is_found_in_every_partition(file: Path, region
     logs = boto3.client("logs", region_name=region)
     logs.create_log_group(logGroupName="/byoc/acme", tags=OURS)
     group = pending("aws:cloudwatch/logGroup:LogGroup", {"name": "/byoc/acme"}, region=region)
-    assert fate(file, group) is Fate.THERE
+    assert fate(file, group) is LookupStatus.THERE
 
 
 def test_the_region_and_the_role_are_the_providers(file: Path) -> None:
@@ -117,19 +117,19 @@ def test_the_region_and_the_role_are_the_providers(file: Path) -> None:
     arn = f"arn:aws:iam::{ACCOUNT}:role/Management"
     roles = json.dumps([{"roleArn": arn, "externalId": "agreed", "sessionName": "x"}])
     there = pending(KEY, {"tags": OURS}, region="eu-west-1", assumeRoles=roles)
-    assert fate(file, there) is Fate.THERE
-    assert fate(file, pending(KEY, {"tags": OURS})) is Fate.ABSENT
+    assert fate(file, there) is LookupStatus.THERE
+    assert fate(file, pending(KEY, {"tags": OURS})) is LookupStatus.ABSENT
 
 
 def test_what_is_only_set_is_not_looked_for(file: Path) -> None:
-    assert fate(file, pending("aws:iam/rolePolicy:RolePolicy", {})) is Fate.AGAIN
+    assert fate(file, pending("aws:iam/rolePolicy:RolePolicy", {})) is LookupStatus.AGAIN
 
 
 def test_credentials_of_another_account_see_nothing(file: Path) -> None:
     file.write_text(file.read_text().replace(ACCOUNT, "999999999999"))
     what = pending(ROLE, {"name": "ours"})
-    found = sights(file, [what], os.environ, leaving=False)[what.urn]
-    assert found.fate is Fate.UNKNOWN
+    found = look_up_pending(file, [what], os.environ, leaving=False)[what.urn]
+    assert found.fate is LookupStatus.UNKNOWN
     assert "these credentials are for account 123456789012" in found.why
 
 
@@ -138,14 +138,16 @@ def test_what_is_refused_is_unknown(file: Path, monkeypatch: pytest.MonkeyPatch)
         raise ClientError({"Error": {"Code": "AccessDenied", "Message": "no"}}, "GetRole")
 
     monkeypatch.setattr("botocore.client.BaseClient._make_api_call", refused)
-    found = sights(file, [pending(ROLE, {"name": "ours"})], os.environ, leaving=False)[ROLE]
-    assert (found.fate, found.why) == (Fate.UNKNOWN, "GetRole was refused: AccessDenied")
+    found = look_up_pending(file, [pending(ROLE, {"name": "ours"})], os.environ, leaving=False)[
+        ROLE
+    ]
+    assert (found.fate, found.why) == (LookupStatus.UNKNOWN, "GetRole was refused: AccessDenied")
 
 
 def test_a_bad_configuration_is_no_reason_to_count_anything_as_gone(file: Path) -> None:
     file.write_text("config:\n  byoc:name: acme\n")
-    assert fate(file, pending(ROLE, {"name": "ours"})) is Fate.UNKNOWN
+    assert fate(file, pending(ROLE, {"name": "ours"})) is LookupStatus.UNKNOWN
 
 
 def test_what_is_not_of_aws_is_for_others(file: Path) -> None:
-    assert sights(file, [pending("random:index:Id", {})], os.environ, leaving=False) == {}
+    assert look_up_pending(file, [pending("random:index:Id", {})], os.environ, leaving=False) == {}

@@ -11,7 +11,7 @@ from clickhouse_byoc.infra.aws.preflight.cluster import (
     check_administrators,
     check_reach,
     check_version,
-    reach_in_doubt,
+    needs_reachability_check,
 )
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
@@ -85,7 +85,7 @@ def test_a_new_cluster_that_is_not_reached_from_here_is_a_problem(
     found = only(check_reach(config, client_of()))
     assert found.outcome is (Outcome.OK if remedy is None else Outcome.PROBLEM)
     assert remedy is None or remedy in found.remedy
-    assert reach_in_doubt(config, os.environ) or remedy is None
+    assert needs_reachability_check(config, os.environ) or remedy is None
 
 
 def test_a_cluster_that_exists_or_answers_on_this_machine_is_reached(
@@ -97,7 +97,7 @@ def test_a_cluster_that_exists_or_answers_on_this_machine_is_reached(
     assert only(check_reach(parse(GOOD), client_of(eks=Existing()))).outcome is Outcome.OK
     monkeypatch.setenv("AWS_ENDPOINT_URL", "http://127.0.0.1:4566")
     assert only(check_reach(parse(GOOD), client_of())).outcome is Outcome.OK
-    assert not reach_in_doubt(parse(GOOD), os.environ)
+    assert not needs_reachability_check(parse(GOOD), os.environ)
 
 
 def test_the_role_that_creates_the_cluster_is_not_entered_twice() -> None:

@@ -11,21 +11,21 @@ from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, Addon, m
 from clickhouse_byoc.infra.aws.upgrade.plan import (
     Part,
     Pool,
-    Running,
+    RunningVersions,
     Step,
     TargetVersions,
     UpgradeError,
+    first_skipped_version,
     plan,
-    skipped,
-    taken,
+    versions_after,
 )
 
 OPTIONAL = {Addon.CERT_MANAGER, Addon.EXTERNAL_DNS}
 
 
-def running(version: str, **addons: str) -> Running:
+def running(version: str, **addons: str) -> RunningVersions:
     own = {Addon(name.replace("_", "-")): v for name, v in addons.items()}
-    return Running(
+    return RunningVersions(
         control_plane=version,
         pools=(
             Pool(name="arm", version=version, system=False),
@@ -63,7 +63,10 @@ def test_two_minor_versions_are_two_ups_and_the_nodes_follow_each() -> None:
     planes = [step.after for step in steps if step.part is Part.CONTROL_PLANE]
     assert planes == ["1.34", "1.35"]
     assert [len(up) for up in ups(steps)] == [1, 1]
-    assert (skipped("1.33", "1.35"), skipped("1.34", "1.35")) == ("1.34", None)
+    assert (first_skipped_version("1.33", "1.35"), first_skipped_version("1.34", "1.35")) == (
+        "1.34",
+        None,
+    )
 
 
 def test_an_addon_that_the_next_control_plane_would_not_take_goes_before_it() -> None:
@@ -115,7 +118,7 @@ REFUSED = {
 
 @pytest.mark.parametrize(("now", "wanted", "why"), REFUSED.values(), ids=REFUSED.keys())
 def test_what_cannot_be_done_is_refused_before_the_first_step(
-    now: Running, wanted: TargetVersions, why: str
+    now: RunningVersions, wanted: TargetVersions, why: str
 ) -> None:
     with pytest.raises(UpgradeError, match=why):
         plan(now, wanted)
@@ -136,7 +139,7 @@ def test_every_step_of_every_way_leaves_what_goes_together(
     start = running(before)
     now = replace(start, addons={a: v for a, v in start.addons.items() if a not in without})
     for step in plan(now, to(after)):
-        now = taken(now, step)
+        now = versions_after(now, step)
         assert list(misfits(now.control_plane, now.addons)) == []
         assert all(0 <= minor(now.control_plane) - minor(p.version) <= 1 for p in now.pools)
     wanted = {a: v for a, v in ADDON_VERSIONS[after].items() if a not in without}
@@ -148,6 +151,6 @@ def test_what_is_left_of_a_way_is_the_way_from_there() -> None:
     now = running("1.33")
     steps = plan(now, to("1.35"))
     for index, step in enumerate(steps):
-        now = taken(now, step)
+        now = versions_after(now, step)
         rest = plan(now, to("1.35"))
         assert rest[-1:] == steps[-1:] if index < len(steps) - 1 else rest == ()
