@@ -75,6 +75,11 @@ RENAMED = {
     "control.operations.deployments.environment": {
         "applied": "operations.deployments.environment:with_variables"
     },
+    "control.operations.deployments.pending_plan": {
+        "Fate": "infra.pending.plan:LookupStatus",
+        "Settling": "infra.pending.plan:RecoveryPlan",
+        "Sight": "infra.pending.plan:LookupResult",
+    },
     "control.operations.deployments.unrecorded": {
         "take_in_lost": "operations.deployments.unrecorded:import_unrecorded"
     },
