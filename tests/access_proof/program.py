@@ -20,7 +20,8 @@ def build() -> None:
     if config.is_onboarding:
         aws.onboard(config)
         return
-    aws.export_deployment(config, deploy(config))
+    for name, value in aws.layer_outputs(config, deploy(config)).items():
+        pulumi.export(name, value)
 
 
 def deploy(config: StackConfig) -> Layers:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from typing import Any, ClassVar
@@ -81,8 +82,7 @@ def test_an_object_of_the_whole_cluster_is_known_by_its_name(kube_api: KubeApi) 
 
 def test_a_cluster_that_does_not_answer_is_not_one_without_it(kube_api: KubeApi) -> None:
     text = kube_api.kubeconfig.read_text()
-    server = next(line for line in text.splitlines() if "server:" in line)
-    silent = text.replace(server, server.partition("server:")[0] + "server: https://127.0.0.1:1")
+    silent = re.sub(r"https://[\d.:]+", "https://127.0.0.1:1", text)
     what = pending(kube_api, "ours", provider={"kubeconfig": silent})
     assert fate(what)[0] is LookupStatus.UNKNOWN
     assert fate(what, leaving=True)[0] is LookupStatus.ABSENT
