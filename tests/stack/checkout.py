@@ -159,10 +159,10 @@ def copy_files(folder: Path, cloud: Cloud = Cloud.AWS) -> Checkout:
     ).stdout
     for name in filter(None, listed.split("\0")):
         source = PROJECT / name
-        if source.is_file():
+        if source.exists():
             target = folder / name
             target.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy2(source, target)
+            shutil.copy2(source, target, follow_symlinks=False)
     return Checkout(folder=folder, env=shell_env(), cloud=cloud)
 
 
