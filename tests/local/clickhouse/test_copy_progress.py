@@ -72,10 +72,11 @@ def test_a_part_that_is_still_arriving_is_progress(copy: Copy) -> None:
     DATABASES.join(LOGIN, LAKE, peer(copy.new), [peer(copy.source)])
     copy.progress = None
     more = copy.measure().last.own.bytes + 5 * MB
-    wait_for(lambda: copy.measure().last.work.fetched_bytes > more, within_s=WITHIN_S, what="5 MB")
+    wait_for(lambda: copy.measure().last.own.bytes > more, within_s=WITHIN_S, what="5 MB")
     progress = copy.progress
     assert copy.new.query("SELECT count() FROM shop.big") == "0"
-    assert more < progress.last.own.bytes < 40 * MB
+    assert progress.last.own.bytes < 40 * MB
+    assert progress.last.work.fetched_bytes > 5 * MB
     assert (progress.last.work.overdue, progress.last.missing.tables) == (1, 0)
     assert progress.bytes_per_s == pytest.approx(MB, rel=0.9)
     assert progress.remaining is not None
