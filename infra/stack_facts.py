@@ -15,7 +15,7 @@ from clickhouse_byoc.infra.config.gcp.network import NetworkConfig, zones_of
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.gcp.storage import Removal as GcpRemoval
 from clickhouse_byoc.infra.config.platform import SharedEndpointsConfig
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -53,7 +53,7 @@ def stack_facts(file: Path) -> StackFacts:
     return gcp_facts(config) if isinstance(config, GcpStackConfig) else aws_facts(config)
 
 
-def aws_facts(config: StackConfig) -> StackFacts:
+def aws_facts(config: AwsStackConfig) -> StackFacts:
     network, endpoints = config.network, config.endpoints
     has_link = endpoints.domain is not None and endpoints.private_link is not None
     return StackFacts(

@@ -9,7 +9,7 @@ from clickhouse_byoc.aws.inputs import DeploymentArgs
 from clickhouse_byoc.infra.aws.program import deploy
 from clickhouse_byoc.infra.aws.provider import aws_provider
 from clickhouse_byoc.infra.config.aws.encryption import PURPOSES
-from clickhouse_byoc.infra.config.stack import Cloud, StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig, Cloud
 from clickhouse_byoc.infra.library.deployment import BaseDeployment
 from clickhouse_byoc.infra.registered import Registered
 
@@ -65,7 +65,7 @@ class Deployment(BaseDeployment):
 
     def _deploy(
         self,
-        config: StackConfig,
+        config: AwsStackConfig,
         provider: pulumi_aws.Provider | None,
         auth_key: pulumi.Output[str] | None,
         opts: pulumi.ResourceOptions,

@@ -19,7 +19,7 @@ from clickhouse_byoc.infra.config.aws.node_fit import largest_replica_gib
 from clickhouse_byoc.infra.config.aws.private_link import private_dns_name
 from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
 from clickhouse_byoc.infra.config.platform import LoadBalancers
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.permissions.aws.reading import READERS
 from clickhouse_byoc.permissions.names import BucketPurpose
 
@@ -29,7 +29,7 @@ CONTROLLERS = {
 }
 
 
-def cloud_facts(config: StackConfig, layers: Layers) -> CloudFacts:
+def cloud_facts(config: AwsStackConfig, layers: Layers) -> CloudFacts:
     buckets, keys = layers.storage.bucket_names, layers.encryption.key_arns
     endpoint_url = s3_endpoint(config.region, os.environ)
     return CloudFacts(
@@ -59,13 +59,13 @@ def cloud_facts(config: StackConfig, layers: Layers) -> CloudFacts:
     )
 
 
-def addresses(config: StackConfig) -> Addresses:
+def addresses(config: AwsStackConfig) -> Addresses:
     return Addresses(
         vpc_cidrs=(str(config.network.cidr),), service_cidr=str(config.cluster.service_cidr)
     )
 
 
-def telemetry(config: StackConfig) -> TelemetryArgs:
+def telemetry(config: AwsStackConfig) -> TelemetryArgs:
     monitoring = config.monitoring
     return TelemetryArgs(
         state_queue_url=monitoring.state_queue_url,
@@ -84,13 +84,13 @@ def s3_endpoint(region: str, environment: Mapping[str, str]) -> str:
     )
 
 
-def private_networks(config: StackConfig) -> tuple[str, ...]:
+def private_networks(config: AwsStackConfig) -> tuple[str, ...]:
     peers = (cidr for peer in config.peering for cidr in peer.cidrs)
     return tuple(map(str, (config.network.cidr, *peers)))
 
 
 def data_keys(
-    config: StackConfig, key_arns: Mapping[KeyPurpose, pulumi.Output[str]]
+    config: AwsStackConfig, key_arns: Mapping[KeyPurpose, pulumi.Output[str]]
 ) -> KeyService | None:
     if not config.encryption.tde:
         return None
@@ -99,18 +99,18 @@ def data_keys(
     )
 
 
-def node_groups(config: StackConfig) -> NodeGroups | None:
+def node_groups(config: AwsStackConfig) -> NodeGroups | None:
     if config.cluster.autoscaling is not NodeAutoscaler.CLUSTER_AUTOSCALER:
         return None
     return auto_scaling_groups(scope.scope(config).cluster_name, config.region)
 
 
-def dns_solver(config: StackConfig) -> DnsSolver | None:
+def dns_solver(config: AwsStackConfig) -> DnsSolver | None:
     zone = config.endpoints.hosted_zone_id
     return None if zone is None else route53(zone, config.region)
 
 
-def private_service(config: StackConfig) -> PrivateService | None:
+def private_service(config: AwsStackConfig) -> PrivateService | None:
     link = config.endpoints.private_link
     if link is None:
         return None

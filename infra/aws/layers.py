@@ -31,7 +31,7 @@ from clickhouse_byoc.infra.config.aws.node_pools import (
     TaintEffect,
 )
 from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.nesting import nested_name
 from clickhouse_byoc.infra.operation import is_destroy
 
@@ -59,7 +59,7 @@ class Layers(NamedTuple):
     cluster: Cluster
 
 
-def create_layers(config: StackConfig, opts: pulumi.ResourceOptions) -> Layers:
+def create_layers(config: AwsStackConfig, opts: pulumi.ResourceOptions) -> Layers:
     access = create_access(config, opts)
     encryption = create_encryption(config, opts)
     flow_logs = flow_log_target(config, access, encryption)
@@ -69,7 +69,7 @@ def create_layers(config: StackConfig, opts: pulumi.ResourceOptions) -> Layers:
     return Layers(access, encryption, network, storage, cluster)
 
 
-def create_access(config: StackConfig, opts: pulumi.ResourceOptions) -> Access:
+def create_access(config: AwsStackConfig, opts: pulumi.ResourceOptions) -> Access:
     return Access(
         nested_name("access", opts),
         AccessArgs(
@@ -90,7 +90,7 @@ def create_access(config: StackConfig, opts: pulumi.ResourceOptions) -> Access:
     )
 
 
-def create_encryption(config: StackConfig, opts: pulumi.ResourceOptions) -> Encryption:
+def create_encryption(config: AwsStackConfig, opts: pulumi.ResourceOptions) -> Encryption:
     encryption = config.encryption
     return Encryption(
         nested_name("encryption", opts),
@@ -108,7 +108,7 @@ def create_encryption(config: StackConfig, opts: pulumi.ResourceOptions) -> Encr
 
 
 def create_storage(
-    config: StackConfig,
+    config: AwsStackConfig,
     access: Access,
     encryption: Encryption,
     network: Network | OwnNetwork,
@@ -146,7 +146,7 @@ def create_storage(
     )
 
 
-def only_from_vpc(config: StackConfig, vpc_id: pulumi.Output[str]) -> OnlyFromVpc:
+def only_from_vpc(config: AwsStackConfig, vpc_id: pulumi.Output[str]) -> OnlyFromVpc:
     """S3 replicates backups with a role of the deployment, and not through the VPC."""
     replication = scope.scope(config).role_arn("backup-replication")
     own = (replication,) if config.storage.backup_replica else ()
@@ -156,7 +156,7 @@ def only_from_vpc(config: StackConfig, vpc_id: pulumi.Output[str]) -> OnlyFromVp
 
 
 def create_cluster(
-    config: StackConfig,
+    config: AwsStackConfig,
     access: Access,
     encryption: Encryption,
     network: Network | OwnNetwork,
@@ -219,14 +219,14 @@ def node_pool(pool: NodePoolConfig, zones: tuple[str, ...]) -> NodePool:
     )
 
 
-def addon_settings(config: StackConfig) -> dict[Addon, dict[str, object]]:
+def addon_settings(config: AwsStackConfig) -> dict[Addon, dict[str, object]]:
     if config.endpoints.domain is None:
         return {}
     names = {"domainFilters": [config.endpoints.domain], "txtOwnerId": config.name}
     return {Addon.EXTERNAL_DNS: {**names, "policy": "sync"}}
 
 
-def assumed_role(config: StackConfig) -> Assumed | None:
+def assumed_role(config: AwsStackConfig) -> Assumed | None:
     access = config.access
     if access.role_arn is None:
         return None

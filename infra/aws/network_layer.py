@@ -18,12 +18,12 @@ from clickhouse_byoc.infra.aws.clients import SESSION_NAME
 from clickhouse_byoc.infra.config.aws.egress import Egress, HubSubnets, needs_public_subnets
 from clickhouse_byoc.infra.config.aws.network import FlowLogTraffic
 from clickhouse_byoc.infra.config.aws.peering import AccepterConfig, PeeringConfig
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.nesting import nested_name
 
 
 def create_network(
-    config: StackConfig, flow_logs: FlowLogTarget | None, opts: pulumi.ResourceOptions
+    config: AwsStackConfig, flow_logs: FlowLogTarget | None, opts: pulumi.ResourceOptions
 ) -> Network | OwnNetwork:
     network = config.network
     if network.vpc is not None:
@@ -55,7 +55,7 @@ def create_network(
     )
 
 
-def nat_zones(config: StackConfig) -> tuple[str, ...]:
+def nat_zones(config: AwsStackConfig) -> tuple[str, ...]:
     zones = {
         Egress.NAT_PER_ZONE: config.network.zones,
         Egress.SINGLE_NAT: config.network.zones[:1],
@@ -63,7 +63,7 @@ def nat_zones(config: StackConfig) -> tuple[str, ...]:
     return zones.get(config.network.egress, ())
 
 
-def hub(config: StackConfig, opts: pulumi.ResourceOptions) -> HubTarget | None:
+def hub(config: AwsStackConfig, opts: pulumi.ResourceOptions) -> HubTarget | None:
     wanted = config.network.hub
     if wanted is None or config.network.egress is not Egress.HUB:
         return None
@@ -77,7 +77,7 @@ def hub(config: StackConfig, opts: pulumi.ResourceOptions) -> HubTarget | None:
 
 
 def flow_log_target(
-    config: StackConfig, access: Access, encryption: Encryption
+    config: AwsStackConfig, access: Access, encryption: Encryption
 ) -> FlowLogTarget | None:
     traffic = config.network.flow_logs
     if traffic is FlowLogTraffic.NONE:
@@ -90,7 +90,7 @@ def flow_log_target(
     )
 
 
-def peer(config: StackConfig, peering: PeeringConfig, opts: pulumi.ResourceOptions) -> PeerVpc:
+def peer(config: AwsStackConfig, peering: PeeringConfig, opts: pulumi.ResourceOptions) -> PeerVpc:
     region = peering.region or config.region
     return PeerVpc(
         name=peering.name,

@@ -7,12 +7,12 @@ from clickhouse_byoc.components.aws.load_balancers import private_load_balancer_
 from clickhouse_byoc.components.aws.private_link import PrivateLink, PrivateLinkArgs
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.config.aws.private_link import private_dns_name
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.nesting import nested_name
 
 
 def create_private_link(
-    config: StackConfig,
+    config: AwsStackConfig,
     hostname: pulumi.Output[str] | None,
     provider: pulumi.ProviderResource,
     parent: pulumi.Resource | None = None,
@@ -44,7 +44,7 @@ def create_private_link(
 
 
 def find_private_load_balancer(
-    config: StackConfig, hostname: pulumi.Output[str], provider: pulumi.ProviderResource
+    config: AwsStackConfig, hostname: pulumi.Output[str], provider: pulumi.ProviderResource
 ) -> pulumi.Output[str]:
     """ARN of the load balancer that the cluster created for the ingress, found by its tags.
     Skipped until it has a host name, so that the first preview makes no API call."""

@@ -9,13 +9,13 @@ from clickhouse_byoc.components.aws.access import Access
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.aws.layers import Layers, create_access, create_layers
 from clickhouse_byoc.infra.aws.provider import aws_provider
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.kubernetes_provider import kubernetes_provider
 from clickhouse_byoc.infra.registered import Registered
 
 
 def deploy(
-    config: StackConfig,
+    config: AwsStackConfig,
     provider: pulumi_aws.Provider,
     auth_key: pulumi.Output[str] | None,
     opts: pulumi.ResourceOptions | None = None,
@@ -51,7 +51,7 @@ def deploy(
     )
 
 
-def onboard(config: StackConfig) -> None:
+def onboard(config: AwsStackConfig) -> None:
     """Only the access layer. The account's owner applies it and gives the role ARN to the
     operator."""
     access = create_access(config, pulumi.ResourceOptions(providers=[aws_provider(config)]))
@@ -66,7 +66,7 @@ def onboard(config: StackConfig) -> None:
         pulumi.export("roleArns", dict(access.role_arns))
 
 
-def layer_outputs(config: StackConfig, layers: Layers) -> dict[str, Any]:
+def layer_outputs(config: AwsStackConfig, layers: Layers) -> dict[str, Any]:
     access = layers.access
     return {
         "deployment": config.name,

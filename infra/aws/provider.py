@@ -5,11 +5,13 @@ import pulumi_aws
 
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.aws.clients import SESSION_NAME
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.nesting import nested_name
 
 
-def aws_provider(config: StackConfig, parent: pulumi.Resource | None = None) -> pulumi_aws.Provider:
+def aws_provider(
+    config: AwsStackConfig, parent: pulumi.Resource | None = None
+) -> pulumi_aws.Provider:
     """Restricted to the deployment's account and region; credentials of other accounts are
     rejected."""
     opts = pulumi.ResourceOptions(parent=parent)
@@ -24,7 +26,7 @@ def aws_provider(config: StackConfig, parent: pulumi.Resource | None = None) -> 
     )
 
 
-def default_tags(config: StackConfig) -> pulumi_aws.ProviderDefaultTagsArgs | None:
+def default_tags(config: AwsStackConfig) -> pulumi_aws.ProviderDefaultTagsArgs | None:
     """Default tags, in addition to the tags of each resource. Not used with the operator's role,
     which may not tag the resources that AWS creates with a VPC."""
     if config.access.role_arn is not None:
@@ -32,7 +34,7 @@ def default_tags(config: StackConfig) -> pulumi_aws.ProviderDefaultTagsArgs | No
     return pulumi_aws.ProviderDefaultTagsArgs(tags=scope.tags(config).common())
 
 
-def assumed_roles(config: StackConfig) -> list[pulumi_aws.ProviderAssumeRoleArgs] | None:
+def assumed_roles(config: AwsStackConfig) -> list[pulumi_aws.ProviderAssumeRoleArgs] | None:
     """The SDK passes a provider's arguments on as JSON and only translates class names, so the
     keys of a typed dict would arrive in snake case."""
     access = config.access

@@ -8,7 +8,7 @@ from clickhouse_byoc.infra.config.aws.network import FlowLogTraffic
 from clickhouse_byoc.infra.config.aws.pipelines import IdentityProvider
 from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
 from clickhouse_byoc.infra.config.platform import LoadBalancers
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
 from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature
 from clickhouse_byoc.permissions.aws.names import Scope, partition_of
@@ -19,7 +19,7 @@ from clickhouse_byoc.permissions.aws.trust import Operator
 from clickhouse_byoc.permissions.phases import Phase
 
 
-def scope(config: StackConfig) -> Scope:
+def scope(config: AwsStackConfig) -> Scope:
     zone = config.endpoints.hosted_zone_id
     return Scope(
         name=config.name,
@@ -33,17 +33,17 @@ def scope(config: StackConfig) -> Scope:
     )
 
 
-def replica_region(config: StackConfig) -> str | None:
+def replica_region(config: AwsStackConfig) -> str | None:
     """Region for copies of backups. An onboarding stack only knows the permitted one."""
     replica = config.storage.backup_replica
     return config.access.backup_replica_region if replica is None else replica.region
 
 
-def tags(config: StackConfig) -> Tags:
+def tags(config: AwsStackConfig) -> Tags:
     return Tags(deployment=config.name, owner=config.tags)
 
 
-def operator(config: StackConfig) -> Operator | None:
+def operator(config: AwsStackConfig) -> Operator | None:
     access = config.access
     if access.operator_account is None or access.external_id is None:
         return None
@@ -54,7 +54,7 @@ def operator(config: StackConfig) -> Operator | None:
     )
 
 
-def pipelines(config: StackConfig) -> Pipelines | None:
+def pipelines(config: AwsStackConfig) -> Pipelines | None:
     chosen = config.pipelines
     if chosen is None:
         return None
@@ -71,7 +71,7 @@ def pipelines(config: StackConfig) -> Pipelines | None:
     )
 
 
-def operator_features(config: StackConfig) -> frozenset[Feature]:
+def operator_features(config: AwsStackConfig) -> frozenset[Feature]:
     access = config.access
     chosen = {
         Feature.CORE: True,
@@ -94,11 +94,11 @@ PHASES_BY_GRANT = {
 }
 
 
-def operator_phases(config: StackConfig) -> frozenset[Phase]:
+def operator_phases(config: AwsStackConfig) -> frozenset[Phase]:
     return PHASES_BY_GRANT[config.access.granted]
 
 
-def role_features(config: StackConfig) -> frozenset[RoleFeature]:
+def role_features(config: AwsStackConfig) -> frozenset[RoleFeature]:
     """Only roles that the deployment uses. An onboarding stack creates all of them, because it
     does not know the deployment."""
     if config.is_onboarding:
@@ -121,18 +121,18 @@ def role_features(config: StackConfig) -> frozenset[RoleFeature]:
     return frozenset(feature for feature, present in chosen.items() if present)
 
 
-def makes_operator_access(config: StackConfig) -> bool:
+def makes_operator_access(config: AwsStackConfig) -> bool:
     """An onboarding stack creates the access role and the boundary; without one the deployment
     does."""
     return config.is_onboarding or config.access.role_arn is None
 
 
-def makes_deployment_roles(config: StackConfig) -> bool:
+def makes_deployment_roles(config: AwsStackConfig) -> bool:
     by_onboarding = config.access.deployment_roles is RolesMadeBy.ONBOARDING
     return by_onboarding is config.is_onboarding
 
 
-def entering_roles(config: StackConfig) -> tuple[str, ...]:
+def entering_roles(config: AwsStackConfig) -> tuple[str, ...]:
     """All operator roles with access to the cluster, no matter who created them, so that a
     cluster that was created by its owner and handed over later works the same."""
     named = config.access.role_arn
@@ -142,21 +142,21 @@ def entering_roles(config: StackConfig) -> tuple[str, ...]:
     return arns if named in arns else (named,)
 
 
-def entries(config: StackConfig) -> tuple[str, ...]:
+def entries(config: AwsStackConfig) -> tuple[str, ...]:
     """The roles that exist. EKS rejects access entries for roles that onboarding did not create."""
     phases = operator_phases(config)
     absent = {role.arn for role in phase_roles(scope(config)) if role.phase not in phases}
     return tuple(arn for arn in entering_roles(config) if arn not in absent)
 
 
-def reading_entry(config: StackConfig) -> str | None:
+def reading_entry(config: AwsStackConfig) -> str | None:
     """ARN of the role with read-only access to the cluster, if a separate role plans."""
     if config.access.profile is None or not operator_phases(config):
         return None
     return reading_role_arn(scope(config))
 
 
-def api_networks(config: StackConfig) -> tuple[IPv4Network, ...]:
+def api_networks(config: AwsStackConfig) -> tuple[IPv4Network, ...]:
     """Networks that can reach the API server's private endpoint. None if the operator may not
     change the network, in which case its owner allows access."""
     access = config.access
@@ -167,7 +167,7 @@ def api_networks(config: StackConfig) -> tuple[IPv4Network, ...]:
     return tuple(dict.fromkeys(networks))
 
 
-def config_for_removal(config: StackConfig) -> StackConfig:
+def config_for_removal(config: AwsStackConfig) -> AwsStackConfig:
     """The same deployment, but with the role for deleting it, if onboarding created one."""
     arns = {role.phase: role.arn for role in phase_roles(scope(config))}
     if config.access.role_arn not in arns.values():

@@ -8,7 +8,7 @@ from clickhouse_byoc.infra.access.values import Level, OperatorAccess
 from clickhouse_byoc.infra.access.values import Step as AccessStep
 from clickhouse_byoc.infra.clouds import Program, Resource
 from clickhouse_byoc.infra.config.problem import Problem
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan
 from clickhouse_byoc.infra.pending.plan import LookupResult, Pending
@@ -18,37 +18,37 @@ from clickhouse_byoc.infra.stack_form import StackForm
 from clickhouse_byoc.infra.upgrade.step import Step
 
 
-def provider(config: StackConfig) -> Any:
+def provider(config: AwsStackConfig) -> Any:
     from clickhouse_byoc.infra.aws.provider import aws_provider
 
     return aws_provider(config)
 
 
-def program() -> Program[StackConfig]:
+def program() -> Program[AwsStackConfig]:
     from clickhouse_byoc.infra.aws.program import deploy
 
     return deploy
 
 
-def onboard(config: StackConfig) -> None:
+def onboard(config: AwsStackConfig) -> None:
     from clickhouse_byoc.infra.aws.program import onboard
 
     onboard(config)
 
 
-def config_for_removal(config: StackConfig) -> StackConfig:
+def config_for_removal(config: AwsStackConfig) -> AwsStackConfig:
     from clickhouse_byoc.infra.aws.scope import config_for_removal
 
     return config_for_removal(config)
 
 
-def profile(config: StackConfig) -> dict[str, Any] | None:
+def profile(config: AwsStackConfig) -> dict[str, Any] | None:
     from clickhouse_byoc.infra.aws.access.profile import profile
 
     return profile(config)
 
 
-def operator_access(config: StackConfig) -> OperatorAccess:
+def operator_access(config: AwsStackConfig) -> OperatorAccess:
     from clickhouse_byoc.infra.aws.access.listing import operator_access
 
     return operator_access(config)
@@ -60,21 +60,21 @@ def permission_reader() -> str:
     return READER
 
 
-def onboarding_template(config: StackConfig, tool: str) -> dict[str, Any]:
+def onboarding_template(config: AwsStackConfig, tool: str) -> dict[str, Any]:
     from clickhouse_byoc.infra.aws.access.templates import onboarding_template
 
     return onboarding_template(config, tool)
 
 
 def access_steps(
-    config: StackConfig, level: Level, environment: Environment
+    config: AwsStackConfig, level: Level, environment: Environment
 ) -> tuple[AccessStep, ...]:
     from clickhouse_byoc.infra.aws.access.steps import access_steps
 
     return access_steps(config, level, environment)
 
 
-def preflight(config: StackConfig, environment: Environment) -> list[AccountCheck]:
+def preflight(config: AwsStackConfig, environment: Environment) -> list[AccountCheck]:
     from clickhouse_byoc.infra.aws.preflight.run import check_account
 
     return check_account(config, environment)
@@ -98,26 +98,28 @@ def configuration(site: Site, environment: Environment) -> dict[str, Any]:
     return configuration(site, environment)
 
 
-def problems_before_up(config: StackConfig, environment: Environment) -> list[CheckResult]:
+def problems_before_up(config: AwsStackConfig, environment: Environment) -> list[CheckResult]:
     from clickhouse_byoc.infra.aws.preflight.run import problems_before_up
 
     return problems_before_up(config, environment)
 
 
-def leftovers(config: StackConfig, environment: Environment, standing: Sequence[Resource]) -> Scan:
+def leftovers(
+    config: AwsStackConfig, environment: Environment, standing: Sequence[Resource]
+) -> Scan:
     from clickhouse_byoc.infra.aws.orphans.account import scan
 
     return scan(config, environment, standing)
 
 
-def rights_for_leftovers(config: StackConfig) -> dict[str, Any]:
+def rights_for_leftovers(config: AwsStackConfig) -> dict[str, Any]:
     from clickhouse_byoc.infra.aws.orphans.account import policy
 
     return policy(config)
 
 
 def look_up_pending(
-    creates: Sequence[Pending], config: StackConfig, environment: Environment, *, leaving: bool
+    creates: Sequence[Pending], config: AwsStackConfig, environment: Environment, *, leaving: bool
 ) -> dict[str, LookupResult]:
     from clickhouse_byoc.infra.aws.pending.find import look_up_pending
     from clickhouse_byoc.infra.aws.scope import config_for_removal
@@ -127,7 +129,7 @@ def look_up_pending(
     )
 
 
-def fixed_changes(standing: Iterable[Resource], config: StackConfig) -> tuple[Problem, ...]:
+def fixed_changes(standing: Iterable[Resource], config: AwsStackConfig) -> tuple[Problem, ...]:
     from clickhouse_byoc.infra.aws.fixed.fields import forbidden_changes
     from clickhouse_byoc.infra.aws.fixed.recorded import recorded_settings
 
@@ -135,7 +137,9 @@ def fixed_changes(standing: Iterable[Resource], config: StackConfig) -> tuple[Pr
     return () if was is None else tuple(forbidden_changes(was, config))
 
 
-def upgrade_steps(config: StackConfig, environment: Environment, version: str) -> tuple[Step, ...]:
+def upgrade_steps(
+    config: AwsStackConfig, environment: Environment, version: str
+) -> tuple[Step, ...]:
     from clickhouse_byoc.infra.aws.upgrade.running import upgrade_steps
 
     return upgrade_steps(config, environment, version)

@@ -7,26 +7,26 @@ from clickhouse_byoc.common.clouds import CloudPart, import_cloud
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.model_fields import Path, field_at
 from clickhouse_byoc.infra.config.section import Finding, Section
-from clickhouse_byoc.infra.config.stack import Cloud, StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig, Cloud
 
-AnyConfig: TypeAlias = StackConfig | GcpStackConfig
+AnyConfig: TypeAlias = AwsStackConfig | GcpStackConfig
 Check = Callable[[Any], Iterator[Finding]]
 
 
 class CloudModel(NamedTuple):
     title: str
-    model: type[StackConfig] | type[GcpStackConfig]
+    model: type[AwsStackConfig] | type[GcpStackConfig]
 
 
 CLOUDS = {
-    Cloud.AWS: CloudModel("AWS", StackConfig),
+    Cloud.AWS: CloudModel("AWS", AwsStackConfig),
     Cloud.GCP: CloudModel("Google Cloud", GcpStackConfig),
 }
 COUNTERPARTS = {"account": "project", "tags": "labels"}
 """Keys with the same meaning in AWS and in Google Cloud."""
 
 
-def model_of(document: Mapping[str, Any]) -> type[StackConfig] | type[GcpStackConfig]:
+def model_of(document: Mapping[str, Any]) -> type[AwsStackConfig] | type[GcpStackConfig]:
     """AWS if the document names no cloud, or one that does not exist."""
     named = str(document.get("cloud") or "").strip().lower()
     return CLOUDS[Cloud(named) if named in set(Cloud) else Cloud.AWS].model

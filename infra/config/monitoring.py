@@ -12,7 +12,7 @@ from clickhouse_byoc.infra.config.section import Finding, Secret, SecretText, Se
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 
 def _webhook(value: Secret) -> Secret:
@@ -171,7 +171,7 @@ def check_scrape_tokens(config: "AnyConfig") -> Iterator[Finding]:
         )
 
 
-def check_telemetry(config: "StackConfig") -> Iterator[Finding]:
+def check_telemetry(config: "AwsStackConfig") -> Iterator[Finding]:
     """The permissions of the pods allow them to assume only these roles of the operator."""
     monitoring, operator = config.monitoring, config.access.operator_account
     for name, role_arn, suffix in (

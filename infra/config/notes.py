@@ -7,7 +7,7 @@ from clickhouse_byoc.components.aws.eks_releases import Support, release_of, sup
 from clickhouse_byoc.components.kubernetes.names import ImageName
 from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.config.cluster import NEW_CLUSTERS
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.config.warehouses import StorageProfile
 from clickhouse_byoc.infra.end_of_support.dates import NOTICE_PERIOD
 
@@ -15,14 +15,14 @@ from clickhouse_byoc.infra.end_of_support.dates import NOTICE_PERIOD
 def notes(config: AnyConfig, day: date) -> Iterator[str]:
     if config.is_onboarding:
         return
-    if isinstance(config, StackConfig):
+    if isinstance(config, AwsStackConfig):
         yield from version_notes(config.cluster.version.value, day)
         yield from api_notes(config)
     yield from storage_notes(config)
     yield from image_notes(config)
 
 
-def api_notes(config: StackConfig) -> Iterator[str]:
+def api_notes(config: AwsStackConfig) -> Iterator[str]:
     if not config.cluster.api_allowed_cidrs:
         yield (
             "byoc:cluster.apiAllowedCidrs is not set: only the VPC and its peers can"

@@ -25,7 +25,7 @@ from clickhouse_byoc.infra.config.section import (
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 
 ReleasedVersion = Annotated[
@@ -171,7 +171,7 @@ def check_images(config: "AnyConfig") -> Iterator[Finding]:
 ZONE = ("hostedZoneId", "Set it to the Route 53 zone of the domain")
 
 
-def check_endpoints(config: "StackConfig") -> Iterator[Finding]:
+def check_endpoints(config: "AwsStackConfig") -> Iterator[Finding]:
     return endpoint_findings(config.endpoints, ZONE)
 
 

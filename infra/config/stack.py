@@ -46,7 +46,7 @@ DeploymentName = Annotated[
 ]
 
 
-class StackConfig(Section):
+class AwsStackConfig(Section):
     kind: StackKind = Field(
         StackKind.DEPLOYMENT,
         description="deployment, or onboarding: only the IAM roles, applied by the owner of the"
@@ -111,7 +111,7 @@ IN_ONBOARDING = frozenset(
 )
 
 
-def check_onboarding(config: StackConfig) -> Iterator[Finding]:
+def check_onboarding(config: AwsStackConfig) -> Iterator[Finding]:
     return onboarding_findings(config, IN_ONBOARDING)
 
 

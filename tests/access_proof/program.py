@@ -9,7 +9,7 @@ from clickhouse_byoc.infra.aws import program as aws
 from clickhouse_byoc.infra.aws.layers import Layers, create_layers
 from clickhouse_byoc.infra.aws.private_link_layer import create_private_link
 from clickhouse_byoc.infra.aws.provider import aws_provider
-from clickhouse_byoc.infra.config import StackConfig, load
+from clickhouse_byoc.infra.config import AwsStackConfig, load
 
 HOSTNAME = "private.elb.amazonaws.com"
 """As the ingress in the cluster tells it."""
@@ -24,7 +24,7 @@ def build() -> None:
         pulumi.export(name, value)
 
 
-def deploy(config: StackConfig) -> Layers:
+def deploy(config: AwsStackConfig) -> Layers:
     provider = aws_provider(config)
     layers = create_layers(config, pulumi.ResourceOptions(providers=[provider]))
     create_private_link(config, pulumi.Output.from_input(HOSTNAME), provider)

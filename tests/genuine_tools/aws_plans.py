@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from clickhouse_byoc.infra.aws.program import onboard
-from clickhouse_byoc.infra.config import StackConfig
+from clickhouse_byoc.infra.config import AwsStackConfig
 from clickhouse_byoc.local.plugins.provider import Call, InvalidInputsError, PluginError
 from clickhouse_byoc.local.plugins.terraform.provider import BridgedAws
 from tests import engine
@@ -29,7 +29,7 @@ class Planner:
     provider: BridgedAws
     planned: set[str] = field(default_factory=set)
 
-    def problems(self, config: StackConfig) -> Iterator[str]:
+    def problems(self, config: AwsStackConfig) -> Iterator[str]:
         """Errors and warnings, for resources that no earlier stack had."""
         program = onboard if config.is_onboarding else deploy
         for each in engine.run(lambda: program(config), lookups=LOOKUPS).resources:

@@ -22,7 +22,7 @@ from clickhouse_byoc.infra.cluster_layers import (
     ingress,
     prometheus,
 )
-from clickhouse_byoc.infra.config import StackConfig, parse
+from clickhouse_byoc.infra.config import AwsStackConfig, parse
 from clickhouse_byoc.infra.preflight.volumes import volumes_gib
 from tests.components.aws.deployments import deployed, small
 from tests.components.kubernetes.baseline import containers, found
@@ -32,7 +32,7 @@ from tests.infra.config.documents import GOOD, Document, changed
 ENDPOINTS = {"domain": "db.example.com", "tlsSecret": "own-tls"}
 
 
-def facts(config: StackConfig) -> CloudFacts:
+def facts(config: AwsStackConfig) -> CloudFacts:
     return CloudFacts(
         cloud=aws_cloud(config.name),
         account=config.account,

@@ -20,7 +20,7 @@ from clickhouse_byoc.gcp.deployment import STAND_INS as GCP
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.model_fields import sections_in
 from clickhouse_byoc.infra.config.section import Secret, Section
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
 from clickhouse_byoc.infra.library.deployment import NO_ARGUMENTS
 from clickhouse_byoc.infra.library.errors import all_sections
@@ -39,7 +39,9 @@ from typing import Literal, Required, TypedDict
 import pulumi
 
 '''
-SHARED = [each for each in all_sections(StackConfig) if each in set(all_sections(GcpStackConfig))]
+SHARED = [
+    each for each in all_sections(AwsStackConfig) if each in set(all_sections(GcpStackConfig))
+]
 ALSO_RESOURCES = {WarehouseConfig: ("name", "services"), ServiceConfig: ("name",)}
 """The other fields are in a base class, from which the resource's arguments inherit too."""
 PLAIN = {NoneType: "None", IPv4Network: "str | IPv4Network", date: "str | date"}
@@ -49,7 +51,7 @@ def sources() -> dict[Path, str]:
     shared = [text for each in dict.fromkeys(SHARED) for text in classes(each, set())]
     files = {
         "infra/library/inputs.py": [HEAD.format("arguments on every cloud"), *shared],
-        "clickhouse_byoc/aws/inputs.py": of_cloud(StackConfig, AWS),
+        "clickhouse_byoc/aws/inputs.py": of_cloud(AwsStackConfig, AWS),
         "clickhouse_byoc/gcp/inputs.py": of_cloud(GcpStackConfig, GCP),
     }
     return {PROJECT / name: formatted("\n".join(parts)) for name, parts in files.items()}
@@ -80,7 +82,7 @@ def field_of(model: type[Section], pattern: str) -> tuple[type[Section], str]:
 
 
 def class_name(model: type[Section]) -> str:
-    is_root = model in (StackConfig, GcpStackConfig)
+    is_root = model in (AwsStackConfig, GcpStackConfig)
     return "DeploymentArgs" if is_root else f"{model.__name__.removesuffix('Config')}ArgsDict"
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from clickhouse_byoc.infra.config import load_file
 from clickhouse_byoc.infra.config.document import from_file
-from clickhouse_byoc.infra.config.stack import Cloud, StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig, Cloud
 from tests.infra.config.documents import Document
 
 EXAMPLES = Path(__file__).parents[2] / "examples"
@@ -24,7 +24,7 @@ class Shape:
         return from_file(self.file).values
 
     @property
-    def config(self) -> StackConfig:
+    def config(self) -> AwsStackConfig:
         return load_file(self.file)
 
 

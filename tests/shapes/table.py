@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from clickhouse_byoc.infra.config.aws.node_pools import Architecture, PoolPurpose
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.platform import LoadBalancers
-from clickhouse_byoc.infra.config.stack import Cloud, StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig, Cloud
 from tests.shapes.shapes import EXAMPLES, Shape, shapes
 
 PAGE = EXAMPLES / "README.md"
@@ -95,14 +95,14 @@ def row(shape: Shape) -> str:
     )
 
 
-def network(config: StackConfig) -> str:
+def network(config: AwsStackConfig) -> str:
     whose = "new" if config.network.vpc is None else "your own"
     count = len(config.peering)
     peers = f", {count} {'peer' if count == 1 else 'peers'}" if count else ""
     return f"{whose}, {len(config.network.zones)} zones{peers}"
 
 
-def keys(config: StackConfig) -> str:
+def keys(config: AwsStackConfig) -> str:
     own = [
         name.removesuffix("_key_arn")
         for name, arn in config.encryption
@@ -112,7 +112,7 @@ def keys(config: StackConfig) -> str:
     return f"{whose}; data keys" if config.encryption.tde else whose
 
 
-def balancers(config: StackConfig) -> str:
+def balancers(config: AwsStackConfig) -> str:
     endpoints = config.endpoints
     if endpoints.domain is None:
         return "none"
@@ -123,7 +123,7 @@ def balancers(config: StackConfig) -> str:
     return " and ".join(kinds) + by
 
 
-def nodes(config: StackConfig) -> str:
+def nodes(config: AwsStackConfig) -> str:
     def kinds(purpose: PoolPurpose) -> str:
         pools = [p for p in config.cluster.node_pools if p.purpose is purpose]
         names = {Architecture.X86: "x86", Architecture.ARM: "ARM"}

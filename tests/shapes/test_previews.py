@@ -13,7 +13,7 @@ from clickhouse_byoc.components.aws.inventory import BY_THE_STACK
 from clickhouse_byoc.infra.config.aws.network import Egress
 from clickhouse_byoc.infra.config.aws.node_pools import Architecture
 from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
-from clickhouse_byoc.infra.config.stack import Cloud, StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig, Cloud
 from tests.engine import run
 from tests.engine_gcp_outputs import LOOKUPS
 from tests.infra.test_program import as_stack
@@ -49,7 +49,7 @@ def test_an_example_for_google_cloud_is_previewed(shape: Shape) -> None:
 
 
 @functools.cache
-def configs() -> tuple[StackConfig, ...]:
+def configs() -> tuple[AwsStackConfig, ...]:
     return tuple(shape.config for shape in SHAPES)
 
 
@@ -78,11 +78,11 @@ def test_every_choice_of_the_network_keys_load_balancers_and_nodes_is_shown() ->
     assert {config.cluster.autoscaling for config in seen} == set(NodeAutoscaler)
 
 
-def own_keys_of(config: StackConfig) -> list[str]:
+def own_keys_of(config: AwsStackConfig) -> list[str]:
     return [name for name, arn in config.encryption if name.endswith("key_arn") and arn]
 
 
-def public_of(config: StackConfig) -> tuple[object, ...]:
+def public_of(config: AwsStackConfig) -> tuple[object, ...]:
     return config.endpoints.public_source_ranges
 
 

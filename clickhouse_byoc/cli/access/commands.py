@@ -159,11 +159,11 @@ def change(stack: str | None, level: "Level", *, yes: bool) -> None:
 def plan_of(stack: str | None) -> "AccessPlan":
     from clickhouse_byoc.errors import InvalidRequestError
     from clickhouse_byoc.infra.aws.access.onboarding_settings import plan_access
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
     _, config = read_stack(stack)
     with usage_errors():
-        if not isinstance(config, StackConfig):
+        if not isinstance(config, AwsStackConfig):
             raise InvalidRequestError("`byoc access count` is only available for AWS.")
         return plan_access(config)[0]
 

@@ -2,11 +2,11 @@
 
 from clickhouse_byoc.infra.aws.access.changes import Entrance
 from clickhouse_byoc.infra.aws.scope import entering_roles, scope
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.permissions.aws.reading import reading_role_arn
 
 
-def entrances(config: StackConfig) -> dict[str, Entrance]:
+def entrances(config: AwsStackConfig) -> dict[str, Entrance]:
     """While access is granted. The read-only role needs cluster access to plan."""
     found = dict.fromkeys(entering_roles(config), Entrance.ADMINISTRATOR)
     if config.access.profile is None:

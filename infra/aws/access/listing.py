@@ -4,13 +4,13 @@ from typing import Any
 
 from clickhouse_byoc.infra.access.values import OperatorAccess, Permission, Role
 from clickhouse_byoc.infra.aws.access.onboarding_settings import plan_access
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan
 from clickhouse_byoc.permissions.aws.rows import Condition, Grant
 from clickhouse_byoc.permissions.phases import Phase
 
 
-def operator_access(config: StackConfig) -> OperatorAccess:
+def operator_access(config: AwsStackConfig) -> OperatorAccess:
     plan, rows = plan_access(config)
     return OperatorAccess(
         roles=tuple(Role(name=role.name, description=role.description) for role in plan.roles),

@@ -5,7 +5,7 @@ from datetime import timedelta
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.config.aws.access import RolesMadeBy
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature
 from clickhouse_byoc.permissions.aws.documents import select_rows
 from clickhouse_byoc.permissions.aws.onboarding.plan import (
@@ -17,7 +17,7 @@ from clickhouse_byoc.permissions.aws.operator import OPERATOR_ROWS
 from clickhouse_byoc.permissions.aws.rows import Grant
 
 
-def plan_access(config: StackConfig) -> tuple[AccessPlan, tuple[Grant, ...]]:
+def plan_access(config: AwsStackConfig) -> tuple[AccessPlan, tuple[Grant, ...]]:
     """The roles and policies of onboarding, and the operator's permissions."""
     choices = desired_access(config)
     if choices is None:
@@ -27,7 +27,7 @@ def plan_access(config: StackConfig) -> tuple[AccessPlan, tuple[Grant, ...]]:
     return access_plan(choices), select_rows(OPERATOR_ROWS, choices.features, choices.phases)
 
 
-def desired_access(config: StackConfig) -> OnboardingOptions | None:
+def desired_access(config: AwsStackConfig) -> OnboardingOptions | None:
     """None if nobody outside the account has access."""
     operator = scope.operator(config)
     if operator is None:

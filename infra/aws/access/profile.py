@@ -3,11 +3,11 @@
 from typing import Any
 
 from clickhouse_byoc.infra.aws.scope import config_for_removal, scope
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.permissions.aws.reading import reading_role_arn
 
 
-def profile(config: StackConfig) -> dict[str, Any] | None:
+def profile(config: AwsStackConfig) -> dict[str, Any] | None:
     """None if the program assumes its role itself."""
     access = config.access
     if access.profile is None:

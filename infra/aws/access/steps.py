@@ -16,11 +16,13 @@ from clickhouse_byoc.infra.aws.access.changes import (
 from clickhouse_byoc.infra.aws.access.cluster_roles import entrances
 from clickhouse_byoc.infra.aws.clients import clients
 from clickhouse_byoc.infra.aws.scope import scope
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.environment import Environment
 
 
-def access_steps(config: StackConfig, level: Level, environment: Environment) -> tuple[Step, ...]:
+def access_steps(
+    config: AwsStackConfig, level: Level, environment: Environment
+) -> tuple[Step, ...]:
     client = clients(config.region, environment)
     of = scope(config)
     wanted = targets(of, level, entrances(config))

@@ -7,7 +7,7 @@ from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, minor
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.aws.fixed.recorded import LOG_BUCKET, REPLICA_BUCKET, RecordedSettings
 from clickhouse_byoc.infra.config.problem import Problem
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.fixed.deletions import Holder, bucket_holder, confirmation_problems
 from clickhouse_byoc.infra.fixed.keys import key_changes
 from clickhouse_byoc.infra.fixed.refusal import NEW_STACK_REMEDY, problem
@@ -15,7 +15,7 @@ from clickhouse_byoc.infra.fixed.state import values_of
 from clickhouse_byoc.permissions.names import BucketPurpose
 
 
-def forbidden_changes(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
+def forbidden_changes(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Problem]:
     yield from identity(was, wanted)
     if wanted.is_onboarding:
         return
@@ -30,7 +30,7 @@ def forbidden_changes(was: RecordedSettings, wanted: StackConfig) -> Iterator[Pr
     yield from private_link_regions(was, wanted)
 
 
-def identity(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
+def identity(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Problem]:
     """Names of roles, buckets and the cluster contain these values."""
     for field, held, now in (
         ("name", was.name, wanted.name),
@@ -46,7 +46,7 @@ def identity(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
             )
 
 
-def vpc(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
+def vpc(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Problem]:
     own = wanted.network.vpc
     if was.made_cidr is not None and own is not None:
         yield problem(
@@ -73,7 +73,7 @@ def vpc(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
         )
 
 
-def zones(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
+def zones(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Problem]:
     """A subnet's address depends on the position of its zone, so zones can only be added at the
     end."""
     now = wanted.network.zones
@@ -90,7 +90,7 @@ def zones(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
     yield problem("network.zones", ", ".join(now), wrong, right)
 
 
-def cluster(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
+def cluster(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Problem]:
     config = wanted.cluster
     if was.service_cidr is not None and was.service_cidr != str(config.service_cidr):
         yield problem(
@@ -135,7 +135,7 @@ def skipped_version_problems(running: str, wanted: str) -> Iterator[Problem]:
         )
 
 
-def roles(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
+def roles(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Problem]:
     if was.made_roles and not scope.makes_deployment_roles(wanted):
         yield problem(
             "access.deploymentRoles",
@@ -145,7 +145,7 @@ def roles(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
         )
 
 
-def replica_key(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
+def replica_key(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Problem]:
     """A key in another region comes with another bucket."""
     replica, held = wanted.storage.backup_replica, was.replica_key
     if replica and held and held != replica.key_arn and held.split(":")[3] == replica.region:
@@ -157,7 +157,7 @@ def replica_key(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]
         )
 
 
-def optional_buckets(was: RecordedSettings, wanted: StackConfig) -> Iterator[Holder]:
+def optional_buckets(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Holder]:
     storage, name = wanted.storage, scope.scope(wanted).bucket_name
     if logs := was.buckets.get(LOG_BUCKET):
         is_kept = storage.access_logs
@@ -168,7 +168,7 @@ def optional_buckets(was: RecordedSettings, wanted: StackConfig) -> Iterator[Hol
         yield bucket_holder(copies, name(BucketPurpose.REPLICA), field, is_kept=is_kept)
 
 
-def private_link_regions(was: RecordedSettings, wanted: StackConfig) -> Iterator[Problem]:
+def private_link_regions(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Problem]:
     """The provider keeps the present regions if the program names none."""
     link = wanted.endpoints.private_link
     others = sorted(set(was.private_link_regions) - {wanted.region})

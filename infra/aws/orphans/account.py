@@ -8,14 +8,14 @@ from clickhouse_byoc.infra.aws.orphans.expected import of_onboarding
 from clickhouse_byoc.infra.aws.orphans.recorded import Resource, of_state
 from clickhouse_byoc.infra.aws.orphans.scan import scan_kinds
 from clickhouse_byoc.infra.aws.scope import scope
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan, Unknown
 from clickhouse_byoc.permissions.aws.audit import AUDIT, ORPHANS
 from clickhouse_byoc.permissions.aws.documents import document
 
 
-def scan(config: StackConfig, environment: Environment, standing: Sequence[Resource]) -> Scan:
+def scan(config: AwsStackConfig, environment: Environment, standing: Sequence[Resource]) -> Scan:
     client = clients(config.region, environment)
     if other := other_account(config, client):
         return Scan(orphans=(), unknown=(Unknown(kind="everything", why=other),))
@@ -25,7 +25,7 @@ def scan(config: StackConfig, environment: Environment, standing: Sequence[Resou
     )
 
 
-def other_account(config: StackConfig, client: ClientOf) -> str | None:
+def other_account(config: AwsStackConfig, client: ClientOf) -> str | None:
     """Why these credentials cannot inspect the deployment's account."""
     from botocore.exceptions import BotoCoreError, ClientError
 
@@ -38,6 +38,6 @@ def other_account(config: StackConfig, client: ClientOf) -> str | None:
     return f"these credentials are for account {account}, but the deployment is in {config.account}"
 
 
-def policy(config: StackConfig) -> dict[str, Any]:
+def policy(config: AwsStackConfig) -> dict[str, Any]:
     """The permissions needed to look for leftovers."""
     return document([row for row in AUDIT if row.component == ORPHANS], scope(config))

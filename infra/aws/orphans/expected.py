@@ -4,11 +4,11 @@ created them."""
 from clickhouse_byoc.infra.aws.access.onboarding_settings import desired_access
 from clickhouse_byoc.infra.aws.orphans.item import Item
 from clickhouse_byoc.infra.aws.orphans.scan import Expected, expect_nothing
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.permissions.aws.onboarding.plan import access_plan
 
 
-def of_onboarding(config: StackConfig) -> Expected:
+def of_onboarding(config: AwsStackConfig) -> Expected:
     """Roles and policies that the account's owner created for the operator; empty if this stack
     creates them itself."""
     if config.is_onboarding or config.access.role_arn is None:

@@ -9,7 +9,7 @@ from clickhouse_byoc.components.aws.addon_fit import addon_set
 from clickhouse_byoc.components.aws.eks_releases import Addon, Support, support_of, today
 from clickhouse_byoc.infra.aws.clients import ClientOf, is_emulated
 from clickhouse_byoc.infra.aws.scope import api_networks, scope
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
 from clickhouse_byoc.infra.preflight.finding import ok, problem
@@ -22,7 +22,7 @@ DOCUMENTATION = tuple(
 FIND_YOURS = "`curl https://checkip.amazonaws.com` prints the address of this machine"
 
 
-def running_version(config: StackConfig, client: ClientOf) -> str | None:
+def running_version(config: AwsStackConfig, client: ClientOf) -> str | None:
     """None if the cluster does not exist yet."""
     from botocore.exceptions import ClientError
 
@@ -35,7 +35,7 @@ def running_version(config: StackConfig, client: ClientOf) -> str | None:
     return str(found["cluster"]["version"])
 
 
-def check_version(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_version(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     """Uses the answer of AWS, because the table in this release may be outdated."""
     running = running_version(config, client)
     version = config.cluster.version.value
@@ -72,7 +72,7 @@ def day_of(version: Mapping[str, Any]) -> str:
     return str(version["endOfStandardSupportDate"])[:10]
 
 
-def check_addon_versions(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_addon_versions(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     version = config.cluster.version.value
     if not config.cluster.names_version:
         version = running_version(config, client) or version
@@ -106,14 +106,14 @@ def addon_result(
     )
 
 
-def needs_reachability_check(config: StackConfig, environment: Environment) -> bool:
+def needs_reachability_check(config: AwsStackConfig, environment: Environment) -> bool:
     """Whether `byoc up` must check this first. An unreachable API server would only show after
     EKS has created the cluster."""
     listed = config.cluster.api_public_cidrs
     return not is_emulated("EKS", environment) and (not listed or any(map(is_placeholder, listed)))
 
 
-def check_reach(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_reach(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     cluster, subject = config.cluster, "API server"
     placeholders = [str(cidr) for cidr in cluster.api_public_cidrs if is_placeholder(cidr)]
     if is_on_this_machine(client("eks").meta.endpoint_url):
@@ -134,7 +134,7 @@ def check_reach(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
         yield private_reach(config)
 
 
-def private_reach(config: StackConfig) -> CheckResult:
+def private_reach(config: AwsStackConfig) -> CheckResult:
     """For a new cluster without a public endpoint."""
     subject, inside = "API server", api_networks(config)
     if not inside:
@@ -176,11 +176,11 @@ def own_addresses() -> list[IPv4Address]:
     return [address for address in found if not (address.is_loopback or address.is_link_local)]
 
 
-def names_administrators(config: StackConfig) -> bool:
+def names_administrators(config: AwsStackConfig) -> bool:
     return bool(config.cluster.admin_role_arns) and config.access.role_arn is None
 
 
-def check_administrators(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_administrators(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     """EKS creates an access entry for the creator of a cluster, and allows one entry per role."""
     subject = "cluster.adminRoleArns"
     if not names_administrators(config) or running_version(config, client) is not None:

@@ -4,14 +4,14 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.infra.aws.clients import ClientOf
 from clickhouse_byoc.infra.aws.orphans.dns_records import in_zone
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
 from clickhouse_byoc.infra.preflight.finding import ok, problem
 
 AREA, SUBJECT = "DNS", "endpoints.hostedZoneId"
 
 
-def check_hosted_zone(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_hosted_zone(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     """external-dns ignores the zone of a parent domain, and reports no error."""
     zone, domain = config.endpoints.hosted_zone_id, config.endpoints.domain
     if zone is None:

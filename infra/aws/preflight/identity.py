@@ -7,7 +7,7 @@ from email.utils import parsedate_to_datetime
 from typing import Any
 
 from clickhouse_byoc.infra.aws.clients import ClientOf, assume_role
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult, Group
 from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
 
@@ -39,7 +39,7 @@ class Entry:
         )
 
 
-def enter(config: StackConfig, own: ClientOf) -> Entry:
+def enter(config: AwsStackConfig, own: ClientOf) -> Entry:
     from botocore.exceptions import BotoCoreError, ClientError
 
     try:
@@ -66,7 +66,7 @@ def is_session_of(role_arn: str, caller_arn: str) -> bool:
     return f"::{account_id}:assumed-role/{name}/" in caller_arn
 
 
-def account(config: StackConfig, caller: Mapping[str, Any]) -> CheckResult:
+def account(config: AwsStackConfig, caller: Mapping[str, Any]) -> CheckResult:
     if caller["Account"] == config.account:
         return ok(AREA, "account", f"{caller['Arn']} in {config.account}")
     return problem(

@@ -13,7 +13,7 @@ from clickhouse_byoc.infra.aws.preflight.key_policy import (
     as_list,
     denied_actions,
 )
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
 from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
 from clickhouse_byoc.permissions.aws.names import Scope
@@ -37,23 +37,23 @@ class OwnKey(NamedTuple):
         return f"{self.purpose.value} key {self.arn.rpartition('/')[2]}"
 
 
-def own_keys(config: StackConfig) -> Iterator[OwnKey]:
+def own_keys(config: AwsStackConfig) -> Iterator[OwnKey]:
     for purpose, arn in config.encryption.own_keys.items():
         yield OwnKey(KeyPurpose(purpose), arn, config.region)
     if replica := config.storage.backup_replica:
         yield OwnKey(KeyPurpose.REPLICA, replica.key_arn, replica.region)
 
 
-def has_own_keys(config: StackConfig) -> bool:
+def has_own_keys(config: AwsStackConfig) -> bool:
     return any(own_keys(config))
 
 
-def check_own_keys(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_own_keys(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     for key in own_keys(config):
         yield from check_key(key, config, client)
 
 
-def check_key(key: OwnKey, config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_key(key: OwnKey, config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     from botocore.exceptions import ClientError
 
     try:
@@ -167,7 +167,7 @@ def rotation(key: OwnKey, origin: str, kms: Any) -> CheckResult:
     )
 
 
-def tag(key: OwnKey, kms: Any, config: StackConfig) -> CheckResult:
+def tag(key: OwnKey, kms: Any, config: AwsStackConfig) -> CheckResult:
     if config.access.role_arn is None:
         return ok(AREA, key.subject, "used with the caller's own permissions, which require no tag")
     tags = {t["TagKey"]: t["TagValue"] for t in kms.list_resource_tags(KeyId=key.arn)["Tags"]}

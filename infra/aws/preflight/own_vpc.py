@@ -12,7 +12,7 @@ from clickhouse_byoc.infra.config.aws.interface_endpoints import (
     required_endpoints,
 )
 from clickhouse_byoc.infra.config.aws.own_vpc import OwnVpcConfig
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
 from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
 from clickhouse_byoc.permissions.names import PROVENANCE_TAG
@@ -31,7 +31,7 @@ ANYWHERE = "0.0.0.0/0"
 LIVE = frozenset({"available", "pending"})
 
 
-def check_own_vpc(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_own_vpc(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     own = config.network.vpc
     if own is None:
         return
@@ -56,7 +56,7 @@ def check_own_vpc(config: StackConfig, client: ClientOf) -> Iterator[CheckResult
     yield s3_endpoint(config, own, routes, endpoints["VpcEndpoints"])
 
 
-def addresses(config: StackConfig, own: OwnVpcConfig, vpc: ReadOnlyDocument) -> CheckResult:
+def addresses(config: AwsStackConfig, own: OwnVpcConfig, vpc: ReadOnlyDocument) -> CheckResult:
     blocks = [block["CidrBlock"] for block in vpc.get("CidrBlockAssociationSet", ())]
     if str(config.network.cidr) in {*blocks, vpc["CidrBlock"]}:
         return ok(AREA, own.id, f"has {config.network.cidr}")
@@ -259,7 +259,10 @@ def route_problems(
 
 
 def s3_endpoint(
-    config: StackConfig, own: OwnVpcConfig, routes: RouteTables, endpoints: list[ReadOnlyDocument]
+    config: AwsStackConfig,
+    own: OwnVpcConfig,
+    routes: RouteTables,
+    endpoints: list[ReadOnlyDocument],
 ) -> CheckResult:
     service = f"com.amazonaws.{config.region}.s3"
     served = {

@@ -11,7 +11,7 @@ from clickhouse_byoc.infra.config.aws.egress import Egress, HubSubnets, needs_pu
 from clickhouse_byoc.infra.config.aws.node_fit import shape
 from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
 from clickhouse_byoc.infra.config.platform import LoadBalancers
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.log_store import all_warehouses
 from clickhouse_byoc.infra.preflight.account_check import CheckResult, Group
 from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
@@ -36,7 +36,7 @@ class Quota:
     group: Group
     service: str
     code: str
-    adds: Callable[[StackConfig], int]
+    adds: Callable[[AwsStackConfig], int]
     used: Callable[[ClientOf], int]
     region: str | None = None
     """Region of quotas for the whole account; the deployment's region by default."""
@@ -82,7 +82,7 @@ def cpus_used(client: ClientOf) -> int:
     )
 
 
-def cpus_needed(config: StackConfig) -> int:
+def cpus_needed(config: AwsStackConfig) -> int:
     """One and a half times the peak of the services, or the nodes of all pools."""
     services = sum(
         service.replicas * max(service.memory_gib, service.max_memory_gib or 0) // GIB_PER_CPU
@@ -96,7 +96,7 @@ def cpus_needed(config: StackConfig) -> int:
     return max(math.ceil(services * 1.5) + SPARE_CPUS, nodes)
 
 
-def node_groups(config: StackConfig) -> int:
+def node_groups(config: AwsStackConfig) -> int:
     """One per pool, or one per zone of a pool with an autoscaler."""
     pools = config.cluster.node_pools
     if config.cluster.autoscaling is NodeAutoscaler.NONE:
@@ -104,33 +104,33 @@ def node_groups(config: StackConfig) -> int:
     return sum(len(pool.zones or config.network.zones) for pool in pools)
 
 
-def makes_vpc(config: StackConfig) -> int:
+def makes_vpc(config: AwsStackConfig) -> int:
     return 0 if config.network.vpc else 1
 
 
-def subnets(config: StackConfig) -> int:
+def subnets(config: AwsStackConfig) -> int:
     hub = config.network.hub
     dedicated = hub is not None and hub.subnets is HubSubnets.DEDICATED
     kinds = 1 + int(needs_public_subnets(config)) + int(dedicated)
     return kinds * len(config.network.zones) * makes_vpc(config)
 
 
-def internet_gateways(config: StackConfig) -> int:
+def internet_gateways(config: AwsStackConfig) -> int:
     return makes_vpc(config) * int(needs_public_subnets(config))
 
 
-def routes(config: StackConfig) -> int:
+def routes(config: AwsStackConfig) -> int:
     """Routes in a private table: the VPC, S3, egress, and each network of each peer."""
     peers = sum(len(peering.cidrs) for peering in config.peering)
     return (peers + 3) * makes_vpc(config)
 
 
-def nat_gateways(config: StackConfig) -> int:
+def nat_gateways(config: AwsStackConfig) -> int:
     per_egress = {Egress.NAT_PER_ZONE: len(config.network.zones), Egress.SINGLE_NAT: 1}
     return per_egress.get(config.network.egress, 0)
 
 
-def disk_tib(config: StackConfig) -> int:
+def disk_tib(config: AwsStackConfig) -> int:
     """Volumes of nodes and pods."""
     nodes = sum(pool.wanted_nodes * pool.volume_gib for pool in config.cluster.node_pools)
     return math.ceil((nodes + volumes_gib(config)) / GIB_PER_TIB)
@@ -143,14 +143,14 @@ def disk_tib_used(client: ClientOf) -> int:
     return math.ceil(sum(sizes_gib) / GIB_PER_TIB)
 
 
-def buckets(config: StackConfig) -> int:
+def buckets(config: AwsStackConfig) -> int:
     """Buckets for data, backups and metrics, and their access logs. Copies in another region
     count as well."""
     storage = config.storage
     return 3 + int(storage.access_logs) + int(storage.backup_replica is not None)
 
 
-def load_balancers(config: StackConfig) -> int:
+def load_balancers(config: AwsStackConfig) -> int:
     endpoints = config.endpoints
     if endpoints.domain is None:
         return 0
@@ -166,7 +166,7 @@ LOAD_BALANCER_PORTS = 2
 """Load balancers in components/kubernetes/platform/load_balancers.py."""
 
 
-def group_rules(config: StackConfig) -> int:
+def group_rules(config: AwsStackConfig) -> int:
     """Rules of the largest security group. Load balancers created by EKS add a rule per port and
     network to the group of the nodes."""
     endpoints = config.endpoints
@@ -328,7 +328,7 @@ QUOTAS = (
 )
 
 
-def check_quota(quota: Quota, config: StackConfig, client: ClientOf) -> CheckResult:
+def check_quota(quota: Quota, config: AwsStackConfig, client: ClientOf) -> CheckResult:
     adds = quota.adds(config)
     if not adds:
         return ok(AREA, quota.subject, "none needed")

@@ -9,7 +9,7 @@ from typing import Any
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.aws.clients import ClientOf
 from clickhouse_byoc.infra.aws.preflight.action_names import in_words
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.preflight.account_check import CheckResult, Group, Permission
 from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
 from clickhouse_byoc.permissions.aws.documents import select_rows
@@ -39,7 +39,7 @@ Rights = tuple[str, frozenset[Phase]]
 """A role, by its ARN, and its phases."""
 
 
-def check_rights(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_rights(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     if config.access.role_arn is None:
         yield unknown(
             AREA,
@@ -53,7 +53,7 @@ def check_rights(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]
         yield check_role(config, role_arn, phases, client)
 
 
-def roles(config: StackConfig, acting: str) -> Iterator[Rights]:
+def roles(config: AwsStackConfig, acting: str) -> Iterator[Rights]:
     """The roles that onboarding created, or a single role with another name for all phases."""
     made = phase_roles(scope.scope(config))
     if acting not in {role.arn for role in made}:
@@ -65,7 +65,7 @@ def roles(config: StackConfig, acting: str) -> Iterator[Rights]:
 
 
 def check_role(
-    config: StackConfig, role_arn: str, phases: frozenset[Phase], client: ClientOf
+    config: AwsStackConfig, role_arn: str, phases: frozenset[Phase], client: ClientOf
 ) -> CheckResult:
     name = role_arn.rpartition("/")[2]
     rows = select_rows(OPERATOR_ROWS, scope.operator_features(config), phases)

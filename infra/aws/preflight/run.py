@@ -25,17 +25,17 @@ from clickhouse_byoc.infra.aws.preflight.zones import (
     check_zones,
     may_be_closed,
 )
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult, Group
 from clickhouse_byoc.infra.preflight.finding import unknown
 from clickhouse_byoc.infra.preflight.images import check_images
 
-Look = Callable[[StackConfig, ClientOf], Iterable[CheckResult]]
-Applies = Callable[[StackConfig, Environment], bool]
+Look = Callable[[AwsStackConfig, ClientOf], Iterable[CheckResult]]
+Applies = Callable[[AwsStackConfig, Environment], bool]
 
 
-def never(config: StackConfig, environment: Environment) -> bool:
+def never(config: AwsStackConfig, environment: Environment) -> bool:
     return False
 
 
@@ -177,12 +177,12 @@ def image_check(environment: Environment) -> Check:
     )
 
 
-def check_account(config: StackConfig, environment: Environment) -> list[AccountCheck]:
+def check_account(config: AwsStackConfig, environment: Environment) -> list[AccountCheck]:
     checks = (*CHECKS, image_check(environment), RIGHTS)
     return run_preflight(config, clients(config.region, environment), environment, checks)
 
 
-def problems_before_up(config: StackConfig, environment: Environment) -> list[CheckResult]:
+def problems_before_up(config: AwsStackConfig, environment: Environment) -> list[CheckResult]:
     """Errors such as AccessDenied. Wrong credentials are reported by `up` itself."""
     checks = [check for check in CHECKS if check.before_up(config, environment)]
     if not checks:
@@ -193,7 +193,10 @@ def problems_before_up(config: StackConfig, environment: Environment) -> list[Ch
 
 
 def run_preflight(
-    config: StackConfig, own: ClientOf, environment: Environment, checks: Iterable[Check] = CHECKS
+    config: AwsStackConfig,
+    own: ClientOf,
+    environment: Environment,
+    checks: Iterable[Check] = CHECKS,
 ) -> list[AccountCheck]:
     """`own` are clients with the environment's credentials. If these cannot access the deployment's
     account, no other check runs, because it would inspect the wrong account."""
@@ -206,7 +209,7 @@ def run_preflight(
         return [*entry.checks, *found]
 
 
-def not_checked(config: StackConfig) -> AccountCheck:
+def not_checked(config: AwsStackConfig) -> AccountCheck:
     return AccountCheck(
         name="Other checks",
         action="sts:GetCallerIdentity",
@@ -215,7 +218,7 @@ def not_checked(config: StackConfig) -> AccountCheck:
     )
 
 
-def run_check(check: Check, config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def run_check(check: Check, config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     from botocore.exceptions import BotoCoreError, ClientError
 
     try:

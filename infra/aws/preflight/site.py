@@ -10,7 +10,7 @@ from clickhouse_byoc.infra.aws.preflight.identity import enter
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.config.aws.regions import zone_names
 from clickhouse_byoc.infra.config.aws.zones import FEWEST_ZONES
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.site import NewVpc, OwnVpc, Site
 from clickhouse_byoc.permissions.aws.names import Scope, partition_of
@@ -27,7 +27,7 @@ def configuration(site: Site, environment: Environment) -> Document:
     if isinstance(site.network, NewVpc) and site.network.zones:
         return guess
     config = parse(guess)
-    assert isinstance(config, StackConfig)
+    assert isinstance(config, AwsStackConfig)
     client = client_in_account(config, environment)
     if client is None:
         return guess
@@ -64,7 +64,7 @@ def provisioning_role(site: Site) -> str:
     return next(role.arn for role in phase_roles(scope) if role.phase is Phase.PROVISION)
 
 
-def client_in_account(config: StackConfig, environment: Environment) -> ClientOf | None:
+def client_in_account(config: AwsStackConfig, environment: Environment) -> ClientOf | None:
     own = clients(config.region, environment)
     entry = enter(config, own)
     if not entry.admitted:

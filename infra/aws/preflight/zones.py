@@ -7,14 +7,14 @@ from clickhouse_byoc.components.aws.zone import is_zone_id
 from clickhouse_byoc.infra.aws.clients import ClientOf
 from clickhouse_byoc.infra.config.aws.node_pools import NodePoolConfig
 from clickhouse_byoc.infra.config.aws.regions import ZONES_WITH_EKS
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
 from clickhouse_byoc.infra.preflight.finding import ok, problem
 
 AREA = "zones"
 
 
-def check_zones(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_zones(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     found = client("ec2").describe_availability_zones(AllAvailabilityZones=True)
     zones = {zone["ZoneName"]: zone for zone in found["AvailabilityZones"]}
     by_id = {zone["ZoneId"]: zone for zone in found["AvailabilityZones"]}
@@ -42,7 +42,7 @@ def zone_result(wanted: str, zones: Mapping[str, Mapping[str, str]]) -> CheckRes
     )
 
 
-def check_interface_endpoints(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_interface_endpoints(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     """An endpoint needs its AWS service in every zone, but AWS does not offer every service in
     every zone."""
     wanted = {
@@ -70,13 +70,13 @@ def check_interface_endpoints(config: StackConfig, client: ClientOf) -> Iterator
             yield ok(AREA, f"endpoint {name}", "available in every zone")
 
 
-def may_be_closed(config: StackConfig) -> bool:
+def may_be_closed(config: AwsStackConfig) -> bool:
     """Shows the zone ID, because the letters differ between accounts."""
     by_letter = not any(map(is_zone_id, config.network.zones))
     return by_letter and config.region in ZONES_WITH_EKS
 
 
-def check_instance_types(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_instance_types(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     types = sorted({t for pool in config.cluster.node_pools for t in pool.instance_types})
     offered: dict[str, set[str]] = {zone: set() for zone in config.network.zones}
     pages = (

@@ -8,12 +8,14 @@ from clickhouse_byoc.infra.aws.clients import clients
 from clickhouse_byoc.infra.aws.preflight.identity import enter
 from clickhouse_byoc.infra.aws.scope import scope
 from clickhouse_byoc.infra.aws.upgrade.plan import Pool, RunningVersions, TargetVersions, plan
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.upgrade.step import Step, UpgradeError
 
 
-def upgrade_steps(config: StackConfig, environment: Environment, version: str) -> tuple[Step, ...]:
+def upgrade_steps(
+    config: AwsStackConfig, environment: Environment, version: str
+) -> tuple[Step, ...]:
     """Reads the current versions, with the stack's access role if it has one."""
     from botocore.exceptions import BotoCoreError, ClientError
 

@@ -10,7 +10,7 @@ from clickhouse_byoc.infra.config.aws.identifiers import AccountId, Region, Role
 from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 
 class Granted(StrEnum):
@@ -152,7 +152,7 @@ class AccessConfig(Section):
     )
 
 
-def check_operator(config: "StackConfig") -> Iterator[Finding]:
+def check_operator(config: "AwsStackConfig") -> Iterator[Finding]:
     """The operator's access, and the role that applies the deployment."""
     access = config.access
     if access.operator_account is not None and access.external_id is None:
@@ -192,7 +192,7 @@ def check_operator(config: "StackConfig") -> Iterator[Finding]:
         )
 
 
-def check_role_makers(config: "StackConfig") -> Iterator[Finding]:
+def check_role_makers(config: "AwsStackConfig") -> Iterator[Finding]:
     """Exactly one stack creates the roles of nodes and pods, and it must be allowed to."""
     access = config.access
     made_here = access.deployment_roles is RolesMadeBy.DEPLOYMENT

@@ -10,12 +10,12 @@ from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, Addon
 from clickhouse_byoc.infra.config.section import Finding
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 ADDON_VERSION = re.compile(r"v\d+\.\d+\.\d+-eksbuild\.\d+")
 
 
-def check_addons(config: "StackConfig") -> Iterator[Finding]:
+def check_addons(config: "AwsStackConfig") -> Iterator[Finding]:
     """Checks each name and version, then whether all versions work together."""
     known = [addon.value for addon in Addon]
     right: dict[Addon, str] = {}

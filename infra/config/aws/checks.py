@@ -28,7 +28,7 @@ from clickhouse_byoc.infra.config.monitoring import (
 from clickhouse_byoc.infra.config.pipelines import check_pipelines
 from clickhouse_byoc.infra.config.platform import check_endpoints, check_images
 from clickhouse_byoc.infra.config.section import Finding
-from clickhouse_byoc.infra.config.stack import StackConfig, check_onboarding
+from clickhouse_byoc.infra.config.stack import AwsStackConfig, check_onboarding
 from clickhouse_byoc.infra.config.tailscale import check_tailscale
 from clickhouse_byoc.infra.config.warehouses import check_warehouses
 from clickhouse_byoc.permissions.aws.names import max_name_length
@@ -38,7 +38,7 @@ MAX_OWNER_TAGS = 40
 TAG_TEXT = re.compile(r"[\w\s.:/=+@-]*")
 
 
-def check_region(config: StackConfig) -> Iterator[Finding]:
+def check_region(config: AwsStackConfig) -> Iterator[Finding]:
     if config.region not in REGION_ZONES:
         yield Finding(("region",), "is not a public AWS region", nearest_regions(config.region))
     elif len(config.name) > max_name_length(config.region):
@@ -51,7 +51,7 @@ def check_region(config: StackConfig) -> Iterator[Finding]:
         )
 
 
-def check_tags(config: StackConfig) -> Iterator[Finding]:
+def check_tags(config: AwsStackConfig) -> Iterator[Finding]:
     if len(config.tags) > MAX_OWNER_TAGS:
         yield Finding(
             ("tags",),
@@ -76,7 +76,7 @@ def check_tags(config: StackConfig) -> Iterator[Finding]:
             )
 
 
-CHECKS: tuple[Callable[[StackConfig], Iterator[Finding]], ...] = (
+CHECKS: tuple[Callable[[AwsStackConfig], Iterator[Finding]], ...] = (
     check_region,
     check_onboarding,
     check_tags,

@@ -9,7 +9,7 @@ from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
 from clickhouse_byoc.infra.config.section import Finding
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 
 class InterfaceEndpoint(StrEnum):
@@ -26,12 +26,12 @@ class InterfaceEndpoint(StrEnum):
     STS = "sts"
 
 
-def always(config: "StackConfig") -> bool:
+def always(config: "AwsStackConfig") -> bool:
     del config
     return True
 
 
-def never(config: "StackConfig") -> bool:
+def never(config: "AwsStackConfig") -> bool:
     del config
     return False
 
@@ -40,7 +40,7 @@ def never(config: "StackConfig") -> bool:
 class Row:
     service: InterfaceEndpoint
     serves: str
-    needed: Callable[["StackConfig"], bool] = always
+    needed: Callable[["AwsStackConfig"], bool] = always
     """Whether a deployment without egress needs this endpoint to work."""
 
 
@@ -74,11 +74,11 @@ ENDPOINTS = (
 )
 
 
-def required_endpoints(config: "StackConfig") -> tuple[InterfaceEndpoint, ...]:
+def required_endpoints(config: "AwsStackConfig") -> tuple[InterfaceEndpoint, ...]:
     return tuple(row.service for row in ENDPOINTS if row.needed(config))
 
 
-def check_interface_endpoints(config: "StackConfig") -> Iterator[Finding]:
+def check_interface_endpoints(config: "AwsStackConfig") -> Iterator[Finding]:
     endpoints = config.network.interface_endpoints
     for index, endpoint in enumerate(endpoints):
         if endpoint in endpoints[:index]:

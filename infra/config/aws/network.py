@@ -14,7 +14,7 @@ from clickhouse_byoc.infra.config.cidr import Cidr, private_network
 from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, wrong
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 SERVICE_NETWORKS = (IPv4Network("172.20.0.0/16"), IPv4Network("10.100.0.0/16"))
 """The ranges that EKS itself chooses from."""
@@ -76,7 +76,7 @@ class NetworkConfig(Section):
     )
 
 
-def check_service_cidr(config: "StackConfig") -> Iterator[Finding]:
+def check_service_cidr(config: "AwsStackConfig") -> Iterator[Finding]:
     if config.cluster.service_cidr.overlaps(config.network.cidr):
         apart = next(each for each in SERVICE_NETWORKS if not each.overlaps(config.network.cidr))
         yield Finding(

@@ -10,7 +10,7 @@ from clickhouse_byoc.infra.config.logs import check_log_store_fits
 from clickhouse_byoc.infra.config.section import Finding
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 GIB_PER_CPU = {"c": 2, "m": 4, "r": 8}
 CPUS = {"medium": 1, "large": 2, "xlarge": 4}
@@ -38,7 +38,7 @@ def shape(instance_type: str) -> Shape | None:
     return Shape(cpus=cpus, gib=cpus * GIB_PER_CPU[family])
 
 
-def largest_replica_gib(config: "StackConfig") -> int | None:
+def largest_replica_gib(config: "AwsStackConfig") -> int | None:
     """None if it is unknown for a pool."""
     shapes = [
         shape(instance_type)
@@ -52,7 +52,7 @@ def largest_replica_gib(config: "StackConfig") -> int | None:
     return max(found.largest_replica_gib for found in known)
 
 
-def check_node_fit(config: "StackConfig") -> Iterator[Finding]:
+def check_node_fit(config: "AwsStackConfig") -> Iterator[Finding]:
     largest = largest_replica_gib(config)
     if largest is None:
         return

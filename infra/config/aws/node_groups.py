@@ -9,12 +9,12 @@ from clickhouse_byoc.infra.config.section import Finding
 from clickhouse_byoc.permissions.aws.names import Scope
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 MAX_GROUP_NAME_LENGTH = 63
 
 
-def check_node_groups(config: "StackConfig") -> Iterator[Finding]:
+def check_node_groups(config: "AwsStackConfig") -> Iterator[Finding]:
     """A pool becomes one node group, or one per zone with an autoscaler."""
     if config.is_onboarding:
         return

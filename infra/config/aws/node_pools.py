@@ -14,7 +14,7 @@ from clickhouse_byoc.infra.config.node_pools import TaintEffect as TaintEffect
 from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, wrong
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 
 class Replacement(StrEnum):
@@ -136,7 +136,7 @@ DEFAULT_POOLS = (
 )
 
 
-def check_pools(config: "StackConfig") -> Iterator[Finding]:
+def check_pools(config: "AwsStackConfig") -> Iterator[Finding]:
     if config.is_onboarding:
         return
     pools = config.cluster.node_pools
@@ -165,7 +165,7 @@ def _check_nodes(pool: NodePoolConfig, path: tuple[str | int, ...]) -> Iterator[
 
 
 def _check_pool(
-    config: "StackConfig", pool: NodePoolConfig, path: tuple[str | int, ...]
+    config: "AwsStackConfig", pool: NodePoolConfig, path: tuple[str | int, ...]
 ) -> Iterator[Finding]:
     for position, instance_type in enumerate(pool.instance_types):
         if architecture(instance_type) is not pool.architecture:

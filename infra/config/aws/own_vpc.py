@@ -8,7 +8,7 @@ from pydantic import AfterValidator, Field
 from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 VpcId = Annotated[
     str,
@@ -46,7 +46,7 @@ class OwnVpcConfig(Section):
     )
 
 
-def check_own_vpc(config: "StackConfig") -> Iterator[Finding]:
+def check_own_vpc(config: "AwsStackConfig") -> Iterator[Finding]:
     network = config.network
     if config.is_onboarding:
         return
@@ -63,7 +63,7 @@ def check_own_vpc(config: "StackConfig") -> Iterator[Finding]:
     yield from subnets_of_zones(config)
 
 
-def check_owner_settings(config: "StackConfig") -> Iterator[Finding]:
+def check_owner_settings(config: "AwsStackConfig") -> Iterator[Finding]:
     network, also = config.network, (("network", "vpc"),)
     if network.egress.value != OWN_EGRESS:
         yield Finding(
@@ -95,7 +95,7 @@ def check_owner_settings(config: "StackConfig") -> Iterator[Finding]:
         )
 
 
-def subnets_of_zones(config: "StackConfig") -> Iterator[Finding]:
+def subnets_of_zones(config: "AwsStackConfig") -> Iterator[Finding]:
     network = config.network
     assert network.vpc is not None
     zones, also = network.zones, (("network", "zones"),)

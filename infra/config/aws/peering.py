@@ -13,7 +13,7 @@ from clickhouse_byoc.infra.config.networks import TAILNET, UsedRange, overlaps
 from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 PeeringName = Annotated[
     str,
@@ -94,7 +94,7 @@ class PeeringConfig(Section):
     )
 
 
-def check_peering(config: "StackConfig") -> Iterator[Finding]:
+def check_peering(config: "AwsStackConfig") -> Iterator[Finding]:
     """AWS cannot route between overlapping networks, and would fail in the middle of an update."""
     yield from check_duplicates(config)
     yield from accepters(config)
@@ -113,7 +113,7 @@ def check_peering(config: "StackConfig") -> Iterator[Finding]:
     yield from overlaps(taken, {"peering"})
 
 
-def check_duplicates(config: "StackConfig") -> Iterator[Finding]:
+def check_duplicates(config: "AwsStackConfig") -> Iterator[Finding]:
     names = [peering.name for peering in config.peering]
     vpcs = [peering.vpc_id for peering in config.peering]
     for index, (name, vpc) in enumerate(zip(names, vpcs, strict=True)):
@@ -127,7 +127,7 @@ def check_duplicates(config: "StackConfig") -> Iterator[Finding]:
             )
 
 
-def accepters(config: "StackConfig") -> Iterator[Finding]:
+def accepters(config: "AwsStackConfig") -> Iterator[Finding]:
     for index, peering in enumerate(config.peering):
         owner = peering.account or config.account
         if peering.accepter is None or peering.accepter.role_arn.split(":")[4] == owner:

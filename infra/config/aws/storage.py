@@ -11,7 +11,7 @@ from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, nearest_regio
 from clickhouse_byoc.infra.config.section import Finding, Section
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 
 class Removal(StrEnum):
@@ -69,7 +69,7 @@ class StorageConfig(Section):
     )
 
 
-def check_storage(config: "StackConfig") -> Iterator[Finding]:
+def check_storage(config: "AwsStackConfig") -> Iterator[Finding]:
     storage, backup_days = config.storage, config.retention.backup_days
     also = (("retention", "backupDays"),)
     if storage.backup_archive_days is not None and storage.backup_archive_days >= backup_days:
@@ -135,7 +135,7 @@ def _check_infrequent(storage: StorageConfig, backup_days: int) -> Iterator[Find
         )
 
 
-def _check_replica(config: "StackConfig") -> Iterator[Finding]:
+def _check_replica(config: "AwsStackConfig") -> Iterator[Finding]:
     replica, access = config.storage.backup_replica, config.access
     if replica is None:
         return

@@ -15,12 +15,12 @@ from clickhouse_byoc.infra.config.aws.regions import (
 from clickhouse_byoc.infra.config.section import Finding
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 FEWEST_ZONES, MOST_ZONES = 3, 6
 
 
-def check_zones(config: "StackConfig") -> Iterator[Finding]:
+def check_zones(config: "AwsStackConfig") -> Iterator[Finding]:
     zones, region = config.network.zones, config.region
     if config.is_onboarding or region not in REGION_ZONES:
         return

@@ -9,7 +9,7 @@ import pulumi
 from clickhouse_byoc.infra.aws import program as aws
 from clickhouse_byoc.infra.aws.layers import create_layers
 from clickhouse_byoc.infra.aws.network_layer import create_network
-from clickhouse_byoc.infra.config import StackConfig, load_file, parse
+from clickhouse_byoc.infra.config import AwsStackConfig, load_file, parse
 from clickhouse_byoc.infra.deploying import deploy
 from tests.engine import Run, run
 from tests.infra.config.documents import GOOD, ONBOARDING, Document, changed
@@ -17,7 +17,7 @@ from tests.infra.config.documents import GOOD, ONBOARDING, Document, changed
 PROJECT = Path(__file__).resolve().parents[3]
 
 
-def deployed(config: StackConfig, *, preview: bool = False) -> Run:
+def deployed(config: AwsStackConfig, *, preview: bool = False) -> Run:
     return run(lambda: deploy(config), preview=preview)
 
 

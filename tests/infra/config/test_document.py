@@ -9,7 +9,7 @@ from clickhouse_byoc.infra.config import ConfigError, load, load_file, parse
 from clickhouse_byoc.infra.config.document import SECRET_FIELDS, from_stack
 from clickhouse_byoc.infra.config.node_autoscaler import deprecation_warnings
 from clickhouse_byoc.infra.config.section import Secret
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from tests.engine import run
 from tests.infra.config.documents import GOOD
 
@@ -34,7 +34,7 @@ config:
 
 
 def test_the_stack_of_a_program_is_read() -> None:
-    seen: list[StackConfig] = []
+    seen: list[AwsStackConfig] = []
     run(lambda: seen.append(load()), config=RAW | {"aws:region": "eu-west-1"})
     assert seen[0].warehouses[0].services[1].name == "reports"
 
@@ -77,7 +77,7 @@ def test_a_file_that_is_not_there_is_refused(tmp_path: Path) -> None:
 def test_every_secret_field_of_the_models_is_read_as_one() -> None:
     secret = {
         (section.alias, field.alias)
-        for section in StackConfig.model_fields.values()
+        for section in AwsStackConfig.model_fields.values()
         for field in getattr(section.annotation, "model_fields", {}).values()
         if Secret.__name__ in repr(field.annotation)
     }

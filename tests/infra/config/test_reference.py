@@ -8,7 +8,7 @@ from pydantic.fields import FieldInfo
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.reference import json_schema, markdown, rows
 from clickhouse_byoc.infra.config.section import Section
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from tests.infra.config.documents import GOOD, Document
 from tests.infra.config.gcp_documents import GOOD_GCP
 
@@ -72,7 +72,7 @@ def test_the_schema_is_one_of_a_stack_file() -> None:
     aws, gcp = json_schema()["properties"]["config"]["anyOf"]
     assert {"byoc:name", "byoc:region", "byoc:account"} == set(aws["required"])
     assert {"byoc:name", "byoc:region", "byoc:project", "byoc:cloud"} == set(gcp["required"])
-    for model, schema in ((StackConfig, aws), (GcpStackConfig, gcp)):
+    for model, schema in ((AwsStackConfig, aws), (GcpStackConfig, gcp)):
         keys = {f"byoc:{field.alias}" for field in model.model_fields.values()}
         assert keys == set(schema["properties"])
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.infra.config import ConfigError, StackConfig, load_file
+from clickhouse_byoc.infra.config import AwsStackConfig, ConfigError, load_file
 from clickhouse_byoc.infra.config.document import from_file, from_stack, literal_texts
 from clickhouse_byoc.infra.config.parsing import parse
 
@@ -33,7 +33,7 @@ def written(folder: Path, text: str | bytes) -> Path:
     return file
 
 
-def read(folder: Path, text: str | bytes) -> StackConfig:
+def read(folder: Path, text: str | bytes) -> AwsStackConfig:
     return load_file(written(folder, text))
 
 

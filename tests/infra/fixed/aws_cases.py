@@ -1,6 +1,6 @@
 """Deployments on AWS, and other values for the keys of their stack files."""
 
-from clickhouse_byoc.infra.config import StackConfig
+from clickhouse_byoc.infra.config import AwsStackConfig
 from tests.infra.config.documents import GOOD, ONBOARDING, OWN_VPC, Document
 from tests.infra.config.gcp_documents import GOOD_GCP
 from tests.infra.fixed.changes import UNSET, Cases, Edits
@@ -56,7 +56,7 @@ def another_stack(document: Document) -> Edits:
 
 
 CASES = Cases(
-    model=StackConfig,
+    model=AwsStackConfig,
     deployed={
         "created": CREATED,
         "brought": BROUGHT,

@@ -13,7 +13,7 @@ from clickhouse_byoc.infra.aws.clients import ClientOf, clients
 from clickhouse_byoc.infra.aws.preflight.identity import clock, enter
 from clickhouse_byoc.infra.aws.preflight.run import CHECKS, Look, run_preflight
 from clickhouse_byoc.infra.config import parse
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
 from clickhouse_byoc.infra.preflight.finding import ok
 from tests.infra.aws.preflight.account import client_of, refusal
@@ -55,7 +55,7 @@ def test_an_access_role_is_tried_with_its_external_id() -> None:
 def test_with_an_access_role_every_check_looks_at_the_roles_account() -> None:
     asked = []
 
-    def look_for_account(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+    def look_for_account(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
         asked.append(client("sts").get_caller_identity()["Account"])
         yield ok("zones", "zones", "there")
 
@@ -64,7 +64,7 @@ def test_with_an_access_role_every_check_looks_at_the_roles_account() -> None:
 
 
 def test_without_a_way_into_the_account_nothing_else_is_looked_at() -> None:
-    def fail(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+    def fail(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
         raise AssertionError("these credentials are of another account")
 
     *_, last = looked(GOOD, fail)

@@ -20,7 +20,7 @@ from clickhouse_byoc.infra.aws.clients import clients
 from clickhouse_byoc.infra.aws.preflight.key_policy import Caller, UnclearPolicyError, allows
 from clickhouse_byoc.infra.aws.preflight.own_keys import OwnKey, check_own_keys, policy_results
 from clickhouse_byoc.infra.config import parse
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.preflight import before_up
 from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
 from clickhouse_byoc.permissions.aws.names import Scope
@@ -152,12 +152,12 @@ def make_key(policy: Document | None = None, *, rotated: bool = True, **more: An
     return arn
 
 
-def config_with(arn: str, purpose: str = "buckets") -> StackConfig:
+def config_with(arn: str, purpose: str = "buckets") -> AwsStackConfig:
     own = arn.split(":")[4]
     return parse(changed(f"encryption.{purpose}KeyArn", arn, {**GOOD, "account": own}))
 
 
-def looked_at(config: StackConfig) -> list[CheckResult]:
+def looked_at(config: AwsStackConfig) -> list[CheckResult]:
     return list(check_own_keys(config, clients(REGION, os.environ)))
 
 

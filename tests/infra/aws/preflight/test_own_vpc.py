@@ -9,7 +9,7 @@ import pytest
 
 from clickhouse_byoc.infra.aws.preflight.own_vpc import check_own_vpc
 from clickhouse_byoc.infra.config import parse
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
 from tests.infra.aws.preflight.account import REGION, ZONES, client_of
 from tests.infra.config.documents import GOOD, own_vpc
@@ -31,7 +31,7 @@ class Made:
     internet: str
     s3: str
 
-    def config(self) -> StackConfig:
+    def config(self) -> AwsStackConfig:
         document = own_vpc(
             "vpc",
             {"id": self.vpc, "privateSubnets": self.private, "publicSubnets": self.public},
