@@ -40,7 +40,7 @@ MOVED = {
     "control.operations.service_creation": "operations.services.creation",
     "control.operations.service_health": "operations.services.health",
     "control.operations.service_logs": "operations.services.logs",
-    "control.operations.service_names": "operations.services.names",
+    "control.operations.service_names": "operations.services.creation",
     "control.operations.service_queries": "operations.services.queries",
     "control.operations.service_rules": "operations.services.rules",
     "control.operations.service_scaling": "operations.services.scaling",
@@ -70,6 +70,29 @@ RENAMED = {
         "stack_defaults": "operations.projects.files:stack_defaults",
         "stack_facts": "infra.stack_facts:stack_facts",
         "write_program": "operations.projects.files:write_program",
+    },
+    "control.operations.backup_view": {"sized": "operations.backups.view:format_bytes"},
+    "control.operations.deployments.environment": {
+        "applied": "operations.deployments.environment:with_variables"
+    },
+    "control.operations.deployments.pending_plan": {
+        "Fate": "infra.pending.plan:LookupStatus",
+        "Settling": "infra.pending.plan:RecoveryPlan",
+        "Sight": "infra.pending.plan:LookupResult",
+    },
+    "control.operations.deployments.unrecorded": {
+        "take_in_lost": "operations.deployments.unrecorded:import_unrecorded"
+    },
+    "control.operations.verification.ownership": {
+        "Owned": "operations.verification.ownership:OwnedObject"
+    },
+    "control.operations.pod_logs": {"merged": "operations.pod_logs:merge_streams"},
+    "control.operations.redaction": {"redacted": "operations.redaction:redact"},
+    "control.operations.service_state": {
+        "deleted": "operations.services.state:is_deleted",
+        "idle": "operations.services.state:is_idle",
+        "running": "operations.services.state:is_running",
+        "stopped": "operations.services.state:is_stopped",
     },
 }
 """Classes and functions that have another name or module, as `module:name`, by earlier module."""

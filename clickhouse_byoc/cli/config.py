@@ -30,7 +30,7 @@ app = typer.Typer(
     add_completion=False,
 )
 
-BAD_CONFIG = 2
+EXIT_BAD_CONFIG = 2
 
 
 @app.command()
@@ -63,7 +63,7 @@ def check(
     from clickhouse_byoc.infra.config import load_file
     from clickhouse_byoc.infra.config.document import from_file
     from clickhouse_byoc.infra.config.file_problems import configuration_problems
-    from clickhouse_byoc.infra.config.node_autoscaler import older_words
+    from clickhouse_byoc.infra.config.node_autoscaler import deprecation_warnings
     from clickhouse_byoc.infra.config.notes import notes
 
     failed = False
@@ -73,10 +73,13 @@ def check(
             typer.echo(found, err=True)
             continue
         typer.echo(f"{path.name}: ok")
-        for words in (*older_words(from_file(path).values), *notes(load_file(path), today())):
+        for words in (
+            *deprecation_warnings(from_file(path).values),
+            *notes(load_file(path), today()),
+        ):
             typer.echo(f"{path.name}: {words}", err=True)
     if failed:
-        raise typer.Exit(BAD_CONFIG)
+        raise typer.Exit(EXIT_BAD_CONFIG)
 
 
 def read_stack(stack: str | None) -> tuple[Path, "AnyConfig"]:
@@ -88,7 +91,7 @@ def read_stack(stack: str | None) -> tuple[Path, "AnyConfig"]:
         return file, load_file(file)
     except ConfigError as error:
         typer.echo(str(error), err=True)
-        raise typer.Exit(BAD_CONFIG) from None
+        raise typer.Exit(EXIT_BAD_CONFIG) from None
 
 
 @contextmanager
@@ -100,7 +103,7 @@ def usage_errors() -> Iterator[None]:
         yield
     except InvalidRequestError as error:
         typer.echo(error.problem, err=True)
-        raise typer.Exit(BAD_CONFIG) from None
+        raise typer.Exit(EXIT_BAD_CONFIG) from None
 
 
 def stack_file(stack: str | None, folder: Path) -> Path:

@@ -12,11 +12,7 @@ from typing import TYPE_CHECKING, Any
 from clickhouse_byoc.cli import kube_token
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.local_environment import find_local_environment, stack_of
-from clickhouse_byoc.operations.deployments.environment import with_variables
-from clickhouse_byoc.operations.deployments.library_stacks import (
-    DEPLOYMENT_VARIABLE,
-    component_state,
-)
+from clickhouse_byoc.operations.deployments.environment import DEPLOYMENT_VARIABLE, with_variables
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.access.requests import AccessRequests
@@ -85,7 +81,7 @@ def cluster_of_stack(stack: str | None) -> Cluster:
     found = read_stack(stack)
     if found.kubeconfig is None:
         raise no_cluster(found.name)
-    return signed_in(found.kubeconfig, found.name)
+    return connect_with_token(found.kubeconfig, found.name)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -97,12 +93,13 @@ class RecordedStack:
 
 
 def read_stack(stack: str | None, modules: Sequence[str] = ()) -> RecordedStack:
-    """While Pulumi exports the state, imports the modules and what `signed_in` needs, which takes
-    about as long."""
+    """While Pulumi exports the state, imports the modules and what `connect_with_token` needs,
+    which takes about as long."""
     from concurrent.futures import ThreadPoolExecutor
 
     from clickhouse_byoc.cli.stack import choose_and_export
     from clickhouse_byoc.operations.deployments.deployment import kubeconfig_of
+    from clickhouse_byoc.operations.deployments.library_stacks import component_state
 
     with ThreadPoolExecutor(1) as thread:
         export = thread.submit(choose_and_export, stack)
@@ -115,7 +112,7 @@ def read_stack(stack: str | None, modules: Sequence[str] = ()) -> RecordedStack:
     return RecordedStack(name=name, state=state, kubeconfig=kubeconfig)
 
 
-def signed_in(kubeconfig: str, stack: str) -> Cluster:
+def connect_with_token(kubeconfig: str, stack: str) -> Cluster:
     from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 
     cluster = cluster_from_text(kubeconfig, stack)

@@ -5,9 +5,7 @@ import json
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 
-from clickhouse_byoc.contract import service_schema, warehouse_schema
 from clickhouse_byoc.contract.backup_record import plan_from
-from clickhouse_byoc.contract.defaults import with_defaults
 from clickhouse_byoc.contract.documents import DRAFT, ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_ensemble import ensemble_from
 from clickhouse_byoc.contract.keeper_recovery import recovery_from
@@ -43,6 +41,9 @@ from clickhouse_byoc.contract.scaling import (
     Policy,
     ScheduleRule,
 )
+from clickhouse_byoc.contract.schemas import service as service_schema
+from clickhouse_byoc.contract.schemas import warehouse as warehouse_schema
+from clickhouse_byoc.contract.schemas.defaults import with_defaults
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.contract.unreadable import parser
 from clickhouse_byoc.contract.verification import run_of
@@ -143,7 +144,7 @@ def service_from(document: ReadOnlyDocument) -> Service:
         access=Access(spec["access"]),
         desired=Desired(spec["desired"]),
         replicas=spec["replicas"],
-        size=Size(units=within_bounds(memory) // UNIT_GIB),
+        size=Size(units=bounded_memory_gib(memory) // UNIT_GIB),
         smallest=Size(units=memory["minGib"] // UNIT_GIB),
         largest=Size(units=memory["maxGib"] // UNIT_GIB),
         asked_size=Size(units=memory["gib"] // UNIT_GIB) if "gib" in memory else None,
@@ -166,7 +167,7 @@ def service_from(document: ReadOnlyDocument) -> Service:
     )
 
 
-def within_bounds(memory: ReadOnlyDocument) -> int:
+def bounded_memory_gib(memory: ReadOnlyDocument) -> int:
     """Bounds apply at once, no matter who chose the size."""
     wanted: int = memory.get("gib", memory["minGib"])
     return int(min(max(wanted, memory["minGib"]), memory["maxGib"]))

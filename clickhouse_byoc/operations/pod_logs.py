@@ -12,11 +12,11 @@ from datetime import timedelta
 from heapq import merge
 from typing import TypeVar
 
-from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.documents import UNKNOWN, Document
 from clickhouse_byoc.contract.log_levels import NAMED_LEVEL, SHORT
 from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
 from clickhouse_byoc.operations.cluster import POD, Cluster
-from clickhouse_byoc.operations.services.view import UNKNOWN, ServiceView
+from clickhouse_byoc.operations.services.view import ServiceView
 
 CONTAINER_ANNOTATION = "kubectl.kubernetes.io/default-container"
 Item = TypeVar("Item")
@@ -76,12 +76,12 @@ def new_lines(
     last = {line.replica: line.time for line in known}
     first = known[0].time if known else ""
 
-    def following(rid: str, pod: Document) -> Iterator[LogLine]:
+    def follow(rid: str, pod: Document) -> Iterator[LogLine]:
         for line in timed_lines(cluster, rid, pod, query, follow=True):
             if line.time > last.get(rid, first):
                 yield line
 
-    return merged([following(rid, pod) for rid, pod in pods.items()])
+    return merge_streams([follow(rid, pod) for rid, pod in pods.items()])
 
 
 def timed_lines(
@@ -102,7 +102,7 @@ def timed_lines(
             yield LogLine(time=time, replica=rid, text=text)
 
 
-def merged(streams: Sequence[Iterator[Item]]) -> Iterator[Item]:
+def merge_streams(streams: Sequence[Iterator[Item]]) -> Iterator[Item]:
     """Yields items as they arrive until every stream has ended."""
     items: queue.SimpleQueue[tuple[Item] | Exception | None] = queue.SimpleQueue()
 

@@ -8,47 +8,47 @@ from clickhouse_byoc.infra.access.values import Level, OperatorAccess
 from clickhouse_byoc.infra.access.values import Step as AccessStep
 from clickhouse_byoc.infra.clouds import Program, Resource
 from clickhouse_byoc.infra.config.problem import Problem
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan
-from clickhouse_byoc.infra.pending.plan import Pending, Sight
+from clickhouse_byoc.infra.pending.plan import LookupResult, Pending
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
 from clickhouse_byoc.infra.site import Site
 from clickhouse_byoc.infra.stack_form import StackForm
 from clickhouse_byoc.infra.upgrade.step import Step
 
 
-def provider(config: StackConfig) -> Any:
+def provider(config: AwsStackConfig) -> Any:
     from clickhouse_byoc.infra.aws.provider import aws_provider
 
     return aws_provider(config)
 
 
-def program() -> Program[StackConfig]:
+def program() -> Program[AwsStackConfig]:
     from clickhouse_byoc.infra.aws.program import deploy
 
     return deploy
 
 
-def onboard(config: StackConfig) -> None:
+def onboard(config: AwsStackConfig) -> None:
     from clickhouse_byoc.infra.aws.program import onboard
 
     onboard(config)
 
 
-def taking_down(config: StackConfig) -> StackConfig:
-    from clickhouse_byoc.infra.aws.scope import taking_down
+def config_for_removal(config: AwsStackConfig) -> AwsStackConfig:
+    from clickhouse_byoc.infra.aws.scope import config_for_removal
 
-    return taking_down(config)
+    return config_for_removal(config)
 
 
-def profile(config: StackConfig) -> dict[str, Any] | None:
+def profile(config: AwsStackConfig) -> dict[str, Any] | None:
     from clickhouse_byoc.infra.aws.access.profile import profile
 
     return profile(config)
 
 
-def operator_access(config: StackConfig) -> OperatorAccess:
+def operator_access(config: AwsStackConfig) -> OperatorAccess:
     from clickhouse_byoc.infra.aws.access.listing import operator_access
 
     return operator_access(config)
@@ -60,24 +60,24 @@ def permission_reader() -> str:
     return READER
 
 
-def onboarding_template(config: StackConfig, tool: str) -> dict[str, Any]:
+def onboarding_template(config: AwsStackConfig, tool: str) -> dict[str, Any]:
     from clickhouse_byoc.infra.aws.access.templates import onboarding_template
 
     return onboarding_template(config, tool)
 
 
 def access_steps(
-    config: StackConfig, level: Level, environment: Environment
+    config: AwsStackConfig, level: Level, environment: Environment
 ) -> tuple[AccessStep, ...]:
     from clickhouse_byoc.infra.aws.access.steps import access_steps
 
     return access_steps(config, level, environment)
 
 
-def preflight(config: StackConfig, environment: Environment) -> list[AccountCheck]:
-    from clickhouse_byoc.infra.aws.preflight.run import look_at_account
+def preflight(config: AwsStackConfig, environment: Environment) -> list[AccountCheck]:
+    from clickhouse_byoc.infra.aws.preflight.run import check_account
 
-    return look_at_account(config, environment)
+    return check_account(config, environment)
 
 
 def stack_form() -> StackForm:
@@ -98,42 +98,48 @@ def configuration(site: Site, environment: Environment) -> dict[str, Any]:
     return configuration(site, environment)
 
 
-def problems_before_up(config: StackConfig, environment: Environment) -> list[CheckResult]:
+def problems_before_up(config: AwsStackConfig, environment: Environment) -> list[CheckResult]:
     from clickhouse_byoc.infra.aws.preflight.run import problems_before_up
 
     return problems_before_up(config, environment)
 
 
-def leftovers(config: StackConfig, environment: Environment, standing: Sequence[Resource]) -> Scan:
+def leftovers(
+    config: AwsStackConfig, environment: Environment, standing: Sequence[Resource]
+) -> Scan:
     from clickhouse_byoc.infra.aws.orphans.account import scan
 
     return scan(config, environment, standing)
 
 
-def rights_for_leftovers(config: StackConfig) -> dict[str, Any]:
+def rights_for_leftovers(config: AwsStackConfig) -> dict[str, Any]:
     from clickhouse_byoc.infra.aws.orphans.account import policy
 
     return policy(config)
 
 
-def pending(
-    creates: Sequence[Pending], config: StackConfig, environment: Environment, *, leaving: bool
-) -> dict[str, Sight]:
-    from clickhouse_byoc.infra.aws.pending.find import found
-    from clickhouse_byoc.infra.aws.scope import taking_down
+def look_up_pending(
+    creates: Sequence[Pending], config: AwsStackConfig, environment: Environment, *, leaving: bool
+) -> dict[str, LookupResult]:
+    from clickhouse_byoc.infra.aws.pending.find import look_up_pending
+    from clickhouse_byoc.infra.aws.scope import config_for_removal
 
-    return found(creates, config, taking_down(config) if leaving else config, environment)
-
-
-def fixed_changes(standing: Iterable[Resource], config: StackConfig) -> tuple[Problem, ...]:
-    from clickhouse_byoc.infra.aws.fixed.fields import changed
-    from clickhouse_byoc.infra.aws.fixed.recorded import recorded
-
-    was = recorded(standing)
-    return () if was is None else tuple(changed(was, config))
+    return look_up_pending(
+        creates, config, config_for_removal(config) if leaving else config, environment
+    )
 
 
-def upgrade_steps(config: StackConfig, environment: Environment, version: str) -> tuple[Step, ...]:
+def fixed_changes(standing: Iterable[Resource], config: AwsStackConfig) -> tuple[Problem, ...]:
+    from clickhouse_byoc.infra.aws.fixed.fields import forbidden_changes
+    from clickhouse_byoc.infra.aws.fixed.recorded import recorded_settings
+
+    was = recorded_settings(standing)
+    return () if was is None else tuple(forbidden_changes(was, config))
+
+
+def upgrade_steps(
+    config: AwsStackConfig, environment: Environment, version: str
+) -> tuple[Step, ...]:
     from clickhouse_byoc.infra.aws.upgrade.running import upgrade_steps
 
     return upgrade_steps(config, environment, version)

@@ -12,7 +12,7 @@ from clickhouse_byoc.infra.config.section import Finding, Secret, SecretText, Se
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 
 def _webhook(value: Secret) -> Secret:
@@ -23,15 +23,15 @@ def _webhook(value: Secret) -> Secret:
     return value
 
 
-FEWEST_TOKEN_LETTERS = 24
+MIN_TOKEN_LENGTH = 24
 
 
 def _tokens(value: Secret) -> Secret:
     tokens = None if value.text is None else value.text.split()
-    if tokens is not None and (not tokens or min(map(len, tokens)) < FEWEST_TOKEN_LETTERS):
+    if tokens is not None and (not tokens or min(map(len, tokens)) < MIN_TOKEN_LENGTH):
         raise wrong(
             "has a token that could be guessed",
-            f"Use at least {FEWEST_TOKEN_LETTERS} random letters, such as: openssl rand -hex 24",
+            f"Use at least {MIN_TOKEN_LENGTH} random letters, such as: openssl rand -hex 24",
         )
     return value
 
@@ -171,7 +171,7 @@ def check_scrape_tokens(config: "AnyConfig") -> Iterator[Finding]:
         )
 
 
-def check_telemetry(config: "StackConfig") -> Iterator[Finding]:
+def check_telemetry(config: "AwsStackConfig") -> Iterator[Finding]:
     """The permissions of the pods allow them to assume only these roles of the operator."""
     monitoring, operator = config.monitoring, config.access.operator_account
     for name, role_arn, suffix in (

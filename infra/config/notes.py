@@ -7,22 +7,22 @@ from clickhouse_byoc.components.aws.eks_releases import Support, release_of, sup
 from clickhouse_byoc.components.kubernetes.names import ImageName
 from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.config.cluster import NEW_CLUSTERS
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.config.warehouses import StorageProfile
-from clickhouse_byoc.infra.end_of_support.dates import NOTICE
+from clickhouse_byoc.infra.end_of_support.dates import NOTICE_PERIOD
 
 
 def notes(config: AnyConfig, day: date) -> Iterator[str]:
     if config.is_onboarding:
         return
-    if isinstance(config, StackConfig):
+    if isinstance(config, AwsStackConfig):
         yield from version_notes(config.cluster.version.value, day)
         yield from api_notes(config)
     yield from storage_notes(config)
     yield from image_notes(config)
 
 
-def api_notes(config: StackConfig) -> Iterator[str]:
+def api_notes(config: AwsStackConfig) -> Iterator[str]:
     if not config.cluster.api_allowed_cidrs:
         yield (
             "byoc:cluster.apiAllowedCidrs is not set: only the VPC and its peers can"
@@ -71,7 +71,7 @@ def version_notes(version: str, day: date) -> Iterator[str]:
                 f" {release.standard_ends}; a new cluster gets extended support, which AWS"
                 f" charges for by the hour; {instead}"
             )
-        case Support.STANDARD if day >= release.standard_ends - NOTICE:
+        case Support.STANDARD if day >= release.standard_ends - NOTICE_PERIOD:
             yield (
                 f"byoc:cluster.version: standard support for {version} ends on"
                 f" {release.standard_ends}. AWS then upgrades the control plane"

@@ -11,22 +11,28 @@ from pydantic.alias_generators import to_camel, to_snake
 
 from clickhouse_byoc.components.kubernetes.images import is_pinned
 from clickhouse_byoc.components.kubernetes.names import LETS_ENCRYPT, Autoscaling, ImageName
-from clickhouse_byoc.contract.warehouse_schema import VERSION_PATTERN
+from clickhouse_byoc.contract.schemas.warehouse import VERSION_PATTERN
 from clickhouse_byoc.infra.config.aws.private_link import PrivateLinkConfig
 from clickhouse_byoc.infra.config.cidr import Cidr
 from clickhouse_byoc.infra.config.notations import bare_version
-from clickhouse_byoc.infra.config.section import DnsName, Finding, Section, matching, rewritten
+from clickhouse_byoc.infra.config.section import (
+    DnsName,
+    Finding,
+    Section,
+    pattern_validator,
+    rewrite_validator,
+)
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 
 ReleasedVersion = Annotated[
     str,
-    rewritten(bare_version),
+    rewrite_validator(bare_version),
     AfterValidator(
-        matching(
+        pattern_validator(
             VERSION_PATTERN.removeprefix("^").removesuffix("$"),
             "is not a valid version",
             'Use a version such as "26.10"',
@@ -60,9 +66,9 @@ class PlatformConfig(Section):
 
 HostedZoneId = Annotated[
     str,
-    rewritten(lambda name: name.removeprefix("/hostedzone/")),  # as the AWS CLI prints it
+    rewrite_validator(lambda name: name.removeprefix("/hostedzone/")),  # as the AWS CLI prints it
     AfterValidator(
-        matching(
+        pattern_validator(
             r"Z[A-Z0-9]{1,31}", "is not a valid hosted zone ID", "Use an ID such as Z0123456789ABC"
         )
     ),
@@ -71,7 +77,7 @@ HostedZoneId = Annotated[
 Email = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"[^@\s]+@[^@\s]+\.[a-z]+",
             "is not a valid e-mail address",
             "Use an address such as ops@example.com",
@@ -82,7 +88,7 @@ Email = Annotated[
 AcmeServer = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"https://[^\s/@]+/\S*",
             "is not an https URL with a path",
             f"Use a URL such as {LETS_ENCRYPT}",
@@ -165,7 +171,7 @@ def check_images(config: "AnyConfig") -> Iterator[Finding]:
 ZONE = ("hostedZoneId", "Set it to the Route 53 zone of the domain")
 
 
-def check_endpoints(config: "StackConfig") -> Iterator[Finding]:
+def check_endpoints(config: "AwsStackConfig") -> Iterator[Finding]:
     return endpoint_findings(config.endpoints, ZONE)
 
 

@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from clickhouse_byoc.contract.defaults import default_and_limits
 from clickhouse_byoc.contract.limits import (
     DEFAULT_IDLING,
     KEEPER_MEMBERS,
@@ -21,18 +20,19 @@ from clickhouse_byoc.contract.model import Access as Access
 from clickhouse_byoc.contract.model import Disk as Disk
 from clickhouse_byoc.contract.model import Role as Role
 from clickhouse_byoc.contract.model import Service, Warehouse
-from clickhouse_byoc.contract.names import SERVICE_NAME_MAX, WAREHOUSE_NAME_MAX
+from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH, MAX_WAREHOUSE_NAME_LENGTH
 from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel
-from clickhouse_byoc.contract.service_schema import HOST_NAME, MOST_HOSTS, OBJECT_NAME
-from clickhouse_byoc.contract.service_schema import SPEC as SERVICE
-from clickhouse_byoc.contract.warehouse_schema import SPEC as WAREHOUSE
+from clickhouse_byoc.contract.schemas.defaults import default_and_limits
+from clickhouse_byoc.contract.schemas.service import HOST_NAME, MAX_HOSTS, OBJECT_NAME
+from clickhouse_byoc.contract.schemas.service import SPEC as SERVICE
+from clickhouse_byoc.contract.schemas.warehouse import SPEC as WAREHOUSE
 from clickhouse_byoc.infra.config.cidr import Cidr
 from clickhouse_byoc.infra.config.section import (
     AnyCase,
     FinalDot,
     Finding,
     Section,
-    matching,
+    pattern_validator,
     wrong,
 )
 from clickhouse_byoc.warehouses.admission import MAX_SERVICES
@@ -64,7 +64,7 @@ class Day(StrEnum):
 
 def _name(longest: int) -> AfterValidator:
     return AfterValidator(
-        matching(
+        pattern_validator(
             rf"(?=.{{1,{longest}}}$)[a-z]([-a-z0-9]*[a-z0-9])?",
             "is not a valid name",
             f"Use 1 to {longest} lower-case letters, digits and hyphens, beginning with a letter",
@@ -85,8 +85,8 @@ def _replica_memory(gib: int) -> int:
 
 
 ReplicaMemory = Annotated[int, AfterValidator(_replica_memory)]
-WarehouseName = Annotated[str, _name(WAREHOUSE_NAME_MAX)]
-ServiceName = Annotated[str, _name(SERVICE_NAME_MAX)]
+WarehouseName = Annotated[str, _name(MAX_WAREHOUSE_NAME_LENGTH)]
+ServiceName = Annotated[str, _name(MAX_SERVICE_NAME_LENGTH)]
 
 
 class IdleConfig(Section):
@@ -101,7 +101,7 @@ SecretName = Annotated[
     str,
     Field(max_length=253),
     AfterValidator(
-        matching(OBJECT_NAME, "is not a valid Secret name", "Use a name such as main-tls")
+        pattern_validator(OBJECT_NAME, "is not a valid Secret name", "Use a name such as main-tls")
     ),
 ]
 HostName = Annotated[
@@ -110,7 +110,9 @@ HostName = Annotated[
     FinalDot,
     Field(max_length=253),
     AfterValidator(
-        matching(HOST_NAME, "is not a valid host name", "Use a name such as main.example.com")
+        pattern_validator(
+            HOST_NAME, "is not a valid host name", "Use a name such as main.example.com"
+        )
     ),
 ]
 
@@ -122,7 +124,7 @@ class ServiceTlsConfig(Section):
     )
     hosts: tuple[HostName, ...] = Field(
         (),
-        max_length=MOST_HOSTS,
+        max_length=MAX_HOSTS,
         description="Host names that clients connect to, in addition to those inside the cluster",
     )
 

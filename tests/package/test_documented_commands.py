@@ -10,11 +10,11 @@ from typing import Any
 import pytest
 import typer
 
-from clickhouse_byoc.cli.root import APART, app
+from clickhouse_byoc.cli.root import STANDALONE_COMMANDS, app
 from tests.test_readme import PAGES, ROOT, named
 
 CODE = re.compile(r"```\w*\n(.*?)```|`([^`\n]+)`", re.DOTALL)
-COMMAND = re.compile(r"^ *(?:\$ |\w+=\S+ )?byoc (.*)", re.MULTILINE)
+COMMAND = re.compile(r"^ *(?:\$ |\w+=\S+ )?byoc (?!= )(.*)", re.MULTILINE)
 QUOTED = re.compile(r"\"[^\"]*\"?|'[^']*'?")
 END = re.compile(r" #| [<>|&]|;")
 OF_EVERY_COMMAND = {"-h", "--help"}
@@ -28,10 +28,10 @@ def commands(file: Path) -> Iterator[str]:
 
 def unknown(words: list[str]) -> str | None:
     """The first word that no command or option has. Capitals stand for any word."""
-    if words[0] in dict(APART) or words[0].isupper():
+    if words[0] in dict(STANDALONE_COMMANDS) or words[0].isupper():
         return None
     command: Any = typer.main.get_command(app)
-    for word in words:
+    for word in words[2:] if words[0] == "--deployment" else words:
         context = typer.Context(command)
         names = command.list_commands(context) if hasattr(command, "list_commands") else ()
         if word.startswith("-"):

@@ -6,12 +6,12 @@ from collections.abc import Mapping
 from typing import Any
 
 from clickhouse_byoc.cli.output import print_facts, print_line, say
-from clickhouse_byoc.cli.redaction import redacted
+from clickhouse_byoc.cli.redaction import redact
 from clickhouse_byoc.operations.deployments.operation import Outcome
 from clickhouse_byoc.operations.deployments.wording import sentence
 from clickhouse_byoc.operations.durations import duration
 
-LONGEST_VALUE = 100
+MAX_VALUE_LENGTH = 100
 
 
 def print_outcome(outcome: Outcome) -> None:
@@ -20,7 +20,7 @@ def print_outcome(outcome: Outcome) -> None:
         f" in {duration(outcome.seconds)}"
     )
     for warning in outcome.progress.warnings:
-        say(f"warning: {redacted(warning)}")
+        say(f"warning: {redact(warning)}")
 
 
 def print_outputs(outputs: Mapping[str, Any]) -> None:
@@ -31,6 +31,6 @@ def print_outputs(outputs: Mapping[str, Any]) -> None:
 
 def shortened(value: Any) -> str:
     text = " ".join(str(value).split())
-    if len(text) <= LONGEST_VALUE:
+    if len(text) <= MAX_VALUE_LENGTH:
         return text
     return f"{text[:60]} … ({len(text)} characters: `pulumi stack output`)"

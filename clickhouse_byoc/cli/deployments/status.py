@@ -5,20 +5,20 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from clickhouse_byoc.cli.connection import read_stack, signed_in
+from clickhouse_byoc.cli.connection import connect_with_token, read_stack
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import JsonOption
 from clickhouse_byoc.cli.output import (
     age,
     column,
-    counted,
     heading,
+    pluralize,
     print_facts,
     print_json,
     print_line,
 )
 from clickhouse_byoc.cli.stack import StackOption
-from clickhouse_byoc.operations.services.view import UNKNOWN
+from clickhouse_byoc.contract.documents import UNKNOWN
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.cluster_state import (
@@ -58,7 +58,7 @@ def cluster_of(stack: str, kubeconfig: str) -> ClusterState:
     from clickhouse_byoc.operations.deployments.cluster_state import ClusterState, read_cluster
 
     try:
-        return read_cluster(signed_in(kubeconfig, stack))
+        return read_cluster(connect_with_token(kubeconfig, stack))
     except CliError as error:
         return ClusterState(server=UNKNOWN, reachable=False, problem=error.problem)
 
@@ -156,7 +156,7 @@ def print_workloads(workloads: tuple[WorkloadView, ...]) -> None:
 
     waiting = [each for each in workloads if not each.is_ready]
     ready = len(workloads) - len(waiting)
-    print_line(f"{counted(ready, 'workload')} ready, {len(waiting)} not ready")
+    print_line(f"{pluralize(ready, 'workload')} ready, {len(waiting)} not ready")
     if waiting:
         print_table(
             [column(title) for title in ("namespace", "workload", "ready", "reason")],

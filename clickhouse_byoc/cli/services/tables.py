@@ -5,12 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from clickhouse_byoc.cli.output import age, column, print_line, print_table
-from clickhouse_byoc.operations.services.view import (
-    UNKNOWN,
-    ConditionView,
-    ReplicaView,
-    ServiceView,
-)
+from clickhouse_byoc.contract.documents import UNKNOWN
+from clickhouse_byoc.operations.services.view import ConditionView, ReplicaView, ServiceView
 from clickhouse_byoc.operations.warehouses.view import WarehouseView
 
 
@@ -20,7 +16,7 @@ def print_services(services: Sequence[ServiceView]) -> None:
         [*map(column, columns), column("age", right=True)],
         [
             [
-                named(each),
+                service_label(each),
                 each.warehouse,
                 each.role,
                 each.access,
@@ -35,7 +31,7 @@ def print_services(services: Sequence[ServiceView]) -> None:
     )
 
 
-def named(service: ServiceView) -> str:
+def service_label(service: ServiceView) -> str:
     """The name, with the display name if it has one."""
     given = service.display_name
     return service.name if given == service.name else f"{service.name} ({given})"

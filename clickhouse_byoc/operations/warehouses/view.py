@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
-from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_recovery import Recovery, recovery_from
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.contract.unreadable import parser
-from clickhouse_byoc.operations.services.view import UNKNOWN, ConditionView, conditions_of
+from clickhouse_byoc.operations.services.view import ConditionView, conditions_of
 
 NOT_HEARD = "the controller has not seen the change yet"
 
@@ -93,7 +93,7 @@ def warehouse_view(document: ReadOnlyDocument) -> WarehouseView:
         conditions=conditions,
         keeper_data_lost=keeper.get("dataLost", False),
         recovery=recovery_from(status.get("recovery")),
-        heard=is_heard(document),
+        heard=is_observed(document),
         keeper_change=keeper_change(conditions),
         members=tuple(
             KeeperMemberView(
@@ -107,7 +107,7 @@ def warehouse_view(document: ReadOnlyDocument) -> WarehouseView:
     )
 
 
-def is_heard(document: ReadOnlyDocument) -> bool:
+def is_observed(document: ReadOnlyDocument) -> bool:
     """True if the controller has seen the latest spec."""
     seen: int = (document.get("status") or {}).get("observedGeneration", 0)
     return seen >= int(document["metadata"].get("generation", 1))

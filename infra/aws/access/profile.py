@@ -2,12 +2,12 @@
 
 from typing import Any
 
-from clickhouse_byoc.infra.aws.scope import scope, taking_down
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.aws.scope import config_for_removal, scope
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.permissions.aws.reading import reading_role_arn
 
 
-def profile(config: StackConfig) -> dict[str, Any] | None:
+def profile(config: AwsStackConfig) -> dict[str, Any] | None:
     """None if the program assumes its role itself."""
     access = config.access
     if access.profile is None:
@@ -19,6 +19,6 @@ def profile(config: StackConfig) -> dict[str, Any] | None:
         "role_arns": {
             "read": reading_role_arn(scope(config)),
             "change": access.role_arn,
-            "remove": taking_down(config).access.role_arn,
+            "remove": config_for_removal(config).access.role_arn,
         },
     }

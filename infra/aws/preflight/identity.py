@@ -7,13 +7,13 @@ from email.utils import parsedate_to_datetime
 from typing import Any
 
 from clickhouse_byoc.infra.aws.clients import ClientOf, assume_role
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult, Group
 from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
 
 AREA = "credentials"
 ACTIONS = {"access role": "sts:AssumeRole"}
-LARGEST_SKEW = timedelta(minutes=5)
+MAX_CLOCK_SKEW = timedelta(minutes=5)
 """AWS rejects signatures with a larger clock difference."""
 
 
@@ -39,7 +39,7 @@ class Entry:
         )
 
 
-def enter(config: StackConfig, own: ClientOf) -> Entry:
+def enter(config: AwsStackConfig, own: ClientOf) -> Entry:
     from botocore.exceptions import BotoCoreError, ClientError
 
     try:
@@ -66,7 +66,7 @@ def is_session_of(role_arn: str, caller_arn: str) -> bool:
     return f"::{account_id}:assumed-role/{name}/" in caller_arn
 
 
-def account(config: StackConfig, caller: Mapping[str, Any]) -> CheckResult:
+def account(config: AwsStackConfig, caller: Mapping[str, Any]) -> CheckResult:
     if caller["Account"] == config.account:
         return ok(AREA, "account", f"{caller['Arn']} in {config.account}")
     return problem(
@@ -94,7 +94,7 @@ def clock(answer: Mapping[str, Any], now: datetime) -> CheckResult:
         return unknown(AREA, "clock", "AWS did not return its time")
     skew = abs(now - parsedate_to_datetime(told))
     seconds = f"{skew.total_seconds():.0f} s"
-    if skew >= LARGEST_SKEW:
+    if skew >= MAX_CLOCK_SKEW:
         return problem(
             AREA,
             "clock",

@@ -9,7 +9,7 @@ from typing import Any
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.aws.clients import ClientOf
 from clickhouse_byoc.infra.aws.preflight.action_names import in_words
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.preflight.account_check import CheckResult, Group, Permission
 from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
 from clickhouse_byoc.permissions.aws.documents import select_rows
@@ -20,7 +20,7 @@ from clickhouse_byoc.permissions.aws.rows import Condition, Grant
 from clickhouse_byoc.permissions.phases import Phase
 
 AREA = "rights"
-SHOWN = 5
+MAX_SHOWN_ACTIONS = 5
 SAMPLE = "preflight"
 """Replaces wildcards, because IAM simulates requests and not patterns."""
 ANOTHER_TAG = "team"
@@ -39,7 +39,7 @@ Rights = tuple[str, frozenset[Phase]]
 """A role, by its ARN, and its phases."""
 
 
-def check_rights(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def check_rights(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     if config.access.role_arn is None:
         yield unknown(
             AREA,
@@ -53,7 +53,7 @@ def check_rights(config: StackConfig, client: ClientOf) -> Iterator[CheckResult]
         yield check_role(config, role_arn, phases, client)
 
 
-def roles(config: StackConfig, acting: str) -> Iterator[Rights]:
+def roles(config: AwsStackConfig, acting: str) -> Iterator[Rights]:
     """The roles that onboarding created, or a single role with another name for all phases."""
     made = phase_roles(scope.scope(config))
     if acting not in {role.arn for role in made}:
@@ -65,7 +65,7 @@ def roles(config: StackConfig, acting: str) -> Iterator[Rights]:
 
 
 def check_role(
-    config: StackConfig, role_arn: str, phases: frozenset[Phase], client: ClientOf
+    config: AwsStackConfig, role_arn: str, phases: frozenset[Phase], client: ClientOf
 ) -> CheckResult:
     name = role_arn.rpartition("/")[2]
     rows = select_rows(OPERATOR_ROWS, scope.operator_features(config), phases)
@@ -75,7 +75,7 @@ def check_role(
         denied = {
             action: decision
             for asked in questions(scope.scope(config), rows)
-            for action, decision in refused(iam, role_arn, asked)
+            for action, decision in denied_actions(iam, role_arn, asked)
         }
     except iam.exceptions.NoSuchEntityException:
         return ok(
@@ -83,7 +83,9 @@ def check_role(
         )
     permissions = tuple(permissions_of(rows, denied))
     if denied:
-        listed = ", ".join(sorted(denied)[:SHOWN]) + (" ..." if len(denied) > SHOWN else "")
+        listed = ", ".join(sorted(denied)[:MAX_SHOWN_ACTIONS]) + (
+            " ..." if len(denied) > MAX_SHOWN_ACTIONS else ""
+        )
         found = problem(
             AREA,
             name,
@@ -152,7 +154,7 @@ def entry(name: str, values: list[str]) -> dict[str, Any]:
     return {"ContextKeyName": name, "ContextKeyValues": values, "ContextKeyType": kind}
 
 
-def refused(iam: Any, role_arn: str, asked: dict[str, Any]) -> list[tuple[str, str]]:
+def denied_actions(iam: Any, role_arn: str, asked: dict[str, Any]) -> list[tuple[str, str]]:
     """Each refused action with the decision, such as implicitDeny."""
     pages = iam.get_paginator("simulate_principal_policy").paginate(
         PolicySourceArn=role_arn, **asked

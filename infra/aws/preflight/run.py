@@ -11,7 +11,7 @@ from clickhouse_byoc.infra.aws.preflight.cluster import (
     check_reach,
     check_version,
     names_administrators,
-    reach_in_doubt,
+    needs_reachability_check,
 )
 from clickhouse_byoc.infra.aws.preflight.hosted_zone import check_hosted_zone
 from clickhouse_byoc.infra.aws.preflight.identity import AREA, enter
@@ -25,17 +25,17 @@ from clickhouse_byoc.infra.aws.preflight.zones import (
     check_zones,
     may_be_closed,
 )
-from clickhouse_byoc.infra.config.stack import StackConfig
+from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult, Group
 from clickhouse_byoc.infra.preflight.finding import unknown
 from clickhouse_byoc.infra.preflight.images import check_images
 
-Look = Callable[[StackConfig, ClientOf], Iterable[CheckResult]]
-Applies = Callable[[StackConfig, Environment], bool]
+Look = Callable[[AwsStackConfig, ClientOf], Iterable[CheckResult]]
+Applies = Callable[[AwsStackConfig, Environment], bool]
 
 
-def never(config: StackConfig, environment: Environment) -> bool:
+def never(config: AwsStackConfig, environment: Environment) -> bool:
     return False
 
 
@@ -126,7 +126,7 @@ CHECKS = (
         area="cluster",
         subject="API server",
         look=check_reach,
-        before_up=reach_in_doubt,
+        before_up=needs_reachability_check,
     ),
     Check(
         name="Administrators of the cluster",
@@ -177,12 +177,12 @@ def image_check(environment: Environment) -> Check:
     )
 
 
-def look_at_account(config: StackConfig, environment: Environment) -> list[AccountCheck]:
+def check_account(config: AwsStackConfig, environment: Environment) -> list[AccountCheck]:
     checks = (*CHECKS, image_check(environment), RIGHTS)
     return run_preflight(config, clients(config.region, environment), environment, checks)
 
 
-def problems_before_up(config: StackConfig, environment: Environment) -> list[CheckResult]:
+def problems_before_up(config: AwsStackConfig, environment: Environment) -> list[CheckResult]:
     """Errors such as AccessDenied. Wrong credentials are reported by `up` itself."""
     checks = [check for check in CHECKS if check.before_up(config, environment)]
     if not checks:
@@ -193,7 +193,10 @@ def problems_before_up(config: StackConfig, environment: Environment) -> list[Ch
 
 
 def run_preflight(
-    config: StackConfig, own: ClientOf, environment: Environment, checks: Iterable[Check] = CHECKS
+    config: AwsStackConfig,
+    own: ClientOf,
+    environment: Environment,
+    checks: Iterable[Check] = CHECKS,
 ) -> list[AccountCheck]:
     """`own` are clients with the environment's credentials. If these cannot access the deployment's
     account, no other check runs, because it would inspect the wrong account."""
@@ -202,11 +205,11 @@ def run_preflight(
         return [*entry.checks, not_checked(config)]
     client = own if entry.key is None else clients(config.region, environment, entry.key)
     with ThreadPoolExecutor(THREADS) as pool:
-        found = pool.map(lambda check: check.with_results(guarded(check, config, client)), checks)
+        found = pool.map(lambda check: check.with_results(run_check(check, config, client)), checks)
         return [*entry.checks, *found]
 
 
-def not_checked(config: StackConfig) -> AccountCheck:
+def not_checked(config: AwsStackConfig) -> AccountCheck:
     return AccountCheck(
         name="Other checks",
         action="sts:GetCallerIdentity",
@@ -215,7 +218,7 @@ def not_checked(config: StackConfig) -> AccountCheck:
     )
 
 
-def guarded(check: Check, config: StackConfig, client: ClientOf) -> Iterator[CheckResult]:
+def run_check(check: Check, config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResult]:
     from botocore.exceptions import BotoCoreError, ClientError
 
     try:

@@ -5,15 +5,15 @@ from typing import TYPE_CHECKING, Annotated
 
 from pydantic import AfterValidator, Field
 
-from clickhouse_byoc.infra.config.section import Finding, Section, matching
+from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.stack import StackConfig
+    from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
 VpcId = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"vpc-([0-9a-f]{8}|[0-9a-f]{17})",
             "is not a valid VPC ID",
             "Use an ID such as vpc-0123456789abcdef0",
@@ -23,7 +23,7 @@ VpcId = Annotated[
 SubnetId = Annotated[
     str,
     AfterValidator(
-        matching(
+        pattern_validator(
             r"subnet-([0-9a-f]{8}|[0-9a-f]{17})",
             "is not a valid subnet ID",
             "Use an ID such as subnet-0123456789abcdef0",
@@ -46,7 +46,7 @@ class OwnVpcConfig(Section):
     )
 
 
-def check_own_vpc(config: "StackConfig") -> Iterator[Finding]:
+def check_own_vpc(config: "AwsStackConfig") -> Iterator[Finding]:
     network = config.network
     if config.is_onboarding:
         return
@@ -59,11 +59,11 @@ def check_own_vpc(config: "StackConfig") -> Iterator[Finding]:
                 also=(("network", "vpc"),),
             )
         return
-    yield from left_to_its_owner(config)
+    yield from check_owner_settings(config)
     yield from subnets_of_zones(config)
 
 
-def left_to_its_owner(config: "StackConfig") -> Iterator[Finding]:
+def check_owner_settings(config: "AwsStackConfig") -> Iterator[Finding]:
     network, also = config.network, (("network", "vpc"),)
     if network.egress.value != OWN_EGRESS:
         yield Finding(
@@ -95,7 +95,7 @@ def left_to_its_owner(config: "StackConfig") -> Iterator[Finding]:
         )
 
 
-def subnets_of_zones(config: "StackConfig") -> Iterator[Finding]:
+def subnets_of_zones(config: "AwsStackConfig") -> Iterator[Finding]:
     network = config.network
     assert network.vpc is not None
     zones, also = network.zones, (("network", "zones"),)
