@@ -3,6 +3,13 @@
 import re
 from dataclasses import dataclass
 
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.warehouses.server.storage_profiles import (
+    PROFILES,
+    VENDORS_ENGINES,
+    uses_bucket,
+)
+
 REPLICAS, SHARED, OWN = "replicas", "shared", "collector"
 """Folders below the prefix of a warehouse."""
 SERVER_KEY = re.compile(r"(?P<replica>[a-z0-9]+/)?([a-z]{3}/[a-z]{29}|seed/[\w./-]+)")
@@ -40,3 +47,14 @@ class Layout:
         did."""
         found = SERVER_KEY.fullmatch(key, len(self.data))
         return (found["replica"] or "").removesuffix("/") if found else None
+
+
+def layout_of(warehouse: Warehouse) -> Layout:
+    shared = PROFILES[warehouse.profile].capabilities.shared_bytes
+    return Layout(prefix=warehouse.prefix, folder=SHARED if shared else REPLICAS)
+
+
+def has_pointers(warehouse: Warehouse) -> bool:
+    """Whether its volumes tell which objects are in use. SharedMergeTree keeps that in Keeper."""
+    engine = PROFILES[warehouse.profile].table_engine
+    return uses_bucket(warehouse) and engine not in VENDORS_ENGINES

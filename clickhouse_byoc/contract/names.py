@@ -58,6 +58,8 @@ ACTIVATE = f"{GROUP}/activate"
 
 RECOVER_KEEPER = f"{GROUP}/recover-keeper"
 """A request to a warehouse, of the same kind."""
+COLLECT = f"{GROUP}/collect"
+"""Another: start a pass of the collector."""
 
 FINALIZER = f"{GROUP}/removal"
 MANAGER = "clickhouse-byoc-controller"

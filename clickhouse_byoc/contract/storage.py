@@ -1,8 +1,9 @@
-"""What the collector records in the status of a Warehouse, under `collector`."""
+"""What the collector may do with a warehouse, and what it records in the status."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
+from enum import StrEnum
 from typing import Any
 
 from clickhouse_byoc.contract.moments import (
@@ -23,6 +24,14 @@ FIGURES = {
     "missingObjects": "missing_objects",
     "unconfirmedObjects": "unconfirmed_objects",
 }
+
+
+class Garbage(StrEnum):
+    """What is done about objects that no replica refers to."""
+
+    REPORT = "report"
+    DELETE = "delete"
+    IGNORE = "ignore"
 
 
 @dataclass(frozen=True, kw_only=True)

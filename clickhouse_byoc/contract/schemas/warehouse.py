@@ -21,6 +21,7 @@ from clickhouse_byoc.contract.schemas.backup import (
     RESTORE_FROM,
     RESTORE_STATUS,
 )
+from clickhouse_byoc.contract.schemas.collector import COLLECTOR_STATUS
 from clickhouse_byoc.contract.schemas.parts import (
     CONDITIONS,
     Schema,
@@ -36,6 +37,7 @@ from clickhouse_byoc.contract.schemas.parts import (
     text,
     values_of,
 )
+from clickhouse_byoc.contract.storage import Garbage
 
 VERSION_PATTERN = r"^[0-9]+\.[0-9]+(\.[0-9]+){0,2}(-[a-z0-9.]+)?$"
 MAX_DATA_KEYS = 50
@@ -196,6 +198,12 @@ SPEC = record(
             values_of(Retention),
             default=Warehouse.retention.value,
         ),
+        "garbage": choice(
+            "What is done about objects in the data bucket that no replica refers to. With ignore,"
+            " missing objects are not looked for either.",
+            values_of(Garbage),
+            default=Warehouse.garbage.value,
+        ),
         "encryption": ENCRYPTION,
         "backup": PLAN,
         "restoreFrom": RESTORE_FROM,
@@ -343,6 +351,8 @@ STATUS = record(
         "backups": BACKUPS_STATUS,
         "restore": RESTORE_STATUS,
         "recovery": RECOVERY_STATUS,
+        "collector": COLLECTOR_STATUS,
+        "eraseRefusedAt": moment("Since when the bucket refuses to erase the deleted data."),
         "conditions": CONDITIONS,
     },
 )

@@ -6,6 +6,7 @@ from contextlib import nullcontext, suppress
 from datetime import datetime
 from typing import Any
 
+from clickhouse_byoc.collector.manifests import collector_selector
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Deployment, Retention, Service, Warehouse
 from clickhouse_byoc.contract.names import (
@@ -161,7 +162,7 @@ class KubernetesCluster:
             passwords_differ=self.passwords.differ(warehouse),
             objects_differ=any(True for _ in self.kube.outdated_documents(documents)),
             objects_left=any(self.kube.exists(document) for document in documents),
-            pods_left=bool(pods),
+            pods_left=bool(pods or self.kube.list("Pod", namespace, collector_selector(warehouse))),
         )
 
     def refresh_warehouse_cache(self, warehouse: Warehouse) -> bool:
