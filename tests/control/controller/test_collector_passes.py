@@ -78,7 +78,9 @@ class House:
         Passes(kube=kube, cluster=cluster, namespace=NAMESPACE, clock=lambda: kube.now).tick()
 
     def run_pods(self) -> None:
-        for pod in (each for each in self.pods() if "status" not in each):
+        for pod in (
+            each for each in self.pods() if not each.get("status", {}).get("containerStatuses")
+        ):
             claims = [v["persistentVolumeClaim"]["claimName"] for v in pod["spec"]["volumes"][1:]]
             self.mounted += claims
             volume, result = self.folder.joinpath(*claims), self.folder / "result"
