@@ -20,9 +20,9 @@ def erase_data(warehouse: Warehouse, deployment: Deployment, world: World) -> bo
     """False while there is more to erase. A server deletes only objects that it knows and does not
     share, and only if it runs. A bucket that keeps refusing must not hold up the deletion, so an
     event reports that."""
-    if warehouse.retention is not Retention.DELETE or not uses_bucket(warehouse):
-        return True
     bucket = warehouse.data_bucket or deployment.data_bucket
+    if warehouse.retention is not Retention.DELETE or not uses_bucket(warehouse) or not bucket:
+        return True
     place, since = Place(bucket=bucket, prefix=f"{warehouse.prefix}/"), warehouse.erase_refused_at
     try:
         erased = all(world.backups.store.erase(place, {}, folder) for folder in FOLDERS)
