@@ -213,6 +213,7 @@ class Warehouse:
     activation_request: str = ""
     created_at: datetime | None = None
     carry_logs: bool = True
+    seeding: bool = False
     system_tables_granted: bool = False
     """Only users with a grant can read the system tables."""
     scratch: bool = False

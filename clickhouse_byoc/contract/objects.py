@@ -98,6 +98,7 @@ def warehouse_from(document: ReadOnlyDocument) -> Warehouse:
         restore=recorded_restore(status.get("restore")),
         activation_request=(meta.get("annotations") or {}).get(ACTIVATE, ""),
         created_at=moment_from(meta["creationTimestamp"]),
+        seeding=spec["seeding"],
         carry_logs=spec["carrySystemLogs"],
         scratch=bool(run_of(meta)),
         system_tables_granted=spec["systemTables"] == "granted",

@@ -90,7 +90,7 @@ def write_manifest(header: Header, parts: Iterable[PackedPart]) -> bytes:
 
 
 def read_header(manifest: bytes) -> Header:
-    found = next(read_lines(manifest), {})
+    found: dict[str, Any] = next(read_lines(manifest), {})
     if found.get("format") != FORMAT:
         raise SeedError(f"the manifest has format {found.get('format')}, not {FORMAT}")
     return Header(

@@ -181,6 +181,11 @@ SPEC = record(
         ),
         "keeper": KEEPER,
         "replicaVolume": REPLICA_VOLUME,
+        "seeding": switch(
+            "New replicas start from pointers to the objects of an existing one, instead of copying"
+            " the data. Can be changed at any time, and replaces no replica.",
+            default=Warehouse.seeding,
+        ),
         "carrySystemLogs": switch(
             "Before a replica is removed, copy its system logs of the last 30 days (query_log"
             " and others, but not metric logs) to a remaining replica.",
@@ -233,6 +238,10 @@ SPEC = record(
             "has(self.restoreFrom) == has(oldSelf.restoreFrom)",
             "restoreFrom cannot be added or removed after creation: create another warehouse to"
             " restore into",
+        ),
+        rule(
+            "!self.seeding || self.storageProfile == 'replicated' && self.disk == 'objectStorage'",
+            "seeding needs storageProfile replicated and disk objectStorage",
         ),
         rule(
             "self.storageProfile != 'zero_copy' || self.acceptExperimental",

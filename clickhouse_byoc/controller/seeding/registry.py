@@ -5,7 +5,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 
-from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession, keeper_session
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import (
+    KeeperError,
+    KeeperSession,
+    keeper_session,
+)
 from clickhouse_byoc.seeding.manifest import Database, Header, SeedError
 from clickhouse_byoc.seeding.registration import (
     STRUCTURE,
@@ -80,6 +84,18 @@ class KeeperRegistry:
                 keeper.commit(create={}, replace=nodes)
                 keeper.delete_children(f"{path}/parts")
             keeper.create_all({f"{path}/parts/{name}": data for name, data in table.parts.items()})
+
+
+def responding_member(hosts: Sequence[str]) -> str:
+    """Servers know more hosts than a warehouse has members."""
+    errors = []
+    for host in hosts:
+        try:
+            with keeper_session(host):
+                return host
+        except KeeperError as error:
+            errors.append(error)
+    raise errors[0]
 
 
 def read_children(keeper: KeeperSession, path: str) -> dict[str, bytes]:

@@ -86,7 +86,7 @@ CONTROLLER_RIGHTS = (
         | LIST
         | WATCH
         | {
-            "create": "creates the pods of the collector",
+            "create": "creates the pods of the collector, and those that pack seeds",
             "patch": "sets the label that adds a replica to its Service",
             "delete": "deletes those pods when they have ended",
         },

@@ -74,7 +74,7 @@ class MemoryKube(KubeClient):
         self.write()
         if self.identity(document) in self.documents:
             raise KubeConflictError(f"{self.identity(document)} exists already")
-        self.put(document)
+        self.put(document | ({"status": {"phase": "Pending"}} if document["kind"] == "Pod" else {}))
         return copied(self.documents[self.identity(document)])
 
     def patch(self, kind: str, namespace: str, name: str, change: dict[str, Any]) -> dict[str, Any]:
