@@ -321,7 +321,7 @@ def delete(context: StepContext, rid: str) -> None:
     """A replica that was never condemned has lost its objects to someone else. Nothing has verified
     its volume, so that stays."""
     unverified = context.must_evict and context.replicas[rid].removing_since is None
-    if context.replicas[rid].seed_open:
+    if context.replicas[rid].seed_open or not context.replicas[rid].whole:
         context.cluster.seeds.delete_packer(context.service, rid)
     if context.must_evict and context.login is not None:
         context.databases.evict(context.login, rid, context.survivors)

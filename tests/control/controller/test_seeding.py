@@ -67,6 +67,16 @@ def test_a_new_service_is_seeded_from_the_primary(bucket: MemoryBucket) -> None:
     assert finish(bucket, "reader") == bucket.seeded == {"r00002"}
 
 
+def test_a_replica_that_someone_deletes_is_replaced_by_a_seeded_one(bucket: MemoryBucket) -> None:
+    """Also while it is being seeded, when its record goes with it."""
+    lake = bucket.stage
+    lake.kube.delete("StatefulSet", "clickhouse", "lake-main-r00001")
+    lake.run(lambda: bool(bucket.packers()))
+    lake.kube.delete("StatefulSet", "clickhouse", "lake-main-r00002")
+    lake.run(lambda: "r00003" in bucket.seeded)
+    assert finish(bucket) == {"r00000", "r00003"}
+
+
 def test_the_option_replaces_no_replica_and_leaves_no_trace_in_a_pod(
     running_lake: Stage, bucket: MemoryBucket
 ) -> None:
