@@ -265,7 +265,7 @@ def test_a_library_of_another_build_is_refused(server: Server, tmp_path: Path) -
     library = tmp_path / "packages" / "chdb" / "_chdb.abi3.so"
     library.parent.mkdir(parents=True)
     library.write_bytes(b"\x7fELF of something else")
-    path = server.program.env["PYTHONPATH"].split(":")[0] + f":{library.parent.parent}"
+    path = f"{library.parent.parent}:" + server.program.env["PYTHONPATH"]
     program = replace(server.program, env={**server.program.env, "PYTHONPATH": path})
     other = replace(server, program=program)
     other.spawn()
