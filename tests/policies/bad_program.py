@@ -49,7 +49,7 @@ def enter(kubeconfig: Path) -> None:
     """What is planned inside a cluster is known only where the cluster stands."""
     from clickhouse_byoc.infra.aws import program as aws
 
-    aws.kubernetes_provider = lambda _: pulumi_kubernetes.Provider(
+    aws.kubernetes_provider = lambda *_, **__: pulumi_kubernetes.Provider(
         "kubernetes", kubeconfig=kubeconfig.read_text(), enable_patch_force=True
     )
 
@@ -66,11 +66,12 @@ def add(more: Iterable[Added]) -> None:
             providers[type_.rpartition(":")[2]] = resource
         register(resource, type_, name, *rest)
 
-    def deployed(*arguments: Any) -> None:
-        deploy(*arguments)
+    def deployed(*arguments: Any) -> Any:
+        result = deploy(*arguments)
         for edit in more:
             options = pulumi.ResourceOptions(provider=providers[edit.type.partition(":")[0]])
             pulumi.CustomResource(edit.type, edit.name, edit.props, options)
+        return result
 
     pulumi.resource.register_resource, aws.deploy = registered, deployed
 
