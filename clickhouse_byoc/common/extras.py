@@ -8,6 +8,7 @@ from importlib.metadata import requires
 
 DISTRIBUTION = "clickhouse-byoc"
 OPTIONAL = re.compile(r"""(.+?) *; extra == ["'](\w+)["']""")
+LIMITS_PROTOBUF = re.compile(r"pulumi(-policy)?[<>=]")
 
 
 def extras() -> dict[str, list[str]]:
@@ -20,5 +21,7 @@ def extras() -> dict[str, list[str]]:
 
 
 def install_command(extra: str) -> str:
-    """Names the dependencies and not this package, which pip might fetch from a stranger."""
-    return shlex.join(["pip", "install", *extras()[extra]])
+    """Names the dependencies and not this package, which pip might fetch from a stranger.
+    pip keeps the limits only of packages that it is given, and Pulumi's limit protobuf."""
+    limits = [line for line in requires(DISTRIBUTION) or () if LIMITS_PROTOBUF.match(line)]
+    return shlex.join(["pip", "install", *extras()[extra], *limits])

@@ -10,6 +10,7 @@ def test_the_extra_that_brings_a_missing_package_is_named() -> None:
     assert error is not None
     assert error.remedy.startswith("Install the extra `local` with: pip install 'moto[server]==")
     assert "clickhouse-byoc" not in error.remedy
+    assert "pulumi-policy==" in error.remedy, "or pip installs a protobuf that Pulumi refuses"
 
 
 def test_a_module_that_no_extra_brings_is_an_error_of_the_program() -> None:
