@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
 from clickhouse_byoc.infra.library.arguments import Arguments, read_arguments
 from clickhouse_byoc.infra.library.errors import ArgumentError
@@ -32,6 +33,14 @@ class WarehouseList:
     def add_service(self, source: str, values: Mapping[str, Any], position: int) -> ServiceConfig:
         service = read_arguments(source, values, ServiceConfig, {}).document
         declared, warehouse = list(self._declared), self._declared[position]
+        if "services" not in warehouse and service.get("role") == "secondary":
+            problem = Problem(
+                field="role",
+                held='"secondary"',
+                wrong=f"is too early: warehouse {warehouse['name']} has no primary",
+                right="Declare its primary Service first",
+            )
+            raise ArgumentError(source, (problem,))
         declared[position] = {**warehouse, "services": [*warehouse.get("services", ()), service]}
         return self._accept(source, declared)[position].services[-1]
 

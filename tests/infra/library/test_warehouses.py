@@ -70,7 +70,7 @@ CASES = {
     "nodes": ({}, {"memory_gib": 64}, "Service 'one'.*\n  memory_gib: 64 does not fit"),
     "listed service": ({}, {"name": "reports"}, 'name: "reports" is used twice'),
     "listed warehouse": ({"name": "main"}, {}, "Warehouse 'sales'.*\n  name: \"main\" is used twi"),
-    "no primary": ({}, {"role": "secondary"}, "has no primary"),
+    "no primary": ({}, {"role": "secondary"}, "warehouse sales has no primary. Declare"),
     "no key": ({"tde": True}, {}, r"Warehouse 'sales'.*\n  tde: true .*encryption\.tde"),
 }
 
