@@ -33,8 +33,10 @@ def test_no_module_of_the_pack_is_left_to_nobody() -> None:
     from tests.policies.test_mutants import SHARED
 
     [pack] = [package for package in mutation.PACKAGES if package.name == "policies"]
-    here = set(mutation.modules(pack)) | {f"policies.{name}" for name in SHARED}
-    files = {f"policies.{file.stem}" for file in mutation.ROOT.glob("policies/*.py")}
+    here = set(mutation.modules(pack)) | {f"clickhouse_byoc.policies.{name}" for name in SHARED}
+    files = {
+        f"clickhouse_byoc.policies.{file.stem}" for file in mutation.ROOT.glob("policies/[!_]*.py")
+    }
     assert here == files
 
 

@@ -80,7 +80,7 @@ def selections_found(m: Any) -> list[bool]:
 FACTS: dict[str, tuple[Fact, ...]] = {
     "cidrs": (
         (lambda m: m.overlap("10.0.0.0/8", "::/0"), False),
-        (lambda m: m.inside("10.0.0.0/8", "::/0"), False),
+        (lambda m: m.is_inside("10.0.0.0/8", "::/0"), False),
         (lambda m: list(m.Ranges().find_overlaps("no range, and nothing to compare it with")), []),
     ),
     "shapes": (
@@ -110,7 +110,7 @@ FACTS: dict[str, tuple[Fact, ...]] = {
         *((selection(name), answers) for name, answers in SELECTOR_OPERATORS.items()),
         (
             lambda m: [
-                len(list(m.inherited("a", 1, "is wrong.")(props)))
+                len(list(m.inherited_check("a", 1, "is wrong.")(props)))
                 for props in (
                     {"spec": {"securityContext": {"a": 1}, "containers": [{"name": "c"}]}},
                     {
@@ -164,7 +164,7 @@ FACTS: dict[str, tuple[Fact, ...]] = {
         ),
     ),
     "trusts": (
-        (lambda m: [who for _, who in m.foreign(ROLE_TRUST)], ["333333333333"]),
+        (lambda m: [who for _, who in m.foreign_principals(ROLE_TRUST)], ["333333333333"]),
         (lambda m: m.own_account({}), ""),
         (lambda m: m.is_whole_account("*"), True),
         (lambda m: m.is_whole_account(f"{OWN}:root"), True),

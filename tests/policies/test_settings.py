@@ -13,7 +13,7 @@ import pytest
 
 from clickhouse_byoc.policies.errors import SettingsError
 from clickhouse_byoc.policies.rule import Props, Rule, Severity
-from clickhouse_byoc.policies.settings import Exemption, Level, Settings, load
+from clickhouse_byoc.policies.settings import FILE, Exemption, Level, Settings, find_file, load
 
 TODAY = date(2026, 6, 1)
 EXEMPTION = Exemption(
@@ -157,3 +157,11 @@ def test_what_is_wrong_is_named_and_only_that(
     if isinstance(document, dict):
         assert "config.json is not valid:\n" in text
         assert len(text.splitlines()) == len(says) + 1
+
+
+def test_a_project_has_the_default_settings_until_it_has_its_own(tmp_path: Path) -> None:
+    assert find_file(tmp_path) == FILE
+    own = tmp_path / "policies" / "config.json"
+    own.parent.mkdir()
+    own.write_text("{}")
+    assert find_file(tmp_path) == own
