@@ -17,6 +17,8 @@ from clickhouse_byoc.local.instance import write_atomically
 
 POLL_S = 0.05
 KILL_TIMEOUT_S = 10
+AFTER_A_LINE = ("/bin/sh", "-c", 'read -r line && exec "$@" </dev/null', "sh")
+"""Runs its arguments under the same pid once it has read a line, and not if its input ends."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -58,25 +60,32 @@ class Launch:
 
 def start(launch: Launch, run_dir: Path, logs_dir: Path) -> RunningProcess:
     """Start in a session of its own, so that it outlives the terminal; output goes to
-    `<logs>/<name>.log`."""
+    `<logs>/<name>.log`. The program runs only once it is recorded: a caller that is killed in
+    between must not leave a server that holds its port and that nobody finds."""
     run_dir.mkdir(parents=True, exist_ok=True)
     logs_dir.mkdir(parents=True, exist_ok=True)
     log_file = logs_dir / f"{launch.name}.log"
     if log_file.exists():
         log_file.replace(log_file.with_suffix(".previous.log"))
-    with log_file.open("ab") as log:
+    reading, writing = os.pipe()
+    with (
+        log_file.open("ab") as log,
+        os.fdopen(reading, "rb") as gate,
+        os.fdopen(writing, "wb") as release,
+    ):
         process = subprocess.Popen(
-            launch.argv,
+            [*AFTER_A_LINE, *launch.argv],
             cwd=launch.folder,
             env=dict(launch.env),
-            stdin=subprocess.DEVNULL,
+            stdin=gate,
             stdout=log,
             stderr=subprocess.STDOUT,
             start_new_session=True,
         )
-    started_at_s = psutil.Process(process.pid).create_time()
-    record = {"pid": process.pid, "started_at_s": started_at_s, "argv": list(launch.argv)}
-    write_atomically(run_dir / f"{launch.name}.json", json.dumps(record))
+        started_at_s = psutil.Process(process.pid).create_time()
+        record = {"pid": process.pid, "started_at_s": started_at_s, "argv": list(launch.argv)}
+        write_atomically(run_dir / f"{launch.name}.json", json.dumps(record))
+        release.write(b"\n")
     return RunningProcess(name=launch.name, pid=process.pid, started_at_s=started_at_s)
 
 

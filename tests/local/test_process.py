@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 import psutil
+import pytest
 
 from clickhouse_byoc.local import process
 from clickhouse_byoc.local.process import Launch
@@ -83,3 +84,19 @@ def test_a_zombie_has_ended_and_its_parent_has_not() -> None:
             assert process.wait_until_ended([parent], 0.1) == [parent]
         finally:
             parent.kill()
+
+
+def test_a_program_that_was_not_recorded_does_not_run(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    started: list[psutil.Process] = []
+
+    def interrupt(file: Path, record: str) -> None:
+        started.append(psutil.Process(json.loads(record)["pid"]))
+        raise InterruptedError
+
+    monkeypatch.setattr(process, "write_atomically", interrupt)
+    with pytest.raises(InterruptedError):
+        process.start(launch("open('ran', 'w')", tmp_path), tmp_path / "run", tmp_path / "logs")
+    assert process.wait_until_ended(started, 60) == []
+    assert not (tmp_path / "ran").exists()
