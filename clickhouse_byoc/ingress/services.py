@@ -60,11 +60,7 @@ class Services:
                 self.on_address_change,
             ),
             Informer(
-                Scope(
-                    kind="Pod",
-                    namespace=namespace,
-                    labels=f"{APP_LABEL}={SERVER_APP},{SERVICE_LABEL}",
-                ),
+                Scope(kind="Pod", namespace=namespace, labels=f"{APP_LABEL}={SERVER_APP}"),
                 ObjectStore(kind="Pod", keep=trim_server_pod),
                 http,
                 f"/api/v1/namespaces/{namespace}/pods",

@@ -8,7 +8,6 @@ from pulumi_gcp import dns, projects, serviceaccount, storage
 
 from clickhouse_byoc.permissions.gcp.deployment import (
     BUCKET_ROLES,
-    COLLECTOR,
     IDENTITY_ROLE,
     NODE,
     USE_ROLE,
@@ -16,7 +15,6 @@ from clickhouse_byoc.permissions.gcp.deployment import (
     IdentityKind,
     KubernetesAccount,
     Needs,
-    collector_condition,
     created_accounts,
     needed_accounts,
 )
@@ -147,7 +145,6 @@ class Grants(pulumi.ComponentResource):
                 bucket=self._args.bucket_names[purpose],
                 role=role,
                 member=member,
-                condition=collector_condition(role) if account.suffix == COLLECTOR else None,
                 opts=self._child,
             )
 

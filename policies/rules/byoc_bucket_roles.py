@@ -40,8 +40,6 @@ RULE = StackRule(
         IAM_POLICY,
     ),
     frameworks=(*LEAST_PRIVILEGE,),
-    parameters={
-        "roles": ["-CH-S3-Role", "-thanos", "-data-plane-mgmt", "-controller", "-collector"]
-    },
+    parameters={"roles": ["-CH-S3-Role", "-thanos", "-data-plane-mgmt", "-controller"]},
     check=check,
 )

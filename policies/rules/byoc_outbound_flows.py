@@ -55,7 +55,6 @@ RULE = Rule(
             "alertmanager",
             "tailscale",
             "clickhouse-server",
-            "clickhouse-collector",
             "controller",
             "prometheus",
             "thanos-compactor",

@@ -82,14 +82,7 @@ CONTROLLER_RIGHTS = (
         "replicas",
         "",
         "pods",
-        GET
-        | LIST
-        | WATCH
-        | {
-            "create": "creates the pods of the collector, and those that pack seeds",
-            "patch": "sets the label that adds a replica to its Service",
-            "delete": "deletes those pods when they have ended",
-        },
+        LIST | WATCH | {"patch": "sets the label that adds a replica to its Service"},
     ),
     right(
         "replicas",

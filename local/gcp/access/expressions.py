@@ -169,13 +169,11 @@ def combine(how: Callable[[Any], bool], first: Expression, second: Expression) -
 
 
 def extract(text: str, template: str) -> str:
-    """What stands at the `{name}` of the template; empty unless the text has both its sides."""
+    """What stands at the `{name}` of the template."""
     before, _, rest = template.partition("{")
     after = rest.partition("}")[2]
     start = text.find(before)
     if start < 0:
         return ""
     found = text[start + len(before) :]
-    if not after:
-        return found
-    return found.partition(after)[0] if after in found else ""
+    return found.partition(after)[0] if after else found

@@ -16,7 +16,6 @@ READERS_OF_OTHER_KINDS = {
     # Kubernetes' own kinds
     "cli/services/replica.py",
     "controller/autoscaler/crashes.py",
-    "controller/collection/observation.py",
     "controller/kubernetes/access.py",
     "controller/kubernetes/cached_fields.py",
     "controller/kubernetes/cluster.py",
