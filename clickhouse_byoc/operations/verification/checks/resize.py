@@ -17,7 +17,7 @@ from clickhouse_byoc.operations.verification.checks.start import NODES, wait_for
 from clickhouse_byoc.operations.verification.plan import Size
 from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
 from clickhouse_byoc.operations.verification.scratch import SQL_TIMEOUT_S, Answer, Scratch
-from clickhouse_byoc.scaling.steps import Reason
+from clickhouse_byoc.scaling.steps import State
 
 TABLE, BATCH_ROWS = "load", 1_000
 PAUSE_S = 0.5
@@ -108,7 +108,7 @@ def running_load(ask: Callable[[str], Answer]) -> Iterator[Load]:
 def judge_resize(seen: Resize) -> Verdict:
     load = seen.load
     if seen.problem:
-        lacks_nodes = Reason.WAITING_FOR_NODE in seen.problem
+        lacks_nodes = f"{State.SCHEDULE} (" in seen.problem
         return failed(seen.problem, NODES.format(gib=seen.peak_gib) if lacks_nodes else REPORT)
     if seen.reached != seen.wanted:
         return failed(f"The service has {seen.reached} instead of {seen.wanted}.", REPORT)

@@ -166,7 +166,10 @@ FAULTS = {
     ),
     "addresses are hidden": (*but("allow-list", unlisted=refusal("10.0.1.4")), "preserve"),
     "nobody is admitted": (*but("allow-list", listed=refusal("52.0.0.1")), "cannot connect"),
-    "the pool is full": (*but("resize", problem="Not done: WaitingForNode."), "maxNodes"),
+    "the pool is full": (
+        *but("resize", problem="Not done: Schedule (replica a: 0/4 nodes are available)."),
+        "maxNodes",
+    ),
     "a replica does not catch up": (*but("resize", problem="Not done: Syncing."), "--report"),
     "the old size": (*but("resize", reached=Size(replicas=2, memory_gib=8)), "instead of"),
     "a lost insert": (*but("resize", rows={0: 1000}), "lost"),
