@@ -90,7 +90,12 @@ def service(number: int) -> Document:
 
 
 def metadata(name: str) -> Document:
-    return {"name": name, "uid": str(uuid4()), "creationTimestamp": CREATED}
+    return {
+        "name": name,
+        "namespace": "clickhouse",
+        "uid": str(uuid4()),
+        "creationTimestamp": CREATED,
+    }
 
 
 def control_plane(folder: Path) -> tuple[ASGIApp, str, str, UUID]:
