@@ -99,8 +99,12 @@ def test_nobody_enters_without_the_password(stack: Checkout, user: str) -> None:
 
 
 def test_byoc_sql_answers(stack: Checkout, written: str) -> None:
-    answer = stack.byoc("sql", "reports", f"SELECT count() FROM {written}").ok()
-    assert answer.out.split() == [str(ROWS)]
+    count = f"SELECT count() FROM {written}"
+    wait_for(
+        lambda: stack.byoc("sql", "reports", count).ok().out.split() == [str(ROWS)],
+        within_s=30,
+        what="all rows on the read-only service",
+    )
     refused = stack.byoc("sql", "reports", f"INSERT INTO {written} VALUES (1)")
     assert refused.code == 1
     assert "Exception" in refused.err or "readonly" in refused.err.lower()
