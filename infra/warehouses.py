@@ -92,6 +92,8 @@ def warehouse_spec(warehouse: WarehouseConfig) -> dict[str, Any]:
     }
     if warehouse.tde:
         spec["encryption"] = {}
+    if warehouse.seeding:
+        spec["seeding"] = True
     if warehouse.version:
         spec["version"] = warehouse.version
     window = warehouse.maintenance_window

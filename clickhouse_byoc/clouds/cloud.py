@@ -12,6 +12,7 @@ from clickhouse_byoc.common import clouds
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 if TYPE_CHECKING:
+    from clickhouse_byoc.clouds.data_bucket import DataBucket
     from clickhouse_byoc.clouds.data_keys import DataKeys
     from clickhouse_byoc.clouds.destination import Destination, Send, UsageStore
     from clickhouse_byoc.clouds.key_opener import KeyOpener
@@ -29,6 +30,8 @@ class Cloud(Protocol):
         ...
 
     def backup_store(self) -> "ObjectStore": ...
+
+    def data_bucket(self, name: str, region: str) -> "DataBucket": ...
 
     def data_keys(self, clock: Callable[[], datetime]) -> "DataKeys": ...
 

@@ -22,6 +22,7 @@ from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
 from clickhouse_byoc.contract.restore import Restore, RestoreFrom
 from clickhouse_byoc.contract.scaling import Autoscaling, ScheduleRule
 from clickhouse_byoc.contract.server_cloud import ServerCloud
+from clickhouse_byoc.contract.storage import Garbage
 
 GIB = 1024**3
 
@@ -153,6 +154,8 @@ class Deployment:
     image_keeper: str = "clickhouse/clickhouse-keeper"
     server_service_account: str = "default"
     keeper_service_account: str = "default"
+    collector_service_account: str = ""
+    """Empty if the deployment has no identity for the collector, which then does not run."""
     server_cloud: ServerCloud = field(default_factory=ServerCloud)
     releases: tuple[Release, ...] = ()
     image_control: str = "clickhouse-byoc/control"
@@ -199,6 +202,8 @@ class Warehouse:
     recovery: Recovery | None = None
     volume: Volume = field(default_factory=Volume)
     retention: Retention = Retention.RETAIN
+    garbage: Garbage = Garbage.REPORT
+    erase_refused_at: datetime | None = None
     encryption: Encryption | None = None
     backup: BackupPlan = field(default_factory=BackupPlan)
     restore_from: RestoreFrom | None = None
@@ -208,6 +213,7 @@ class Warehouse:
     activation_request: str = ""
     created_at: datetime | None = None
     carry_logs: bool = True
+    seeding: bool = False
     system_tables_granted: bool = False
     """Only users with a grant can read the system tables."""
     scratch: bool = False

@@ -28,7 +28,7 @@ from clickhouse_byoc.contract.model import (
     Volume,
     Warehouse,
 )
-from clickhouse_byoc.contract.moments import moment_from
+from clickhouse_byoc.contract.moments import moment_from, optional_moment
 from clickhouse_byoc.contract.names import ACTIVATE, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
 from clickhouse_byoc.contract.outline import tags_from
 from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
@@ -45,6 +45,7 @@ from clickhouse_byoc.contract.schemas import service as service_schema
 from clickhouse_byoc.contract.schemas import warehouse as warehouse_schema
 from clickhouse_byoc.contract.schemas.defaults import with_defaults
 from clickhouse_byoc.contract.server_cloud import ServerCloud
+from clickhouse_byoc.contract.storage import Garbage
 from clickhouse_byoc.contract.unreadable import parser
 from clickhouse_byoc.contract.verification import run_of
 
@@ -89,12 +90,15 @@ def warehouse_from(document: ReadOnlyDocument) -> Warehouse:
         recovery=recovery_from(status.get("recovery")),
         volume=Volume(size_gib=volume["sizeGib"], storage_class=volume["storageClass"]),
         retention=Retention(spec["dataRetention"]),
+        garbage=Garbage(spec["garbage"]),
+        erase_refused_at=optional_moment(status.get("eraseRefusedAt")),
         encryption=encryption_from(spec.get("encryption"), document.get("status") or {}),
         backup=plan_from(spec["backup"]),
         restore_from=restore_from_section(spec.get("restoreFrom")),
         restore=recorded_restore(status.get("restore")),
         activation_request=(meta.get("annotations") or {}).get(ACTIVATE, ""),
         created_at=moment_from(meta["creationTimestamp"]),
+        seeding=spec["seeding"],
         carry_logs=spec["carrySystemLogs"],
         scratch=bool(run_of(meta)),
         system_tables_granted=spec["systemTables"] == "granted",
@@ -246,6 +250,7 @@ def deployment_from(facts: Mapping[str, str], server_cloud: ServerCloud) -> Depl
         tde_role_arn=facts.get("tde_role_arn", ""),
         server_service_account=facts.get("server_service_account", "default"),
         keeper_service_account=facts.get("keeper_service_account", "default"),
+        collector_service_account=facts.get("collector_service_account", ""),
         server_cloud=server_cloud,
         releases=releases_from(facts.get("releases", "{}")),
         unmatched_pod_cidr=facts.get("unmatched_pod_cidr", ""),

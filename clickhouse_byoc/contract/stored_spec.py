@@ -14,7 +14,7 @@ DATA_FIELDS = (
     *("dataBucket", "serviceAccount"),
 )
 """The fields of a warehouse that its data depends on."""
-RESTORED_FIELDS = ("keeper", "dataRetention", "systemTables")
+RESTORED_FIELDS = ("keeper", "dataRetention", "systemTables", "seeding")
 
 
 def stored_spec(document: ReadOnlyDocument) -> Document:

@@ -31,6 +31,8 @@ from clickhouse_byoc.controller.clickhouse.backups import SqlBackups
 from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.databases.throttling import ThrottledDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
+from clickhouse_byoc.controller.collection.metrics import StorageMetrics
+from clickhouse_byoc.controller.collection.passes import Passes, collect_forever
 from clickhouse_byoc.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
 from clickhouse_byoc.controller.keeper_recovery.replicas import ReplicaRecovery
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
@@ -70,6 +72,7 @@ def main() -> None:
         cluster=world.cluster, sql=HttpSql(), namespace=args.namespace, clock=now, ask=ParallelMap()
     )
     registry.register(query_durations)
+    registry.register(StorageMetrics(kube, args.namespace))
     controller = Controller(
         operator=operator,
         kube=kube,
@@ -78,6 +81,7 @@ def main() -> None:
         patch_cleanup=PatchCleanup(
             cluster=world.cluster, sql=HttpSql(), namespace=args.namespace, ask=ParallelMap()
         ),
+        passes=Passes(kube=kube, cluster=world.cluster, namespace=args.namespace, clock=now),
         lease=lease,
     )
     serve(args.address, ports, registry, controller.problem)
@@ -91,6 +95,7 @@ class Controller:
     autoscaler: Autoscaler
     query_durations: QueryDurations
     patch_cleanup: PatchCleanup
+    passes: Passes
     lease: Lease
     started: bool = False
     """False while another controller holds the lease and this one waits."""
@@ -124,6 +129,7 @@ class Controller:
                 asyncio.create_task(tick_forever(self.autoscaler)),
                 asyncio.create_task(poll_forever(self.query_durations)),
                 asyncio.create_task(keep_cleaning(self.patch_cleanup)),
+                asyncio.create_task(collect_forever(self.passes, lambda: self.lease.is_held)),
                 asyncio.create_task(expand_forever(self.kube, self.lease)),
             ]
             try:

@@ -9,6 +9,7 @@ from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe, ReplicaSeen
+from clickhouse_byoc.scaling.seeds import Doubt, SeedRecord
 from clickhouse_byoc.warehouses.keeper.members import MemberSeen
 from clickhouse_byoc.warehouses.lifecycle.status import Reported
 from clickhouse_byoc.warehouses.server.data_keys import DataKey
@@ -81,7 +82,24 @@ class WarehouseObservation:
     pods_left: bool
 
 
+class Seeds(Protocol):
+    def start_packer(
+        self, deployment: Deployment, warehouse: Warehouse, service: Service, rid: str, source: str
+    ) -> bool:
+        """False if the source does not serve."""
+        ...
+
+    def delete_packer(self, service: Service, rid: str) -> None: ...
+
+    def close(self, service: Service, rid: str, source: str) -> None:
+        """Records that the replica is verified."""
+        ...
+
+
 class Cluster(Protocol):
+    @property
+    def seeds(self) -> Seeds: ...
+
     def deployment(self) -> Deployment: ...
 
     def warehouse(self, key: Key) -> tuple[Warehouse, Reported] | None: ...
@@ -175,7 +193,12 @@ class Cluster(Protocol):
 
     # One replica
     def ensure_replica(
-        self, deployment: Deployment, warehouse: Warehouse, service: Service, rid: str
+        self,
+        deployment: Deployment,
+        warehouse: Warehouse,
+        service: Service,
+        rid: str,
+        seed: SeedRecord | None = None,
     ) -> None: ...
 
     def set_serving(self, service: Service, rid: str, *, serving: bool) -> None: ...
@@ -218,6 +241,14 @@ class Databases(Protocol):
         others: Sequence[Peer],
         catalog: Catalog | None = None,
     ) -> None: ...
+
+    def register_seed(self, login: Login, peer: Peer, source: Peer) -> Doubt | None:
+        """Registers the databases of a seeded replica in Keeper."""
+        ...
+
+    def verify_seed(self, login: Login, peer: Peer, source: Peer) -> Doubt | None:
+        """None if the seeded replica agrees with its source."""
+        ...
 
     def leave(
         self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None

@@ -60,7 +60,11 @@ class Services:
                 self.on_address_change,
             ),
             Informer(
-                Scope(kind="Pod", namespace=namespace, labels=f"{APP_LABEL}={SERVER_APP}"),
+                Scope(
+                    kind="Pod",
+                    namespace=namespace,
+                    labels=f"{APP_LABEL}={SERVER_APP},{SERVICE_LABEL}",
+                ),
                 ObjectStore(kind="Pod", keep=trim_server_pod),
                 http,
                 f"/api/v1/namespaces/{namespace}/pods",

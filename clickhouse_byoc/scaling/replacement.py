@@ -9,7 +9,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from clickhouse_byoc.scaling import creation, database_changes, removal
+from clickhouse_byoc.scaling import creation, database_changes, removal, seeding
 from clickhouse_byoc.scaling.renewal import deferred_replicas, renews
 from clickhouse_byoc.scaling.replicas import ObservedReplicas
 from clickhouse_byoc.scaling.selection import matching_replicas
@@ -22,6 +22,7 @@ RULES: tuple[Rule, ...] = (
     removal.fence,
     removal.undrain,
     creation.discard,
+    seeding.discard_seed,
     creation.start_stopped,
     database_changes.share_before_serving,
     creation.readmit,
@@ -29,10 +30,13 @@ RULES: tuple[Rule, ...] = (
     creation.admit,
     creation.send_back,
     creation.create_replica,
+    seeding.pack_seed,
+    seeding.register_seed,
     database_changes.record_changes,
     database_changes.follow_catalog,
     creation.join,
     creation.progress,
+    seeding.verify_seed,
     removal.drain,
     removal.release,
     removal.remove,
@@ -74,7 +78,8 @@ def record(seen: ObservedReplicas, step: Step, now: datetime) -> Operation | Non
         or (op.state is State.DONE and step.action is Action.MAKE)
     ):
         op = begin_operation(seen, now)
-    op = replace(op, renews=renews(seen))
+    failure = seeding.seed_failure(seen, step) or op.seed_failure
+    op = replace(op, renews=renews(seen), seed_failure=failure)
     if step.action is Action.ABORT:
         return abort_operation(op, step, seen, now)
     if seen.backing_off(now) and step.state is not State.DONE:
@@ -88,6 +93,7 @@ def record(seen: ObservedReplicas, step: Step, now: datetime) -> Operation | Non
             reason=step.reason,
             message="",
             failures=0,
+            seed_failure="",
             costly_failures=op.costly_failures if deferred_replicas(seen) else 0,
             retry_at=None,
             finished=finished,

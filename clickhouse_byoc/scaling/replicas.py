@@ -5,6 +5,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 
 from clickhouse_byoc.scaling.copying import Progress
+from clickhouse_byoc.scaling.seeds import Packer, SeedPhase, SeedRecord
 from clickhouse_byoc.scaling.steps import Operation, WantedReplicas
 from clickhouse_byoc.scaling.time_limits import Limits
 
@@ -129,6 +130,8 @@ class ReplicaSeen:
     sent_back_at: datetime | None = None
     progress: Progress | None = None
     """Of its copy; None if it had nothing to wait for, and once it serves."""
+    seed: SeedRecord | None = None
+    packer: Packer | None = None
     probe: Probe | None = None
     known_databases: Databases = ()
     """Databases of the warehouse that it had when they were last recorded."""
@@ -177,6 +180,10 @@ class ReplicaSeen:
     def fresh(self) -> bool:
         """Not yet admitted for good."""
         return self.admitted_at is None or self.soaking_failed
+
+    @property
+    def seed_open(self) -> bool:
+        return self.seed is not None and self.seed.phase is SeedPhase.OPEN
 
     @property
     def copied_bytes(self) -> int:
@@ -232,5 +239,6 @@ def describe_lag(replica: ReplicaSeen, limits: Limits) -> str:
         "waiting for read-only tables": probe.readonly_tables,
         "fetching parts": probe.delay > limits.synced_delay,
         "working through its replication queue": probe.queue > limits.synced_queue,
+        "being compared with its source": replica.seed_open,
     }
     return next((lag for lag, applies in lags.items() if applies), "")

@@ -33,6 +33,9 @@ class Action(StrEnum):
     WAIT = "Wait"
     MAKE = "Make"
     START = "Start"
+    PACK_SEED = "PackSeed"
+    REGISTER_SEED = "RegisterSeed"
+    VERIFY_SEED = "VerifySeed"
     JOIN = "Join"
     NOTE_PROGRESS = "NoteProgress"
     SERVE = "Serve"
@@ -74,6 +77,8 @@ class Reason(StrEnum):
     STARTING = "Starting"
     IMAGE_PULL = "ImagePull"
     CRASHING = "Crashing"
+    SEEDING = "Seeding"
+    SEED_DISCARDED = "SeedDiscarded"
     NOT_JOINED = "NotJoined"
     SYNCING = "Syncing"
     KEEPER_LOST = "KeeperLost"
@@ -179,6 +184,8 @@ class Operation:
     retry_at: datetime | None = None
     renews: bool = False
     """It replaces replicas that only a new release has outdated."""
+    seed_failure: str = ""
+    """Why a seeded replica was discarded. Its further replicas copy."""
 
     def aims_at(self, wanted: WantedReplicas) -> bool:
         return (self.target_hash, self.target_replicas) == (wanted.spec_hash, wanted.replicas)

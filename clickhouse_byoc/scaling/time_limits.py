@@ -23,6 +23,10 @@ class Limits:
     costly_tries: int = 3
     synced_delay: timedelta = timedelta(seconds=10)
     synced_queue: int = 20
+    seed_doubt: timedelta = timedelta(minutes=5)
+    """A seeded replica that has differed from its source for this long is discarded."""
+    seed_instead: timedelta = timedelta(minutes=2)
+    """A read-only replica that would need longer to catch up is replaced by a seeded one."""
     soak: timedelta = timedelta(seconds=60)
     soak_tries: int = 3
     settle: timedelta = timedelta(seconds=5)

@@ -8,6 +8,7 @@ from pulumi_gcp import dns, projects, serviceaccount, storage
 
 from clickhouse_byoc.permissions.gcp.deployment import (
     BUCKET_ROLES,
+    COLLECTOR,
     IDENTITY_ROLE,
     NODE,
     USE_ROLE,
@@ -15,6 +16,7 @@ from clickhouse_byoc.permissions.gcp.deployment import (
     IdentityKind,
     KubernetesAccount,
     Needs,
+    collector_condition,
     created_accounts,
     needed_accounts,
 )
@@ -145,6 +147,7 @@ class Grants(pulumi.ComponentResource):
                 bucket=self._args.bucket_names[purpose],
                 role=role,
                 member=member,
+                condition=collector_condition(role) if account.suffix == COLLECTOR else None,
                 opts=self._child,
             )
 

@@ -12,9 +12,11 @@ from clickhouse_byoc.components.gcp.bucket import Bucket
 from clickhouse_byoc.components.gcp.storage import StorageArgs, bucket
 from clickhouse_byoc.permissions.gcp.deployment import (
     BUCKET_ROLES,
+    COLLECTOR,
     IDENTITY_ROLE,
     IdentityKind,
     KubernetesAccount,
+    collector_condition,
 )
 from clickhouse_byoc.permissions.names import BucketPurpose
 
@@ -30,6 +32,8 @@ class WarehouseStorageArgs:
     """The account of its servers in the cluster."""
     controller: pulumi.Input[str]
     """IAM member that deletes expired backups, and data whose owner asked for it."""
+    collector: pulumi.Input[str] | None = None
+    """IAM member that finds and deletes unreferenced objects."""
     workload_pool: pulumi.Input[str]
     project_number: pulumi.Input[str]
     pod_identity: IdentityKind = IdentityKind.SERVICE_ACCOUNT
@@ -79,13 +83,17 @@ class WarehouseStorage(pulumi.ComponentResource):
     def _create_bucket(self, purpose: BucketPurpose) -> pulumi.Output[str]:
         args, name = self._args, f"{self._name}-{purpose.value}"
         made = Bucket(name, bucket(args.storage, purpose, args.warehouse), self._child).bucket_name
-        for user, member in (("server", self.member), ("controller", args.controller)):
+        members = {"server": self.member, "controller": args.controller}
+        if purpose is BucketPurpose.DATA and args.collector is not None:
+            members[COLLECTOR] = args.collector
+        for user, member in members.items():
             for role in BUCKET_ROLES:
                 storage.BucketIAMMember(
                     f"{name}-{user}-{short(role)}",
                     bucket=made,
                     role=role,
                     member=member,
+                    condition=collector_condition(role) if user == COLLECTOR else None,
                     opts=self._child,
                 )
         return made

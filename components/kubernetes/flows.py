@@ -99,6 +99,7 @@ TAILSCALE = Pods(namespace=Namespace.TAILSCALE, app="tailscale")
 CLUSTER_AUTOSCALER = Pods(namespace=Namespace.SYSTEM, app="cluster-autoscaler")
 SERVERS = Pods(namespace=Namespace.CLICKHOUSE, app="clickhouse-server")
 KEEPERS = Pods(namespace=Namespace.CLICKHOUSE, app="clickhouse-keeper")
+COLLECTOR = Pods(namespace=Namespace.CLICKHOUSE, app="clickhouse-collector")
 LOG_AGENT = Pods(namespace=Namespace.LOGS, app="log-agent")
 LOG_MANAGER = Pods(namespace=Namespace.SYSTEM, app="log-manager")
 LOG_STORE = Pods(namespace=Namespace.CLICKHOUSE, app="clickhouse-server", warehouse=names.LOG_STORE)
@@ -186,6 +187,8 @@ FLOWS = (
         HTTPS,
         "Object storage: data, backups, tables that users read; data keys.",
     ),
+    flow(COLLECTOR, Network.POD_IDENTITY, CREDENTIALS, "Credentials for the data bucket."),
+    flow(COLLECTOR, Network.ANYWHERE, HTTPS, "Object storage: finds unreferenced objects."),
     # Clients
     flow(Network.PUBLIC_CLIENTS, INGRESS, CLIENT_PORTS, "Clients, TLS only.", Feature.INGRESS),
     flow(Network.PRIVATE_CLIENTS, INGRESS, CLIENT_PORTS, "Clients, TLS only.", Feature.INGRESS),

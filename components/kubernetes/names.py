@@ -65,6 +65,7 @@ class Priority(StrEnum):
 class ServiceAccount(StrEnum):
     CLICKHOUSE_SERVER = "clickhouse-server"
     CLICKHOUSE_KEEPER = "clickhouse-keeper"
+    CLICKHOUSE_COLLECTOR = "clickhouse-collector"
     CONTROLLER = "controller"
     ACTIVATOR = "activator"
     STATE_EXPORTER = "state-exporter"

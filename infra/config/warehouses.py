@@ -216,6 +216,11 @@ class WarehouseConfig(Section):
         description="Encrypt data with data keys of the warehouse. Requires encryption.tde, and"
         " cannot change after creation",
     )
+    seeding: bool = Field(
+        False,
+        description="Start new replicas from the objects of an existing one, instead of copying"
+        " the data",
+    )
     data_retention: DataRetention = Field(
         DataRetention(Warehouse.retention),
         description="What happens to the data when the primary is deleted",
@@ -267,6 +272,15 @@ def _check_storage(warehouse: WarehouseConfig, path: tuple[str | int, ...]) -> I
             "is experimental in ClickHouse and can lose data",
             "Use replicated, or set acceptExperimental: true",
             also=((*path, "acceptExperimental"),),
+        )
+    if warehouse.seeding and (
+        profile is not StorageProfile.REPLICATED or warehouse.disk is Disk.VOLUME
+    ):
+        yield Finding(
+            (*path, "seeding"),
+            "needs storageProfile replicated and disk objectStorage",
+            "Remove it, or use these two",
+            also=((*path, "storageProfile"), (*path, "disk")),
         )
     if profile is not StorageProfile.REPLICATED and warehouse.disk is Disk.VOLUME:
         yield Finding(

@@ -32,7 +32,13 @@ from clickhouse_byoc.infra.config.node_pools import Architecture, TaintEffect
 from clickhouse_byoc.infra.gcp import scope
 from clickhouse_byoc.infra.nesting import nested_name
 from clickhouse_byoc.infra.operation import is_destroy
-from clickhouse_byoc.permissions.gcp.deployment import CONTROLLER, OPENER, SERVER, created_accounts
+from clickhouse_byoc.permissions.gcp.deployment import (
+    COLLECTOR,
+    CONTROLLER,
+    OPENER,
+    SERVER,
+    created_accounts,
+)
 
 FLOW_LOG_SHARES = {FlowLogs.ALL: 1.0, FlowLogs.SAMPLED: 0.5, FlowLogs.NONE: 0.0}
 TAINT_EFFECTS = {
@@ -92,6 +98,7 @@ def create_layers(
                 storage=storage_args(config, encryption),
                 user=server_account(name),
                 controller=grants.members[CONTROLLER],
+                collector=grants.members[COLLECTOR],
                 workload_pool=cluster.workload_pool,
                 project_number=number,
                 pod_identity=config.access.pod_identity,

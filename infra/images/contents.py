@@ -21,7 +21,7 @@ LOCKS = {"aws": LOCK, "gcp": Path(__file__).with_name("control-gcp.lock")}
 PARTS = (
     *("__init__.py", "access", "clouds", "common", "contract", "controller", "data_keys"),
     *("earlier_names.py", "errors.py", "ingress", "log_store", "object_cache", "scaling", "sql"),
-    *("telemetry", "warehouses"),
+    *("collector", "seeding", "telemetry", "warehouses"),
 )
 """What the programs in a cluster import."""
 MACHINES = {"amd64": "x86_64", "arm64": "aarch64"}

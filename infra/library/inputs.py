@@ -89,6 +89,7 @@ class WarehouseSettings(TypedDict, total=False):
     accept_experimental: bool
     disk: Literal["objectStorage", "volume"]
     tde: bool
+    seeding: bool
     data_retention: Literal["retain", "delete"]
     keeper: KeeperArgsDict
     volume_gib: int

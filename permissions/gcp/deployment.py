@@ -64,7 +64,7 @@ DATA_KEY_MAKER_ROLES = ("roles/cloudkms.cryptoKeyEncrypter", "roles/cloudkms.vie
 """The second one shows whether the key is enabled."""
 OPENER = "tde"
 """Suffix of the account that decrypts data keys."""
-CONTROLLER, NODE, SERVER = "controller", "node", "server"
+COLLECTOR, CONTROLLER, NODE, SERVER = "collector", "controller", "node", "server"
 
 DEPLOYMENT_ACCOUNTS = (
     DeploymentAccount(
@@ -81,6 +81,12 @@ DEPLOYMENT_ACCOUNTS = (
         purpose="removal of expired backups, and of data whose owner asked for it",
         used_by=(KubernetesAccount(namespace="byoc-system", name="controller"),),
         buckets=(BucketPurpose.DATA, BucketPurpose.BACKUP),
+    ),
+    DeploymentAccount(
+        suffix=COLLECTOR,
+        purpose="objects that no replica refers to",
+        used_by=(KubernetesAccount(namespace="clickhouse", name="clickhouse-collector"),),
+        buckets=(BucketPurpose.DATA,),
     ),
     DeploymentAccount(
         suffix="metrics",
@@ -100,6 +106,18 @@ DEPLOYMENT_ACCOUNTS = (
         suffix=OPENER, purpose="decryption of data keys, by servers", needs=Needs.DATA_KEYS
     ),
 )
+
+
+def collector_condition(role: str) -> dict[str, str] | None:
+    """Limits the role for objects to two folders of each warehouse. The other role lists the
+    bucket, which no condition on names can limit."""
+    if role != BUCKET_ROLES[0]:
+        return None
+    within = (
+        f"resource.name.extract('/objects/ch-s3-{{warehouse}}/{folder}/') != ''"
+        for folder in ("replicas", "collector")
+    )
+    return {"title": "folders_of_the_collector", "expression": " || ".join(within)}
 
 
 def needed_accounts(features: frozenset[Needs]) -> tuple[DeploymentAccount, ...]:

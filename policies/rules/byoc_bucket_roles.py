@@ -40,6 +40,8 @@ RULE = StackRule(
         IAM_POLICY,
     ),
     frameworks=(*LEAST_PRIVILEGE,),
-    parameters={"roles": ["-CH-S3-Role", "-thanos", "-data-plane-mgmt", "-controller"]},
+    parameters={
+        "roles": ["-CH-S3-Role", "-thanos", "-data-plane-mgmt", "-controller", "-collector"]
+    },
     check=check,
 )

@@ -55,6 +55,7 @@ RULE = Rule(
             "alertmanager",
             "tailscale",
             "clickhouse-server",
+            "clickhouse-collector",
             "controller",
             "prometheus",
             "thanos-compactor",

@@ -130,6 +130,12 @@ def test_every_setting_reaches_its_object() -> None:
     assert list(faults(service, SCHEMAS["Service"]["properties"]["spec"])) == []
 
 
+@pytest.mark.parametrize(("seeding", "stored"), [(True, True), (False, None)])
+def test_seeding_is_in_the_spec_only_if_it_is_on(seeding: bool, stored: bool | None) -> None:
+    (warehouse,) = parse(changed("warehouses.0.seeding", seeding)).warehouses
+    assert warehouse_spec(warehouse).get("seeding") is stored
+
+
 @pytest.mark.parametrize("tde", [True, False])
 def test_an_encrypted_warehouse_is_made_so(tde: bool) -> None:
     document = changed("warehouses.0.tde", tde, changed("encryption.tde", True))

@@ -245,5 +245,6 @@ def test_roles_follow_what_the_deployment_has() -> None:
     everything = {role.suffix for role in needed_roles(frozenset(RoleFeature))}
     assert none == {
         "k8s-control-plane", "k8s-worker", "ebs-csi-driver", "CH-S3-Role", "controller",
+        "collector",
     }  # fmt: skip
     assert everything == set(BY_SUFFIX)

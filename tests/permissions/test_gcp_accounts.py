@@ -122,7 +122,7 @@ def test_gcloud_is_told_the_condition_or_that_there_is_none() -> None:
 
 def test_an_account_that_serves_a_feature_is_created_with_it() -> None:
     always = {account.suffix for account in needed_accounts(frozenset())}
-    assert always == {"node", "server", "controller"}
+    assert always == {"node", "server", "controller", "collector"}
     assert {a.suffix for a in needed_accounts(frozenset({Needs.DNS}))} == {*always, "dns"}
     assert needed_accounts(frozenset(Needs)) == DEPLOYMENT_ACCOUNTS
 

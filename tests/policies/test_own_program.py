@@ -2,6 +2,7 @@
 
 import functools
 import json
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -9,12 +10,14 @@ import pytest
 from clickhouse_byoc.policies.admission import rules_with_cel
 from clickhouse_byoc.policies.catalog import all_rules
 from clickhouse_byoc.policies.checking import Report, check_stack
-from clickhouse_byoc.policies.pods import STATEFUL_SET
+from clickhouse_byoc.policies.pods import POD, STATEFUL_SET
 from clickhouse_byoc.policies.rule import Resource, Stack
 from clickhouse_byoc.policies.settings import FILE, Level, load
 from clickhouse_byoc.policies.state_resources import guard_secrets
+from clickhouse_byoc.scaling.seeds import SeedPhase, SeedRecord
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
 from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
+from clickhouse_byoc.warehouses.manifests.seed import SourcePod, packer
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 from tests.engine import Registered, run
 from tests.engine_gcp_outputs import LOOKUPS
@@ -89,20 +92,28 @@ def test_every_rule_that_reads_our_resources_could_read_them(name: str) -> None:
     assert report(name).unseen == ()
 
 
+TYPES = {"StatefulSet": STATEFUL_SET, "Pod": POD}
+WITH_IMAGE = replace(DEPLOYMENT, image_control="clickhouse-byoc/control:0.2.0")
+OPEN_SEED = SeedRecord(phase=SeedPhase.OPEN, source="a")
 CONTROLLERS_OWN = {
     manifest["metadata"]["name"]: manifest
     for manifest in (
         *keeper_manifests(DEPLOYMENT, LAKE),
         *replica_manifests(DEPLOYMENT, LAKE, MAIN, "k3x9q2"),
+        *replica_manifests(WITH_IMAGE, LAKE, MAIN, "seeded", OPEN_SEED),
+        packer(
+            WITH_IMAGE, LAKE, MAIN, "seeded", SourcePod(rid="a", name="a", node="n", address="")
+        ),
     )
-    if manifest["kind"] == "StatefulSet"
+    if manifest["kind"] in TYPES
 }
 
 
 @pytest.mark.parametrize("name", sorted(CONTROLLERS_OWN))
 def test_what_the_controller_makes_keeps_the_rules_on_pods(name: str) -> None:
     """No plan shows it: the API server would refuse it, and no service would ever start."""
-    rules = [rule for rule, _ in rules_with_cel(all_rules()) if STATEFUL_SET in rule.resource_types]
-    assert len(rules) > 20
     manifest = CONTROLLERS_OWN[name]
+    kind = TYPES[manifest["kind"]]
+    rules = [rule for rule, _ in rules_with_cel(all_rules()) if kind in rule.resource_types]
+    assert len(rules) > 20
     assert {r.name: found for r in rules if (found := list(r.run(manifest, {})))} == {}

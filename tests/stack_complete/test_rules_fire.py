@@ -74,6 +74,7 @@ WITHOUT_FAULT = {
     "ControllerDeaf": ("> 300", "> 0"),
     "WakeUpFails": ("> 0", ">= 0"),
     "ChangeGivenUp": ("> 0", ">= 0"),
+    "ObjectsMissing": ("> 0", ">= 0"),
     "BackupTooOld": ("+ 7200", "* 0"),
     "SamplesNotUploaded": ("> 4 * 3600", "> 1"),
     "IngressCertificateExpires": ("< 14 *", "< 91 *"),
@@ -125,7 +126,8 @@ def test_a_healthy_stack_is_quiet(stack: Checkout) -> None:
     wait_until_empty(wrong, "false alarms")
 
 
-def test_alerts_without_a_fault_of_their_own_arrive(received: list[dict]) -> None:
+def test_alerts_without_a_fault_of_their_own_arrive(stack: Checkout, received: list[dict]) -> None:
+    stack.byoc("warehouse", "storage", "main", "--refresh").ok()  # the first pass is an hour away
     wait_for_alerts(received, BY_CONFIGURATION | set(WITHOUT_FAULT))
 
 

@@ -14,6 +14,8 @@ from clickhouse_byoc.cli.warehouses import keys as warehouse_keys
 from clickhouse_byoc.cli.warehouses import members as warehouse_members
 from clickhouse_byoc.cli.warehouses import password as warehouse_password
 from clickhouse_byoc.cli.warehouses import recovery as warehouse_recovery
+from clickhouse_byoc.cli.warehouses import seeding as warehouse_seeding
+from clickhouse_byoc.cli.warehouses import storage as warehouse_storage
 from clickhouse_byoc.cli.warehouses import system_tables as warehouse_system_tables
 from clickhouse_byoc.cli.warehouses import upgrading as warehouse_upgrading
 from clickhouse_byoc.contract.documents import UNKNOWN
@@ -84,6 +86,7 @@ def print_warehouse(view: WarehouseView, services: list[ServiceView]) -> None:
             "shared bytes": answer(view.shared_bytes),
             "production grade": answer(view.production),
             "keeper": f"{view.keeper} members ready",
+            "seeding": "on" if view.seeding else "off",
             "on deletion": f"{view.data_retention} the data",
             "passwords": f"Secret {view.namespace}/{view.credentials_secret}",
             "age": age(view.created_at),
@@ -141,5 +144,9 @@ app.command("scale-keeper")(warehouse_members.scale_keeper)
 app.command("recover-keeper")(warehouse_recovery.recover_keeper)
 app.command("rotate-key")(warehouse_keys.rotate_key)
 app.command("rotate-password")(warehouse_password.rotate_password)
+app.command()(warehouse_storage.storage)
+app.command()(warehouse_storage.garbage)
+app.command("undo-sweep")(warehouse_storage.undo_sweep)
 app.command()(create_delete.delete)
+app.command()(warehouse_seeding.seeding)
 app.command("system-tables")(warehouse_system_tables.system_tables)

@@ -79,6 +79,9 @@ def create(
     keeper: KeeperOption = None,
     tde: TdeOption = False,
     delete_data: DeleteDataOption = False,
+    seeding: Annotated[
+        bool, typer.Option("--seeding", help="Start new replicas without copying the data.")
+    ] = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
@@ -102,6 +105,7 @@ def create(
             "disk": disk,
             "keeper": {"replicas": keeper} if keeper is not None else None,
             "encryption": {} if tde else None,
+            "seeding": seeding or None,
             "dataRetention": "delete" if delete_data else None,
         },
     )

@@ -11,6 +11,7 @@ from clickhouse_byoc.clouds.cloud import Cloud
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 if TYPE_CHECKING:
+    from clickhouse_byoc.clouds.data_bucket import DataBucket
     from clickhouse_byoc.clouds.data_keys import DataKeys
     from clickhouse_byoc.clouds.destination import Destination, Send, UsageStore
     from clickhouse_byoc.clouds.key_opener import KeyOpener
@@ -27,6 +28,11 @@ class Aws:
         from clickhouse_byoc.clouds.aws.backup_store import S3Store, s3_client
 
         return S3Store(s3_client)
+
+    def data_bucket(self, name: str, region: str) -> "DataBucket":
+        from clickhouse_byoc.clouds.aws.data_bucket import s3_bucket
+
+        return s3_bucket(name, region)
 
     def data_keys(self, clock: Callable[[], datetime]) -> "DataKeys":
         from clickhouse_byoc.clouds.aws.data_keys import KmsKeys, kms_client

@@ -10,6 +10,7 @@ from clickhouse_byoc.clouds.gcp.servers import gcs_servers
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 
 if TYPE_CHECKING:
+    from clickhouse_byoc.clouds.data_bucket import DataBucket
     from clickhouse_byoc.clouds.data_keys import DataKeys
     from clickhouse_byoc.clouds.destination import Destination, Send, UsageStore
     from clickhouse_byoc.clouds.key_opener import KeyOpener
@@ -29,6 +30,13 @@ class Gcp:
         from clickhouse_byoc.clouds.gcp.storage import client_with
 
         return GcsStore(client_with(own_credentials))
+
+    def data_bucket(self, name: str, region: str) -> "DataBucket":
+        from clickhouse_byoc.clouds.gcp.data_bucket import gcs_bucket
+        from clickhouse_byoc.clouds.gcp.identity import own_credentials
+        from clickhouse_byoc.clouds.gcp.storage import client_with
+
+        return gcs_bucket(name, client_with(own_credentials))
 
     def data_keys(self, clock: Callable[[], datetime]) -> "DataKeys":
         from clickhouse_byoc.clouds.gcp.data_keys import CloudKmsKeys

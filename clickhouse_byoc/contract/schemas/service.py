@@ -291,6 +291,7 @@ OPERATION = record(
             "Those of them that threw away a copy. After three there is no further attempt.",
             minimum=0,
         ),
+        "seedFailure": text("Why the replicas that it still creates copy.", maxLength=2048),
         "retryAt": moment("Time of the next attempt after a failure."),
     },
 )
@@ -326,6 +327,16 @@ STATUS = record(
         "image": text("Image that the replicas run."),
         "version": text("Version reported by the replicas."),
         "replicas": REPLICA_STATUS,
+        "seeds": named_list(
+            "Open seeds. No object of the warehouse is collected while there is one.",
+            record(
+                "One seed.",
+                {"rid": text("ID of the new replica."), "source": text("ID of its source.")},
+                required=["rid"],
+            ),
+            key="rid",
+            longest=100,
+        ),
         "op": OPERATION,
         "endpoints": named_list(
             "Endpoints for clients.",

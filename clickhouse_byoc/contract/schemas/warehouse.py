@@ -21,6 +21,7 @@ from clickhouse_byoc.contract.schemas.backup import (
     RESTORE_FROM,
     RESTORE_STATUS,
 )
+from clickhouse_byoc.contract.schemas.collector import COLLECTOR_STATUS
 from clickhouse_byoc.contract.schemas.parts import (
     CONDITIONS,
     Schema,
@@ -36,6 +37,7 @@ from clickhouse_byoc.contract.schemas.parts import (
     text,
     values_of,
 )
+from clickhouse_byoc.contract.storage import Garbage
 
 VERSION_PATTERN = r"^[0-9]+\.[0-9]+(\.[0-9]+){0,2}(-[a-z0-9.]+)?$"
 MAX_DATA_KEYS = 50
@@ -179,6 +181,11 @@ SPEC = record(
         ),
         "keeper": KEEPER,
         "replicaVolume": REPLICA_VOLUME,
+        "seeding": switch(
+            "New replicas start from pointers to the objects of an existing one, instead of copying"
+            " the data. Can be changed at any time, and replaces no replica.",
+            default=Warehouse.seeding,
+        ),
         "carrySystemLogs": switch(
             "Before a replica is removed, copy its system logs of the last 30 days (query_log"
             " and others, but not metric logs) to a remaining replica.",
@@ -195,6 +202,12 @@ SPEC = record(
             "What happens to the data when the primary is deleted.",
             values_of(Retention),
             default=Warehouse.retention.value,
+        ),
+        "garbage": choice(
+            "What is done about objects in the data bucket that no replica refers to. With ignore,"
+            " missing objects are not looked for either.",
+            values_of(Garbage),
+            default=Warehouse.garbage.value,
         ),
         "encryption": ENCRYPTION,
         "backup": PLAN,
@@ -225,6 +238,10 @@ SPEC = record(
             "has(self.restoreFrom) == has(oldSelf.restoreFrom)",
             "restoreFrom cannot be added or removed after creation: create another warehouse to"
             " restore into",
+        ),
+        rule(
+            "!self.seeding || self.storageProfile == 'replicated' && self.disk == 'objectStorage'",
+            "seeding needs storageProfile replicated and disk objectStorage",
         ),
         rule(
             "self.storageProfile != 'zero_copy' || self.acceptExperimental",
@@ -343,6 +360,8 @@ STATUS = record(
         "backups": BACKUPS_STATUS,
         "restore": RESTORE_STATUS,
         "recovery": RECOVERY_STATUS,
+        "collector": COLLECTOR_STATUS,
+        "eraseRefusedAt": moment("Since when the bucket refuses to erase the deleted data."),
         "conditions": CONDITIONS,
     },
 )

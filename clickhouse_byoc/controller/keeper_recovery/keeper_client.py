@@ -2,7 +2,7 @@
 
 import socket
 import struct
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import timedelta
@@ -11,12 +11,15 @@ from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.ports import KEEPER_PORT
 
 TIMEOUT = timedelta(seconds=10)
-CREATE, DELETE, GET, SET, CHILDREN, SYNC, CLOSE = 1, 2, 4, 5, 8, 9, -11
+CREATE, DELETE, GET, SET, CHILDREN, SYNC, MULTI, CLOSE = 1, 2, 4, 5, 8, 9, 14, -11
 OK, NO_NODE, NODE_EXISTS = 0, -101, -110
 ALL_PERMISSIONS, PERSISTENT, ANY_VERSION = 31, 0, -1
 NO_WATCH = b"\0"
 STAT = struct.Struct(">32xi20xi")
 """Version and number of children."""
+OPERATION = struct.Struct(">i?i")
+"""In a transaction: the kind of an operation, whether this is the end, and its error."""
+NO_KIND = -1
 MAX_PIPELINED_REQUESTS = 100
 
 
@@ -68,7 +71,7 @@ class KeeperSession:
     def set(self, path: str, data: bytes, *, times: int = 1) -> None:
         """Each time raises the version of the node."""
         for _ in range(times):
-            self.send(SET, text(path) + buffer(data) + struct.pack(">i", ANY_VERSION))
+            self.send(SET, set_request(path, data))
         for _ in range(times):
             self.answer(path)
 
@@ -77,9 +80,25 @@ class KeeperSession:
         parent = path.rpartition("/")[0]
         if parent and self.get(parent) is None:
             self.create(parent, b"")
-        acl = struct.pack(">ii", 1, ALL_PERMISSIONS) + text("world") + text("anyone")
-        self.send(CREATE, text(path) + buffer(data) + acl + struct.pack(">i", PERSISTENT))
+        self.send(CREATE, create_request(path, data))
         return self.answer(path, NODE_EXISTS) is not None
+
+    def create_all(self, nodes: Mapping[str, bytes]) -> None:
+        """Their parents must exist, and they must not."""
+        paths = list(nodes)
+        for start in range(0, len(paths), MAX_PIPELINED_REQUESTS):
+            batch = paths[start : start + MAX_PIPELINED_REQUESTS]
+            self.commit(create={path: nodes[path] for path in batch}, replace={})
+
+    def commit(self, *, create: Mapping[str, bytes], replace: Mapping[str, bytes]) -> None:
+        """All of it or nothing."""
+        requests = [(CREATE, create_request(*node)) for node in create.items()]
+        requests += [(SET, set_request(*node)) for node in replace.items()]
+        body = b"".join(OPERATION.pack(kind, False, -1) + request for kind, request in requests)
+        self.send(MULTI, body + OPERATION.pack(NO_KIND, True, -1))
+        first = next(iter({**create, **replace}))
+        if OPERATION.unpack_from(self.answer(first) or b"")[0] == NO_KIND:
+            raise KeeperError(f"Keeper rejected the transaction that begins with {first}")
 
     def delete_children(self, path: str) -> None:
         for name in self.children(path):
@@ -141,6 +160,15 @@ def keeper_session(address: str) -> Iterator[KeeperSession]:
                 session.stream.read(4)
     except (OSError, struct.error) as error:
         raise KeeperError(f"Keeper at {address} does not respond: {error}") from error
+
+
+def create_request(path: str, data: bytes) -> bytes:
+    acl = struct.pack(">ii", 1, ALL_PERMISSIONS) + text("world") + text("anyone")
+    return text(path) + buffer(data) + acl + struct.pack(">i", PERSISTENT)
+
+
+def set_request(path: str, data: bytes) -> bytes:
+    return text(path) + buffer(data) + struct.pack(">i", ANY_VERSION)
 
 
 def znode_from(answer: bytes) -> Znode:

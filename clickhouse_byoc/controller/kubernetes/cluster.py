@@ -6,6 +6,7 @@ from contextlib import nullcontext, suppress
 from datetime import datetime
 from typing import Any
 
+from clickhouse_byoc.collector.manifests import collector_selector
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Deployment, Retention, Service, Warehouse
 from clickhouse_byoc.contract.names import (
@@ -42,9 +43,11 @@ from clickhouse_byoc.controller.kubernetes.operator_login import operator_login
 from clickhouse_byoc.controller.kubernetes.parsed_objects import ParsedObjects
 from clickhouse_byoc.controller.kubernetes.replica_documents import pod_phase, replicas_from
 from clickhouse_byoc.controller.kubernetes.replica_settings import ReplicaSettings
+from clickhouse_byoc.controller.kubernetes.seeds import KubeSeeds
 from clickhouse_byoc.controller.kubernetes.server_passwords import ServerPasswords
 from clickhouse_byoc.scaling.database_catalog import Catalog
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, PodPhase
+from clickhouse_byoc.scaling.seeds import SeedRecord
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
 from clickhouse_byoc.warehouses.lifecycle.status import Reported, reported_from
 from clickhouse_byoc.warehouses.manifests.data_keys import (
@@ -81,6 +84,7 @@ class KubernetesCluster:
         self.parse_service = ParsedObjects(service_from)
         self.awaited_nodes = AwaitedNodes(kube, clock)
         self.passwords = ServerPasswords(kube=kube, clock=clock)
+        self.seeds = KubeSeeds(kube)
         self.settings = ReplicaSettings(kube=kube, clock=clock)
 
     def deployment(self) -> Deployment:
@@ -161,7 +165,7 @@ class KubernetesCluster:
             passwords_differ=self.passwords.differ(warehouse),
             objects_differ=any(True for _ in self.kube.outdated_documents(documents)),
             objects_left=any(self.kube.exists(document) for document in documents),
-            pods_left=bool(pods),
+            pods_left=bool(pods or self.kube.list("Pod", namespace, collector_selector(warehouse))),
         )
 
     def refresh_warehouse_cache(self, warehouse: Warehouse) -> bool:
@@ -252,7 +256,8 @@ class KubernetesCluster:
         labels = service_selector(service)
         kinds = ("Pod", *REPLICA_KINDS)
         found = {kind: self.kube.list(kind, service.namespace, labels) for kind in kinds}
-        return replicas_from(found, self.awaited_nodes.of(service.namespace, found["Pod"]))
+        replicas = replicas_from(found, self.awaited_nodes.of(service.namespace, found["Pod"]))
+        return [self.seeds.with_packer(service, one) for one in replicas]
 
     def refresh_cache(self, service: Service) -> bool:
         namespace, siblings = service.namespace, self.services(service.namespace)
@@ -282,9 +287,14 @@ class KubernetesCluster:
         ]
 
     def ensure_replica(
-        self, deployment: Deployment, warehouse: Warehouse, service: Service, rid: str
+        self,
+        deployment: Deployment,
+        warehouse: Warehouse,
+        service: Service,
+        rid: str,
+        seed: SeedRecord | None = None,
     ) -> None:
-        for document in replica_manifests(deployment, warehouse, service, rid):
+        for document in replica_manifests(deployment, warehouse, service, rid, seed):
             self.kube.apply(document)
 
     def set_serving(self, service: Service, rid: str, *, serving: bool) -> None:

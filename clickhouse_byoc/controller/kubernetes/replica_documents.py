@@ -18,6 +18,7 @@ from clickhouse_byoc.contract.names import (
     REMOVING_SINCE,
     REPLICA_LABEL,
     REQUEST,
+    SEED,
     SENT_BACK_AT,
     SERVED_AT,
     SERVING_LABEL,
@@ -29,6 +30,8 @@ from clickhouse_byoc.controller.cluster import ReplicaObservation
 from clickhouse_byoc.controller.kubernetes.progress_note import progress_from
 from clickhouse_byoc.scaling.replicas import NotShared, PodPhase, Recorded, ReplicaSeen, Trouble
 from clickhouse_byoc.warehouses.manifests.replica import SETTINGS_DIGEST, full_request
+from clickhouse_byoc.warehouses.manifests.seed import CONTAINER as SEED_CONTAINER
+from clickhouse_byoc.warehouses.manifests.seed_note import seed_from
 
 DocumentsByKind = Mapping[str, Iterable[ReadOnlyDocument]]
 
@@ -87,6 +90,7 @@ def replica_from(
         soak_failures=int(notes.get(SOAK_FAILURES, "0")),
         sent_back_at=moment_in(notes, SENT_BACK_AT),
         progress=progress_from(notes.get(PROGRESS, "")),
+        seed=seed_from(notes.get(SEED, "")),
         known_databases=tuple(sorted(json.loads(notes.get(DATABASES, "{}")).items())),
         databases_recorded=recorded_from(notes.get(DATABASES_RECORDED, "")),
         not_shared=not_shared_from(notes.get(NOT_SHARED, "")),
@@ -190,7 +194,7 @@ def opener_trouble(status: ReadOnlyDocument) -> tuple[Trouble | None, str]:
     if ((status.get("state") or {}).get("terminated") or {}).get("exitCode") == 0:
         return None, ""
     trouble, detail = container_trouble(status)
-    crashing = trouble is Trouble.CRASHING
+    crashing = trouble is Trouble.CRASHING and status.get("name") != SEED_CONTAINER
     return Trouble.TDE_KEY_UNAVAILABLE if crashing else trouble, detail
 
 

@@ -10,7 +10,15 @@ from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.controller.cluster import Cluster, Key
 from clickhouse_byoc.scaling.steps import Action, Operation, Reason, Step
 
-QUIET_ACTIONS = frozenset({Action.WAIT, Action.NOTE_PROGRESS, Action.NOTE_DATABASES})
+QUIET_ACTIONS = frozenset(
+    {
+        Action.WAIT,
+        Action.NOTE_PROGRESS,
+        Action.NOTE_DATABASES,
+        Action.REGISTER_SEED,
+        Action.VERIFY_SEED,
+    }
+)
 WARNING_REASONS = frozenset(
     {
         Reason.KEEPER_LOST,
@@ -104,7 +112,7 @@ def subject_key(subject: Service | Warehouse) -> tuple[str, str, str]:
 
 
 def is_warning(step: Step) -> bool:
-    return step.action in (Action.ABORT, Action.SEND_BACK)
+    return step.action in (Action.ABORT, Action.SEND_BACK) or step.reason is Reason.SEED_DISCARDED
 
 
 def describe_step(step: Step) -> str:

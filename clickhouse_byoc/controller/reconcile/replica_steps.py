@@ -13,6 +13,7 @@ from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.controller.cluster import Cluster, Databases, Login, Peer
 from clickhouse_byoc.controller.kubernetes.progress_note import progress_text
 from clickhouse_byoc.controller.reconcile.copy_meter import CopyMeter
+from clickhouse_byoc.controller.reconcile.seed_steps import SeedSteps
 from clickhouse_byoc.scaling.database_catalog import Catalog
 from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.steps import Action, Step
@@ -38,6 +39,7 @@ class StepContext:
     catalog: Catalog
     keep_volumes: bool
     must_evict: bool
+    seed_failure: str
     new_id: IdSource
     limits: Limits
     now: datetime
@@ -77,19 +79,36 @@ def take_step(step: Step, context: StepContext) -> None:
             create_replicas(step.count, context)
         case Action.NOTE_PROGRESS:
             note_progress(step.rids, context)
+        case Action.PACK_SEED | Action.REGISTER_SEED | Action.VERIFY_SEED:
+            for rid in step.rids:
+                if seed := context.replicas[rid].seed:
+                    SEED_ACTIONS[step.action](seed_steps(context), context.peer(rid), seed)
         case _:
             for rid in step.rids:
                 REPLICA_ACTIONS[step.action](context, rid)
 
 
 def create_replicas(count: int, context: StepContext) -> None:
-    taken = set(context.replicas)
+    taken, warehouse = set(context.replicas), warehouse_of(context)
+    seed = seed_steps(context).plan(context.seed_failure) if warehouse.seeding else None
     for _ in range(count):
         rid = next_free_id(context.new_id, taken)
         taken.add(rid)
-        context.cluster.ensure_replica(
-            context.deployment, warehouse_of(context), context.service, rid
-        )
+        context.cluster.ensure_replica(context.deployment, warehouse, context.service, rid, seed)
+
+
+def seed_steps(context: StepContext) -> SeedSteps:
+    return SeedSteps(
+        cluster=context.cluster,
+        databases=context.databases,
+        deployment=context.deployment,
+        warehouse=warehouse_of(context),
+        service=context.service,
+        login=login_of(context),
+        survivors=context.survivors,
+        limits=context.limits,
+        now=context.now,
+    )
 
 
 def next_free_id(new_id: IdSource, taken: set[str]) -> str:
@@ -302,6 +321,8 @@ def delete(context: StepContext, rid: str) -> None:
     """A replica that was never condemned has lost its objects to someone else. Nothing has verified
     its volume, so that stays."""
     unverified = context.must_evict and context.replicas[rid].removing_since is None
+    if context.replicas[rid].seed_open or not context.replicas[rid].whole:
+        context.cluster.seeds.delete_packer(context.service, rid)
     if context.must_evict and context.login is not None:
         context.databases.evict(context.login, rid, context.survivors)
     context.cluster.delete_replica(
@@ -309,6 +330,11 @@ def delete(context: StepContext, rid: str) -> None:
     )
 
 
+SEED_ACTIONS = {
+    Action.PACK_SEED: SeedSteps.pack,
+    Action.REGISTER_SEED: SeedSteps.register,
+    Action.VERIFY_SEED: SeedSteps.verify,
+}
 REPLICA_ACTIONS: dict[Action, Callable[[StepContext, str], None]] = {
     Action.START: start,
     Action.JOIN: join,

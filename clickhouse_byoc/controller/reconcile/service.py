@@ -21,8 +21,10 @@ from clickhouse_byoc.controller.reconcile.replica_reports import ReplicaReports
 from clickhouse_byoc.controller.reconcile.replica_steps import IdSource, StepContext, take_step
 from clickhouse_byoc.scaling.database_catalog import Catalog
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.seeding import outdate_laggards
 from clickhouse_byoc.scaling.steps import Action, WantedReplicas
 from clickhouse_byoc.scaling.time_limits import Limits
+from clickhouse_byoc.seeding.sources import seeds_without_upgrade
 from clickhouse_byoc.warehouses.admission import Verdict, admit, admit_stop
 from clickhouse_byoc.warehouses.backups.restore_conditions import phase_during_restore, with_restore
 from clickhouse_byoc.warehouses.lifecycle.client_routing import activator_port, front_of
@@ -34,6 +36,7 @@ from clickhouse_byoc.warehouses.lifecycle.idle_state import (
     with_sleep_request,
 )
 from clickhouse_byoc.warehouses.lifecycle.maintenance import release_conditions, within_window
+from clickhouse_byoc.warehouses.lifecycle.seed_conditions import seed_conditions
 from clickhouse_byoc.warehouses.lifecycle.service import Decision, ServiceSeen, decide, keeps_data
 from clickhouse_byoc.warehouses.lifecycle.sizing_conditions import sizing_conditions
 from clickhouse_byoc.warehouses.lifecycle.status import (
@@ -113,7 +116,7 @@ def reconcile_service(key: Key, world: World) -> timedelta | None:
         report(view, decision, reported, world, now)
         withdraw_rejected_stop(view.seen, world.cluster)
         world.journal.step(service, decision.step, decision.op)
-        take_step(decision.step, step_context(view, world, now))
+        take_step(decision.step, step_context(view, decision, world, now))
     except ClusterError as error:
         world.journal.report_failure(service, error)
         raise
@@ -204,6 +207,9 @@ def observe_service(
         limits=world.limits,
     )
     existing = within_window(existing, warehouse, reported.phase, now)
+    if warehouse and service.read_only and survivors:
+        seeds = seeds_without_upgrade(warehouse, server_image(deployment, warehouse, service))
+        existing = outdate_laggards(existing) if seeds else existing
     return ServicePass(
         seen=ServiceSeen(
             service=service,
@@ -317,6 +323,7 @@ def report(
         conditions.append(idle_condition(decision.phase, seen.rest.awake))
     conditions.extend(sizing_conditions(reported.status, service.schedule, now))
     conditions.extend(database_conditions(seen.replicas))
+    conditions.extend(seed_conditions(seen.replicas))
     conditions.extend(release_conditions(seen.replicas, seen.warehouse, now))
     status = service_status(
         service=service,
@@ -347,7 +354,7 @@ def first_refusal(*verdicts: Verdict) -> Verdict:
     return next((verdict for verdict in verdicts if not verdict.accepted), verdicts[0])
 
 
-def step_context(view: ServicePass, world: World, now: datetime) -> StepContext:
+def step_context(view: ServicePass, decision: Decision, world: World, now: datetime) -> StepContext:
     seen = view.seen
     return StepContext(
         cluster=world.cluster,
@@ -362,6 +369,7 @@ def step_context(view: ServicePass, world: World, now: datetime) -> StepContext:
         catalog=view.catalog,
         keep_volumes=seen.service.deleting and keeps_data(seen),
         must_evict=view.data_stays,
+        seed_failure=decision.op.seed_failure if decision.op else "",
         new_id=world.new_id,
         limits=world.limits,
         now=now,

@@ -9,6 +9,7 @@ from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.restore import RestorePhase
 from clickhouse_byoc.controller.cluster import Key, WarehouseObservation
+from clickhouse_byoc.controller.reconcile.data_erasure import erase_data
 from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import COPY_INTERVAL, check_keeper
 from clickhouse_byoc.controller.reconcile.keeper.membership import (
     LONG_RECHECK,
@@ -19,7 +20,6 @@ from clickhouse_byoc.controller.reconcile.keeper.membership import (
     with_members,
 )
 from clickhouse_byoc.controller.reconcile.keeper.recovery_pass import RecoveryPass, wants_recovery
-from clickhouse_byoc.controller.reconcile.scratch_data import erase_scratch_data
 from clickhouse_byoc.controller.reconcile.service import NOW, World
 from clickhouse_byoc.controller.reconcile.warehouse_keys import (
     Keyring,
@@ -244,7 +244,7 @@ def take_step(view: WarehousePass, world: World) -> None:
             cluster.delete_keeper_volume(warehouse, view.members.delete_volume)
         case Action.DELETE:
             cluster.delete_warehouse_objects(warehouse)
-        case Action.DROP_FINALIZER if erase_scratch_data(warehouse, view.deployment, world):
+        case Action.DROP_FINALIZER if erase_data(warehouse, view.deployment, world):
             cluster.set_finalizer(warehouse, present=False)
 
 

@@ -50,6 +50,7 @@ class WarehouseView:
     members: tuple[KeeperMemberView, ...] = ()
     keeper_data_lost: bool = False
     recovery: Recovery | None = None
+    seeding: bool = False
 
     @property
     def encryption(self) -> str:
@@ -81,6 +82,7 @@ def warehouse_view(document: ReadOnlyDocument) -> WarehouseView:
         profile=warehouse.profile,
         shared_bytes=storage.get("sharedBytes"),
         production=storage.get("production"),
+        seeding=warehouse.seeding,
         disk=warehouse.disk.value,
         keeper_ready=keeper.get("ready"),
         keeper_members=keeper.get("members", warehouse.keeper.replicas),

@@ -84,6 +84,10 @@ class Warehouses:
             )
         return self.change(name, {"systemTables": readers})
 
+    def set_seeding(self, name: str, *, on: bool) -> WarehouseView:
+        """Replaces no replica."""
+        return self.change(name, {"seeding": on})
+
     def rotate_key(self, name: str) -> int:
         """Returns the number of the data key for new files."""
         number = next_data_key(name, self.document(name))

@@ -74,6 +74,7 @@ def operation_from(op: Mapping[str, Any]) -> Operation:
         reason=Reason(op["reason"]),
         message=op.get("message", ""),
         failures=op.get("failures", 0),
+        seed_failure=op.get("seedFailure", ""),
         renews=op.get("renews", False),
         costly_failures=op.get("costlyFailures", 0),
         retry_at=moment_from(op["retryAt"]) if op.get("retryAt") else None,
@@ -95,6 +96,7 @@ def operation_status(op: Operation, memory_gib: int) -> Status:
         "reason": op.reason.value,
         "message": op.message,
         "failures": op.failures,
+        "seedFailure": op.seed_failure[:2000] or None,
         "renews": op.renews or None,
         "costlyFailures": op.costly_failures or None,
         "retryAt": moment_text(op.retry_at) if op.retry_at else None,
@@ -126,6 +128,7 @@ def service_status(
         "image": image,
         "version": ", ".join(sorted(versions)) or before.get("version"),
         "replicas": [replica_status(r, *pods.get(r.rid, ("", ""))) for r in seen.replicas],
+        "seeds": seeds_status(seen),
         "op": operation_status(op, service.size.memory_gib) if op else None,
         "endpoints": endpoints(service),
         "idle": idle_status(idle, service.activator_port),
@@ -133,6 +136,12 @@ def service_status(
         "since": since(phase, before, now),
         "conditions": merge_conditions(conditions, before, service.generation, now),
     }
+
+
+def seeds_status(seen: ObservedReplicas) -> list[Status] | None:
+    """A discarded replica counts until it is gone."""
+    seeds = [(r.rid, r.seed.source) for r in seen.replicas if r.seed and r.seed_open]
+    return [{"rid": rid, "source": source} for rid, source in seeds] or None
 
 
 def last_start_seconds(phase: Phase, before: Mapping[str, Any], now: datetime) -> int | None:

@@ -15,6 +15,7 @@ from clickhouse_byoc.contract.names import (
 
 Manifest = dict[str, Any]
 
+DATA_FOLDER = "/var/lib/clickhouse"
 PRIORITY_CLASS = "byoc-data"
 STAYS = {"cluster-autoscaler.kubernetes.io/safe-to-evict": "false"}
 """For pods that node autoscalers must not move, because queries, caches and quorums would suffer.

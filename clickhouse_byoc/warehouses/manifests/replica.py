@@ -10,14 +10,17 @@ from clickhouse_byoc.contract.names import (
     GROUP,
     REPLICA_LABEL,
     REQUEST,
+    SEED,
     SIZE_LABEL,
     SPEC_HASH_LABEL,
 )
 from clickhouse_byoc.contract.ports import HTTP_PORT, INTERSERVER_PORT, METRICS_PORT, TCP_PORT
+from clickhouse_byoc.scaling.seeds import SeedPhase, SeedRecord
 from clickhouse_byoc.warehouses.backups.storage import backup_environment
 from clickhouse_byoc.warehouses.manifests.data_keys import key_mount, key_volumes, opening_keys
 from clickhouse_byoc.warehouses.manifests.identity_check import awaiting_identity
 from clickhouse_byoc.warehouses.manifests.parts import (
+    DATA_FOLDER,
     LISTENING,
     NO_WATCHDOG,
     STAYS,
@@ -37,13 +40,14 @@ from clickhouse_byoc.warehouses.manifests.security_context import (
     restricted_container,
     restricted_pod,
 )
+from clickhouse_byoc.warehouses.manifests.seed import unpacker
+from clickhouse_byoc.warehouses.manifests.seed_note import seed_text
 from clickhouse_byoc.warehouses.manifests.service import TLS_PORTS
 from clickhouse_byoc.warehouses.server.config import TLS_FOLDER, UNFINISHED_QUERIES, server_config
 from clickhouse_byoc.warehouses.server.passwords import COLLECTIONS_KEY, file_for, secret_of
 from clickhouse_byoc.warehouses.server.users import users_config
 
 CONFIG_FOLDER = "/etc/clickhouse-server"
-DATA_FOLDER = "/var/lib/clickhouse"
 PREPROCESSED_FOLDER = f"{DATA_FOLDER}/preprocessed_configs"
 """The server writes its processed configuration here, including the values of variables that hold
 secrets. The path cannot be changed, so the folder is kept in memory instead of on the volume."""
@@ -62,18 +66,29 @@ SECRET_VARIABLES = {
 
 
 def replica_manifests(
-    deployment: Deployment, warehouse: Warehouse, service: Service, rid: str
+    deployment: Deployment,
+    warehouse: Warehouse,
+    service: Service,
+    rid: str,
+    seed: SeedRecord | None = None,
 ) -> list[Manifest]:
-    """In creation order: the StatefulSet comes last, because it starts the pod."""
+    """In creation order: the StatefulSet comes last, because it starts the pod. A seed is not part
+    of the replica's definition."""
     labels = replica_labels(deployment, warehouse, service, rid)
     name = service.replica_name(rid)
-    request = digest_of(request_of(deployment, warehouse, service))
+    notes = {REQUEST: digest_of(request_of(deployment, warehouse, service))}
+    pod = pod_spec(deployment, warehouse, service, rid)
+    if seed is not None:
+        notes[SEED] = seed_text(seed)
+    if seed is not None and seed.phase is SeedPhase.OPEN:
+        last = unpacker(deployment, warehouse, rid, seed.source)
+        pod["initContainers"] = [*pod.get("initContainers", ()), last]
     return [
         config_map(deployment, warehouse, service, rid),
         {
             "apiVersion": "apps/v1",
             "kind": "StatefulSet",
-            "metadata": metadata(name, service, labels, {REQUEST: request}),
+            "metadata": metadata(name, service, labels, notes),
             "spec": {
                 "replicas": 1,
                 "serviceName": service.peers_name,
@@ -85,7 +100,7 @@ def replica_manifests(
                 },
                 "template": {
                     "metadata": {"labels": labels, "annotations": dict(STAYS)},
-                    "spec": pod_spec(deployment, warehouse, service, rid),
+                    "spec": pod,
                 },
                 "volumeClaimTemplates": [
                     volume_claim(

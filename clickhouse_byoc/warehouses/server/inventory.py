@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
+from clickhouse_byoc.contract.names import SEED_FREEZE_PREFIX
 from clickhouse_byoc.warehouses.server.parts import uncovered_parts
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
@@ -176,6 +177,8 @@ def frozen_parts(logged: Iterable[tuple[str, str]]) -> Iterator[Finding]:
         if found is None:
             continue
         name = found["name"] or ""
+        if name.startswith(SEED_FREEZE_PREFIX):
+            continue
         if not found["undone"]:
             frozen[table, name] = None
             continue

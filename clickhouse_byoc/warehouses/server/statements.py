@@ -95,7 +95,13 @@ def create_default(warehouse: Warehouse) -> str:
 def create_database(name: str, identity: str, path: str) -> str:
     return (
         f"CREATE DATABASE IF NOT EXISTS {identifier(name)} UUID {literal(identity)}"
-        f" ENGINE = Replicated({literal(path)}, '{{shard}}', '{{replica}}')"
+        f" {replicated_engine(path)}"
+    )
+
+
+def replicated_engine(path: str) -> str:
+    return (
+        f"ENGINE = Replicated({literal(path)}, '{{shard}}', '{{replica}}')"
         f" SETTINGS collection_name = {literal(AUTHENTICATION)}"
     )
 

@@ -172,6 +172,14 @@ SERVICE_ALERTS = (
         remedy="`byoc backup list {{ $labels.warehouse }}` shows which backup failed and why.",
     ),
     Alert(
+        name="ObjectsMissing",
+        expression="max by (warehouse) (byoc_warehouse_missing_objects) > 0",
+        lasting=0 * MINUTE,
+        severity=Severity.CRITICAL,
+        summary="Replicas of {{ $labels.warehouse }} refer to objects that the bucket has lost.",
+        remedy="Run `byoc warehouse undo-sweep {{ $labels.warehouse }} --missing` soon.",
+    ),
+    Alert(
         name="ServiceDegraded",
         expression='max by (warehouse, service) (byoc_service_phase{phase="Degraded"}) == 1',
         lasting=10 * MINUTE,

@@ -126,10 +126,11 @@ def create_controller(
 
 def create_pod_accounts(children: Children, deployment: Deployment) -> None:
     """Service accounts of the pods that the controller creates. They have no Kubernetes
-    permissions; servers have a cloud identity, Keeper has none."""
+    permissions; servers and the collector have a cloud identity, Keeper has none."""
     accounts = {
         ServiceAccount.CLICKHOUSE_SERVER: "server",
         ServiceAccount.CLICKHOUSE_KEEPER: "keeper",
+        ServiceAccount.CLICKHOUSE_COLLECTOR: "collector",
     }
     for name, component in accounts.items():
         k8s.core.v1.ServiceAccount(
@@ -172,6 +173,7 @@ def deployment_facts(
         "monitoring_bucket": buckets.monitoring,
         "server_service_account": ServiceAccount.CLICKHOUSE_SERVER,
         "keeper_service_account": ServiceAccount.CLICKHOUSE_KEEPER,
+        "collector_service_account": ServiceAccount.CLICKHOUSE_COLLECTOR,
         "image_server": kept_image(deployment, ImageName.CLICKHOUSE_SERVER, foundation),
         "image_keeper": kept_image(deployment, ImageName.CLICKHOUSE_KEEPER, foundation),
         "image_control": image(deployment, ImageName.CONTROL),

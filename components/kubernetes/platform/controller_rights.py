@@ -82,7 +82,14 @@ CONTROLLER_RIGHTS = (
         "replicas",
         "",
         "pods",
-        LIST | WATCH | {"patch": "sets the label that adds a replica to its Service"},
+        GET
+        | LIST
+        | WATCH
+        | {
+            "create": "creates the pods of the collector, and those that pack seeds",
+            "patch": "sets the label that adds a replica to its Service",
+            "delete": "deletes those pods when they have ended",
+        },
     ),
     right(
         "replicas",

@@ -169,11 +169,13 @@ def combine(how: Callable[[Any], bool], first: Expression, second: Expression) -
 
 
 def extract(text: str, template: str) -> str:
-    """What stands at the `{name}` of the template."""
+    """What stands at the `{name}` of the template; empty unless the text has both its sides."""
     before, _, rest = template.partition("{")
     after = rest.partition("}")[2]
     start = text.find(before)
     if start < 0:
         return ""
     found = text[start + len(before) :]
-    return found.partition(after)[0] if after else found
+    if not after:
+        return found
+    return found.partition(after)[0] if after in found else ""

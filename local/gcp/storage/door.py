@@ -32,7 +32,7 @@ class StorageApplication:
         self.member_of = member_of
         self.objects = Objects()
         self.xml, self.json = XmlApi(self.objects, buckets), JsonApi(self.objects, buckets)
-        self.buckets = BucketApi(objects=self.objects, url=api_url)
+        self.buckets = BucketApi(objects=self.objects, buckets=buckets, url=api_url)
 
     def __call__(self, environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
         request = Request(environ)

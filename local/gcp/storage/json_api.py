@@ -18,12 +18,20 @@ from clickhouse_byoc.local.gcp.storage.access import Buckets, require
 from clickhouse_byoc.local.gcp.storage.conditions import generation_matches
 from clickhouse_byoc.local.gcp.storage.objects import Objects
 from clickhouse_byoc.local.gcp.storage.refusal import INVALID, NOT_HERE, RefusedError
+from clickhouse_byoc.local.gcp.storage.resumable import ResumableUploads
 from clickhouse_byoc.local.gcp.storage.retention import require_removable
+from clickhouse_byoc.local.gcp.storage.soft_delete import (
+    find_soft_deleted,
+    keep_soft_deleted,
+    list_soft_deleted,
+    time_text,
+)
 
 OBJECTS = re.compile(r"/(?:(?P<part>download|upload)/)?storage/v1/b/(?P<b>[^/]+)/o(?:/(?P<o>.+))?")
+RESTORE = "/restore"
 CONDITION = "ifGenerationMatch"
 LIST_TAG = "{http://s3.amazonaws.com/doc/2006-03-01/}"
-NEITHER = ("softDeleted", "startOffset", "endOffset", "matchGlob")
+NEITHER = ("startOffset", "endOffset", "matchGlob")
 """`versions` is accepted: an object has only its live version here."""
 
 
@@ -31,6 +39,7 @@ class JsonApi:
     def __init__(self, objects: Objects, buckets: Buckets) -> None:
         self.objects = objects
         self.buckets = buckets
+        self.uploads = ResumableUploads()
 
     def answer(self, request: Request, member: str | None) -> Response:
         found = OBJECTS.fullmatch(request.path)
@@ -49,8 +58,23 @@ class JsonApi:
             case "DELETE", None, True:
                 require(self.buckets, member, "storage.objects.delete", bucket, key)
                 return self.delete_object(request, bucket, key)
+            case "POST", None, True if key.endswith(RESTORE):
+                name = key.removesuffix(RESTORE)
+                return json_response(self.restore_object(request, member, bucket, name))
+            case "POST", "upload", False if request.args.get("uploadType") == "resumable":
+                about = request.get_json(force=True, silent=True) or {}
+                self.require_writable(member, bucket, name_of(request, about))
+                return self.uploads.begin(request, about)
             case "POST", "upload", False:
-                return json_response(self.upload_object(request, member, bucket))
+                upload = upload_in(request)
+                return json_response(self.upload_object(request, member, bucket, *upload))
+            case "PUT", "upload", False:
+                return self.uploads.receive(
+                    request,
+                    lambda *upload: json_response(
+                        self.upload_object(request, member, bucket, *upload)
+                    ),
+                )
         raise RefusedError(NOT_HERE, f"{request.method} {request.path}")
 
     def list_objects(self, request: Request, bucket: str) -> dict[str, Any]:
@@ -59,6 +83,8 @@ class JsonApi:
         }  # Go sends empty ones
         if unknown := [name for name in NEITHER if asked.get(name, "false") != "false"]:
             raise RefusedError(NOT_HERE, f"the parameter {unknown[0]} of a list")
+        if asked.get("softDeleted", "false").lower() == "true":
+            return list_soft_deleted(self.objects, self.buckets, bucket, asked)
         query = {"list-type": "2", "prefix": asked.get("prefix", "")}
         query["max-keys"] = str(min(int(asked.get("maxResults", "1000")), 1000))
         for name, theirs in {"delimiter": "delimiter", "pageToken": "continuation-token"}.items():
@@ -94,19 +120,37 @@ class JsonApi:
         wanted = request.args.get(CONDITION)
         with generation_matches(self.objects, bucket, key, wanted, CONDITION):
             self.objects.ask("HEAD", bucket, key)
+            keep_soft_deleted(self.objects, self.buckets, bucket, key)
             self.objects.ask("DELETE", bucket, key)
             self.objects.forget(bucket, key)
         return Response(status=204)
 
-    def upload_object(self, request: Request, member: str | None, bucket: str) -> dict[str, Any]:
-        about, kind, content = upload_in(request)
-        key = about.get("name") or request.args.get("name")
-        if not key:
-            raise RefusedError(INVALID, "Required parameter: name")
+    def restore_object(
+        self, request: Request, member: str | None, bucket: str, key: str
+    ) -> dict[str, Any]:
+        require(self.buckets, member, "storage.objects.restore", bucket, key)
+        require(self.buckets, member, "storage.objects.create", bucket, key)
+        generation = request.args.get("generation")
+        kept = find_soft_deleted(self.objects, self.buckets, bucket, key, generation)
+        return self.upload_object(request, member, bucket, {"name": key}, kept.kind, kept.content)
+
+    def require_writable(self, member: str | None, bucket: str, key: str) -> None:
         require(self.buckets, member, "storage.objects.create", bucket, key)
         if self.objects.version(bucket, key):
             require(self.buckets, member, "storage.objects.delete", bucket, key)
             require_removable(self.buckets, self.objects, bucket, key)
+
+    def upload_object(
+        self,
+        request: Request,
+        member: str | None,
+        bucket: str,
+        about: Mapping[str, str],
+        kind: str,
+        content: bytes,
+    ) -> dict[str, Any]:
+        key = name_of(request, about)
+        self.require_writable(member, bucket, key)
         found = checksum(content)
         if about.get("crc32c", found) != found:
             raise RefusedError(INVALID, f"Provided CRC32C {about['crc32c']} is not {found}.")
@@ -130,9 +174,17 @@ class JsonApi:
             "contentType": headers["Content-Type"],
             "storageClass": "STANDARD",
             "size": headers["Content-Length"],
+            "timeCreated": time_text(int(generation) / 1e6),
             "etag": headers["ETag"].strip('"'),
         }
         return document | ({"crc32c": version.checksum} if version and version.checksum else {})
+
+
+def name_of(request: Request, about: Mapping[str, str]) -> str:
+    key = about.get("name") or request.args.get("name")
+    if not key:
+        raise RefusedError(INVALID, "Required parameter: name")
+    return key
 
 
 def upload_in(request: Request) -> tuple[Mapping[str, str], str, bytes]:

@@ -33,11 +33,20 @@ class ObjectVersion:
     """CRC32C in Base64, if it is known."""
 
 
+@dataclass(frozen=True, kw_only=True)
+class SoftDeleted:
+    kind: str
+    content: bytes
+    expires_at: float
+
+
 class Objects:
     def __init__(self) -> None:
         self.app: Any = create_backend_app("s3")
         self.made: set[str] = set()
         self.written: dict[tuple[str, str], ObjectVersion] = {}
+        self.soft_deleted: dict[tuple[str, str, int], SoftDeleted] = {}
+        """By bucket, name and generation."""
         self.turn = threading.RLock()
         """Held by conditional writes, from the look at the object to its change."""
 

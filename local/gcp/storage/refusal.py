@@ -53,6 +53,12 @@ CONDITION_FAILED = Kind(
     reason="conditionNotMet",
     message="At least one of the pre-conditions you specified did not hold.",
 )
+NO_SOFT_DELETE = Kind(
+    status=400,
+    code="SoftDeletePolicyRequired",
+    reason="SoftDeletePolicyRequired",
+    message="The bucket has no soft delete policy.",
+)
 NOT_EMPTY = Kind(
     status=409,
     code="BucketNotEmpty",

@@ -140,6 +140,12 @@ DEPLOYMENT_ROLES = (
         taken_on_by=ServiceAccount(namespace="byoc-system", name="controller"),
         rows=(*storage.CONTROLLER, *DATA_KEYS),
     ),
+    DeploymentRole(
+        suffix="collector",
+        purpose="objects that no replica refers to",
+        taken_on_by=ServiceAccount(namespace="clickhouse", name="clickhouse-collector"),
+        rows=storage.COLLECTOR,
+    ),
     DeploymentRole(  # the key policy grants its permissions
         suffix="tde-delegate",
         purpose="data keys of servers",

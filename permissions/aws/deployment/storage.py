@@ -1,11 +1,13 @@
-"""Permissions for objects in the buckets: ClickHouse, the controller, and Prometheus with
-Thanos."""
+"""Permissions for objects in the buckets: ClickHouse, the controller, the collector, and
+Prometheus with Thanos."""
 
 from clickhouse_byoc.permissions.aws.conditions import equals, like
 from clickhouse_byoc.permissions.aws.rows import Grant, grants
 
 WAREHOUSE_PREFIX = "ch-s3-*"
 """Each warehouse stores its objects under its own prefix, which starts like this."""
+COLLECTED = ("replicas", "shared", "collector")
+"""The folders below it that the collector lists."""
 
 DATA, BACKUP, MONITORING, REPLICA = (
     f"arn:{{partition}}:s3:::{{{bucket}}}"
@@ -74,6 +76,23 @@ CONTROLLER = (
         "arn:{partition}:iam::*:role/ClickHouseAccessRole-*",
         component="controller",
     ),
+)
+
+COLLECTOR = (  # It cannot read data, or delete a version.
+    *grants("s3: DeleteObject", f"{DATA}/{WAREHOUSE_PREFIX}/replicas/*", component="collector"),
+    *grants(
+        "s3: GetObject PutObject DeleteObject",
+        f"{DATA}/{WAREHOUSE_PREFIX}/collector/*",
+        component="collector",
+    ),
+    *grants(
+        "s3: ListBucket",
+        DATA,
+        component="collector",
+        conditions=(like("s3:prefix", *(f"{WAREHOUSE_PREFIX}/{name}/*" for name in COLLECTED)),),
+    ),
+    *grants("s3: GetBucketVersioning", DATA, component="collector"),
+    *bucket_key("collector"),
 )
 
 THANOS = (

@@ -53,7 +53,7 @@ def test_roles_follow_what_the_deployment_has() -> None:
     suffixes = {name.removeprefix("acme-us-east-1-") for name in names(small(), ROLE)}
     assert suffixes == {
         "k8s-control-plane", "k8s-worker", "flow-logs", "ebs-csi-driver", "CH-S3-Role",
-        "controller", "thanos",
+        "controller", "collector", "thanos",
     }  # fmt: skip
 
 

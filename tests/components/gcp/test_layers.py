@@ -98,6 +98,7 @@ def test_pods_act_as_the_account_that_their_own_is_annotated_with() -> None:
     }
     assert set(bound) == {
         "clickhouse/clickhouse-server",
+        "clickhouse/clickhouse-collector",
         "byoc-system/controller",
         "byoc-monitoring/prometheus",
     }
@@ -227,7 +228,10 @@ def test_only_its_own_servers_reach_a_separate_warehouse(
     spec = seen.one(WAREHOUSE).inputs["spec"]
     for bucket in (spec["dataBucket"], spec["backup"]["bucket"]["name"]):
         found = holders(seen, "gcp:storage/bucketIAMMember:BucketIAMMember", "bucket", bucket)
-        assert {member for member, _ in found} == {servers, controller}
+        others = {member for member, _ in found} - {servers, controller}
+        assert {member for member, _ in found} >= {servers, controller}
+        collectors = ["collector"] if bucket == spec["dataBucket"] else []
+        assert [member.rpartition("-")[2] for member in others] == collectors
         assert seen.one(BUCKET, f"warehouse-main-{bucket.split('-')[-2]}").protect
     account = seen.named("servers-main").inputs["metadata"]
     assert account["name"] == spec["serviceAccount"]
@@ -262,3 +266,12 @@ def test_cert_manager_can_have_a_direct_identity() -> None:
     assert not account.get("annotations")
     grant = seen.one("gcp:dns/dnsManagedZoneIamMember:DnsManagedZoneIamMember")
     assert grant.inputs["member"].endswith("/subject/ns/cert-manager/sa/cert-manager")
+
+
+def test_the_collector_uses_only_its_folders_of_data_buckets() -> None:
+    grants = deployed(SEPARATE).all("gcp:storage/bucketIAMMember:BucketIAMMember")
+    own = [each.inputs for each in grants if "-collector@" in each.inputs["member"]]
+    assert len(own) == 4
+    for grant in own:
+        assert "-data" in grant["bucket"]
+        assert ("condition" in grant) == (grant["role"] == "roles/storage.objectUser")

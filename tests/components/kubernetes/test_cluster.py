@@ -5,6 +5,8 @@ from datetime import UTC, datetime
 import pytest
 
 from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.collector.manifests import collector_pod
+from clickhouse_byoc.collector.plan import ListOrder, Volume
 from clickhouse_byoc.contract.crds import crd_documents
 from clickhouse_byoc.contract.model import Role, Service, Size, Warehouse
 from clickhouse_byoc.contract.objects import deployment_from
@@ -60,6 +62,9 @@ FACTS = deployment_from(
 CONTROLLERS_PODS = {
     "server": pod_spec(FACTS, WAREHOUSE, SERVICE, "r1"),
     "keeper": keeper_pod(FACTS, WAREHOUSE) | {"serviceAccountName": "clickhouse-server"},
+    "collector": collector_pod(
+        FACTS, WAREHOUSE, ListOrder(name="a", volume=Volume(claim="data", uid="u", node="node"))
+    )["spec"],
 }
 
 

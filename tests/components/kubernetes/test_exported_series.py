@@ -17,6 +17,7 @@ from clickhouse_byoc.components.kubernetes.monitoring.recordings import RECORDIN
 from clickhouse_byoc.components.kubernetes.monitoring.scrape_config import KUBELET_PAGES
 from clickhouse_byoc.controller.activator.metrics import Metrics as ActivatorMetrics
 from clickhouse_byoc.controller.backups.metrics import BackupMetrics
+from clickhouse_byoc.controller.collection.metrics import StorageMetrics
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
 from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
 from clickhouse_byoc.controller.query_durations import QueryDurations
@@ -29,6 +30,7 @@ from clickhouse_byoc.telemetry.program import Loop
 from clickhouse_byoc.telemetry.state_exporter import StateMetrics
 from clickhouse_byoc.telemetry.usage_scraper import UsageMetrics
 from tests.components.kubernetes.baseline import everything, found
+from tests.control.controller.memory_kube import MemoryKube
 
 JOBS = {
     job["job_name"]: job
@@ -127,6 +129,7 @@ def our_series() -> Iterator[str]:
     watches = WatchMetrics(cast("CachedKube", type("Nothing", (), {"watched": {}})))
     for metric in (*registry.collect(), *watches.collect()):
         yield metric.name + SUFFIXES.get(metric.type, "")
+    yield from (gauge.name for gauge in StorageMetrics(MemoryKube(), "").collect())
     for kind in CUSTOM_KINDS:
         for name in ("phase", *(gauge.name for gauge in kind.gauges)):
             yield f"byoc_{kind.kind.lower()}_{name}"

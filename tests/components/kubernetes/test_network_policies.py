@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from clickhouse_byoc.collector.manifests import APP as COLLECTOR_APP
 from clickhouse_byoc.components.kubernetes.flows import (
     FLOWS,
     Feature,
@@ -152,6 +153,7 @@ def test_what_leaves_the_deployment_is_declared():
     assert leaving == {
         "controller",
         "clickhouse-server",
+        "clickhouse-collector",
         "prometheus",
         "thanos-store",
         "thanos-compactor",
@@ -244,6 +246,7 @@ def test_rows_name_programs_that_exist():
         (item.inputs["metadata"]["namespace"], item.inputs["metadata"]["name"])
         for item in workloads(with_logs())
     } | {("clickhouse", SERVER_APP), ("clickhouse", KEEPER_APP), ("byoc-logs", "log-agent")}
+    running.add(("clickhouse", COLLECTOR_APP))
     assert {(str(pods.namespace), pods.app) for pods in apps()} == running
 
 

@@ -233,6 +233,14 @@ CASES = {
         firing={},
         watched=("BackupFails",),
     ),
+    "objects that the bucket has lost": Case(
+        series={
+            'byoc_warehouse_missing_objects{warehouse="shop"}': "2x60",
+            'byoc_warehouse_missing_objects{warehouse="lake"}': "0x60",
+        },
+        at="4m",
+        firing={"ObjectsMissing": 1},
+    ),
     "a node that does not answer": Case(
         series={'up{job="resources", node="n1"}': "0x60", 'up{job="resources", node="n2"}': "1x60"},
         at="6m",

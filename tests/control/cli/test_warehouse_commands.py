@@ -191,6 +191,14 @@ def test_members_of_keeper_are_asked_for_and_followed(play: Play, byoc: Byoc) ->
     assert "Keeper 5/5 members ready." in answer.err
 
 
+def test_seeding_is_turned_on_and_off(play: Play, byoc: Byoc) -> None:
+    byoc("warehouse", "create", "pond", "--seeding", "--no-wait").ok()
+    assert '"seeding": true' in byoc("warehouse", "show", "pond", "--json").ok().out
+    byoc("warehouse", "seeding", "pond", "off").ok()
+    assert '"seeding": false' in byoc("warehouse", "show", "pond", "--json").ok().out
+    assert byoc("warehouse", "seeding", "pond", "maybe").code == 2
+
+
 def test_an_even_number_of_members_is_refused_before_anything_is_asked(byoc: Byoc) -> None:
     answer = byoc("warehouse", "scale-keeper", "lake", "--members", "4")
     assert answer.code == 2

@@ -11,10 +11,13 @@ from dataclasses import dataclass
 import httpx
 import pytest
 
+from clickhouse_byoc.permissions.gcp.deployment import BUCKET_ROLES
 from tests.control.clouds.google_apis import GoogleApis, serving
-from tests.local.gcp.stand_ins import StandIns, metadata, storage
+from tests.local.gcp.stand_ins import StandIns, binding, metadata, storage
 
 REGION, BUCKET = "eu-central-1", "acme-backups"
+DATA_BUCKET = "acme-data"
+"""It keeps deleted objects."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -49,6 +52,8 @@ def aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
         monkeypatch.setenv(name, value)
     s3, kms, sqs = (boto3.client(name) for name in ("s3", "kms", "sqs"))
     s3.create_bucket(Bucket=BUCKET, CreateBucketConfiguration={"LocationConstraint": REGION})
+    s3.create_bucket(Bucket=DATA_BUCKET, CreateBucketConfiguration={"LocationConstraint": REGION})
+    s3.put_bucket_versioning(Bucket=DATA_BUCKET, VersioningConfiguration={"Status": "Enabled"})
     queue = sqs.create_queue(QueueName="state")["QueueUrl"]
     try:
         yield World(
@@ -82,8 +87,11 @@ def gcp(monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
     there = StandIns()
     controller = there.bound_pod("127.0.0.1", "controller")
     opener = "tde-delegate@acme.iam.gserviceaccount.com"
-    there.grant(BUCKET, "roles/storage.objectUser", controller, "user:owner@example.com")
+    users = (controller, "user:owner@example.com")
+    there.make_bucket(BUCKET, *(binding(role, *users) for role in BUCKET_ROLES))
     there.lock(BUCKET, versioning=True)  # the strictest bucket that a deployment creates
+    there.make_bucket(DATA_BUCKET, *(binding(role, controller) for role in BUCKET_ROLES))
+    there.keep_deleted(DATA_BUCKET, 604800)
     owner = Credentials(there.new_token("user:owner@example.com", 0))
     port = free_port()
     apis = GoogleApis(

@@ -16,6 +16,7 @@ READERS_OF_OTHER_KINDS = {
     # Kubernetes' own kinds
     "cli/services/replica.py",
     "controller/autoscaler/crashes.py",
+    "controller/collection/observation.py",
     "controller/kubernetes/access.py",
     "controller/kubernetes/cached_fields.py",
     "controller/kubernetes/cluster.py",

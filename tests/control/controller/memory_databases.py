@@ -10,6 +10,7 @@ from clickhouse_byoc.controller.cluster import Login, Peer, Refusal, ReplicaActi
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
+from clickhouse_byoc.scaling.seeds import Doubt
 from clickhouse_byoc.warehouses.server.inventory import Check
 
 
@@ -50,6 +51,11 @@ class MemoryDatabases:
     """Since the last query of a replica that has had one lately."""
     merges: dict[str, int] = field(default_factory=dict)
     quieted: set[str] = field(default_factory=set)
+    doubt: Doubt | None = None
+    """What the comparison of any seeded replica finds."""
+    unregistered: set[str] = field(default_factory=set)
+    """Seeded replicas whose databases Keeper does not know yet."""
+    verified: set[str] = field(default_factory=set)
 
     def forget(self, peer: Peer) -> None:
         """Its answers are of now."""
@@ -62,6 +68,7 @@ class MemoryDatabases:
             joined="default" in mine,
             databases=tuple((name, uuid) for uuid, name in self.held(peer.rid).items()),
             local_databases=tuple(self.created.get(peer.rid, ())),
+            incomplete_databases=tuple(sorted(mine)) if peer.rid in self.unregistered else (),
             broken_tables_in=tuple(self.broken.get(peer.rid, ())),
             user_queries=self.queries.get(peer.rid, 0),
             oldest_query=timedelta(days=1 if self.queries.get(peer.rid) else 0),
@@ -123,6 +130,17 @@ class MemoryDatabases:
         self.registered.add(peer.rid)
         held = [self.parts.get(other.rid, set()) for other in others]
         self.parts.setdefault(peer.rid, set()).update(*held)
+
+    def register_seed(self, login: Login, peer: Peer, source: Peer) -> Doubt | None:
+        self.change()
+        self.unregistered.discard(peer.rid)
+        return None
+
+    def verify_seed(self, login: Login, peer: Peer, source: Peer) -> Doubt | None:
+        self.answer()
+        if self.doubt is None:
+            self.verified.add(peer.rid)
+        return self.doubt
 
     def queued_statements(self, login: Login, peer: Peer) -> QueuedStatements:
         self.answer()

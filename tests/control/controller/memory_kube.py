@@ -74,7 +74,7 @@ class MemoryKube(KubeClient):
         self.write()
         if self.identity(document) in self.documents:
             raise KubeConflictError(f"{self.identity(document)} exists already")
-        self.put(document)
+        self.put(document | ({"status": {"phase": "Pending"}} if document["kind"] == "Pod" else {}))
         return copied(self.documents[self.identity(document)])
 
     def patch(self, kind: str, namespace: str, name: str, change: dict[str, Any]) -> dict[str, Any]:
@@ -189,7 +189,8 @@ class MemoryKube(KubeClient):
         wanted = {name: made_by for made_by in sets for name in pod_names(made_by)}
         for key in [key for key in self.documents if key[0] == "Pod"]:
             is_terminating = "deletionTimestamp" in self.documents[key]["metadata"]
-            if is_terminating or key[2] not in wanted:
+            is_bare = self.documents[key].get("spec", {}).get("restartPolicy") == "Never"
+            if is_terminating or (key[2] not in wanted and not is_bare):
                 self.advance_ending(key)
         for name, made_by in wanted.items():
             self.advance(name, made_by)
@@ -230,7 +231,7 @@ class MemoryKube(KubeClient):
                     "namespace": meta["namespace"],
                     "labels": dict(template["metadata"]["labels"]),
                 },
-                "spec": template["spec"],
+                "spec": template["spec"] | {"nodeName": f"node-of-{name}"},
                 "status": {"phase": "Pending"},
             }
         )

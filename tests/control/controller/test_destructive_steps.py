@@ -9,7 +9,7 @@ import pytest
 
 ROOT = Path(__file__).parents[3]
 PAGE = ROOT / "docs" / "data-safety.md"
-FOLDERS = ("access", "clouds", "controller", "scaling", "warehouses")
+FOLDERS = ("access", "clouds", "collector", "controller", "scaling", "seeding", "warehouses")
 SQL = re.compile(
     r"^\s*(SYSTEM |ALTER [^;]*?)?(DROP|TRUNCATE|DETACH|DELETE|KILL|UNFREEZE|EXCHANGE|CLEAR) "
     r"|\b(OR REPLACE|(REPLACE|MOVE) PARTITION|DAY DELETE)\b"
@@ -61,7 +61,7 @@ def destructive(sources: dict[str, str]) -> set[str]:
 
     def destroys(module: str, node: ast.AST) -> bool:
         match node:
-            case ast.Call(func=ast.Attribute(attr=method)):
+            case ast.Call(func=ast.Attribute(attr=method) | ast.Name(id=method)):
                 return bool(CALL.fullmatch(method))
             case ast.Attribute(value=ast.Name(id=owner), attr=used):
                 stems = [stem for stem, name in homes if name == used]

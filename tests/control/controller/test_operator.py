@@ -1,6 +1,7 @@
 """The whole controller against a genuine API server, with pods that only claim to run."""
 
 import asyncio
+import json
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -13,9 +14,14 @@ from lightkube import Client
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.clouds.aws.servers import s3_servers
+from clickhouse_byoc.collector.manifests import APP
+from clickhouse_byoc.contract.model import Deployment
+from clickhouse_byoc.contract.names import APP_LABEL, COLLECT
+from clickhouse_byoc.contract.storage import StorageReport, recorded_storage, report_document
 from clickhouse_byoc.controller.__main__ import new_rid, now
 from clickhouse_byoc.controller.backups.interfaces import BackupTools
 from clickhouse_byoc.controller.backups.metrics import BackupMetrics
+from clickhouse_byoc.controller.collection.passes import Passes
 from clickhouse_byoc.controller.kubernetes.backups import KubeBackups
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
 from clickhouse_byoc.controller.kubernetes.client import SERVICE, WAREHOUSE, KubeClient
@@ -128,6 +134,41 @@ def test_a_warehouse_is_born_resized_and_removed(
             what="warehouse removed",
         )
     assert kube.list(SERVICE, "clickhouse", {}) == []
+    wait_for(lambda: leftovers(kube) == [], within_s=60, what="nothing of it is left")
+
+
+def test_a_pass_of_the_collector_leaves_a_report_and_no_pods(
+    kube: KubeClient, kube_client: Client, faker: PodFaker, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    deployment = Deployment(data_bucket="data", collector_service_account="default")
+    monkeypatch.setattr(KubernetesCluster, "deployment", lambda _: deployment)
+    report = StorageReport(measured_at=now().replace(microsecond=0), stored_bytes=2**44)
+    ended = {"terminated": {"exitCode": 0, "message": json.dumps(report_document(report))}}
+    container = {"name": "collector", "image": "", "imageID": "", "ready": False, "restartCount": 0}
+    success = {"phase": "Succeeded", "containerStatuses": [container | {"state": ended}]}
+    kube.create(changed(LAKE, "spec.disk", "objectStorage"))
+    kube.create(PRIMARY)
+    tasks: dict[str, str] = {}
+    with controller(kube_client, MemoryDatabases()) as operator:
+        wait_for(lambda: is_running(kube, "main"), within_s=60, what="running")
+        kube.patch(WAREHOUSE, "clickhouse", "lake", {"metadata": {"annotations": {COLLECT: "1"}}})
+        cluster = operator.world.cluster
+        passes = Passes(kube=cluster.kube, cluster=cluster, namespace="clickhouse", clock=now)
+
+        def has_ended() -> bool:
+            passes.tick()
+            pods = kube.list("Pod", "clickhouse", {APP_LABEL: APP})
+            for pod in (each for each in pods if each["status"]["phase"] == "Running"):
+                tasks[pod["metadata"]["name"]] = pod["spec"]["containers"][0]["args"][5]
+                kube.patch_status("Pod", "clickhouse", pod["metadata"]["name"], success)
+            recorded = recorded_storage(kube.find(WAREHOUSE, "clickhouse", "lake") or {})
+            return not pods and (recorded.report, recorded.current) == (report, None)
+
+        wait_for(has_ended, within_s=60, what="the pass has ended")
+        assert list(tasks.values()) == ["list", "list", "sweep"]
+        for kind, name in ((WAREHOUSE, "lake"), (SERVICE, "main")):
+            kube.delete(kind, "clickhouse", name)
+        wait_for(lambda: not kube.list(WAREHOUSE, "clickhouse", {}), within_s=60, what="removed")
     wait_for(lambda: leftovers(kube) == [], within_s=60, what="nothing of it is left")
 
 

@@ -77,6 +77,12 @@ REFUSED = {
         "smt",
         "disk must be objectStorage",
     ),
+    "seeding on a volume": (
+        changed(documents.WAREHOUSE, "spec.disk", "volume"),
+        "spec.seeding",
+        True,
+        "seeding needs storageProfile replicated and disk objectStorage",
+    ),
     "zero copy encrypted": (
         changed(documents.WAREHOUSE, "spec.encryption", {}),
         "spec",

@@ -64,7 +64,7 @@ class Controlled:
         try:
             wait_for(look, within_s=20, what=what)
         except AssertionError as error:
-            error.add_note(str([self.stage.status(name).get("op") for name in ("main", "writer")]))
+            error.add_note(str([self.stage.status(name) for name in self.stage.names("Service")]))
             error.add_note(str([event["message"] for event in self.stage.kube.events[-5:]]))
             raise
 

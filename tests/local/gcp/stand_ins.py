@@ -69,6 +69,10 @@ class StandIns:
             versioning={"enabled": versioning},
         )
 
+    def keep_deleted(self, bucket: str, seconds: int) -> None:
+        policy = {"retentionDurationSeconds": str(seconds)}
+        self.store.entries[f"storage/b/{bucket}"].document["softDeletePolicy"] = policy
+
     def set_policy(self, resource: str, *bindings: Binding) -> None:
         self.store.add(f"{resource}:policy", "policies", {"bindings": list(bindings)})
 

@@ -21,9 +21,11 @@ from clickhouse_byoc.controller.clickhouse.replica_inventory import ReplicaInven
 from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql, SqlError
 from clickhouse_byoc.controller.clickhouse.system_log_copying import LogCopier
 from clickhouse_byoc.controller.cluster import Login, Peer, Refusal, ReplicaActivity
+from clickhouse_byoc.controller.seeding.checks import SeedChecks
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Names, QueuedStatements
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
+from clickhouse_byoc.scaling.seeds import Doubt
 from clickhouse_byoc.warehouses.server import copy_statements, statements
 from clickhouse_byoc.warehouses.server.inventory import Check, describe
 from clickhouse_byoc.warehouses.server.sharing_plan import NotShareableError, NotYetError
@@ -129,6 +131,14 @@ class SqlDatabases:
                     if row["engine"] == "Replicated":
                         found.setdefault(row["uuid"], row)
         return list(found.values())
+
+    def register_seed(self, login: Login, peer: Peer, source: Peer) -> Doubt | None:
+        return SeedChecks(
+            sql=self.sql, login=login, replica=peer, source=source
+        ).register_databases()
+
+    def verify_seed(self, login: Login, peer: Peer, source: Peer) -> Doubt | None:
+        return SeedChecks(sql=self.sql, login=login, replica=peer, source=source).verify()
 
     def leave(
         self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None

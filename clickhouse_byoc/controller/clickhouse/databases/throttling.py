@@ -14,6 +14,7 @@ from clickhouse_byoc.controller.cluster import Databases, Login, Peer, Refusal, 
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
+from clickhouse_byoc.scaling.seeds import Doubt
 from clickhouse_byoc.warehouses.server.inventory import Check
 
 Seconds = Callable[[], float]
@@ -103,6 +104,13 @@ class ThrottledDatabases:
     ) -> None:
         with self.invalidate_after(peer, *others):
             self.inner.join(login, warehouse, peer, others, catalog)
+
+    def register_seed(self, login: Login, peer: Peer, source: Peer) -> Doubt | None:
+        with self.invalidate_after(peer):
+            return self.inner.register_seed(login, peer, source)
+
+    def verify_seed(self, login: Login, peer: Peer, source: Peer) -> Doubt | None:
+        return self.inner.verify_seed(login, peer, source)
 
     def leave(
         self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None

@@ -1,0 +1,1 @@
+"""Finds, and deletes, the objects of a warehouse that no replica refers to."""

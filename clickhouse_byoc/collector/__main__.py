@@ -1,0 +1,66 @@
+"""`python -m clickhouse_byoc.collector`: take the list of one volume, or run one sweep.
+
+The result, or the error, is the termination message of the pod.
+"""
+
+import argparse
+import json
+import sys
+from collections.abc import Sequence
+from datetime import UTC, datetime
+from pathlib import Path
+
+from clickhouse_byoc.clouds.cloud import find_cloud
+from clickhouse_byoc.collector.layout import Layout
+from clickhouse_byoc.collector.sweep import SweepOrder, sweep
+from clickhouse_byoc.collector.volume import read_references, store_list
+from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.contract.moments import moment_from
+from clickhouse_byoc.contract.storage import report_document
+
+
+def main(argv: Sequence[str]) -> int:
+    asked = parse_arguments(argv)
+    try:
+        message, code = carry_out(asked), 0
+    except (ClusterError, OSError) as error:
+        message, code = str(error), 1
+    sys.stdout.write(f"{message}\n")
+    asked.result.write_text(message)
+    return code
+
+
+def carry_out(asked: argparse.Namespace) -> str:
+    bucket = find_cloud(asked.cloud).data_bucket(asked.bucket, asked.region)
+    layout = Layout(prefix=asked.prefix, folder=asked.folder)
+    if asked.task == "list":
+        store_list(bucket, layout, asked.name, read_references(asked.volume))
+        return f"stored {layout.volume_list(asked.name)}"
+    order = SweepOrder(
+        lists=tuple(asked.list),
+        replicas=tuple(asked.replica),
+        started_at=asked.started_at,
+        deletes=asked.delete,
+    )
+    return json.dumps(report_document(sweep(bucket, layout, order, datetime.now(UTC))))
+
+
+def parse_arguments(argv: Sequence[str]) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="python -m clickhouse_byoc.collector")
+    for option in ("--cloud", "--region", "--bucket", "--prefix", "--folder"):
+        parser.add_argument(option, required=True)
+    parser.add_argument("--result", type=Path, default=Path("/dev/termination-log"))
+    tasks = parser.add_subparsers(dest="task", required=True)
+    listing = tasks.add_parser("list")
+    listing.add_argument("--name", required=True)
+    listing.add_argument("--volume", type=Path, required=True)
+    sweeping = tasks.add_parser("sweep")
+    sweeping.add_argument("--list", action="append", required=True)
+    sweeping.add_argument("--replica", action="append", default=[])
+    sweeping.add_argument("--started-at", type=moment_from, required=True)
+    sweeping.add_argument("--delete", action="store_true")
+    return parser.parse_args(argv)
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

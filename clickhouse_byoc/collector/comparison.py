@@ -1,0 +1,131 @@
+"""Compares the bucket's listing with the lists of all volumes, one key at a time."""
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from enum import StrEnum
+
+from clickhouse_byoc.clouds.data_bucket import ListedObject
+from clickhouse_byoc.collector.layout import Layout
+from clickhouse_byoc.collector.sorted_rows import Row, join
+from clickhouse_byoc.contract.storage import StorageReport
+
+MAX_EXAMPLES = 3
+
+
+class Kind(StrEnum):
+    UNREFERENCED = "unreferenced"
+    MISSING = "missing"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Rules:
+    between_passes: timedelta = timedelta(hours=24)
+    """From the end of the pass that first found an object unreferenced to the start of the pass
+    that may delete it."""
+    longest_write: timedelta = timedelta(days=7)
+    """A server uploads the files of a part before it writes their pointers, and one merge can take
+    days. Younger objects stay while their writer exists."""
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Finding:
+    key: str
+    size_bytes: int
+    kind: Kind
+    since: datetime
+    """A time at which the first pass that found it had all its lists."""
+    due: bool = False
+    """It may be deleted."""
+
+    @property
+    def row(self) -> Row:
+        return self.key, self.kind.value, self.since.isoformat()
+
+
+@dataclass(kw_only=True)
+class Comparison:
+    layout: Layout
+    rules: Rules
+    replicas: Collection[str]
+    """The ids of those that exist."""
+    started_at: datetime
+    """Before the first list of this pass was taken."""
+    now: datetime
+    """After the last one was."""
+    totals: Counter[str] = field(default_factory=Counter)
+    """By the names of the fields of StorageReport."""
+    volume_bytes: Counter[int] = field(default_factory=Counter)
+    examples: list[str] = field(default_factory=list)
+
+    def findings(
+        self, listing: Iterable[ListedObject], lists: Sequence[Iterable[Row]], last: Iterable[Row]
+    ) -> Iterator[Finding]:
+        """`last` are the findings of the previous pass. One that is not repeated is forgotten."""
+        stored = ((each.key, each) for each in listing)
+        for key, (listed, earlier, *volumes) in join(stored, last, *lists):
+            sizes = {number: int(rows[0][1]) for number, rows in enumerate(volumes) if rows}
+            for number, size in sizes.items():
+                self.volume_bytes[number] += size
+            if listed:
+                found = self.count_stored(listed[0][1], len(sizes), earlier)
+            else:
+                found = self.count_absent(key, max(sizes.values()), earlier) if sizes else None
+            if found:
+                yield found
+
+    def count_stored(self, each: ListedObject, users: int, earlier: list[Row]) -> Finding | None:
+        self.totals["stored_objects"] += 1
+        self.totals["stored_bytes"] += each.size_bytes
+        if users > 1:
+            self.totals["shared_bytes"] += each.size_bytes
+        if users or each.written_at >= self.started_at:
+            return None
+        writer = self.layout.writer_of(each.key)
+        if writer is None:
+            return None
+        self.totals["garbage_objects"] += 1
+        self.totals["garbage_bytes"] += each.size_bytes
+        since = self.first_found(Kind.UNREFERENCED, earlier)
+        if since < each.written_at:  # it was restored, or written again
+            since = self.now
+        young = self.started_at - each.written_at < self.rules.longest_write
+        due = self.started_at - since >= self.rules.between_passes
+        return Finding(
+            key=each.key,
+            size_bytes=each.size_bytes,
+            kind=Kind.UNREFERENCED,
+            since=since,
+            due=due and not (young and writer in self.replicas),
+        )
+
+    def count_absent(self, key: str, size_bytes: int, earlier: list[Row]) -> Finding:
+        """A server may have removed the part after its list was taken. The object is missing only
+        if a list that was taken later still has it."""
+        since = self.first_found(Kind.MISSING, earlier)
+        confirmed = since <= self.started_at
+        self.totals["missing_objects" if confirmed else "unconfirmed_objects"] += 1
+        if confirmed and len(self.examples) < MAX_EXAMPLES:
+            self.examples.append(key)
+        return Finding(key=key, size_bytes=size_bytes, kind=Kind.MISSING, since=since)
+
+    def first_found(self, kind: Kind, earlier: list[Row]) -> datetime:
+        same = earlier and earlier[0][1] == kind
+        return datetime.fromisoformat(earlier[0][2]) if same else self.now
+
+    def report(self) -> StorageReport:
+        """Once all findings are read."""
+        totals = self.totals
+        return StorageReport(
+            measured_at=self.started_at,
+            data_bytes=max(self.volume_bytes.values(), default=0),
+            stored_objects=totals["stored_objects"],
+            stored_bytes=totals["stored_bytes"],
+            shared_bytes=totals["shared_bytes"],
+            garbage_objects=totals["garbage_objects"],
+            garbage_bytes=totals["garbage_bytes"],
+            missing_objects=totals["missing_objects"],
+            unconfirmed_objects=totals["unconfirmed_objects"],
+            missing_examples=tuple(self.examples),
+        )

@@ -1,0 +1,60 @@
+"""Where the objects of a warehouse, and the collector's own files, are in the data bucket."""
+
+import re
+from dataclasses import dataclass
+
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.warehouses.server.storage_profiles import (
+    PROFILES,
+    VENDORS_ENGINES,
+    uses_bucket,
+)
+
+REPLICAS, SHARED, OWN = "replicas", "shared", "collector"
+"""Folders below the prefix of a warehouse."""
+SERVER_KEY = re.compile(r"(?P<replica>[a-z0-9]+/)?([a-z]{3}/[a-z]{29}|seed/[\w./-]+)")
+"""The random names that servers give to objects, and the files of a seed. Anything else was put
+there by someone else."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Layout:
+    prefix: str
+    """Of the warehouse."""
+    folder: str = REPLICAS
+
+    @property
+    def data(self) -> str:
+        return f"{self.prefix}/{self.folder}/"
+
+    @property
+    def own(self) -> str:
+        return f"{self.prefix}/{OWN}/"
+
+    @property
+    def findings(self) -> str:
+        """What the last pass found to be unreferenced or missing."""
+        return f"{self.own}findings"
+
+    def volume_list(self, name: str) -> str:
+        return f"{self.own}lists/{name}"
+
+    def sweep_record(self, name: str) -> str:
+        return f"{self.own}sweeps/{name}"
+
+    def writer_of(self, key: str) -> str | None:
+        """The id of the replica that wrote an object; empty in a shared folder. None if no server
+        did."""
+        found = SERVER_KEY.fullmatch(key, len(self.data))
+        return (found["replica"] or "").removesuffix("/") if found else None
+
+
+def layout_of(warehouse: Warehouse) -> Layout:
+    shared = PROFILES[warehouse.profile].capabilities.shared_bytes
+    return Layout(prefix=warehouse.prefix, folder=SHARED if shared else REPLICAS)
+
+
+def has_pointers(warehouse: Warehouse) -> bool:
+    """Whether its volumes tell which objects are in use. SharedMergeTree keeps that in Keeper."""
+    engine = PROFILES[warehouse.profile].table_engine
+    return uses_bucket(warehouse) and engine not in VENDORS_ENGINES

@@ -1,0 +1,40 @@
+"""Erases what is left in the data bucket of a warehouse that is deleted with its data."""
+
+from datetime import timedelta
+
+from clickhouse_byoc.clouds.object_store import StoreError
+from clickhouse_byoc.collector.layout import OWN, REPLICAS, SHARED
+from clickhouse_byoc.contract.backup import Place
+from clickhouse_byoc.contract.model import Deployment, Retention, Warehouse
+from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.verification import DATA_LEFT
+from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.warehouses.server.storage_profiles import uses_bucket
+
+FOLDERS = (REPLICAS, SHARED, OWN)
+"""Not the whole prefix, under which backups are too if both share a bucket."""
+REFUSAL_TIMEOUT = timedelta(minutes=3)
+
+
+def erase_data(warehouse: Warehouse, deployment: Deployment, world: World) -> bool:
+    """False while there is more to erase. A server deletes only objects that it knows and does not
+    share, and only if it runs. A bucket that keeps refusing must not hold up the deletion, so an
+    event reports that."""
+    bucket = warehouse.data_bucket or deployment.data_bucket
+    if warehouse.retention is not Retention.DELETE or not uses_bucket(warehouse) or not bucket:
+        return True
+    place, since = Place(bucket=bucket, prefix=f"{warehouse.prefix}/"), warehouse.erase_refused_at
+    try:
+        erased = all(world.backups.store.erase(place, {}, folder) for folder in FOLDERS)
+    except StoreError as error:
+        now = world.clock()
+        if warehouse.scratch or (since and now - since >= REFUSAL_TIMEOUT):
+            message = f"The folder {place.prefix} in {place.bucket} may still have files: {error}"
+            world.journal.announce(warehouse, DATA_LEFT, message, warning=True)
+            return True
+        if since is None:
+            world.cluster.report(warehouse, {"eraseRefusedAt": moment_text(now)})
+        raise
+    if since:
+        world.cluster.report(warehouse, {"eraseRefusedAt": None})
+    return erased

@@ -1,0 +1,83 @@
+"""Carry out the steps of a seed."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.contract import names
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
+from clickhouse_byoc.controller.cluster import Cluster, Databases, Login, Peer
+from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen, is_synced
+from clickhouse_byoc.scaling.seeding import after_check
+from clickhouse_byoc.scaling.seeds import Doubt, SeedRecord
+from clickhouse_byoc.scaling.time_limits import Limits
+from clickhouse_byoc.seeding.sources import Candidate, plan_seed
+from clickhouse_byoc.warehouses.manifests.seed_note import seed_text
+
+
+@dataclass(frozen=True, kw_only=True)
+class SeedSteps:
+    cluster: Cluster
+    databases: Databases
+    deployment: Deployment
+    warehouse: Warehouse
+    service: Service
+    login: Login
+    survivors: Sequence[Peer]
+    limits: Limits
+    now: datetime
+
+    def plan(self, failure: str) -> SeedRecord | None:
+        image = server_image(self.deployment, self.warehouse, self.service)
+        candidates = [self.candidate(peer) for peer in self.survivors]
+        return plan_seed(self.warehouse, image, candidates, failure)
+
+    def candidate(self, peer: Peer) -> Candidate:
+        probe = self.databases.probe(self.login, self.warehouse, peer)
+        seen = ReplicaSeen(
+            rid=peer.rid,
+            spec_hash="",
+            units=0,
+            created_at=self.now,
+            pod=PodPhase.READY,
+            probe=probe,
+        )
+        return Candidate(
+            rid=peer.rid,
+            read_only=peer.read_only,
+            version=probe.version if probe else "",
+            in_sync=is_synced(seen, self.limits),
+        )
+
+    def pack(self, peer: Peer, seed: SeedRecord) -> None:
+        place = (self.deployment, self.warehouse, self.service)
+        if not self.cluster.seeds.start_packer(*place, peer.rid, seed.source):
+            self.note(peer, seed, Doubt(f"its source {seed.source} no longer serves", final=True))
+
+    def register(self, peer: Peer, seed: SeedRecord) -> None:
+        try:
+            doubt = self.databases.register_seed(self.login, peer, self.reference(seed))
+        except ClusterError as error:
+            doubt = Doubt(str(error))
+        self.note(peer, seed, doubt)
+
+    def verify(self, peer: Peer, seed: SeedRecord) -> None:
+        try:
+            doubt = self.databases.verify_seed(self.login, peer, self.reference(seed))
+        except ClusterError as error:
+            doubt = Doubt(str(error))
+        if doubt is None:
+            self.cluster.seeds.close(self.service, peer.rid, seed.source)
+        else:
+            self.note(peer, seed, doubt)
+
+    def reference(self, seed: SeedRecord) -> Peer:
+        """Its source, or another replica if that has been replaced since."""
+        if not self.survivors:
+            raise ClusterError("no replica serves with which it could be compared")
+        return min(self.survivors, key=lambda peer: peer.rid != seed.source)
+
+    def note(self, peer: Peer, seed: SeedRecord, doubt: Doubt | None) -> None:
+        text = seed_text(after_check(seed, doubt, self.now))
+        self.cluster.note(self.service, peer.rid, {names.SEED: text})

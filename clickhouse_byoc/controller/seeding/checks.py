@@ -1,0 +1,70 @@
+"""Registers the databases of a seeded replica that has started, and compares it with its source."""
+
+from collections import defaultdict
+from dataclasses import dataclass
+
+from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.scaling.seeds import Doubt
+from clickhouse_byoc.seeding import statements
+from clickhouse_byoc.seeding.verification import ActivePart, Table, Tables, compare, samples
+
+
+@dataclass(frozen=True, kw_only=True)
+class SeedChecks:
+    sql: Sql
+    login: Login
+    replica: Peer
+    source: Peer
+
+    def register_databases(self) -> Doubt | None:
+        """For a database that was dropped meanwhile, the statement would bring it back."""
+        unregistered = self.rows(self.replica, statements.UNREGISTERED_DATABASES)
+        existing = {row["uuid"] for row in self.rows(self.source, statements.DATABASES)}
+        for row in unregistered:
+            if row["uuid"] not in existing:
+                return Doubt(f"its source no longer has the database {row['name']}", final=True)
+            statement = statements.register_database(row["name"])
+            self.sql.run(self.login, self.replica.address, statement)
+        return None
+
+    def verify(self) -> Doubt | None:
+        """None if the replica may serve."""
+        for row in self.rows(self.replica, statements.REJECTED_PARTS):
+            why = f"its server set aside {row['name']} of {row['database']}.{row['table']}"
+            return Doubt(why, final=True)
+        started_at = self.rows(self.replica, statements.STARTED_AT)[0]["at"]
+        source, own = self.tables(self.source), self.tables(self.replica)
+        if doubt := compare(own, source, started_at):
+            return doubt
+        doubts = (self.compare_rows(*sample) for sample in samples(own, source, started_at))
+        return next(filter(None, doubts), None)
+
+    def tables(self, peer: Peer) -> Tables:
+        parts: dict[tuple[str, str], dict[str, ActivePart]] = defaultdict(dict)
+        for row in self.rows(peer, statements.PARTS):
+            part = ActivePart(rows=row["rows"], written_at=row["written_at"])
+            parts[row["database"], row["table"]][row["name"]] = part
+        return {
+            row["uuid"]: Table(
+                database=row["database"],
+                name=row["name"],
+                definition=row["definition"],
+                parts=parts[row["database"], row["name"]],
+            )
+            for row in self.rows(peer, statements.TABLES)
+        }
+
+    def compare_rows(self, table: Table, part: str) -> Doubt | None:
+        """A merge may replace the part on either side meanwhile."""
+        place, peers = (table.database, table.name, part), (self.source, self.replica)
+        columns = [row["name"] for row in self.rows(self.source, statements.stable_columns(*place))]
+        wanted, found = (self.rows(peer, statements.checksum(*place, columns)) for peer in peers)
+        if found == wanted:
+            return None
+        if all(self.rows(peer, statements.is_active(*place)) for peer in peers):
+            return Doubt(f"part {part} of {table} has other values than on its source", final=True)
+        return Doubt(f"part {part} of {table} was replaced while it was compared")
+
+    def rows(self, peer: Peer, statement: str) -> list[Row]:
+        return self.sql.rows(self.login, peer.address, statement)

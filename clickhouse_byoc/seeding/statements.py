@@ -1,0 +1,81 @@
+"""SQL that freezes the source of a seed, and compares the seeded replica with it."""
+
+# ruff: noqa: S608 - names are constants, or quoted
+
+from collections.abc import Sequence
+
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
+from clickhouse_byoc.warehouses.server.storage_profiles import POLICY
+
+SAMPLED_ROWS = 8192
+"""One granule by default, so that a sample costs the same in a part of any size."""
+REPLICATED = "database IN (SELECT name FROM system.databases WHERE engine = 'Replicated')"
+
+DATABASES = """
+SELECT name, toString(uuid) AS uuid, engine_full FROM system.databases WHERE engine = 'Replicated'
+"""
+UNREGISTERED_DATABASES = """
+SELECT name, toString(uuid) AS uuid FROM system.databases
+WHERE name IN (SELECT database FROM system.database_replicas WHERE is_readonly)
+"""
+TABLES_TO_FREEZE = f"""
+SELECT database, table, toString(uuid) AS uuid, zookeeper_path FROM system.replicas
+WHERE {REPLICATED} AND zookeeper_name = 'default' AND (database, table) IN (
+    SELECT database, name FROM system.tables
+    WHERE {REPLICATED} AND storage_policy = {literal(POLICY)})
+"""
+TABLES = f"""
+SELECT toString(uuid) AS uuid, database, name,
+    toString(cityHash64(create_table_query)) AS definition
+FROM system.tables WHERE {REPLICATED} AND engine LIKE 'Replicated%MergeTree'
+"""
+PARTS = f"""
+SELECT database, table, name, rows, toUnixTimestamp(modification_time) AS written_at
+FROM system.parts WHERE active AND {REPLICATED}
+"""
+STARTED_AT = "SELECT toUnixTimestamp(now()) - uptime() AS at"
+REJECTED_PARTS = f"""
+SELECT database, table, name FROM system.detached_parts
+WHERE {REPLICATED} AND (reason LIKE 'broken%' OR reason = 'unexpected') LIMIT 1
+"""
+
+
+def freeze(database: str, table: str, name: str) -> str:
+    """Applies to this replica only, and makes no request to the bucket."""
+    return (
+        f"ALTER TABLE {identifier(database)}.{identifier(table)} FREEZE WITH NAME {literal(name)}"
+    )
+
+
+def register_database(name: str) -> str:
+    """Fails for a database that is registered."""
+    return f"SYSTEM RESTORE DATABASE REPLICA {identifier(name)}"
+
+
+def stable_columns(database: str, table: str, part: str) -> str:
+    """Without those that the part lacks and a default such as now() fills in for each query."""
+    here = f"database = {literal(database)} AND table = {literal(table)}"
+    stored = f"SELECT column FROM system.parts_columns WHERE {here} AND name = {literal(part)}"
+    return (
+        f"SELECT name FROM system.columns WHERE {here}"
+        f" AND (default_kind = '' OR name IN ({stored})) ORDER BY position"
+    )
+
+
+def checksum(database: str, table: str, part: str, columns: Sequence[str]) -> str:
+    """Of text, because a hash of the values is NULL if one of them is, and fails for some types.
+    Lightweight updates are parts of their own, which arrive at different moments."""
+    row = f"toString(tuple({', '.join(map(identifier, columns))}))"
+    return (
+        f"SELECT count() AS byoc_rows, toString(sum(cityHash64({row}))) AS byoc_checksum"
+        f" FROM {identifier(database)}.{identifier(table)}"
+        f" WHERE _part = {literal(part)} AND _part_offset < {SAMPLED_ROWS}"
+        " SETTINGS apply_patch_parts = 0"
+    )
+
+
+def is_active(database: str, table: str, part: str) -> str:
+    return (
+        f"SELECT name FROM system.parts WHERE active AND database = {literal(database)}"
+        f" AND table = {literal(table)} AND name = {literal(part)}"
+    )

@@ -1,0 +1,26 @@
+"""Condition of a service for how its replicas got their data."""
+
+from clickhouse_byoc.scaling.replicas import ObservedReplicas
+from clickhouse_byoc.scaling.seeds import SeedPhase, SeedRecord
+from clickhouse_byoc.warehouses.lifecycle.status import Condition
+
+
+def seed_conditions(seen: ObservedReplicas) -> list[Condition]:
+    """Empty if no replica was created while seeding was on."""
+    seeds = {r.rid: r.seed for r in seen.replicas if r.staying and r.seed}
+    if not seeds:
+        return []
+    phases = {seed.phase for seed in seeds.values()}
+    worst = next(p for p in (SeedPhase.COPIED, SeedPhase.OPEN, SeedPhase.VERIFIED) if p in phases)
+    message = "; ".join(f"replica {rid} {describe(seed)}" for rid, seed in seeds.items())
+    holds = worst is SeedPhase.VERIFIED
+    return [Condition(type="Seeded", holds=holds, reason=worst.value, message=message)]
+
+
+def describe(seed: SeedRecord) -> str:
+    what = {
+        SeedPhase.OPEN: f"is being seeded from {seed.source}",
+        SeedPhase.VERIFIED: f"was seeded from {seed.source}",
+        SeedPhase.COPIED: "gets its own copy",
+    }[seed.phase]
+    return f"{what}: {seed.doubt.why}" if seed.doubt else what

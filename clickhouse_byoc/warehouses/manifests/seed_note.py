@@ -1,0 +1,30 @@
+"""The annotation in which a replica records its seed."""
+
+import json
+from typing import Any
+
+from clickhouse_byoc.contract.moments import moment_text, optional_moment
+from clickhouse_byoc.scaling.seeds import Doubt, SeedPhase, SeedRecord
+
+MAX_DOUBT_CHARS = 1000
+
+
+def seed_text(seed: SeedRecord) -> str:
+    moments = {"doubtedSince": seed.doubted_since, "checkedAt": seed.checked_at}
+    note: dict[str, Any] = {"phase": seed.phase.value, "source": seed.source}
+    if seed.doubt:
+        note |= {"why": seed.doubt.why[:MAX_DOUBT_CHARS], "final": seed.doubt.final}
+    return json.dumps(note | {name: moment_text(at) for name, at in moments.items() if at})
+
+
+def seed_from(text: str) -> SeedRecord | None:
+    if not text:
+        return None
+    note = json.loads(text)
+    return SeedRecord(
+        phase=SeedPhase(note["phase"]),
+        source=note["source"],
+        doubt=Doubt(note["why"], final=note["final"]) if "why" in note else None,
+        doubted_since=optional_moment(note.get("doubtedSince")),
+        checked_at=optional_moment(note.get("checkedAt")),
+    )
