@@ -33,6 +33,8 @@ class Peer:
     service: str
     address: str
     read_only: bool = False
+    image: str = field(default="", compare=False)
+    """Empty unless it was read from its pod."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -18,7 +18,9 @@ class Candidate:
 
     rid: str
     read_only: bool
+    image: str
     version: str
+    """As its server reports it."""
     in_sync: bool
 
 
@@ -36,21 +38,28 @@ def plan_seed(
     in_sync = [each for each in candidates if each.in_sync]
     if not in_sync:
         return copies("no replica that serves was in sync")
-    tested = [each for each in in_sync if is_tested(each.version, image)]
+    tested = [each for each in in_sync if is_tested(each.version, next_version(each, image))]
     if not tested:
-        return copies(f"seeding is not tested from version {in_sync[0].version} to {tag_of(image)}")
+        old, new = in_sync[0].version, next_version(in_sync[0], image)
+        return copies(f"seeding is not tested from version {old} to {new}")
     # Always the same one, so that the replicas of a warehouse come to share one copy.
     source = min(tested, key=lambda each: (each.read_only, each.rid))
     return SeedRecord(phase=SeedPhase.OPEN, source=source.rid)
 
 
-def seeds_without_upgrade(warehouse: Warehouse, image: str) -> bool:
-    return warehouse.seeding and is_tested(tag_of(image), image)
+def next_version(source: Candidate, image: str) -> str:
+    """A tag only claims a version, but a source with the same image knows it. A tag such as
+    `latest` may have moved to another release since the source started."""
+    return source.version if source.image == image and release_of(image) else tag_of(image)
+
+
+def seeds_without_upgrade(warehouse: Warehouse, version: str) -> bool:
+    return warehouse.seeding and is_tested(version, version)
 
 
 def copies(why: str) -> SeedRecord:
     return SeedRecord(phase=SeedPhase.COPIED, doubt=Doubt(why, final=True))
 
 
-def is_tested(version: str, image: str) -> bool:
-    return (release_of(f"server:{version}"), release_of(image)) in TESTED_RELEASES
+def is_tested(old: str, new: str) -> bool:
+    return (release_of(f"server:{old}"), release_of(f"server:{new}")) in TESTED_RELEASES

@@ -343,6 +343,7 @@ def peer_from(pod: Mapping[str, Any], services: Mapping[str, Service]) -> Peer:
         service=labels[SERVICE_LABEL],
         address=pod["status"]["podIP"],
         read_only=services[labels[SERVICE_LABEL]].read_only,
+        image=pod["spec"]["containers"][0]["image"],
     )
 
 

@@ -46,6 +46,7 @@ class SeedSteps:
         return Candidate(
             rid=peer.rid,
             read_only=peer.read_only,
+            image=peer.image,
             version=probe.version if probe else "",
             in_sync=is_synced(seen, self.limits),
         )

@@ -208,7 +208,7 @@ def observe_service(
     )
     existing = within_window(existing, warehouse, reported.phase, now)
     if warehouse and service.read_only and survivors:
-        seeds = seeds_without_upgrade(warehouse, server_image(deployment, warehouse, service))
+        seeds = any(seeds_without_upgrade(warehouse, r.probe.version) for r in replicas if r.probe)
         existing = outdate_laggards(existing) if seeds else existing
     return ServicePass(
         seen=ServiceSeen(

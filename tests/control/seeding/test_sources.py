@@ -9,7 +9,7 @@ from tests.control.warehouses.samples import LAKE
 
 SEEDED = replace(LAKE, disk=Disk.OBJECT_STORAGE, seeding=True)
 IMAGE = "registry:5000/clickhouse-server:26.9"
-GOOD = Candidate(rid="m", read_only=False, version="26.9.2.1", in_sync=True)
+GOOD = Candidate(rid="m", read_only=False, image=IMAGE, version="26.9.2.1", in_sync=True)
 
 
 def test_the_source_is_the_first_writer_that_is_in_sync_and_tested() -> None:
@@ -23,13 +23,19 @@ def test_the_source_is_the_first_writer_that_is_in_sync_and_tested() -> None:
     assert plan_seed(SEEDED, IMAGE, candidates, "") == SeedRecord(phase=SeedPhase.OPEN, source="m")
 
 
+def test_the_image_of_the_source_has_the_version_that_the_source_reports() -> None:
+    plan = plan_seed(SEEDED, "server:26.8", [replace(GOOD, image="server:26.8")], "")
+    assert plan == SeedRecord(phase=SeedPhase.OPEN, source="m")
+
+
 COPIES = {
     "disk objectStorage": (LAKE, IMAGE, GOOD),
     "storageProfile replicated": (replace(SEEDED, profile="zero_copy"), IMAGE, GOOD),
     "was in sync": (SEEDED, IMAGE, replace(GOOD, in_sync=False)),
-    "from version 26.8.1.1 to 26.9": (SEEDED, IMAGE, replace(GOOD, version="26.8.1.1")),
+    "from version 26.8.1.1 to 26.9": (SEEDED, IMAGE, replace(GOOD, image="", version="26.8.1.1")),
+    "from version 26.8.1.1 to 26.8.1.1": (SEEDED, IMAGE, replace(GOOD, version="26.8.1.1")),
     "from version 26.9.2.1 to 26.10": (SEEDED, "server:26.10", GOOD),
-    "to latest": (SEEDED, "server:latest", GOOD),
+    "to latest": (SEEDED, "server:latest", replace(GOOD, image="server:latest")),
 }
 
 
