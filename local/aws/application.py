@@ -7,13 +7,16 @@ import logging
 import re
 import threading
 from collections.abc import Callable, Iterable, Mapping
-from functools import lru_cache
+from datetime import timedelta
+from functools import lru_cache, partial
 from typing import Any
 from urllib.parse import parse_qs
 
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication, create_backend_app
+from moto.s3.models import s3_backends
 from werkzeug.wrappers import Request, Response
 
+from clickhouse_byoc.local import object_age
 from clickhouse_byoc.local.aws.extensions import extend_moto
 from clickhouse_byoc.local.aws.failures import failure, is_unknown_path, request_name
 from clickhouse_byoc.local.aws.iam.enforcement import Enforcement
@@ -57,6 +60,7 @@ class LocalApplication:
             "/local/iam/trace": self.iam.trace_page,
             "/local/outages": self.outages.page,
             "/local/propagation": self.propagation.page,
+            object_age.PATH: partial(object_age.age_objects, backdate=backdate),
             **routes,
         }
         self.turn = threading.Lock()
@@ -137,6 +141,13 @@ def buffer_body(environ: Environ) -> bytes:
 
 def healthz(_: Request) -> Response:
     return Response('{"status": "ok"}\n', content_type="application/json")
+
+
+def backdate(bucket: str, key: str, age: timedelta) -> None:
+    if bucket in s3_backends.bucket_accounts:
+        partition, account = s3_backends.bucket_accounts[bucket]
+        if found := s3_backends[account][partition].get_object(bucket, key):
+            found.last_modified -= age
 
 
 def read_presigned(environ: Environ) -> None:

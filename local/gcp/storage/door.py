@@ -11,6 +11,7 @@ from typing import Any
 
 from werkzeug.wrappers import Request, Response
 
+from clickhouse_byoc.local import object_age
 from clickhouse_byoc.local.gcp.storage import batch
 from clickhouse_byoc.local.gcp.storage.access import Buckets
 from clickhouse_byoc.local.gcp.storage.bucket_api import BucketApi
@@ -39,6 +40,8 @@ class StorageApplication:
         return self.answer(request)(environ, start_response)
 
     def answer(self, request: Request) -> Response:
+        if request.path == object_age.PATH:
+            return object_age.age_objects(request, self.objects.backdate)
         if request.path == batch.PATH:
             return self.answer_json(request, self.answer_batch)
         if OBJECTS.fullmatch(request.path):

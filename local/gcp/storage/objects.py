@@ -6,7 +6,8 @@ import threading
 import time
 from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from datetime import timedelta
 from typing import Any
 from urllib.parse import quote, urlencode
 from xml.etree import ElementTree
@@ -99,6 +100,13 @@ class Objects:
 
     def version(self, bucket: str, key: str) -> ObjectVersion | None:
         return self.written.get((bucket, key))
+
+    def backdate(self, bucket: str, key: str, age: timedelta) -> None:
+        """A generation is the time of creation in microseconds."""
+        with self.turn:
+            if found := self.version(bucket, key):
+                generation = found.generation - age // timedelta(microseconds=1)
+                self.written[bucket, key] = replace(found, generation=generation)
 
     def forget(self, bucket: str, key: str) -> None:
         self.written.pop((bucket, key), None)

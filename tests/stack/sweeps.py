@@ -1,0 +1,118 @@
+"""Passes and sweeps by the deployed collector, without waiting for days."""
+
+from __future__ import annotations
+
+import secrets
+from dataclasses import replace
+from datetime import datetime, timedelta
+
+import httpx
+from google.cloud.storage import Client
+from google.oauth2.credentials import Credentials
+from lightkube.resources.core_v1 import ConfigMap
+from lightkube.types import PatchType
+
+from clickhouse_byoc.clouds.aws.data_bucket import S3Bucket
+from clickhouse_byoc.clouds.data_bucket import DataBucket
+from clickhouse_byoc.clouds.gcp.data_bucket import GcsBucket
+from clickhouse_byoc.collector.comparison import Kind, Rules
+from clickhouse_byoc.collector.layout import layout_of
+from clickhouse_byoc.collector.sorted_rows import scratch_folder, write_rows
+from clickhouse_byoc.collector.sweep import fetch_rows
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.names import COLLECT, FACTS, SYSTEM_NAMESPACE
+from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.contract.storage import Garbage, StorageReport, StorageStatus, recorded_storage
+from clickhouse_byoc.local import object_age
+from clickhouse_byoc.local.instance import Cloud
+from tests.stack.checkout import Checkout
+from tests.stack.operating import WAREHOUSES, edit_warehouse
+from tests.stack.sql import NAMESPACE, WAREHOUSE
+from tests.waiting import wait_for
+
+LONG_AGO = Rules().longest_write + Rules().between_passes
+
+
+def sweep_now(stack: Checkout, name: str = WAREHOUSE) -> StorageReport:
+    """Deletes what two passes in a row find unreferenced, as if a week lay between them. The
+    figures are those after the deletion, and `sweep` is None if there was nothing to delete.
+
+    No upload of a server may hang from the first pass to the second: it would look a week old.
+    """
+    run_pass(stack, name)
+    return sweep_findings(stack, name)
+
+
+def sweep_findings(stack: Checkout, name: str = WAREHOUSE) -> StorageReport:
+    """The second half of `sweep_now`, after a pass."""
+    warehouse, before = read_storage(stack, name)
+    backdate_findings(stack, warehouse)
+    edit_warehouse(stack, name, garbage=Garbage.DELETE.value)
+    try:
+        after = run_pass(stack, name)
+    finally:
+        edit_warehouse(stack, name, garbage=warehouse.garbage.value)
+    assert after.report and not after.report.kept_because, after.report
+    sweep = after.last_sweep if after.last_sweep != before.last_sweep else None
+    return replace(after.report, sweep=sweep)
+
+
+def run_pass(stack: Checkout, name: str = WAREHOUSE) -> StorageStatus:
+    """As `byoc warehouse storage --refresh` does. It waits while a replica joins."""
+    request = secrets.token_hex(8)
+    change = {"metadata": {"annotations": {COLLECT: request}}}
+    stack.kube().patch(WAREHOUSES, name, change, namespace=NAMESPACE, patch_type=PatchType.MERGE)
+    try:
+        wait_for(
+            lambda: read_storage(stack, name)[1].request == request, within_s=90, what="a pass"
+        )
+    except AssertionError as error:
+        raise AssertionError(f"no pass ended: {read_storage(stack, name)[1]}") from error
+    _, status = read_storage(stack, name)
+    assert not status.problem, status.problem
+    return status
+
+
+def read_storage(stack: Checkout, name: str = WAREHOUSE) -> tuple[Warehouse, StorageStatus]:
+    document = dict(stack.kube().get(WAREHOUSES, name, namespace=NAMESPACE))
+    return warehouse_from(document), recorded_storage(document)
+
+
+def backdate_findings(stack: Checkout, warehouse: Warehouse) -> None:
+    """The unreferenced objects of the last pass were written, and found, long ago."""
+    name, layout = bucket_name(stack, warehouse), layout_of(warehouse)
+    bucket = open_bucket(stack, name)
+    with scratch_folder() as folder:
+        rows = list(fetch_rows(bucket, layout.findings, folder))
+        keys = [key for key, kind, _ in rows if kind == Kind.UNREFERENCED]
+        asked = {"bucket": name, "keys": keys, "seconds": LONG_AGO / timedelta(seconds=1)}
+        httpx.put(storage_url(stack) + object_age.PATH, json=asked, timeout=60).raise_for_status()
+        older = (
+            (key, kind, earlier(since) if kind == Kind.UNREFERENCED else since)
+            for key, kind, since in rows
+        )
+        bucket.upload(layout.findings, write_rows(folder / "older", older))
+
+
+def earlier(moment: str) -> str:
+    return (datetime.fromisoformat(moment) - LONG_AGO).isoformat()
+
+
+def bucket_name(stack: Checkout, warehouse: Warehouse) -> str:
+    facts = stack.kube().get(ConfigMap, FACTS, namespace=SYSTEM_NAMESPACE).data or {}
+    return warehouse.data_bucket or facts["data_bucket"]
+
+
+def open_bucket(stack: Checkout, name: str) -> DataBucket:
+    """With the engineer's credentials."""
+    if stack.cloud is Cloud.AWS:
+        return S3Bucket(name=name, client=stack.aws("s3"))
+    token = Credentials(stack.stack_env()["GOOGLE_OAUTH_ACCESS_TOKEN"])  # type: ignore[no-untyped-call]
+    options = {"api_endpoint": storage_url(stack)}
+    return GcsBucket(Client(project=None, credentials=token, client_options=options).bucket(name))
+
+
+def storage_url(stack: Checkout) -> str:
+    if stack.cloud is Cloud.AWS:
+        return stack.stack_env()["AWS_ENDPOINT_URL"]
+    return stack.instance.gcp_storage_url
