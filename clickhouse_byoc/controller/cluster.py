@@ -10,6 +10,7 @@ from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe, ReplicaSeen
 from clickhouse_byoc.scaling.seeds import Doubt, SeedRecord
+from clickhouse_byoc.seeding.contract_results import Results
 from clickhouse_byoc.warehouses.keeper.members import MemberSeen
 from clickhouse_byoc.warehouses.lifecycle.status import Reported
 from clickhouse_byoc.warehouses.server.data_keys import DataKey
@@ -85,6 +86,10 @@ class WarehouseObservation:
 
 
 class Seeds(Protocol):
+    def contract_results(self) -> Results:
+        """As `byoc verify` has recorded them. Cheap enough for every pass."""
+        ...
+
     def start_packer(
         self, deployment: Deployment, warehouse: Warehouse, service: Service, rid: str, source: str
     ) -> bool:

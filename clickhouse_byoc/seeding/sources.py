@@ -5,11 +5,8 @@ from dataclasses import dataclass
 
 from clickhouse_byoc.contract.model import Warehouse, release_of, tag_of
 from clickhouse_byoc.scaling.seeds import Doubt, SeedPhase, SeedRecord
+from clickhouse_byoc.seeding.contract_results import Pair, Results, why_untested
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES, uses_bucket
-
-TESTED_RELEASES = frozenset({((26, 9), (26, 9))})
-"""Of the source and of the new replica. Add a pair once it has passed
-tests/local/clickhouse/test_seeding.py."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -24,42 +21,51 @@ class Candidate:
     in_sync: bool
 
 
+def why_not_seeded(warehouse: Warehouse, pair: Pair, results: Results) -> str:
+    """Empty if a new replica is seeded, given a source that is in sync."""
+    if not warehouse.seeding:
+        return "seeding is off"
+    if not uses_bucket(warehouse) or PROFILES[warehouse.profile].capabilities.shared_bytes:
+        return "seeding needs storageProfile replicated and disk objectStorage"
+    if warehouse.scratch:  # it runs the contract test
+        return ""
+    return why_untested(pair, results)
+
+
+def pair_of(version: str, image: str, new_image: str) -> Pair:
+    """For a source with this version and image. A tag only claims a version, but a source with the
+    same image knows it. A tag such as `latest` may have moved since the source started."""
+    is_known = image == new_image and release_of(image) is not None
+    return Pair(source=version, target=version if is_known else tag_of(new_image))
+
+
 def plan_seed(
-    warehouse: Warehouse, image: str, candidates: Sequence[Candidate], failure: str
+    warehouse: Warehouse,
+    image: str,
+    candidates: Sequence[Candidate],
+    failure: str,
+    results: Results,
 ) -> SeedRecord | None:
     """None for the first replicas of a warehouse, which have nothing to copy. `failure` is that of
     an earlier seed of the same operation."""
     if not candidates:
         return None
-    if not uses_bucket(warehouse) or PROFILES[warehouse.profile].capabilities.shared_bytes:
-        return copies("seeding needs storageProfile replicated and disk objectStorage")
     if failure:
         return copies(failure)
-    in_sync = [each for each in candidates if each.in_sync]
+    in_sync = [each for each in candidates if each.in_sync and each.version]
     if not in_sync:
         return copies("no replica that serves was in sync")
-    tested = [each for each in in_sync if is_tested(each.version, next_version(each, image))]
-    if not tested:
-        old, new = in_sync[0].version, next_version(in_sync[0], image)
-        return copies(f"seeding is not tested from version {old} to {new}")
+    obstacles = {
+        each: why_not_seeded(warehouse, pair_of(each.version, each.image, image), results)
+        for each in in_sync
+    }
+    able = [each for each in in_sync if not obstacles[each]]
+    if not able:
+        return copies(obstacles[in_sync[0]])
     # Always the same one, so that the replicas of a warehouse come to share one copy.
-    source = min(tested, key=lambda each: (each.read_only, each.rid))
+    source = min(able, key=lambda each: (each.read_only, each.rid))
     return SeedRecord(phase=SeedPhase.OPEN, source=source.rid)
-
-
-def next_version(source: Candidate, image: str) -> str:
-    """A tag only claims a version, but a source with the same image knows it. A tag such as
-    `latest` may have moved to another release since the source started."""
-    return source.version if source.image == image and release_of(image) else tag_of(image)
-
-
-def seeds_without_upgrade(warehouse: Warehouse, version: str) -> bool:
-    return warehouse.seeding and is_tested(version, version)
 
 
 def copies(why: str) -> SeedRecord:
     return SeedRecord(phase=SeedPhase.COPIED, doubt=Doubt(why, final=True))
-
-
-def is_tested(old: str, new: str) -> bool:
-    return (release_of(f"server:{old}"), release_of(f"server:{new}")) in TESTED_RELEASES

@@ -84,7 +84,7 @@ class KubernetesCluster:
         self.parse_service = ParsedObjects(service_from)
         self.awaited_nodes = AwaitedNodes(kube, clock)
         self.passwords = ServerPasswords(kube=kube, clock=clock)
-        self.seeds = KubeSeeds(kube)
+        self.seeds = KubeSeeds(kube, clock)
         self.settings = ReplicaSettings(kube=kube, clock=clock)
 
     def deployment(self) -> Deployment:

@@ -1,7 +1,9 @@
-"""The Kubernetes objects of open seeds."""
+"""The Kubernetes objects of seeding."""
 
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
@@ -11,6 +13,7 @@ from clickhouse_byoc.contract.names import (
     SEED,
     SEED_LABEL,
     SERVING_LABEL,
+    SYSTEM_NAMESPACE,
     WAREHOUSE_LABEL,
 )
 from clickhouse_byoc.controller.cluster import ReplicaObservation
@@ -18,13 +21,25 @@ from clickhouse_byoc.controller.kubernetes.client import KubeClient, KubeConflic
 from clickhouse_byoc.controller.kubernetes.replica_documents import last_message_line, pod_phase
 from clickhouse_byoc.scaling.replicas import PodPhase
 from clickhouse_byoc.scaling.seeds import Packer, SeedPhase, SeedRecord
+from clickhouse_byoc.seeding.contract_results import RESULTS, Results, results_from
 from clickhouse_byoc.warehouses.manifests.seed import CONTAINER, SourcePod, packer, packer_name
 from clickhouse_byoc.warehouses.manifests.seed_note import seed_text
 
+RESULTS_TTL = timedelta(seconds=10)
 
-@dataclass(frozen=True)
+
+@dataclass
 class KubeSeeds:
     kube: KubeClient
+    clock: Callable[[], datetime]
+    last_read: tuple[datetime, Results] | None = None
+
+    def contract_results(self) -> Results:
+        now = self.clock()
+        if self.last_read is None or abs(now - self.last_read[0]) >= RESULTS_TTL:
+            found = self.kube.read("ConfigMap", SYSTEM_NAMESPACE, RESULTS) or {}
+            self.last_read = (now, results_from(found.get("data") or {}))
+        return self.last_read[1]
 
     def with_packer(self, service: Service, one: ReplicaObservation) -> ReplicaObservation:
         if not one.seen.seed_open:

@@ -31,7 +31,8 @@ class SeedSteps:
     def plan(self, failure: str) -> SeedRecord | None:
         image = server_image(self.deployment, self.warehouse, self.service)
         candidates = [self.candidate(peer) for peer in self.survivors]
-        return plan_seed(self.warehouse, image, candidates, failure)
+        results = self.cluster.seeds.contract_results()
+        return plan_seed(self.warehouse, image, candidates, failure, results)
 
     def candidate(self, peer: Peer) -> Candidate:
         probe = self.databases.probe(self.login, self.warehouse, peer)

@@ -24,7 +24,8 @@ from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Replica
 from clickhouse_byoc.scaling.seeding import outdate_laggards
 from clickhouse_byoc.scaling.steps import Action, WantedReplicas
 from clickhouse_byoc.scaling.time_limits import Limits
-from clickhouse_byoc.seeding.sources import seeds_without_upgrade
+from clickhouse_byoc.seeding.contract_results import Pair
+from clickhouse_byoc.seeding.sources import why_not_seeded
 from clickhouse_byoc.warehouses.admission import Verdict, admit, admit_stop
 from clickhouse_byoc.warehouses.backups.restore_conditions import phase_during_restore, with_restore
 from clickhouse_byoc.warehouses.lifecycle.client_routing import activator_port, front_of
@@ -207,9 +208,11 @@ def observe_service(
         limits=world.limits,
     )
     existing = within_window(existing, warehouse, reported.phase, now)
-    if warehouse and service.read_only and survivors:
-        seeds = any(seeds_without_upgrade(warehouse, r.probe.version) for r in replicas if r.probe)
-        existing = outdate_laggards(existing) if seeds else existing
+    if warehouse and warehouse.seeding and service.read_only and survivors:
+        version = next((r.probe.version for r in replicas if r.probe), "")
+        pair = Pair(source=version, target=version)
+        if not why_not_seeded(warehouse, pair, cluster.seeds.contract_results()):
+            existing = outdate_laggards(existing)
     return ServicePass(
         seen=ServiceSeen(
             service=service,

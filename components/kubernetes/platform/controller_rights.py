@@ -11,6 +11,7 @@ from clickhouse_byoc.components.kubernetes.names import (
 from clickhouse_byoc.components.kubernetes.rights import RBAC, Right
 from clickhouse_byoc.contract.access_scopes import roles
 from clickhouse_byoc.contract.ports import MONITORING_PORTS
+from clickhouse_byoc.seeding.contract_results import RESULTS
 
 GET = {"get": "compares the current state with the desired state"}
 LIST = {"list": "reads all objects at startup, and after missed events"}
@@ -181,6 +182,14 @@ CONTROLLER_RIGHTS = (
         LIST | WATCH | {"get": "reads region, buckets and images of the deployment"},
         namespace=Namespace.SYSTEM,
         names=(DEPLOYMENT_CONFIG_MAP,),
+    ),
+    right(
+        "replicas",
+        "",
+        "configmaps",
+        {"get": "reads which versions have passed the contract test of seeding"},
+        namespace=Namespace.SYSTEM,
+        names=(RESULTS,),
     ),
 )
 

@@ -1,6 +1,7 @@
 """The objects of a seed, as the genuine API server and StatefulSet controller take them."""
 
 from dataclasses import replace
+from datetime import datetime
 from typing import Any
 
 import pytest
@@ -46,7 +47,7 @@ def test_closing_a_seed_keeps_the_pod_and_changes_the_next_one(
         first = pod()
         assert has_unpacker(first["spec"])
 
-        KubeSeeds(kube).close(SERVICE, RID, "a")
+        KubeSeeds(kube, datetime.now).close(SERVICE, RID, "a")
         left = kube.find("Pod", NAMESPACE, packer_name(SERVICE, RID))
         assert left is None or "deletionTimestamp" in left["metadata"]
         assert pod()["metadata"]["uid"] == first["metadata"]["uid"]

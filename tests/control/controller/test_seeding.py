@@ -170,6 +170,31 @@ def test_after_any_doubt_the_replicas_copy_and_the_service_says_why(
     assert len(finish(bucket) & bucket.seeded) == 1, "the next change is seeded again"
 
 
+def test_an_upgrade_is_seeded_while_the_record_says_that_it_has_passed(
+    bucket: MemoryBucket,
+) -> None:
+    def record(result: str) -> None:
+        entry = {"26.9.2.1_to_26.10": f'{{"result": "{result}", "at": "2026-12-01T10:00:00Z"}}'}
+        meta = {"name": "seeding-contract", "namespace": "byoc-system"}
+        lake.kube.apply({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": entry})
+        lake.kube.tick(10)
+
+    def upgrade(tag: str) -> set[str]:
+        """The servers in memory are 26.9.2.1 under any tag."""
+        lake.edit("main", image=f"clickhouse/clickhouse-server:{tag}")
+        return finish(bucket)
+
+    lake = bucket.stage
+    upgrade("26.10")
+    assert "--upgrade-to 26.10`" in lake.condition("main", "Seeded")["message"]
+    assert not bucket.seeded
+    record("passed")
+    assert upgrade("26.10.2") == bucket.seeded
+    record("failed")
+    assert not upgrade("26.10.3") & bucket.seeded
+    assert "seeding failed its test" in lake.condition("main", "Seeded")["message"]
+
+
 def test_a_passing_doubt_only_delays(bucket: MemoryBucket) -> None:
     lake = bucket.stage
     lake.databases.doubt = Doubt("it lacks part 1")

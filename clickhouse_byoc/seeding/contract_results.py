@@ -1,0 +1,94 @@
+"""Which versions have passed the contract test: in the product's tests, or in this deployment."""
+
+import json
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from enum import StrEnum
+
+from clickhouse_byoc.contract.model import release_of
+from clickhouse_byoc.contract.moments import moment_from, moment_text
+
+RESULTS = "seeding-contract"
+"""A ConfigMap in the system namespace, with one entry for each pair of versions."""
+TESTED_RELEASES = frozenset({((26, 9), (26, 9))})
+"""Of the source and of the new replica. Add a pair once it has passed
+tests/local/clickhouse/test_seeding.py."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Pair:
+    """What is known of both replicas before the new one starts."""
+
+    source: str
+    """The version that its server reports."""
+    target: str
+    """The same if the new replica has the same image, otherwise the tag of its image."""
+
+    def __str__(self) -> str:
+        return f"from version {self.source} to {self.target or 'an image without a tag'}"
+
+    @property
+    def releases(self) -> tuple[tuple[int, ...], tuple[int, ...]] | None:
+        """None for a tag such as `latest`, which can be another release tomorrow."""
+        source, target = (release_of(f"server:{each}") for each in (self.source, self.target))
+        return (source, target) if source and target else None
+
+    @property
+    def test_command(self) -> str:
+        if self.source == self.target:
+            return f"byoc verify --only seeding --server-version {self.target}"
+        versions = f"--server-version {self.source} --upgrade-to {self.target}"
+        return f"byoc verify --only seeding-upgrade {versions}"
+
+
+class Finding(StrEnum):
+    PASSED = "passed"
+    FAILED = "failed"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Result:
+    finding: Finding
+    at: datetime
+
+
+Results = Mapping[Pair, Result | None]
+"""None for an entry that is damaged."""
+
+
+def why_untested(pair: Pair, results: Results) -> str:
+    """Empty if the pair may be seeded. Its own result counts, or else those of the same releases,
+    of which one that is not a pass outweighs all others."""
+    if pair.releases is None:
+        return f"seeding cannot be tested {pair}: the image's tag must be a version"
+    related = {each: results[each] for each in results if each.releases == pair.releases}
+    counted = {pair: results[pair]} if pair in results else related
+    test = f"`{pair.test_command}` tests it"
+    for tested, result in counted.items():
+        if result is None:
+            return f"seeding is not tested {pair}: the record of its test is damaged; {test}"
+        if result.finding is Finding.FAILED:
+            return f"seeding failed its test {tested} at {moment_text(result.at)}; {test} again"
+    if counted or pair.releases in TESTED_RELEASES:
+        return ""
+    return f"seeding is not tested {pair}; {test}"
+
+
+def result_entry(pair: Pair, result: Result) -> dict[str, str]:
+    text = json.dumps({"result": result.finding.value, "at": moment_text(result.at)})
+    return {f"{pair.source}_to_{pair.target}": text}
+
+
+def results_from(entries: Mapping[str, str]) -> Results:
+    named = ((re.fullmatch("(.+?)_to_(.+)", key), text) for key, text in entries.items())
+    return {Pair(source=key[1], target=key[2]): result_from(text) for key, text in named if key}
+
+
+def result_from(text: str) -> Result | None:
+    try:
+        entry = json.loads(text)
+        return Result(finding=Finding(entry["result"]), at=moment_from(entry["at"]))
+    except (ValueError, KeyError, TypeError, AttributeError):
+        return None
