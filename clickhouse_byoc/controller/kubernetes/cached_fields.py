@@ -36,7 +36,7 @@ def trim_pod(document: Document) -> Document:
     kept = keep_fields(document, "status")
     spec = document.get("spec") or {}
     containers = [
-        {name: container[name] for name in ("name", "resources") if name in container}
+        {name: container[name] for name in ("name", "image", "resources") if name in container}
         for container in spec.get("containers") or ()
     ]
     kept["spec"] = intern_strings({"nodeName": spec.get("nodeName"), "containers": containers})
