@@ -48,6 +48,7 @@ config:
     - name: main
       tde: true
       dataRetention: delete
+      seeding: true
       keeper:
         replicas: 1
         memoryGib: 1

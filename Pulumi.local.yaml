@@ -46,6 +46,7 @@ config:
   byoc:warehouses:
     - name: main
       dataRetention: delete
+      seeding: true
       keeper:
         replicas: 1
         memoryGib: 1
