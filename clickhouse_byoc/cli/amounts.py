@@ -24,6 +24,20 @@ def memory_gib(typed: str | int) -> int:
     )
 
 
+DATA_SIZE = re.compile(r"(\d{1,9}(?:\.\d{1,9})?)\s*([mgtp])(i?)b?", re.IGNORECASE)
+
+
+def data_bytes(typed: str | int) -> int:
+    """Accepts 500GiB, 1.5Ti and 10TB, which is 10^13 bytes."""
+    if isinstance(typed, int):
+        return typed
+    found = DATA_SIZE.fullmatch(typed.strip())
+    if found is None:
+        raise typer.BadParameter(f"{typed!r} is not a valid size. Use one such as 500GiB or 10TB.")
+    power = "mgtp".index(found[2].lower()) + 2
+    return round(float(found[1]) * float(1024 if found[3] else 1000) ** power)
+
+
 MOMENTS = "such as 2026-12-18T23:30 in UTC, 2026-12-18T23:30:00Z or 2026-12-19T01:30+02:00"
 
 

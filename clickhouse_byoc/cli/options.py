@@ -34,7 +34,8 @@ CopyTimeoutOption = Annotated[
     ),
 ]
 DryRunOption = Annotated[
-    bool, typer.Option("--dry-run", help="Only print the hourly cost of the service.")
+    bool,
+    typer.Option("--dry-run", help="Only print the hourly cost and the estimated duration."),
 ]
 ReplicasOption = Annotated[
     int | None,

@@ -22,6 +22,7 @@ from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.controller.access_interfaces import AccessTools
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler, tick_forever
+from clickhouse_byoc.controller.autoscaler.data_survey import DataSurvey, survey_forever
 from clickhouse_byoc.controller.autoscaler.load_history import LoadHistory
 from clickhouse_byoc.controller.autoscaler.metrics import AutoscalerMetrics
 from clickhouse_byoc.controller.backups.interfaces import BackupTools
@@ -77,6 +78,13 @@ def main() -> None:
         operator=operator,
         kube=kube,
         autoscaler=autoscaler,
+        survey=DataSurvey(
+            cluster=world.cluster,
+            databases=world.databases,
+            namespace=args.namespace,
+            clock=now,
+            ask=ParallelMap(),
+        ),
         query_durations=query_durations,
         patch_cleanup=PatchCleanup(
             cluster=world.cluster, sql=HttpSql(), namespace=args.namespace, ask=ParallelMap()
@@ -93,6 +101,7 @@ class Controller:
     operator: Operator
     kube: CachedKube
     autoscaler: Autoscaler
+    survey: DataSurvey
     query_durations: QueryDurations
     patch_cleanup: PatchCleanup
     passes: Passes
@@ -127,6 +136,7 @@ class Controller:
             self.started = True
             tasks = [
                 asyncio.create_task(tick_forever(self.autoscaler)),
+                asyncio.create_task(survey_forever(self.survey)),
                 asyncio.create_task(poll_forever(self.query_durations)),
                 asyncio.create_task(keep_cleaning(self.patch_cleanup)),
                 asyncio.create_task(collect_forever(self.passes, lambda: self.lease.is_held)),

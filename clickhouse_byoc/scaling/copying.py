@@ -29,6 +29,7 @@ class Contents:
     tables: int = 0
     bytes: int = 0
     """Of active parts, and of fetches that are still running."""
+    parts: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)

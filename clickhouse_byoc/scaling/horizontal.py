@@ -34,6 +34,7 @@ class Reason(StrEnum):
     COVERAGE = "coverage"
     OPERATION_IN_FLIGHT = "operation_in_flight"
     PROTECTED = "protected"
+    LOAD_TOO_SHORT = "load_too_short_to_add"
     ADD_REPLICAS = "add_replicas"
     REMOVE_REPLICAS = "remove_replicas"
 

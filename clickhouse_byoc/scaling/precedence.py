@@ -7,7 +7,9 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from clickhouse_byoc.scaling.schedule import Entry, Occurrence, latest_begun
+from clickhouse_byoc.scaling.estimates import needs_new_replicas
+from clickhouse_byoc.scaling.schedule import Entry, Occurrence, lasts_until, latest_begun
+from clickhouse_byoc.scaling.slow_changes import NO_DEMAND, Demand, is_slow
 
 PROTECTION = timedelta(hours=3)
 """Metrics do not undo a requested size for this long. We chose this value."""
@@ -40,6 +42,16 @@ FREE = Held()
 
 
 @dataclass(frozen=True, kw_only=True)
+class SkippedRule:
+    """A rule that would have been over before its new replicas served."""
+
+    name: str
+    at: datetime
+    lasts: timedelta
+    takes: timedelta
+
+
+@dataclass(frozen=True, kw_only=True)
 class Memory:
     """Sizing state kept in the Service object between checks."""
 
@@ -58,6 +70,8 @@ class Memory:
     last_horizontal: datetime | None = None
     crash_bytes: int = 0
     crash_at: datetime | None = None
+    demand: Demand = NO_DEMAND
+    skipped: SkippedRule | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -77,6 +91,7 @@ class Present:
     schedule: str = ""
     metrics_decide_size: bool = False
     """Whether metrics choose the size when a rule ends, instead of restoring the previous one."""
+    new_replicas_take: timedelta = timedelta(0)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -95,6 +110,8 @@ def notice(memory: Memory, present: Present, now: datetime) -> Memory:
     seen = replace(memory, seen_units=present.units, seen_replicas=present.replicas)
     if memory.schedule != present.schedule or memory.checked_at is None:
         seen = replace(seen, schedule=present.schedule, checked_at=now)
+    if memory.schedule != present.schedule:
+        seen = replace(seen, skipped=None)
     if memory.seen_units is None or memory.seen_replicas is None:
         return seen
     resized = present.units not in (memory.seen_units, present.our_units)
@@ -136,10 +153,31 @@ def follow_schedule(
     if due is not None and holds_still(due, now):
         if is_changed_by_user(memory, present, now):
             return replace(checked, rule=due.entry.name, rule_began=due.begins), None
-        return begin_entry(checked, present, due)
+        following, change = begin_entry(checked, present, due)
+        skipped = skipped_rule(present, due, change, now) if change else None
+        if skipped is None:
+            other = memory.skipped is not None and memory.skipped.name != due.entry.name
+            return following if other else replace(following, skipped=None), change
+        checked = replace(checked, skipped=skipped)
     if memory.rule_ends is not None and now >= memory.rule_ends:
         return end_entry(checked, present)
     return checked, pending_change(memory, present, now)
+
+
+def skipped_rule(
+    present: Present, due: Occurrence, change: TargetChange, now: datetime
+) -> SkippedRule | None:
+    """A rule with an end needs new replicas in any case: on the way there, or on the way back."""
+    takes = present.new_replicas_take
+    creates = due.entry.end is not None or needs_new_replicas(
+        resized=change.units not in (None, present.units),
+        replicas=present.replicas,
+        wanted_replicas=change.replicas or present.replicas,
+    )
+    ends = lasts_until(present.entries, due) if creates and is_slow(takes) else None
+    if ends is None or now + takes < ends:
+        return None
+    return SkippedRule(name=due.entry.name, at=now, lasts=ends - now, takes=takes)
 
 
 def pending_change(memory: Memory, present: Present, now: datetime) -> TargetChange | None:

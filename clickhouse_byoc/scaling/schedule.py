@@ -61,6 +61,15 @@ def latest_begun(entries: Sequence[Entry], since: datetime, now: datetime) -> Oc
     return max(begun, key=lambda occurrence: occurrence.begins, default=None)
 
 
+def lasts_until(entries: Sequence[Entry], due: Occurrence) -> datetime | None:
+    """Its end, or the start of the next entry with another target. None if there is neither."""
+    if due.entry.end is not None:
+        return due.ends
+    others = [entry for entry in entries if entry.target != due.entry.target]
+    starts = (each.begins for each in all_occurrences(others, first_day(due.begins), days=11))
+    return min((start for start in starts if start > due.begins), default=None)
+
+
 def problems(entries: Sequence[Entry], today: date) -> Iterator[str]:
     """Problems with a schedule, one sentence each."""
     if len(entries) > MAX_SCHEDULE_RULES:

@@ -35,6 +35,8 @@ class Reason(StrEnum):
     OPERATION_IN_FLIGHT = "operation_in_flight"
     PROTECTED = "protected"
     SUPPRESSED = "suppressed_after_failure"
+    LOAD_TOO_SHORT = "load_too_short"
+    QUIET_TOO_SHORT = "quiet_too_short"
     GROW = "grow"
     SHRINK = "shrink"
 

@@ -12,7 +12,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from clickhouse_byoc.controller.autoscaler.window_store import KIB
-from clickhouse_byoc.scaling import horizontal, vertical
+from clickhouse_byoc.scaling import horizontal, slow_changes, vertical
 from clickhouse_byoc.scaling.schedule import Entry, all_occurrences, first_day, last_day
 from clickhouse_byoc.scaling.sizing import GIB, UNIT_BYTES, UNIT_MILLICORES
 from clickhouse_byoc.simulate.load import Load
@@ -67,7 +67,8 @@ class Timeline:
     """Computes the use of a service at one size, and its windows, for many minutes at once.
 
     Decisions are evaluated when a window changes, when a rule starts or ends, and for a while after
-    each change. In all other minutes the result would be the same as before.
+    each change. In all other minutes the result would be the same as before, unless changes are
+    slow: then it also matters how long a load has lasted.
     """
 
     def __init__(self, load: Load, setting: Setting, service: int, begins: RuleStarts) -> None:
@@ -76,7 +77,9 @@ class Timeline:
         self.cpu_cores, self.memory_gib = load.cpu_cores[:, service], load.memory_gib[:, service]
         self.played = SimulatedService(setting=setting, size=size, wanted=size)
         self.begins, self.turns = begins, set[int]()
-        self.units, self.replicas = (np.zeros(self.minutes, dtype=np.int32) for _ in range(2))
+        self.units, self.replicas, self.joining_units = (
+            np.zeros(self.minutes, dtype=np.int32) for _ in range(3)
+        )
         self.throttled = self.resizes = self.killed = self.crashed_bytes = 0
         self.crashed_at = LONG_AGO
         self.due: int | None = None
@@ -85,6 +88,9 @@ class Timeline:
         """Every minute up to this one is evaluated."""
         self.every = setting.decided_every // MINUTE
         self.lengths = {name: length // MINUTE for name, length in WINDOWS[setting.policy].items()}
+        self.slow = slow_changes.is_slow(setting.new_replicas_take)
+        if self.slow and self.lengths:
+            self.lengths["recent"] = slow_changes.RECENT // MINUTE
         self.used = UsageHistory(self.minutes, longest=max(self.lengths.values(), default=0))
 
     def play(self) -> Iterator[int]:
@@ -144,11 +150,9 @@ class Timeline:
         """Returns the end, or the minute in which another size starts to serve."""
         moments = self.moments(stretch)
         windows = self.windows(stretch, moments) if moments else {}
-        marks = (
-            [moments[number] for number in changed_indexes(list(windows.values()))]
-            if moments
-            else []
-        )
+        marks = list(moments)
+        if moments and not self.slow:
+            marks = [moments[number] for number in changed_indexes(list(windows.values()))]
         marks = sorted({*marks, *(at for at in self.begins if stretch.begin <= at < stretch.end)})
         minute, end = stretch.begin, stretch.end
         while (minute := self.next_look(minute, marks, end)) < end:
@@ -200,6 +204,8 @@ class Timeline:
             self.played.decide(known, now)
         if self.played.wanted != wanted:
             self.resizes += 1
-            self.due = minute + max(self.setting.resized_after // MINUTE, 1)
+            self.joining_units[minute + 1 : self.due or 0] = 0
+            self.due = minute + self.played.change_minutes
+            self.joining_units[minute + 1 : self.due] = self.played.joining_units
         if minute in self.turns or self.played.state != before:
             self.mark_changed(minute)

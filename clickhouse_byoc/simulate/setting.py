@@ -8,6 +8,7 @@ from datetime import timedelta
 from enum import StrEnum
 
 from clickhouse_byoc.contract.limits import MAX_REPLICAS
+from clickhouse_byoc.scaling.estimates import Estimate
 from clickhouse_byoc.scaling.schedule import Entry
 
 
@@ -35,7 +36,13 @@ class Setting:
     schedule: Sequence[Entry] = ()
     decided_every: timedelta = timedelta(minutes=5)
     resized_after: timedelta = timedelta(minutes=5)
-    """Time from a decision until replicas of the new size serve."""
+    """Shortest time from a decision until replicas of the new size serve."""
+    estimate: Estimate | None = None
+    """For new replicas, if the size of the data is known."""
+
+    @property
+    def new_replicas_take(self) -> timedelta:
+        return max(self.resized_after, self.estimate.duration if self.estimate else timedelta(0))
 
     @property
     def first_units(self) -> int:

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.scaling import Policy as SizingPolicy
-from clickhouse_byoc.scaling import horizontal, vertical
+from clickhouse_byoc.scaling import horizontal, slow_changes, vertical
 from clickhouse_byoc.scaling.precedence import Memory, Present, follow_schedule
 from clickhouse_byoc.scaling.schedule import Entry
 from clickhouse_byoc.scaling.sizing import WindowSummary
@@ -24,7 +24,7 @@ class Size:
 
 @dataclass(frozen=True, kw_only=True)
 class PolicyWindows:
-    """Windows of one service; its policy uses one of the two pairs."""
+    """Windows of one service; its policy uses one of the two pairs. Slow changes use `recent`."""
 
     long: WindowSummary | None = None
     short: WindowSummary | None = None
@@ -47,6 +47,28 @@ class SimulatedService:
 
     def arrive(self, now: datetime) -> None:
         self.size, self.served_at = self.wanted, now
+
+    @property
+    def change_minutes(self) -> int:
+        """From the decision until the wanted size serves."""
+        setting = self.setting
+        takes = setting.new_replicas_take if self.new_replicas else setting.resized_after
+        return max(-(-takes // MINUTE), 1)
+
+    @property
+    def new_replicas(self) -> int:
+        """Those that the change in progress creates."""
+        size, wanted = self.size, self.wanted
+        return (
+            wanted.replicas
+            if wanted.units != size.units
+            else max(wanted.replicas - size.replicas, 0)
+        )
+
+    @property
+    def joining_units(self) -> int:
+        """What they cost while they get the data."""
+        return self.new_replicas * self.wanted.units if self.setting.estimate else 0
 
     @property
     def state(self) -> tuple[object, ...]:
@@ -88,6 +110,7 @@ class SimulatedService:
             operation_in_flight=self.wanted != self.size,
             entries=entries,
             metrics_decide_size=self.setting.policy in (Policy.CLASSIC, Policy.TARGET_TRACKING),
+            new_replicas_take=self.setting.new_replicas_take,
         )
 
     def decide(self, known: PolicyWindows, now: datetime) -> None:
@@ -99,7 +122,7 @@ class SimulatedService:
     def decide_size(self, known: PolicyWindows, now: datetime) -> None:
         held, (least, most) = self.memory.held.at(now), self.setting.bounds
         in_flight = self.wanted.units if self.wanted != self.size else None
-        decision = vertical.decide(
+        decision, demand, _ = slow_changes.decide_size(
             vertical.Facts(
                 units=self.size.units,
                 min_units=least,
@@ -113,14 +136,22 @@ class SimulatedService:
                 floor_units=held.floor_units,
                 ceiling_units=held.ceiling_units,
             ),
+            known.recent,
+            self.memory.demand,
+            self.setting.new_replicas_take,
             now,
         )
+        self.remember(demand)
         if decision.apply:
             self.wanted = replace(self.wanted, units=decision.units)
 
+    def remember(self, demand: slow_changes.Demand) -> None:
+        if demand is not self.memory.demand:
+            self.memory = replace(self.memory, demand=demand)
+
     def decide_count(self, known: PolicyWindows, now: datetime) -> None:
         last = max(filter(None, (self.memory.last_horizontal, self.served_at)), default=None)
-        decision = horizontal.decide(
+        decision, demand, _ = slow_changes.decide_count(
             horizontal.Facts(
                 replicas=self.wanted.replicas,
                 min_replicas=self.setting.min_replicas,
@@ -131,8 +162,12 @@ class SimulatedService:
                 since_last=None if last is None else now - last,
                 operation_in_flight=self.wanted != self.size,
                 floor_replicas=self.memory.held.at(now).floor_replicas,
-            )
+            ),
+            self.memory.demand,
+            self.setting.new_replicas_take,
+            now,
         )
+        self.remember(demand)
         if decision.apply:
             self.memory = replace(self.memory, last_horizontal=now)
             self.wanted = replace(self.wanted, replicas=decision.replicas)

@@ -27,6 +27,7 @@ from clickhouse_byoc.contract.names import NAMESPACE
 if TYPE_CHECKING:
     from clickhouse_byoc.contract.documents import Document
     from clickhouse_byoc.contract.model import Service
+    from clickhouse_byoc.operations.services.estimates import Duration
 
 TICKS = "▁▂▃▄▅▆▇█"
 NOTHING_KNOWN = "·"
@@ -60,6 +61,11 @@ class Explanation:
     known: str
     hourly_cpu_millicores: tuple[int, ...]
     hourly_memory_mib: tuple[int, ...]
+    duration: Duration | None = None
+    """Of a change that creates replicas."""
+    held_back: str = ""
+    skipped_rule: str = ""
+    remedy: str = ""
 
 
 def explain(
@@ -70,15 +76,18 @@ def explain(
 ) -> None:
     """Explain a service's size: the metrics behind it and the thresholds for resizing."""
     from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.estimates import duration_of_restart
 
-    found = explanation(services_of(stack, namespace).document(name))
+    services = services_of(stack, namespace)
+    found = explanation(services.document(name), duration_of_restart(services, name))
     if as_json:
         print_json(found)
     else:
         print_explanation(found)
 
 
-def explanation(document: Document) -> Explanation:
+def explanation(document: Document, duration: Duration | None = None) -> Explanation:
+    from clickhouse_byoc.cli.services import held_back
     from clickhouse_byoc.contract.objects import service_from
 
     service, status = service_from(document), document.get("status") or {}
@@ -112,6 +121,10 @@ def explanation(document: Document) -> Explanation:
         known=known_text(figures),
         hourly_cpu_millicores=tuple(recommendation.get("hourlyCpuMillicores") or ()),
         hourly_memory_mib=tuple(recommendation.get("hourlyMemoryMib") or ()),
+        duration=duration,
+        held_back=held_back.describe_delay(recommendation),
+        skipped_rule=held_back.describe_skipped_rule(status),
+        remedy=held_back.describe_remedy(name, status, duration),
     )
 
 
@@ -168,6 +181,10 @@ def print_explanation(shown: Explanation) -> None:
         "scaling": f"{shown.mode}, by {shown.policy}",
         "recommended": shown.recommended,
         "reason": shown.message or shown.reason,
+        "held back": shown.held_back,
+        "schedule": shown.skipped_rule,
+        "duration": shown.duration.message if shown.duration else "",
+        "remedy": shown.remedy,
         "long window": f"suggests {shown.advice}" if shown.advice else "",
         "requested": shown.held,
         "data": shown.known,

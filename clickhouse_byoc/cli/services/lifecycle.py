@@ -26,6 +26,7 @@ from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
+    from clickhouse_byoc.operations.services.estimates import Duration
     from clickhouse_byoc.operations.services.services import Reached, Services
 
 
@@ -81,6 +82,7 @@ def create(
     """Create a service on the data of a warehouse."""
     from clickhouse_byoc.cli.connection import services_of
     from clickhouse_byoc.operations.services.changes import Memory, NewService, tls_of
+    from clickhouse_byoc.operations.services.estimates import duration_of_creation
     from clickhouse_byoc.operations.services.state import is_running
 
     new = NewService(
@@ -102,6 +104,7 @@ def create(
 
         print_price(price_of_creation(services, new, read_prices()), as_json=as_json)
         return
+    say_duration(duration_of_creation(services, new))
     services.create(new)
     finish(services, name, is_running if wait else None, timeout, as_json=as_json)
 
@@ -122,6 +125,7 @@ def scale(
     """Change the number or size of replicas without downtime."""
     from clickhouse_byoc.cli.connection import services_of
     from clickhouse_byoc.operations.services.changes import Memory
+    from clickhouse_byoc.operations.services.estimates import duration_of_scaling
     from clickhouse_byoc.operations.services.state import is_running
 
     services = services_of(stack, namespace)
@@ -134,6 +138,7 @@ def scale(
         price = price_of_scaling(services, name, replicas, asked, read_prices())
         print_price(price, as_json=as_json)
         return
+    say_duration(duration_of_scaling(services, name, replicas, asked))
     services.scale(name, replicas, asked)
     finish(services, name, is_running if wait else None, timeout, as_json=as_json)
 
@@ -182,9 +187,11 @@ def restart(
 ) -> None:
     """Replace every replica without downtime."""
     from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.estimates import duration_of_restart
     from clickhouse_byoc.operations.services.state import is_running
 
     services = services_of(stack, namespace)
+    say_duration(duration_of_restart(services, name))
     services.restart(name)
     finish(services, name, is_running if wait else None, timeout, as_json=as_json)
 
@@ -233,6 +240,11 @@ def delete(
         confirm_by_name(f"{what}: {services.data_after_deletion(view)}", name)
     services.delete(name)
     finish(services, name, is_deleted if wait else None, timeout, as_json=as_json)
+
+
+def say_duration(duration: Duration | None) -> None:
+    for line in filter(None, (duration.message, duration.advice) if duration else ()):
+        say(line)
 
 
 def finish(

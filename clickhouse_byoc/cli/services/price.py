@@ -14,6 +14,11 @@ def print_price(change: PriceChange, *, as_json: bool) -> None:
     now = f", now {range_text(change.current)}" if change.current else ""
     print_line(f"{change.service} would cost {range_text(change.wanted)} USD an hour{now}.")
     print_line(f"Without storage, at {change.source}. Nothing was changed.")
+    if change.duration is None:
+        print_line("The duration is unknown: the controller has not measured the data yet.")
+        return
+    for line in filter(None, (change.duration.message, change.duration.advice)):
+        print_line(line)
 
 
 def range_text(cost: HourlyCost) -> str:

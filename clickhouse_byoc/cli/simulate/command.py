@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from clickhouse_byoc.cli.amounts import data_bytes
 from clickhouse_byoc.cli.errors import CliError, UsageError
 from clickhouse_byoc.cli.output import column, print_json, print_table, say
 from clickhouse_byoc.common.extras import install_command
@@ -15,6 +16,7 @@ from clickhouse_byoc.contract.limits import MAX_MEMORY_GIB, MAX_REPLICAS, MIN_ME
 
 if TYPE_CHECKING:
     from clickhouse_byoc.cli.simulate.progress import Steps
+    from clickhouse_byoc.scaling.estimates import Estimate
     from clickhouse_byoc.scaling.schedule import Entry
     from clickhouse_byoc.simulate.load import Load
     from clickhouse_byoc.simulate.replay import Outcome
@@ -123,6 +125,37 @@ def simulate(
             show_default=False,
         ),
     ] = None,
+    data_size: Annotated[
+        int | None,
+        typer.Option(
+            metavar="SIZE",
+            parser=data_bytes,
+            help="Size of the data that new replicas copy, such as 10TiB.",
+            show_default=False,
+        ),
+    ] = None,
+    copy_speed: Annotated[
+        int | None,
+        typer.Option(
+            metavar="SIZE",
+            parser=data_bytes,
+            help="What a new replica copies in a second. Default: 200MiB.",
+            show_default=False,
+        ),
+    ] = None,
+    seeding: Annotated[
+        bool, typer.Option("--seeding", help="New replicas are seeded. Requires --parts.")
+    ] = False,
+    parts: Annotated[
+        int | None,
+        typer.Option(
+            metavar="COUNT",
+            min=1,
+            max=10**9,
+            help="Number of parts that new replicas are seeded with.",
+            show_default=False,
+        ),
+    ] = None,
     chart: Annotated[
         list[Path] | None,
         typer.Option(
@@ -151,10 +184,15 @@ def simulate(
         min_replicas=min_replicas,
         max_replicas=max_replicas,
         schedule=rules_of(schedule) if schedule else (),
+        estimate=estimate_of(data_size, copy_speed, parts, seeding=seeding),
     )
     check_bounds(setting)
     policies = [one_of(Policy, name, "policy") for name in policy or ALL_POLICIES]
     charts = checked_charts(chart or [])
+    if setting.estimate:
+        from clickhouse_byoc.operations.services.estimates import describe_estimate
+
+        say(f"New replicas take {describe_estimate(setting.estimate)}.")
     with steps() as running:
         if file:
             load = recorded_load(file, running)
@@ -185,6 +223,28 @@ def units(memory_gib: int, option: str) -> int:
             f"Use {down} or {down + UNIT_GIB}.",
         )
     return memory_gib // UNIT_GIB
+
+
+def estimate_of(
+    size: int | None, speed: int | None, parts: int | None, *, seeding: bool
+) -> Estimate | None:
+    from clickhouse_byoc.scaling import estimates
+
+    if seeding != (parts is not None):
+        raise UsageError(
+            "A seed takes time for each part, and a copy for each byte.",
+            "Use --seeding with --parts, or --data-size without either.",
+        )
+    if speed is not None and (seeding or size is None or not speed):
+        raise UsageError(
+            "--copy-speed applies only to data that is copied.",
+            "Use a speed above 0, with --data-size and without --seeding.",
+        )
+    if size is None and not seeding:
+        return None
+    data = estimates.WarehouseData(size=estimates.DataSize(bytes=size or 0, parts=parts or 0))
+    method = estimates.Method.SEED if seeding else estimates.Method.COPY
+    return estimates.estimate_new_replicas(data, method, speed or estimates.ASSUMED_BYTES_PER_S)
 
 
 def check_bounds(setting: Setting) -> None:

@@ -155,6 +155,15 @@ FIGURES = record(
         "utilisationPercent": integer(
             "Utilisation of the busiest replica, with horizontal scaling."
         ),
+        "delay": record(
+            "Why a change is held back.",
+            {
+                "changeSeconds": integer("Estimated time until new replicas serve."),
+                "lastedSeconds": integer("Time for which the load or the quiet has lasted."),
+                "neededSeconds": integer("Time for which it has to last."),
+                "crashes": integer("Hours in which the service ran out of memory meanwhile."),
+            },
+        ),
     },
 )
 
@@ -188,6 +197,31 @@ RECOMMENDATION = record(
     },
 )
 
+DEMAND = record(
+    "For how long the size has been too small or too large, if new replicas are slow.",
+    {
+        "units": integer("Size of one replica for which this was counted."),
+        "replicas": integer("Number of replicas for which this was counted."),
+        "busySince": moment("Start of the present period in which it is too small."),
+        "busySeconds": integer("Sum of the earlier periods."),
+        "busyUntil": moment("End of the last of them."),
+        "crashes": integer("Hours of these periods in which it ran out of memory."),
+        "crashedAt": moment("Time at which the last one was counted."),
+        "quietSince": moment("Time since which a smaller size would have been enough."),
+    },
+)
+
+SKIPPED_RULE = record(
+    "The last schedule rule that would have been over before its new replicas served.",
+    {
+        "name": text("Name of the rule.", maxLength=MAX_RULE_NAME_LENGTH),
+        "at": moment("Time at which it was skipped."),
+        "lastsSeconds": integer("Time until its end, or until the next rule."),
+        "changeSeconds": integer("Estimated time until new replicas serve."),
+    },
+    required=["name", "at", "lastsSeconds", "changeSeconds"],
+)
+
 SCALING_STATUS = record(
     "State kept by autoscaling and the schedule.",
     {
@@ -210,5 +244,7 @@ SCALING_STATUS = record(
         "lastHorizontal": moment("Time at which autoscaling last changed the number of replicas."),
         "crashMib": integer("Memory at the worst out-of-memory kill that Kubernetes reported."),
         "crashAt": moment("Time of that kill."),
+        "demand": DEMAND,
+        "skippedRule": SKIPPED_RULE,
     },
 )

@@ -22,6 +22,7 @@ from clickhouse_byoc.contract.schemas.backup import (
     RESTORE_STATUS,
 )
 from clickhouse_byoc.contract.schemas.collector import COLLECTOR_STATUS
+from clickhouse_byoc.contract.schemas.data import DATA_STATUS
 from clickhouse_byoc.contract.schemas.parts import (
     CONDITIONS,
     Schema,
@@ -361,6 +362,7 @@ STATUS = record(
         "restore": RESTORE_STATUS,
         "recovery": RECOVERY_STATUS,
         "collector": COLLECTOR_STATUS,
+        "data": DATA_STATUS,
         "eraseRefusedAt": moment("Since when the bucket refuses to erase the deleted data."),
         "conditions": CONDITIONS,
     },

@@ -14,6 +14,7 @@ import structlog
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.prometheus import MetricsError
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.contract.unreadable import parse_readable
@@ -30,15 +31,23 @@ from clickhouse_byoc.controller.autoscaler.metrics import AutoscalerMetrics
 from clickhouse_byoc.controller.autoscaler.service_size import ServiceSizing, sizing_from
 from clickhouse_byoc.controller.autoscaler.status import (
     describe_decision,
+    describe_skipped,
     hourly_status,
     needs_update,
     recommendation_status,
 )
 from clickhouse_byoc.controller.cluster import Key
-from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient, KubeConflictError
+from clickhouse_byoc.controller.kubernetes.client import (
+    SERVICE,
+    WAREHOUSE,
+    KubeClient,
+    KubeConflictError,
+)
 from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.scaling import horizontal, vertical
 from clickhouse_byoc.scaling.precedence import By, TargetChange
+from clickhouse_byoc.scaling.slow_changes import RECENT, is_slow
+from clickhouse_byoc.warehouses.lifecycle.data_status import outlook_for
 from clickhouse_byoc.warehouses.lifecycle.scaling_state import SCALED, memory_status, scaled_mark
 from clickhouse_byoc.warehouses.lifecycle.status import would_change
 
@@ -70,7 +79,9 @@ class FleetWindows:
             calm, recent = (self.windows[length].of(subject.key) for length in HORIZONTAL_WINDOWS)
             return ServiceWindows(calm=calm, recent=recent)
         long, short = (self.windows[length].of(subject.key) for length in VERTICAL_WINDOWS)
-        return ServiceWindows(long=long, short=short)
+        slow = is_slow(subject.new_replicas_take)
+        recent = self.windows[RECENT].of(subject.key) if slow else None
+        return ServiceWindows(long=long, short=short, recent=recent)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -92,8 +103,11 @@ class Autoscaler:
         known = self.read(subjects, now)
         concerned = [subject for subject in subjects if subject.needs_evaluation]
         crashed = crashes_by_service(self.kube, self.namespace) if concerned else {}
+        listed = self.kube.list(WAREHOUSE, self.namespace, {}) if concerned else ()
+        warehouses = {each["metadata"]["name"]: each for each in listed}
         for subject in concerned:
-            self.evaluate_service(subject, known, crashed.get(subject.service.name), now)
+            warehouse = warehouses.get(subject.service.warehouse)
+            self.evaluate_service(subject, warehouse, known, crashed.get(subject.service.name), now)
         for subject in subjects:
             if not subject.needs_evaluation and subject.reported.status.get("recommendation"):
                 self.forget(subject)
@@ -118,11 +132,18 @@ class Autoscaler:
         )
 
     def evaluate_service(
-        self, subject: ServiceSizing, known: FleetWindows, crashed: OomKill | None, now: datetime
+        self,
+        subject: ServiceSizing,
+        warehouse: ReadOnlyDocument | None,
+        known: FleetWindows,
+        crashed: OomKill | None,
+        now: datetime,
     ) -> None:
         """A service that cannot be updated does not block the others."""
         try:
             for _ in range(MAX_ATTEMPTS):
+                if outlook := outlook_for(subject.service, warehouse):
+                    subject = replace(subject, new_replicas_take=outlook.estimate.duration)
                 ruling = decide_size(subject, known.of(subject), crashed, now)
                 if self.act(subject, ruling, now):
                     self.instruments.record_decision(subject, ruling)
@@ -224,6 +245,10 @@ class Autoscaler:
         told_now = after | hourly_status(self.hourly_peaks(subject.key, now))
         status = {"recommendation": told_now, "scaling": memory}
         self.kube.patch_status(SERVICE, service.namespace, service.name, status)
+        if (skipped := ruling.memory.skipped) and skipped != subject.memory.skipped:
+            message = describe_skipped(skipped)
+            with suppress(ClusterError):
+                self.kube.create(event_document(service, "RuleSkipped", message, now, warning=True))
 
     def hourly_peaks(self, key: Key, now: datetime) -> list[tuple[int, int]]:
         if self.measured is None or key not in self.measured.store.columns:

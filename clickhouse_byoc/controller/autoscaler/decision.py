@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.scaling import Policy
 from clickhouse_byoc.controller.autoscaler.service_size import ServiceSizing
-from clickhouse_byoc.scaling import horizontal, vertical
+from clickhouse_byoc.scaling import horizontal, slow_changes, vertical
 from clickhouse_byoc.scaling.precedence import By, Memory, TargetChange, follow_schedule, notice
 from clickhouse_byoc.scaling.sizing import MemorySpread, WindowSummary
 
@@ -52,6 +52,7 @@ class SizingDecision:
     vertical: vertical.Decision | None = None
     horizontal: horizontal.Decision | None = None
     window: WindowSummary | None = None
+    delay: slow_changes.Delay | None = None
 
 
 def decide_size(
@@ -83,7 +84,7 @@ def decide_vertical(
     service, held = subject.service, memory.held.at(now)
     long = window_with_crash(seen.long, memory, now, vertical.LONG_WINDOW)
     short = window_with_crash(seen.short, memory, now, vertical.SHORT_WINDOW)
-    decision = vertical.decide(
+    decision, demand, delay = slow_changes.decide_size(
         vertical.Facts(
             units=subject.actual_units,
             min_units=service.smallest.units,
@@ -100,6 +101,9 @@ def decide_vertical(
             floor_units=held.floor_units,
             ceiling_units=held.ceiling_units,
         ),
+        window_with_crash(seen.recent, memory, now, slow_changes.RECENT),
+        memory.demand,
+        subject.new_replicas_take,
         now,
     )
     bounds = decision.reason in (vertical.Reason.PINNED, vertical.Reason.OUT_OF_BOUNDS)
@@ -110,7 +114,7 @@ def decide_vertical(
     elif decision.apply and decision.units != service.size.units:
         change = TargetChange(by=By.BOUNDS if bounds else By.METRICS, units=decision.units)
     return SizingDecision(
-        memory=memory,
+        memory=replace(memory, demand=demand),
         reason=decision.reason.value,
         units=decision.units,
         replicas=service.replicas,
@@ -118,6 +122,7 @@ def decide_vertical(
         advisory_units=decision.advisory_units,
         vertical=decision,
         window=short if subject.settings.policy is Policy.TARGET_TRACKING else long,
+        delay=delay,
     )
 
 
@@ -127,7 +132,7 @@ def decide_horizontal(
     service, wanted, held = subject.service, subject.settings.horizontal, memory.held.at(now)
     assert wanted is not None
     last = max(filter(None, (memory.last_horizontal, subject.changed_at)), default=None)
-    decision = horizontal.decide(
+    decision, demand, delay = slow_changes.decide_count(
         horizontal.Facts(
             replicas=service.replicas,
             min_replicas=wanted.min_replicas,
@@ -140,7 +145,10 @@ def decide_horizontal(
             since_last=None if last is None else now - last,
             operation_in_flight=subject.operation_in_flight,
             floor_replicas=held.floor_replicas,
-        )
+        ),
+        memory.demand,
+        subject.new_replicas_take,
+        now,
     )
     change = None
     if subject.out_of_bounds:
@@ -149,13 +157,14 @@ def decide_horizontal(
         change = TargetChange(by=By.METRICS, replicas=decision.replicas)
         memory = replace(memory, last_horizontal=now)
     return SizingDecision(
-        memory=memory,
+        memory=replace(memory, demand=demand),
         reason=decision.reason.value,
         units=service.size.units,
         replicas=decision.replicas,
         change=change,
         horizontal=decision,
         window=seen.recent,
+        delay=delay,
     )
 
 

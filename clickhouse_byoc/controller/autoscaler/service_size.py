@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any
 
 from clickhouse_byoc.contract.model import Service
@@ -34,6 +34,8 @@ class ServiceSizing:
     settings: ScalingSettings
     memory: Memory
     mark: Mark
+    new_replicas_take: timedelta = timedelta(0)
+    """Estimated from its warehouse; zero while the size of the data is unknown."""
 
     @property
     def key(self) -> Key:
@@ -124,6 +126,7 @@ class ServiceSizing:
             entries=self.settings.entries,
             schedule=self.settings.schedule,
             metrics_decide_size=by_metrics,
+            new_replicas_take=self.new_replicas_take,
         )
 
 

@@ -15,7 +15,9 @@ from clickhouse_byoc.controller.autoscaler.decision import (
 )
 from clickhouse_byoc.controller.autoscaler.service_size import ServiceSizing
 from clickhouse_byoc.scaling import horizontal, vertical
+from clickhouse_byoc.scaling.precedence import SkippedRule
 from clickhouse_byoc.scaling.sizing import Driver
+from clickhouse_byoc.scaling.slow_changes import Delay
 
 FIGURES_MAX_AGE = timedelta(minutes=15)
 """Figures change every minute, but the object is not updated for them more often than this."""
@@ -37,9 +39,13 @@ SENTENCES: Mapping[str, str] = {
     V.OPERATION_IN_FLIGHT: "waiting for the operation in progress",
     V.PROTECTED: "keeping the recently requested size",
     V.SUPPRESSED: "the last attempt at this size failed: trying again later",
+    V.LOAD_TOO_SHORT: "not scaling up to {size} yet: it would take longer than the load has lasted",
+    V.QUIET_TOO_SHORT: "not scaling down to {size} yet: the load may return before that pays off",
     V.GROW: "scaling up to {size}: {driver}",
     V.SHRINK: "scaling down to {size}: {driver}",
     H.WAITING: "the next check is in a few minutes",
+    H.LOAD_TOO_SHORT: "not scaling up to {replicas} replicas yet: it would take longer than the"
+    " load has lasted",
     H.ADD_REPLICAS: "scaling up to {replicas} replicas: the busiest is above 80 %",
     H.REMOVE_REPLICAS: "scaling down to {replicas} replicas: the busiest was below 45 % for 1 hour",
     SCHEDULE_BEGAN: "schedule rule {rule!r} started: {size}, {replicas} replicas",
@@ -106,7 +112,25 @@ def figures(ruling: SizingDecision) -> dict[str, Any] | None:
         "memoryUnits": made.memory_units if made else None,
         "driver": made.driver.value if made else None,
         "utilisationPercent": None if used is None else int(used * 100),
+        "delay": delay_figures(ruling.delay) if ruling.delay else None,
     }
+
+
+def delay_figures(delay: Delay) -> dict[str, Any]:
+    return {
+        "changeSeconds": int(delay.takes.total_seconds()),
+        "lastedSeconds": int(delay.lasted.total_seconds()),
+        "neededSeconds": int(delay.needed.total_seconds()),
+        "crashes": delay.crashes,
+    }
+
+
+def describe_skipped(rule: SkippedRule) -> str:
+    lasts, takes = (each // timedelta(minutes=1) for each in (rule.lasts, rule.takes))
+    return (
+        f"schedule rule {rule.name!r} was skipped: it lasts {lasts} minutes, and new replicas take"
+        f" about {takes}"
+    )
 
 
 def needs_update(before: Mapping[str, Any], after: Mapping[str, Any], now: datetime) -> bool:

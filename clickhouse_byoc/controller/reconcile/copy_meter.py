@@ -20,6 +20,14 @@ from clickhouse_byoc.scaling.replicas import ReplicaSeen, is_synced
 from clickhouse_byoc.scaling.time_limits import Limits
 
 
+def source_contents(databases: Databases, login: Login, serving: Sequence[Peer]) -> Contents | None:
+    """What there is to copy, according to the first replica that responds."""
+    for peer in sorted(serving, key=lambda peer: peer.read_only):
+        with suppress(ClusterError):
+            return databases.contents(login, peer)
+    return None
+
+
 @dataclass(frozen=True, kw_only=True)
 class CopyMeter:
     databases: Databases
@@ -28,11 +36,7 @@ class CopyMeter:
     now: datetime
 
     def source(self, survivors: Sequence[Peer]) -> Contents | None:
-        """What there is to copy, according to the first replica that responds."""
-        for peer in sorted(survivors, key=lambda peer: peer.read_only):
-            with suppress(ClusterError):
-                return self.databases.contents(self.login, peer)
-        return None
+        return source_contents(self.databases, self.login, survivors)
 
     def progress(self, replica: ReplicaSeen, peer: Peer, source: Contents | None) -> Progress:
         before = replica.progress

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.names import FACTS, SYSTEM_NAMESPACE
@@ -18,6 +18,11 @@ from clickhouse_byoc.operations.services.changes import (
     apply_patch,
     resize_request,
 )
+from clickhouse_byoc.operations.services.estimates import (
+    Duration,
+    duration_of_creation,
+    duration_of_scaling,
+)
 from clickhouse_byoc.operations.services.scaling import scaling_patch
 from clickhouse_byoc.operations.services.services import Services
 
@@ -30,6 +35,8 @@ class PriceChange:
     wanted: HourlyCost
     source: str
     """Region and date of the prices."""
+    duration: Duration | None = None
+    """None if the size of the data is not known."""
 
 
 def price_of_scaling(
@@ -37,11 +44,17 @@ def price_of_scaling(
 ) -> PriceChange:
     current = services.document(name)
     wanted = apply_patch(current, scaling_patch(current, resize_request(replicas, memory)))
-    return price_change(services.cluster, name, service_from(current), service_from(wanted), prices)
+    price = price_change(
+        services.cluster, name, service_from(current), service_from(wanted), prices
+    )
+    return replace(price, duration=duration_of_scaling(services, name, replicas, memory))
 
 
 def price_of_creation(services: Services, new: NewService, prices: Prices) -> PriceChange:
-    return price_change(services.cluster, new.name, None, service_from(services.draft(new)), prices)
+    price = price_change(
+        services.cluster, new.name, None, service_from(services.draft(new)), prices
+    )
+    return replace(price, duration=duration_of_creation(services, new))
 
 
 def price_change(

@@ -7,13 +7,14 @@ the previous ones in the status. The API calls the latter the base.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from datetime import timedelta
 from typing import Any
 from uuid import UUID, uuid5
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.operations.services.estimates import Duration
 from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry, weekly_entry
 
 VERTICAL, HORIZONTAL = "vertical", "horizontal"
@@ -92,6 +93,11 @@ def current_scaling(service: Service, status: ReadOnlyDocument, base: Sizes) -> 
         "effectiveIdleTimeoutMinutes": base.idle_minutes,
     }
     return found | ({"activeEntryId": entry_id(service, entry.name)} if entry else {})
+
+
+def duration_document(duration: Duration) -> Document:
+    """Not in the cloud's API."""
+    return asdict(duration)
 
 
 def schedule_document(service: Service, status: ReadOnlyDocument) -> Document:

@@ -3,13 +3,19 @@
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any
 
 from clickhouse_byoc.contract.limits import UNIT_GIB
-from clickhouse_byoc.contract.moments import moment_text, optional_moment, optional_text
+from clickhouse_byoc.contract.moments import (
+    moment_from,
+    moment_text,
+    optional_moment,
+    optional_text,
+)
 from clickhouse_byoc.contract.names import GROUP
-from clickhouse_byoc.scaling.precedence import By, Held, Memory, TargetChange
+from clickhouse_byoc.scaling.precedence import By, Held, Memory, SkippedRule, TargetChange
+from clickhouse_byoc.scaling.slow_changes import NO_DEMAND, Demand
 
 MIB = 1024**2
 
@@ -39,6 +45,32 @@ def memory_from(status: Mapping[str, Any]) -> Memory:
         last_horizontal=optional_moment(kept.get("lastHorizontal")),
         crash_bytes=kept.get("crashMib", 0) * MIB,
         crash_at=optional_moment(kept.get("crashAt")),
+        demand=demand_from(kept.get("demand") or {}),
+        skipped=skipped_from(kept.get("skippedRule")),
+    )
+
+
+def demand_from(kept: Mapping[str, Any]) -> Demand:
+    return Demand(
+        units=kept.get("units", 0),
+        replicas=kept.get("replicas", 0),
+        busy_since=optional_moment(kept.get("busySince")),
+        busy_before=timedelta(seconds=kept.get("busySeconds", 0)),
+        busy_until=optional_moment(kept.get("busyUntil")),
+        crashes=kept.get("crashes", 0),
+        crashed_at=optional_moment(kept.get("crashedAt")),
+        quiet_since=optional_moment(kept.get("quietSince")),
+    )
+
+
+def skipped_from(kept: Mapping[str, Any] | None) -> SkippedRule | None:
+    if not kept:
+        return None
+    return SkippedRule(
+        name=kept["name"],
+        at=moment_from(kept["at"]),
+        lasts=timedelta(seconds=kept["lastsSeconds"]),
+        takes=timedelta(seconds=kept["changeSeconds"]),
     )
 
 
@@ -63,6 +95,30 @@ def memory_status(memory: Memory) -> dict[str, Any]:
         "lastHorizontal": optional_text(memory.last_horizontal),
         "crashMib": memory.crash_bytes // MIB or None,
         "crashAt": optional_text(memory.crash_at),
+        "demand": demand_status(memory.demand) if memory.demand != NO_DEMAND else None,
+        "skippedRule": skipped_status(memory.skipped) if memory.skipped else None,
+    }
+
+
+def demand_status(demand: Demand) -> dict[str, Any]:
+    return {
+        "units": demand.units,
+        "replicas": demand.replicas,
+        "busySince": optional_text(demand.busy_since),
+        "busySeconds": int(demand.busy_before.total_seconds()) or None,
+        "busyUntil": optional_text(demand.busy_until),
+        "crashes": demand.crashes or None,
+        "crashedAt": optional_text(demand.crashed_at),
+        "quietSince": optional_text(demand.quiet_since),
+    }
+
+
+def skipped_status(skipped: SkippedRule) -> dict[str, Any]:
+    return {
+        "name": skipped.name,
+        "at": moment_text(skipped.at),
+        "lastsSeconds": int(skipped.lasts.total_seconds()),
+        "changeSeconds": int(skipped.takes.total_seconds()),
     }
 
 

@@ -8,7 +8,7 @@ SHARED = "database IN (SELECT name FROM system.databases WHERE engine = 'Replica
 CONTENTS = f"""
 SELECT
     (SELECT count() FROM system.tables WHERE {SHARED}) AS tables,
-    (SELECT sum(bytes_on_disk) FROM system.parts
+    (SELECT (sum(bytes_on_disk), count()) FROM system.parts
         WHERE active AND {SHARED} AND startsWith(engine, 'Replicated')) AS stored,
     (SELECT sum(bytes_read_compressed) FROM system.replicated_fetches WHERE {SHARED}) AS arriving
 FORMAT JSONEachRow

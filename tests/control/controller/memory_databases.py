@@ -43,6 +43,7 @@ class MemoryDatabases:
     """Entries that a replica has yet to fetch."""
     stored: dict[str, int] = field(default_factory=dict)
     """Bytes by replica."""
+    part_count: int = 0
     down: bool = False
     """No statement succeeds, as when the object storage answers 503."""
     keeper_lost: bool = False
@@ -89,7 +90,7 @@ class MemoryDatabases:
 
     def contents(self, login: Login, peer: Peer) -> Contents:
         self.answer()
-        return Contents(tables=1, bytes=self.stored.get(peer.rid, 0))
+        return Contents(tables=1, bytes=self.stored.get(peer.rid, 0), parts=self.part_count)
 
     def work(
         self, login: Login, peer: Peer, now: datetime, previous: datetime, overdue_after: timedelta

@@ -265,11 +265,9 @@ def merge(document: dict[str, Any], change: Mapping[str, Any]) -> None:
             document.pop(name, None)
         elif name in ATOMIC:
             document[name] = value
-        elif isinstance(value, Mapping) and isinstance(document.get(name), dict):
+        elif isinstance(value, Mapping):
+            if not isinstance(document.get(name), dict):
+                document[name] = {}
             merge(document[name], value)
         else:
-            document[name] = (
-                {k: v for k, v in value.items() if v is not None}
-                if isinstance(value, Mapping)
-                else value
-            )
+            document[name] = value

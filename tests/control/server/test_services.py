@@ -262,6 +262,29 @@ def test_scaling(client: Client, asked: dict[str, Any], expected: dict[str, Any]
     assert service.items() >= expected.items()
 
 
+def test_the_duration_of_a_change_is_known_before_and_after_it(client: Client) -> None:
+    service = client.create()
+    path = f"/{service['id']}/replicaScaling"
+    assert client.call("POST", f"{path}/estimate", {"numReplicas": 4}) == {}
+    resource: Any = WAREHOUSE.resource()
+    status = {"status": {"data": {"bytes": 10 * 1024**4, "parts": 9000}}}
+    name = client.spec(service)["warehouse"]
+    client.cluster.client.patch(
+        resource.Status, name, status, namespace=NAMESPACE, patch_type=PatchType.MERGE
+    )
+
+    def estimate(replicas: int) -> Any:
+        return client.call("POST", f"{path}/estimate", {"numReplicas": replicas}).get("duration")
+
+    wait_for(lambda: estimate(4), within_s=30, what="the size of the data")
+    before = estimate(4)
+    assert (before["seconds"], before["method"], before["measured"]) == (52609, "copy", False)
+    assert (estimate(2)["seconds"], client.spec(service)["replicas"]) == (0, 3)
+    assert "cannot be 1" in client.call("POST", f"{path}/estimate", {"numReplicas": 1}, 400)
+    changed = client.call("PATCH", path, {"numReplicas": 4})
+    assert (changed["numReplicas"], changed["duration"]) == (4, before)
+
+
 def test_services_stay_within_the_quotas(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(quotas, "limit", lambda *_: 3)
     service = client.create(numReplicas=3)

@@ -12,6 +12,7 @@ from clickhouse_byoc.controller.autoscaler.window_store import WindowStore
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.scaling import horizontal, vertical
 from clickhouse_byoc.scaling.sizing import GIB, UNIT_BYTES, WindowSummary
+from clickhouse_byoc.scaling.slow_changes import RECENT
 from clickhouse_byoc.simulate.load import Load
 from clickhouse_byoc.simulate.replay import Outcome
 from clickhouse_byoc.simulate.setting import Policy, Setting
@@ -19,7 +20,7 @@ from clickhouse_byoc.simulate.sizing_decisions import PolicyWindows, SimulatedSe
 
 SERVICE = Key("", "main")
 SAME_CRASH_MINUTES = 10
-BY_SIZE = {"long": vertical.LONG_WINDOW, "short": vertical.SHORT_WINDOW}
+BY_SIZE = {"long": vertical.LONG_WINDOW, "short": vertical.SHORT_WINDOW, "recent": RECENT}
 BY_COUNT = {"calm": horizontal.CALM_WINDOW, "recent": horizontal.CADENCE}
 
 
@@ -30,7 +31,7 @@ class Service:
         self.played = SimulatedService(setting=setting, size=first, wanted=first)
         self.store = WindowStore(columns=1)
         self.store.keep([SERVICE])
-        self.throttled = self.killed = self.resizes = self.crashed_bytes = 0
+        self.throttled = self.killed = self.resizes = self.crashed_bytes = self.joining = 0
         self.crashed_at = -(10**9)
         self.due = -1
 
@@ -40,13 +41,14 @@ class Service:
             self.played.arrive(now)
         size = self.played.size
         self.serve(minute, size)
+        self.joining += self.played.joining_units
         wanted = self.played.wanted
         self.played.follow(now, self.setting.schedule)
         if self.setting.policy is not Policy.FIXED and minute % 5 == 4:
             self.played.decide(self.known(minute), now)
         if self.played.wanted != wanted:
             self.resizes += 1
-            self.due = minute + 5
+            self.due = minute + self.played.change_minutes
         return size
 
     def serve(self, minute: int, size: Size) -> None:
@@ -85,7 +87,7 @@ def minute_by_minute(load: Load, setting: Setting) -> Outcome:
     return Outcome(
         policy=setting.policy,
         hours=load.minutes / 60,
-        unit_hours=(units * replicas).sum(axis=0) / 60,
+        unit_hours=((units * replicas).sum(axis=0) + service.joining) / 60,
         throttled_minutes=np.array([service.throttled]),
         resizes=np.array([service.resizes]),
         out_of_memory=np.array([service.killed]),

@@ -7,6 +7,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from clickhouse_byoc.scaling.estimates import DataSize, Method, WarehouseData, estimate_new_replicas
 from clickhouse_byoc.simulate.load import HOUR, Load, Pattern, generate_load
 from clickhouse_byoc.simulate.replay import Outcome, replay
 from clickhouse_byoc.simulate.setting import Policy, Setting
@@ -34,6 +35,20 @@ def test_two_days_of_noise_and_idling(policy: Policy, calendar: tuple[dict[str, 
     setting = Setting(policy=policy, schedule=tuple(map(entry_from, calendar)), min_replicas=1)
     expected = minute_by_minute(load, setting)
     assert expected.resizes[0] > 0 or (policy is Policy.FIXED and not calendar)
+    assert_same(replay(load, setting), expected)
+
+
+@pytest.mark.parametrize("policy", [Policy.CLASSIC, Policy.TARGET_TRACKING, Policy.HORIZONTAL])
+def test_slow_changes(policy: Policy) -> None:
+    load = generate_load(Pattern.DAILY, hours=20, cpu_cores=9, memory_gib=10, seed=3)
+    data = WarehouseData(size=DataSize(bytes=500 * 1024**3))
+    setting = Setting(
+        policy=policy,
+        schedule=tuple(map(entry_from, CALENDAR)),
+        estimate=estimate_new_replicas(data, Method.COPY),
+    )
+    expected = minute_by_minute(load, setting)
+    assert expected.resizes[0] > 0
     assert_same(replay(load, setting), expected)
 
 

@@ -275,7 +275,8 @@ class SqlDatabases:
 
 def replica_contents(sql: Sql, login: Login, peer: Peer) -> Contents:
     [row] = sql.rows(login, peer.address, copy_statements.CONTENTS)
-    return Contents(tables=row["tables"], bytes=row["stored"] + row["arriving"])
+    stored, parts = row["stored"]
+    return Contents(tables=row["tables"], bytes=stored + row["arriving"], parts=parts)
 
 
 def replica_work(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import UTC, datetime
 from uuid import UUID
@@ -10,6 +11,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.server.api.access import OrganizationAccess, ServiceAccess
 from clickhouse_byoc.server.api.responses import instant
 from clickhouse_byoc.server.api.tag_filter import has_tags
@@ -28,20 +30,23 @@ def service_answer(access: ServiceAccess) -> Response:
     return answer_with(access, access.service)
 
 
-def changed_answer(access: ServiceAccess) -> Response:
-    """After a change: the service is looked up again."""
+def changed_answer(access: ServiceAccess, more: Document | None = None) -> Response:
+    """After a change: the service is looked up again. `more` has further fields."""
     found = access.plane.clusters.service(access.organization_id, access.service_id)
-    return answer_with(access, found or access.service)
+    return answer_with(access, found or access.service, more)
 
 
-def answer_with(access: ServiceAccess, found: KnownService) -> Response:
+def answer_with(
+    access: ServiceAccess, found: KnownService, more: Document | None = None
+) -> Response:
     state = found.state
     cluster = access.plane.rendered.of(found.infrastructure, state)
     # What the list leaves out cannot be read. Rendering it again raises the reason.
     service = cluster.by_id.get(access.service_id) or render_service(
         found.infrastructure, state, found.document
     )
-    return answer(access.request, [with_age(service.text, state)], [state])
+    text = json.dumps(service.document | more).encode() if more else service.text
+    return answer(access.request, [with_age(text, state)], [state])
 
 
 def services_answer(access: OrganizationAccess, tags: dict[str, str | None]) -> Response:

@@ -11,7 +11,9 @@ from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.releases import WINDOW_HOURS
 from clickhouse_byoc.contract.scaling import DAYS
-from clickhouse_byoc.operations.services.scaling import Scaling
+from clickhouse_byoc.operations.services.changes import apply_patch
+from clickhouse_byoc.operations.services.estimates import duration_of_change
+from clickhouse_byoc.operations.services.scaling import Scaling, scaling_patch
 from clickhouse_byoc.operations.services.weekly_schedule import SUNDAY_FIRST, WeeklyEntry, rules
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.problems import ApiError, Problem
@@ -31,7 +33,11 @@ from clickhouse_byoc.server.api.services.lifecycle import (
 )
 from clickhouse_byoc.server.api.services.responses import changed_answer
 from clickhouse_byoc.server.identity.permissions import Permission
-from clickhouse_byoc.server.services.scaling_document import base_sizes, schedule_document
+from clickhouse_byoc.server.services.scaling_document import (
+    base_sizes,
+    duration_document,
+    schedule_document,
+)
 
 router = APIRouter()
 Scaler = Annotated[ServiceAccess, on_service(Permission.MANAGE_SCALING)]
@@ -43,8 +49,20 @@ Viewer = Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]
 @router.patch(SERVICE + "/scaling")
 def change_scaling(access: Scaler, asked: ScalingBody) -> Response:
     """`scaling` is the deprecated path."""
-    record_changes(access, services_of(access).rescale(access.service.name, asked.scaling()))
-    return changed_answer(access)
+    before = access.service
+    changed = services_of(access).rescale(before.name, asked.scaling())
+    record_changes(access, changed)
+    duration = duration_of_change(before.document, changed, before.warehouse)
+    return changed_answer(access, {"duration": duration_document(duration)} if duration else None)
+
+
+@router.post(SERVICE + "/replicaScaling/estimate")
+def estimate_scaling(access: Viewer, asked: ScalingBody) -> Response:
+    """Not in the cloud's API: how long that change would take. It changes nothing."""
+    current = access.service.document
+    wanted = apply_patch(current, scaling_patch(current, asked.scaling()))
+    duration = duration_of_change(current, wanted, access.service.warehouse)
+    return success(access.request, {"duration": duration_document(duration) if duration else None})
 
 
 @router.get(SERVICE + "/scalingSchedule")

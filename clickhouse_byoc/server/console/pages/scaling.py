@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from datetime import timedelta
 from typing import Any
 
@@ -49,6 +50,17 @@ async def change_scaling(shown: Shown, form: Sent) -> Response:
     except RefusedError as refused:
         return await show_scaling(shown, form, error=refused.text, status=refused.status)
     return shown.page.redirect(f"{shown.path}/scaling", "saved")
+
+
+@router.post("/scaling/estimate")
+async def estimate_scaling(shown: Shown, form: Sent) -> Response:
+    """Part of the form: how long the change would take. Saving reports what is wrong with it."""
+    duration = None
+    with suppress(RefusedError):
+        if body := scaling_body(form):
+            found = await shown.page.api.post(f"{shown.api_path}/replicaScaling/estimate", body)
+            duration = found.get("duration")
+    return shown.page.render("duration.html", duration=duration)
 
 
 def changed_fields(form: Form) -> Form:

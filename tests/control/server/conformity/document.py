@@ -45,11 +45,11 @@ ERROR = {
 
 OWN_FIELDS = (
     *("link", "limit", "nextCursor", "before", "after", "objectName", "lastSeenAt"),
-    *("keepsData", "progress", "restore", "infrastructureId", "serviceName"),
+    *("keepsData", "progress", "restore", "infrastructureId", "serviceName", "duration"),
 )
 """Answers have these in more places than the document: links of invitations, pages of lists,
 changed values and subjects of activities, whether the data of an infrastructure survives it, and
-what a service is doing."""
+what a service is doing, and how long a change takes."""
 
 
 def strict(value: Any) -> Any:

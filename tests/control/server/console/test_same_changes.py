@@ -1,5 +1,6 @@
 """The same request by command, API and console, on a genuine API server without a controller."""
 
+import json
 from dataclasses import replace
 from typing import Any
 
@@ -7,13 +8,14 @@ import pytest
 from lightkube import Client
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.operations.cluster import Cluster, Kind
+from clickhouse_byoc.operations.cluster import WAREHOUSE, Cluster, Kind
 from clickhouse_byoc.operations.services.changes import apply_patch
 from clickhouse_byoc.server.database.tables.organization import Activity, Assignment, Role
 from tests.control.cli.conftest import Byoc, byoc, folder  # noqa: F401 - fixtures
 from tests.control.server.console.fake_browser import FakeBrowser
 from tests.control.server.console.ways import SHOP, SIDE, WAYS, Request, Ways, between, memory
 from tests.kube_api import KubeApi
+from tests.waiting import wait_for
 
 pytestmark = pytest.mark.cluster
 
@@ -258,6 +260,27 @@ def test_a_concurrent_change_is_kept(ways: Ways, monkeypatch: pytest.MonkeyPatch
         ways.prepare(IDLING)
         expected = apply_patch(ways.specs(), {"shop": SLEEPS | other})
         assert (way, ways.send(way, IDLING), ways.specs()) == (way, "", expected)
+
+
+def test_the_form_and_the_command_say_how_long_a_change_takes(ways: Ways) -> None:
+    ways.prepare(IDLING)
+    ways.play.report(WAREHOUSE, "lake", {"data": {"bytes": 10 * 1024**4, "parts": 9000}})
+    browser, before = ways.browser, ways.specs()
+    form, _ = browser.open(ways.fill("/services/{shop}/scaling")).form_with("Save")
+    sentence = "New replicas take about 14 h 36 min: each copies 10.0 TiB"
+
+    def note(**typed: str) -> str:
+        path = f"{form.attributes['action']}/estimate"
+        return browser.client.post(path, data=form.values | typed).text.strip()
+
+    wait_for(lambda: sentence in note(least="64", most="64"), within_s=30, what="the estimate")
+    assert note() == note(least="64", most="8") == ""
+    scale = ("service", "scale", "shop", "--replicas", "5", "--json")
+    assert json.loads(ways.byoc(*scale, "--dry-run").ok().out)["duration"]["seconds"] == 52609
+    assert ways.specs() == before
+    for command in (scale, ("service", "restart", "shop", "--json")):
+        done = ways.byoc(*command, "--no-wait").ok()
+        assert sentence in done.err and json.loads(done.out)["wantedReplicas"] == 5
 
 
 def test_an_old_page_saves_only_what_was_edited(ways: Ways) -> None:

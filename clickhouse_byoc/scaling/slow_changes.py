@@ -1,0 +1,194 @@
+"""Hold back a change by metrics that would outlast its reason.
+
+A load, or a quiet period, is expected to go on for as long as it has lasted. The policies look at
+peaks, which do not show that, so it is counted here. We chose all values.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+
+from clickhouse_byoc.contract.scaling import Policy
+from clickhouse_byoc.scaling import horizontal, vertical
+from clickhouse_byoc.scaling.sizing import WindowSummary, out_of_memory_floor, recommend
+
+ZERO = timedelta(0)
+MAX_QUICK_CHANGE = timedelta(minutes=15)
+"""A change that takes no longer is never held back."""
+MAX_QUICK_SHRINK = timedelta(hours=1)
+"""The same for scaling down, for which every policy has already seen three quiet hours."""
+RECENT = horizontal.CADENCE
+"""Length of the window that shows whether a service is busy now."""
+CRASHES_TO_GROW = 3
+SAME_CRASH = timedelta(hours=1)
+"""Crashes within this time count as one, so that the retries of one query start no copy."""
+NOT_QUIET = frozenset(
+    {vertical.Reason.GROW, vertical.Reason.STEADY, vertical.Reason.AT_BOUND, vertical.Reason.PINNED}
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Demand:
+    """For how long one size has been too small or too large. It changes when a period begins or
+    ends, not with every minute."""
+
+    units: int = 0
+    replicas: int = 0
+    busy_since: datetime | None = None
+    busy_before: timedelta = ZERO
+    """Sum of the earlier busy periods."""
+    busy_until: datetime | None = None
+    """End of the last of them."""
+    crashes: int = 0
+    crashed_at: datetime | None = None
+    quiet_since: datetime | None = None
+
+    def busy_for(self, now: datetime) -> timedelta:
+        """Without the time for which a peak that is over stays in the recent window."""
+        ongoing = now - self.busy_since - RECENT if self.busy_since else ZERO
+        return self.busy_before + max(ongoing, ZERO)
+
+
+NO_DEMAND = Demand()
+
+
+@dataclass(frozen=True, kw_only=True)
+class Delay:
+    """Figures of a change that is held back."""
+
+    takes: timedelta
+    lasted: timedelta
+    needed: timedelta
+    crashes: int = 0
+
+
+def is_slow(takes: timedelta) -> bool:
+    return takes > MAX_QUICK_CHANGE
+
+
+def decide_size(
+    facts: vertical.Facts,
+    recent: WindowSummary | None,
+    demand: Demand,
+    takes: timedelta,
+    now: datetime,
+) -> tuple[vertical.Decision, Demand, Delay | None]:
+    """`takes` is the time that new replicas need."""
+    decision = vertical.decide(facts, now)
+    if not is_slow(takes):
+        return decision, NO_DEMAND, None
+    demand = count_size_demand(facts, recent, demand, takes, now)
+    demand = count_quiet(demand, facts, decision, now)
+    if not decision.apply or decision.reason not in (vertical.Reason.GROW, vertical.Reason.SHRINK):
+        return decision, demand, None
+    if facts.target_in_flight is not None:  # another size would start the copy again
+        reason = vertical.Reason.OPERATION_IN_FLIGHT
+        return replace(decision, units=facts.units, reason=reason, apply=False), demand, None
+    if decision.reason is vertical.Reason.GROW:
+        delay, reason = growth_delay(demand, takes, now), vertical.Reason.LOAD_TOO_SHORT
+    else:
+        decision, delay = shrink_with_care(facts, decision, demand, takes, now)
+        reason = vertical.Reason.QUIET_TOO_SHORT
+    return replace(decision, reason=reason, apply=False) if delay else decision, demand, delay
+
+
+def decide_count(
+    facts: horizontal.Facts, demand: Demand, takes: timedelta, now: datetime
+) -> tuple[horizontal.Decision, Demand, Delay | None]:
+    """Removing a replica copies nothing, so only more of them are held back."""
+    decision = horizontal.decide(facts)
+    if not is_slow(takes):
+        return decision, NO_DEMAND, None
+    recent = None if facts.operation_in_flight else facts.recent
+    demand = count_load(
+        demand_at(demand, facts.units, facts.replicas),
+        busy=recent is not None and horizontal.utilisation(recent, facts.units) > horizontal.HIGH,
+        crashed=recent is not None and out_of_memory_floor(recent) > facts.units,
+        max_pause=horizontal.CALM_WINDOW,
+        now=now,
+    )
+    adds = decision.apply and decision.reason is horizontal.Reason.ADD_REPLICAS
+    if adds and (delay := growth_delay(demand, takes, now)):
+        return (
+            replace(decision, reason=horizontal.Reason.LOAD_TOO_SHORT, apply=False),
+            demand,
+            delay,
+        )
+    return decision, demand, None
+
+
+def demand_at(demand: Demand, units: int, replicas: int) -> Demand:
+    """What was too much for one size says nothing about the next."""
+    same = (demand.units, demand.replicas) == (units, replicas)
+    return demand if same else Demand(units=units, replicas=replicas)
+
+
+def count_size_demand(
+    facts: vertical.Facts,
+    recent: WindowSummary | None,
+    demand: Demand,
+    takes: timedelta,
+    now: datetime,
+) -> Demand:
+    busy = crashed = False
+    if recent is not None and facts.target_in_flight is None:
+        wanted = recommend(facts.policy, recent, units=facts.units, replicas=facts.replicas)
+        busy, crashed = wanted.units > facts.units, out_of_memory_floor(recent) > facts.units
+    shrinks_soon = facts.policy is Policy.TARGET_TRACKING and takes <= MAX_QUICK_SHRINK
+    return count_load(
+        demand_at(demand, facts.units, facts.replicas),
+        busy=busy,
+        crashed=crashed,
+        max_pause=vertical.SHORT_WINDOW if shrinks_soon else vertical.LONG_WINDOW,
+        now=now,
+    )
+
+
+def count_load(
+    demand: Demand, *, busy: bool, crashed: bool, max_pause: timedelta, now: datetime
+) -> Demand:
+    """Busy periods add up, unless the policy would have scaled down again between them."""
+    if demand.busy_until is not None and now - demand.busy_until >= max_pause:
+        demand = replace(demand, busy_before=ZERO, busy_until=None, crashes=0, crashed_at=None)
+    if crashed and (demand.crashed_at is None or now - demand.crashed_at >= SAME_CRASH):
+        demand = replace(demand, crashes=demand.crashes + 1, crashed_at=now)
+    if busy or crashed:
+        return replace(demand, busy_since=demand.busy_since or now, busy_until=None)
+    if demand.busy_since is None:
+        return demand
+    return replace(demand, busy_since=None, busy_before=demand.busy_for(now), busy_until=now)
+
+
+def count_quiet(
+    demand: Demand, facts: vertical.Facts, decision: vertical.Decision, now: datetime
+) -> Demand:
+    """Sleep and missing metrics do not end a quiet period."""
+    if decision.reason is vertical.Reason.SHRINK and demand.quiet_since is None:
+        seen = vertical.LONG_WINDOW if facts.policy is Policy.CLASSIC else vertical.SHORT_WINDOW
+        return replace(demand, quiet_since=now - seen)
+    return replace(demand, quiet_since=None) if decision.reason in NOT_QUIET else demand
+
+
+def growth_delay(demand: Demand, takes: timedelta, now: datetime) -> Delay | None:
+    lasted = demand.busy_for(now)
+    if lasted >= takes or demand.crashes >= CRASHES_TO_GROW:
+        return None
+    return Delay(takes=takes, lasted=lasted, needed=takes, crashes=demand.crashes)
+
+
+def shrink_with_care(
+    facts: vertical.Facts,
+    decision: vertical.Decision,
+    demand: Demand,
+    takes: timedelta,
+    now: datetime,
+) -> tuple[vertical.Decision, Delay | None]:
+    """The quiet must cover a daily cycle, and the way down and back. The new size is that for the
+    whole cycle, not for its last hours."""
+    if takes <= MAX_QUICK_SHRINK:
+        return decision, None
+    lasted, needed = now - (demand.quiet_since or now), max(vertical.LONG_WINDOW, 2 * takes)
+    if lasted < needed:
+        return decision, Delay(takes=takes, lasted=lasted, needed=needed)
+    return vertical.decide(replace(facts, short=facts.long), now), None
