@@ -1,6 +1,7 @@
 """Access backup buckets with the controller's identity, or with the credentials of a customer's
 bucket."""
 
+import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -18,6 +19,8 @@ PAGES_AT_ONCE = 10
 READS_AT_ONCE = 8
 CHUNK_BYTES = 1 << 20
 MISSING = ("404", "NoSuchKey", "NotFound")
+PASSING = ("SlowDown", "InternalError", "ServiceUnavailable")
+THROTTLED_PAUSES_S = (0.5, 1, 2, 4, 8)
 ClientOf = Callable[[Place, Mapping[str, str]], Any]
 
 
@@ -74,11 +77,21 @@ class S3Store:
 
 
 def delete(client: Any, bucket: str, found: list[dict[str, str]]) -> None:
-    answer = client.delete_objects(Bucket=bucket, Delete={"Objects": found, "Quiet": True})
-    errors = answer.get("Errors") or ()
-    if errors:
-        first = errors[0]
-        raise StoreError(f"{bucket} could not delete {first.get('Key')}: {first.get('Message')}")
+    """S3 throttles single keys in a response that is a success, which boto3 does not repeat."""
+    for pause_s in (*THROTTLED_PAUSES_S, None):
+        answer = client.delete_objects(Bucket=bucket, Delete={"Objects": found, "Quiet": True})
+        errors = answer.get("Errors") or ()
+        if not errors:
+            return
+        lasting = [each for each in errors if each.get("Code") not in PASSING]
+        if lasting or pause_s is None:
+            first = (lasting or errors)[0]
+            raise StoreError(
+                f"{bucket} could not delete {first.get('Key')}: {first.get('Message')}"
+            )
+        failed = {each.get("Key") for each in errors}
+        found = [each for each in found if each["Key"] in failed]
+        time.sleep(pause_s)
 
 
 class MissingError(StoreError):

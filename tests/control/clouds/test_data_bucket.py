@@ -4,11 +4,16 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
+from contextlib import nullcontext
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
+import boto3
 import pytest
+from botocore.stub import Stubber
 
+from clickhouse_byoc.clouds.aws import backup_store
+from clickhouse_byoc.clouds.aws.data_bucket import S3Bucket
 from clickhouse_byoc.clouds.cloud import find_cloud
 from clickhouse_byoc.clouds.data_bucket import DataBucket
 from clickhouse_byoc.clouds.object_store import StoreError
@@ -73,3 +78,23 @@ def test_a_bucket_that_cannot_undo_says_so(world: World) -> None:
 def test_a_failed_listing_is_not_an_empty_one(world: World) -> None:
     with pytest.raises(StoreError, match=r"could not list .*another-bucket/lake/"):
         list(find_cloud(world.name).data_bucket("another-bucket", REGION).objects("lake/"))
+
+
+@pytest.mark.parametrize(
+    ("codes", "failure"),
+    [(["SlowDown"] * 2, None), (["SlowDown"] * 3, "SlowDown"), (["AccessDenied"], "AccessDenied")],
+)
+def test_s3_is_asked_again_for_the_keys_that_it_throttled(
+    codes: list[str], failure: str | None, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(backup_store, "THROTTLED_PAUSES_S", (0, 0))
+    client = boto3.client("s3", REGION, aws_access_key_id="a", aws_secret_access_key="b")
+    answers = [{"Errors": [{"Key": "b", "Code": code, "Message": code}]} for code in codes]
+    with Stubber(client) as s3:
+        for number, answer in enumerate(answers if failure else [*answers, {}]):
+            keys = [{"Key": key} for key in ("b" if number else "ab")]
+            asked = {"Bucket": BUCKET, "Delete": {"Objects": keys, "Quiet": True}}
+            s3.add_response("delete_objects", answer, asked)
+        with pytest.raises(StoreError, match=failure) if failure else nullcontext():
+            S3Bucket(name=BUCKET, client=client).delete(["a", "b"])
+        s3.assert_no_pending_responses()
