@@ -58,6 +58,7 @@ def google_access(instance: Instance, env: Mapping[str, str]) -> dict[str, str]:
             credential=OWNER_TOKEN,
             storage_url=instance.gcp_storage_url,
         ),
+        "STORAGE_EMULATOR_HOST": instance.gcp_storage_url,
         "NO_GCE_CHECK": "true",  # else Google's libraries look for a metadata server
         CA_FILE_VARIABLE: str(trust_control_plane(instance, env)),
     }

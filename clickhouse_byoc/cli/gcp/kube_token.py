@@ -4,7 +4,6 @@ gke-gcloud-auth-plugin."""
 from __future__ import annotations
 
 import argparse
-import os
 from collections.abc import Sequence
 from contextlib import suppress
 from importlib import import_module
@@ -15,8 +14,6 @@ from clickhouse_byoc.cli.errors import CliError
 if TYPE_CHECKING:
     from google.auth.credentials import Credentials
 
-GIVEN_TOKEN = "GOOGLE_OAUTH_ACCESS_TOKEN"  # noqa: S105 - the name of a variable
-"""The Pulumi provider uses this token too, if it is set."""
 LOG_IN = "Log in (`gcloud auth application-default login`), or set GOOGLE_APPLICATION_CREDENTIALS."
 
 
@@ -57,13 +54,9 @@ def access_token(service_account: str | None) -> str:
 
 
 def own_credentials() -> Credentials:
-    if given := os.environ.get(GIVEN_TOKEN):
-        from google.oauth2.credentials import Credentials as Given
-
-        return Given(given)
     from clickhouse_byoc.clouds.gcp import identity
 
-    return identity.own_credentials(identity.CLUSTER_SCOPES)
+    return identity.given_or_own_credentials(identity.CLUSTER_SCOPES)
 
 
 def own_token(own: Credentials) -> str:

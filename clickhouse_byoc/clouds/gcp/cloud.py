@@ -33,10 +33,10 @@ class Gcp:
 
     def data_bucket(self, name: str, region: str) -> "DataBucket":
         from clickhouse_byoc.clouds.gcp.data_bucket import gcs_bucket
-        from clickhouse_byoc.clouds.gcp.identity import own_credentials
+        from clickhouse_byoc.clouds.gcp.identity import given_or_own_credentials
         from clickhouse_byoc.clouds.gcp.storage import client_with
 
-        return gcs_bucket(name, client_with(own_credentials))
+        return gcs_bucket(name, client_with(given_or_own_credentials))
 
     def data_keys(self, clock: Callable[[], datetime]) -> "DataKeys":
         from clickhouse_byoc.clouds.gcp.data_keys import CloudKmsKeys

@@ -1,12 +1,14 @@
 """Credentials without a stored key: of the pod, or of a service account that it may act as."""
 
 import functools
+import os
 from datetime import datetime
 from typing import Any
 
 import google.auth
 from google.auth.credentials import Credentials
 from google.auth.exceptions import RefreshError
+from google.oauth2.credentials import Credentials as TokenCredentials
 
 from clickhouse_byoc.clouds.gcp.rest import Api, GoogleCallError
 
@@ -14,6 +16,8 @@ SCOPE = "https://www.googleapis.com/auth/cloud-platform"
 CLUSTER_SCOPES = (SCOPE, "https://www.googleapis.com/auth/userinfo.email")
 """Without the second one, GKE knows a service account only by its number, which no role binding
 names."""
+GIVEN_TOKEN = "GOOGLE_OAUTH_ACCESS_TOKEN"  # noqa: S105 - the name of a variable
+"""The Pulumi provider uses this token too, if it is set."""
 ACTING_FOR = "3600s"
 
 
@@ -25,6 +29,12 @@ def own_credentials(scopes: tuple[str, ...] = (SCOPE,)) -> Credentials:
     """
     found, _ = google.auth.default(scopes=list(scopes))
     return found
+
+
+def given_or_own_credentials(scopes: tuple[str, ...] = (SCOPE,)) -> Credentials:
+    """For what also runs on a workstation."""
+    given = os.environ.get(GIVEN_TOKEN)
+    return TokenCredentials(given) if given else own_credentials(scopes)  # type: ignore[no-untyped-call]
 
 
 @functools.cache
