@@ -12,6 +12,8 @@ from clickhouse_byoc.collector.sorted_rows import Row, join
 from clickhouse_byoc.contract.storage import StorageReport
 
 MAX_EXAMPLES = 3
+SUDDEN_LOSS_RATIO = 100
+"""Of recent garbage to the data that is left."""
 
 
 class Kind(StrEnum):
@@ -27,6 +29,9 @@ class Rules:
     longest_write: timedelta = timedelta(days=7)
     """A server uploads the files of a part before it writes their pointers, and one merge can take
     days. Younger objects stay while their writer exists."""
+    after_sudden_loss: timedelta = timedelta(days=7)
+    """If nearly all data has become garbage at once, its owner may be looking for snapshots of lost
+    volumes. New replicas hide that loss: they refer to a few objects as soon as they start."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -58,6 +63,7 @@ class Comparison:
     """By the names of the fields of StorageReport."""
     volume_bytes: Counter[int] = field(default_factory=Counter)
     examples: list[str] = field(default_factory=list)
+    recent_garbage_bytes: int = 0
 
     def findings(
         self, listing: Iterable[ListedObject], lists: Sequence[Iterable[Row]], last: Iterable[Row]
@@ -90,6 +96,8 @@ class Comparison:
         since = self.first_found(Kind.UNREFERENCED, earlier)
         if since < each.written_at:  # it was restored, or written again
             since = self.now
+        if self.started_at - since < self.rules.after_sudden_loss:
+            self.recent_garbage_bytes += each.size_bytes
         young = self.started_at - each.written_at < self.rules.longest_write
         due = self.started_at - since >= self.rules.between_passes
         return Finding(
@@ -113,6 +121,10 @@ class Comparison:
     def first_found(self, kind: Kind, earlier: list[Row]) -> datetime:
         same = earlier and earlier[0][1] == kind
         return datetime.fromisoformat(earlier[0][2]) if same else self.now
+
+    def is_sudden_loss(self) -> bool:
+        """Once all findings are read."""
+        return self.recent_garbage_bytes > SUDDEN_LOSS_RATIO * self.report().data_bytes
 
     def report(self) -> StorageReport:
         """Once all findings are read."""

@@ -57,7 +57,7 @@ def sweep(bucket: DataBucket, layout: Layout, order: SweepOrder, now: datetime) 
         bucket.upload(layout.findings, findings)
         report = comparison.report()
         if order.deletes:
-            report = replace(report, kept_because=why_keep(bucket, layout, report))
+            report = replace(report, kept_because=why_keep(bucket, comparison))
         if order.deletes and due.objects and not report.kept_because:
             delete_recorded(bucket, layout, due.name, record)
             report = report.after(due)
@@ -97,13 +97,17 @@ def write_findings(found: Iterable[Finding], findings: Path, record: Path, name:
     return Sweep(name=name, objects=objects, size_bytes=size_bytes)
 
 
-def why_keep(bucket: DataBucket, layout: Layout, report: StorageReport) -> str:
-    if layout.folder != REPLICAS:
+def why_keep(bucket: DataBucket, comparison: Comparison) -> str:
+    report = comparison.report()
+    if comparison.layout.folder != REPLICAS:
         return "the servers of this storage profile pass objects to each other at any time"
     if report.missing_objects:
         return "objects that replicas refer to are missing"
     if report.garbage_objects and not report.data_bytes:
         return "no volume refers to any object, as after the loss of all volumes"
+    if comparison.is_sudden_loss():
+        days = comparison.rules.after_sudden_loss.days
+        return f"nearly all data became garbage less than {days} days ago"
     return bucket.why_irreversible()
 
 

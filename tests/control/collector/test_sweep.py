@@ -155,6 +155,18 @@ def test_nothing_goes_if_all_volumes_are_empty(bucket: FakeBucket, orphan: Store
     assert bucket.has(orphan)
 
 
+@pytest.mark.parametrize(("lost_bytes", "days"), [(100, 1), (101, 7)])
+def test_the_objects_of_lost_volumes_stay_longer_if_little_is_left(
+    bucket: FakeBucket, lost_bytes: int, days: int
+) -> None:
+    lost, new = bucket.write("gone", lost_bytes), bucket.write("a")
+    for _ in range(days):
+        run_pass(bucket, a=[new])
+    assert bucket.has(lost)
+    run_pass(bucket, a=[new])
+    assert not bucket.has(lost)
+
+
 def test_nothing_goes_with_zero_copy(bucket: FakeBucket) -> None:
     layout = replace(LAYOUT, folder=SHARED)
     used, orphan = bucket.write("", layout=layout), bucket.write("", layout=layout)
