@@ -4,6 +4,7 @@ import re
 from dataclasses import dataclass
 
 from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.storage import Garbage
 from clickhouse_byoc.warehouses.server.storage_profiles import (
     PROFILES,
     VENDORS_ENGINES,
@@ -58,3 +59,8 @@ def has_pointers(warehouse: Warehouse) -> bool:
     """Whether its volumes tell which objects are in use. SharedMergeTree keeps that in Keeper."""
     engine = PROFILES[warehouse.profile].table_engine
     return uses_bucket(warehouse) and engine not in VENDORS_ENGINES
+
+
+def has_passes(warehouse: Warehouse) -> bool:
+    ignored = warehouse.deleting or warehouse.garbage is Garbage.IGNORE
+    return has_pointers(warehouse) and not ignored

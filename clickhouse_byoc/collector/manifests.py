@@ -47,6 +47,8 @@ def collector_pod(deployment: Deployment, warehouse: Warehouse, order: Order) ->
         "securityContext": restricted_container(),
         "volumeMounts": mounts,
     }
+    if "nodeName" in placement:
+        first, container = [without_requests(each) for each in first], without_requests(container)
     return {
         "apiVersion": "v1",
         "kind": "Pod",
@@ -64,6 +66,13 @@ def collector_pod(deployment: Deployment, warehouse: Warehouse, order: Order) ->
             "volumes": volumes,
         },
     }
+
+
+def without_requests(container: Manifest) -> Manifest:
+    """No scheduler makes room for a pod with a node name, and the kubelet of a full node rejects
+    it. This one always fits, takes no room from a replica, and is the first to be evicted."""
+    nothing = {"requests": {"cpu": "0", "memory": "0"}}
+    return container | {"resources": container["resources"] | nothing}
 
 
 def place_arguments(deployment: Deployment, warehouse: Warehouse) -> list[str]:

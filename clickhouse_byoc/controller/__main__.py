@@ -139,7 +139,9 @@ class Controller:
                 asyncio.create_task(survey_forever(self.survey)),
                 asyncio.create_task(poll_forever(self.query_durations)),
                 asyncio.create_task(keep_cleaning(self.patch_cleanup)),
-                asyncio.create_task(collect_forever(self.passes, lambda: self.lease.is_held)),
+                asyncio.create_task(
+                    collect_forever(self.passes, self.kube.listen, lambda: self.lease.is_held)
+                ),
                 asyncio.create_task(expand_forever(self.kube, self.lease)),
             ]
             try:

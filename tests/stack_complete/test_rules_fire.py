@@ -75,6 +75,7 @@ WITHOUT_FAULT = {
     "WakeUpFails": ("> 0", ">= 0"),
     "ChangeGivenUp": ("> 0", ">= 0"),
     "ObjectsMissing": ("> 0", ">= 0"),
+    "CollectorStalled": ("> 66 * 3600", "> 1"),
     "BackupTooOld": ("+ 7200", "* 0"),
     "SamplesNotUploaded": ("> 4 * 3600", "> 1"),
     "IngressCertificateExpires": ("< 14 *", "< 91 *"),

@@ -2,12 +2,13 @@
 
 import asyncio
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 import structlog
 
-from clickhouse_byoc.collector.layout import has_pointers
+from clickhouse_byoc.collector.layout import has_passes
 from clickhouse_byoc.collector.manifests import APP, collector_pod, collector_selector
 from clickhouse_byoc.collector.plan import Plan, WarehouseState, is_due, plan_pass
 from clickhouse_byoc.common.cluster_error import ClusterError
@@ -32,6 +33,7 @@ from clickhouse_byoc.controller.collection.observation import (
 )
 from clickhouse_byoc.controller.kubernetes.client import SERVICE, WAREHOUSE, KubeClient
 from clickhouse_byoc.errors import UnreadableObjectError
+from clickhouse_byoc.object_cache.object_store import Change
 
 BUSY_INTERVAL, IDLE_INTERVAL = timedelta(seconds=2), timedelta(seconds=15)
 """A pod that lists a sleeping replica's volume must go soon after that replica wakes."""
@@ -99,7 +101,7 @@ class Passes:
     def plan(self, warehouse: Warehouse, document: Document) -> tuple[Plan, list[Document]]:
         status, now = recorded_storage(document), self.clock()
         pods = self.kube.list("Pod", self.namespace, collector_selector(warehouse))
-        if warehouse.deleting or warehouse.garbage is Garbage.IGNORE or not has_pointers(warehouse):
+        if not has_passes(warehouse):
             return Plan(StorageStatus(last_sweep=status.last_sweep)), pods
         labels = {WAREHOUSE_LABEL: warehouse.name}
         sets, all_pods, claims = (
@@ -161,17 +163,36 @@ def request_of(document: Document) -> str:
     return str((document["metadata"].get("annotations") or {}).get(COLLECT, ""))
 
 
+def is_asked(document: Document) -> bool:
+    answered = ((document.get("status") or {}).get("collector") or {}).get("request", "")
+    return request_of(document) not in ("", answered)
+
+
 def name_of(document: Document) -> str:
     return str(document["metadata"]["name"])
 
 
-async def collect_forever(passes: Passes, may_act: Callable[[], bool]) -> None:
+async def collect_forever(
+    passes: Passes, listen: Callable[[Callable[[Change], None]], None], may_act: Callable[[], bool]
+) -> None:
+    """Two ticks are never in the same second, by which the lists of a pass are named."""
+    loop, asked = asyncio.get_running_loop(), asyncio.Event()
+
+    def notice(change: Change) -> None:
+        if change.kind == WAREHOUSE and is_asked(change.document) and not loop.is_closed():
+            loop.call_soon_threadsafe(asked.set)
+
+    listen(notice)
     while True:
         busy = False
+        asked.clear()
         try:
             busy = may_act() and await asyncio.to_thread(passes.tick)
         except ClusterError as error:
             log.warning("cannot look for due passes", error=str(error))
         except Exception:
             log.exception("unexpected error in a pass of the collector")
-        await asyncio.sleep((BUSY_INTERVAL if busy else IDLE_INTERVAL).total_seconds())
+        await asyncio.sleep(BUSY_INTERVAL.total_seconds())
+        if not busy:
+            with suppress(TimeoutError):
+                await asyncio.wait_for(asked.wait(), IDLE_INTERVAL.total_seconds())

@@ -15,8 +15,8 @@ SERVICE_ALERTS = (
     Alert(
         name="ReplicaNotReady",
         expression='up{job="pods", app="clickhouse-server"} == 0'
-        ' or on (namespace, pod) kube_pod_status_ready{namespace="clickhouse", condition="true"}'
-        " == 0",
+        ' or on (namespace, pod) kube_pod_status_ready{namespace="clickhouse", condition="true",'
+        ' pod!~".+-collector-[0-9a-f]{12}"} == 0',
         lasting=5 * MINUTE,
         severity=Severity.WARNING,
         summary="{{ $labels.pod }} has not been ready for 5 minutes.",
@@ -178,6 +178,15 @@ SERVICE_ALERTS = (
         severity=Severity.CRITICAL,
         summary="Replicas of {{ $labels.warehouse }} refer to objects that the bucket has lost.",
         remedy="Run `byoc warehouse undo-sweep {{ $labels.warehouse }} --missing` soon.",
+    ),
+    Alert(
+        name="CollectorStalled",
+        expression="time() - max by (warehouse) (byoc_warehouse_last_pass_timestamp_seconds)"
+        " > 66 * 3600",
+        lasting=360 * MINUTE,  # for the first pass after an upgrade, or after `garbage: ignore`
+        severity=Severity.WARNING,
+        summary="The collector has not completed a pass over {{ $labels.warehouse }} for 3 days.",
+        remedy="`byoc warehouse storage {{ $labels.warehouse }}` shows why.",
     ),
     Alert(
         name="ServiceDegraded",

@@ -241,6 +241,23 @@ CASES = {
         at="4m",
         firing={"ObjectsMissing": 1},
     ),
+    "a collector without a pass for 3 days": Case(
+        series={
+            'byoc_warehouse_last_pass_timestamp_seconds{warehouse="shop"}': "-237600x1500",
+            'byoc_warehouse_last_pass_timestamp_seconds{warehouse="lake"}': "-237600x900 0x600",
+        },
+        at="362m",
+        firing={"CollectorStalled": 1},
+    ),
+    "a pod of the collector that waits for a node": Case(
+        series={
+            'kube_pod_status_ready{namespace="clickhouse", condition="true",'
+            ' pod="shop-collector-2cadc06beea4"}': "0x60"
+        },
+        at="6m",
+        firing={},
+        watched=("ReplicaNotReady",),
+    ),
     "a node that does not answer": Case(
         series={'up{job="resources", node="n1"}': "0x60", 'up{job="resources", node="n2"}': "1x60"},
         at="6m",

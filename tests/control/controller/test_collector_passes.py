@@ -127,6 +127,11 @@ def house(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> House:
     return made
 
 
+def gauges(house: House) -> list[float]:
+    families = StorageMetrics(house.stage.kube, NAMESPACE).collect()
+    return [sample.value for family in families for sample in family.samples]
+
+
 def allow_deletion(house: House) -> None:
     house.stage.kube.person_edits("Warehouse", "lake", {"garbage": "delete"})
 
@@ -136,8 +141,7 @@ def test_it_reports_until_the_owner_allows_deletion(house: House) -> None:
     for _ in range(3):
         house.run_day()
     assert house.bucket.has(orphan)
-    gauges = StorageMetrics(house.stage.kube, NAMESPACE).collect()
-    assert [gauge.samples[0].value for gauge in gauges] == [2, 1, 0]
+    assert gauges(house) == [2, 1, 0, house.status.report.measured_at.timestamp()]
     allow_deletion(house)
     house.run_day()
     assert not house.bucket.has(orphan)
@@ -154,6 +158,7 @@ def test_a_running_replica_is_listed_on_its_node_without_writing(house: House) -
         claim = spec["volumes"][1]["persistentVolumeClaim"]["claimName"]
         assert spec["nodeName"] == f"node-of-{claim.removeprefix('data-')}"
         assert spec["containers"][0]["volumeMounts"][1]["readOnly"]
+        assert set(spec["containers"][0]["resources"]["requests"].values()) == {"0"}
 
 
 def test_a_stopped_replica_counts_and_is_mounted_once_for_each_stop(house: House) -> None:
@@ -260,6 +265,7 @@ def test_an_unreadable_volume_is_reported_and_tried_again(house: House) -> None:
         waits.append(round((house.status.next_at - house.stage.kube.now) / timedelta(hours=1)))
     assert (waits, house.bucket.has(orphan)) == ([1, 24], True)
     assert house.status.problem.startswith(f"cannot list {claim}: ")
+    assert gauges(house) == [warehouse_from(house.document).created_at.timestamp()]
     assert "its format is '3'" in house.stage.kube.events[-1]["message"]
 
 
@@ -312,3 +318,4 @@ def test_some_warehouses_have_no_passes(house: House, spec: Document) -> None:
     house.stage.kube.person_edits("Warehouse", "lake", spec)
     house.run_day()
     assert (house.mounted, "collector" in house.document["status"]) == ([], False)
+    assert gauges(house) == []
