@@ -13,6 +13,7 @@ import pulumi_kubernetes as kubernetes
 
 from clickhouse_byoc.contract.limits import NEW_SYSTEM_TABLES
 from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
+from clickhouse_byoc.contract.storage import Garbage
 from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
 from clickhouse_byoc.infra.nesting import nested_name
 
@@ -94,6 +95,8 @@ def warehouse_spec(warehouse: WarehouseConfig) -> dict[str, Any]:
         spec["encryption"] = {}
     if warehouse.seeding:
         spec["seeding"] = True
+    if warehouse.garbage is not Garbage.REPORT:
+        spec["garbage"] = warehouse.garbage.value
     if warehouse.version:
         spec["version"] = warehouse.version
     window = warehouse.maintenance_window

@@ -26,6 +26,7 @@ from clickhouse_byoc.contract.schemas.defaults import default_and_limits
 from clickhouse_byoc.contract.schemas.service import HOST_NAME, MAX_HOSTS, OBJECT_NAME
 from clickhouse_byoc.contract.schemas.service import SPEC as SERVICE
 from clickhouse_byoc.contract.schemas.warehouse import SPEC as WAREHOUSE
+from clickhouse_byoc.contract.storage import Garbage
 from clickhouse_byoc.infra.config.cidr import Cidr
 from clickhouse_byoc.infra.config.section import (
     AnyCase,
@@ -221,6 +222,11 @@ class WarehouseConfig(Section):
         description="Start new replicas from the objects of an existing one, instead of copying"
         " the data",
     )
+    garbage: Garbage = Field(
+        Warehouse.garbage,
+        description="What is done about objects in the data bucket that no replica refers to:"
+        " report, delete or ignore",
+    )
     data_retention: DataRetention = Field(
         DataRetention(Warehouse.retention),
         description="What happens to the data when the primary is deleted",
@@ -273,15 +279,17 @@ def _check_storage(warehouse: WarehouseConfig, path: tuple[str | int, ...]) -> I
             "Use replicated, or set acceptExperimental: true",
             also=((*path, "acceptExperimental"),),
         )
-    if warehouse.seeding and (
-        profile is not StorageProfile.REPLICATED or warehouse.disk is Disk.VOLUME
-    ):
-        yield Finding(
-            (*path, "seeding"),
-            "needs storageProfile replicated and disk objectStorage",
-            "Remove it, or use these two",
-            also=((*path, "storageProfile"), (*path, "disk")),
-        )
+    chosen = {"seeding": warehouse.seeding, "garbage": warehouse.garbage is Garbage.DELETE}
+    for key, is_chosen in chosen.items():
+        if is_chosen and (
+            profile is not StorageProfile.REPLICATED or warehouse.disk is Disk.VOLUME
+        ):
+            yield Finding(
+                (*path, key),
+                "needs storageProfile replicated and disk objectStorage",
+                "Remove it, or use these two",
+                also=((*path, "storageProfile"), (*path, "disk")),
+            )
     if profile is not StorageProfile.REPLICATED and warehouse.disk is Disk.VOLUME:
         yield Finding(
             (*path, "disk"),

@@ -90,6 +90,7 @@ class WarehouseSettings(TypedDict, total=False):
     disk: Literal["objectStorage", "volume"]
     tde: bool
     seeding: bool
+    garbage: Literal["report", "delete", "ignore"]
     data_retention: Literal["retain", "delete"]
     keeper: KeeperArgsDict
     volume_gib: int

@@ -136,6 +136,12 @@ def test_seeding_is_in_the_spec_only_if_it_is_on(seeding: bool, stored: bool | N
     assert warehouse_spec(warehouse).get("seeding") is stored
 
 
+@pytest.mark.parametrize(("garbage", "stored"), [("delete", "delete"), ("report", None)])
+def test_garbage_is_in_the_spec_unless_it_is_the_default(garbage: str, stored: str | None) -> None:
+    (warehouse,) = parse(changed("warehouses.0.garbage", garbage)).warehouses
+    assert warehouse_spec(warehouse).get("garbage") == stored
+
+
 @pytest.mark.parametrize("tde", [True, False])
 def test_an_encrypted_warehouse_is_made_so(tde: bool) -> None:
     document = changed("warehouses.0.tde", tde, changed("encryption.tde", True))

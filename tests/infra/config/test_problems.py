@@ -606,6 +606,10 @@ CASES: dict[str, tuple[Document, str, str | None, str]] = {
         changed("warehouses.0.storageProfile", "zero_copy"), "byoc:warehouses[0].storageProfile",
         '"zero_copy"', "acceptExperimental",
     ),
+    "deleting garbage on a volume": (
+        changed("warehouses.0.garbage", "delete", changed("warehouses.0.disk", "volume")),
+        "byoc:warehouses[0].garbage", '"delete"', "Remove it",
+    ),
     "seeding on a volume": (
         changed("warehouses.0.seeding", True, changed("warehouses.0.disk", "volume")),
         "byoc:warehouses[0].seeding", "true", "Remove it",
