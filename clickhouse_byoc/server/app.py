@@ -29,6 +29,7 @@ from clickhouse_byoc.server.api import (
     quotas,
     roles,
     sign_in,
+    storage,
     unavailable,
 )
 from clickhouse_byoc.server.api.bodies import describe_errors
@@ -58,6 +59,7 @@ ROUTERS = (
     infrastructures.router,
     profiles.router,
     backups.router,
+    storage.router,
     metrics.router,
     logs.router,
     service_queries.router,

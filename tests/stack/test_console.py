@@ -22,6 +22,7 @@ TABS = (
     "SQL",
     "Scaling",
     "Schedule",
+    "Storage",
     "Backups",
     "Network",
     "Settings",

@@ -31,11 +31,7 @@ class WarehouseStorage:
     def read(self) -> tuple[Warehouse, StorageStatus]:
         document = self.warehouses.document(self.name)
         warehouse = warehouse_from(document)
-        if not has_pointers(warehouse):
-            raise InvalidRequestError(
-                f"The collector does not examine {self.name}, which has storageProfile"
-                f" {warehouse.profile} and disk {warehouse.disk}."
-            )
+        require_examined(warehouse)
         return warehouse, recorded_storage(document)
 
     def set_garbage(self, choice: str) -> None:
@@ -105,6 +101,14 @@ class WarehouseStorage:
                 f"The bucket {name} cannot be used: {error}.",
                 "Check your own credentials and permissions for it, and run the command again.",
             ) from error
+
+
+def require_examined(warehouse: Warehouse) -> None:
+    if not has_pointers(warehouse):
+        raise InvalidRequestError(
+            f"The collector does not examine {warehouse.name}, which has storageProfile"
+            f" {warehouse.profile} and disk {warehouse.disk}."
+        )
 
 
 def describe_pass(status: StorageStatus) -> str:

@@ -29,6 +29,7 @@ SERVICE_TABS = (
     Link(text="SQL", path="/sql"),
     Link(text="Scaling", path="/scaling"),
     Link(text="Schedule", path="/schedule"),
+    Link(text="Storage", path="/storage"),
     Link(text="Backups", path="/backups"),
     Link(text="Network", path="/network"),
     Link(text="Settings", path="/settings"),

@@ -121,6 +121,30 @@ async def health(shown: Shown, hours: int = 6) -> Response:
     return await shown.render("health.html", panels=panels, ranges=RANGES, chosen=chosen)
 
 
+@router.get("/storage")
+async def storage(shown: Shown) -> Response:
+    return await show_storage(shown)
+
+
+async def show_storage(shown: ServicePage, **values: Any) -> Response:
+    found = await shown.page.get(f"{shown.path}/storage")
+    return await shown.render("storage.html", storage=found, **values)
+
+
+@router.post("/storage")
+async def change_storage(shown: Shown, form: Sent) -> Response:
+    """Only what was edited, so that an old page does not allow deletions again."""
+    names = ("seeding", "garbage")
+    edited = (name for name in names if form.get(name) != form.get(f"shown_{name}"))
+    try:
+        await shown.page.api.patch(
+            f"{shown.api_path}/storage", {name: form.get(name) for name in edited}
+        )
+    except RefusedError as refused:
+        return await show_storage(shown, error=refused.text, status=refused.status)
+    return shown.page.redirect(f"{shown.path}/storage", "saved")
+
+
 @router.get("/backups")
 async def backups(shown: Shown) -> Response:
     return await show_backups(shown)

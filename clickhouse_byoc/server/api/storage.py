@@ -1,0 +1,82 @@
+"""Not in the cloud's API: what a service's warehouse stores, its seeding and its garbage."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+from fastapi import APIRouter, Response
+
+from clickhouse_byoc.collector.layout import has_pointers
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.objects import requested_warehouse
+from clickhouse_byoc.contract.storage import (
+    Garbage,
+    recorded_storage,
+    report_document,
+    sweep_document,
+)
+from clickhouse_byoc.operations.cluster import WAREHOUSE
+from clickhouse_byoc.operations.warehouses.storage import describe_pass, require_examined
+from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
+from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.identity.permissions import Permission
+
+PATH = "/organizations/{organization_id}/services/{service_id}/storage"
+
+router = APIRouter()
+
+
+class StorageChange(Body):
+    """A field that is absent or null stays unchanged."""
+
+    seeding: bool | None = None
+    garbage: Garbage | None = None
+
+
+@router.get(PATH)
+def storage(access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]) -> Response:
+    return success(access.request, storage_document(access.service.warehouse or {}))
+
+
+@router.patch(PATH)
+def change(
+    access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)], body: StorageChange
+) -> Response:
+    service = access.service
+    if not service.spec.is_primary:
+        raise ApiError(
+            Problem.BAD_REQUEST,
+            "Storage belongs to the primary service of the warehouse. Use its id.",
+        )
+    wanted = body.model_dump(mode="json", exclude_none=True)
+    if body.garbage:
+        require_examined(service.warehouse_spec)
+    warehouses = Warehouses(cluster=access.plane.clusters.cluster(service.infrastructure))
+    before = storage_document(warehouses.document(service.warehouse_name))
+    patched = warehouses.cluster.patch(
+        WAREHOUSE, service.warehouse_name, warehouses.namespace, {"spec": wanted}
+    )
+    if changed := {name: value for name, value in wanted.items() if value != before[name]}:
+        access.record(
+            "service_update_storage",
+            service_id=access.service_id,
+            before={name: before[name] for name in changed},
+            after=changed,
+        )
+    return success(access.request, storage_document(patched))
+
+
+def storage_document(document: Document) -> dict[str, Any]:
+    """`garbage` is absent if the collector does not examine the warehouse."""
+    warehouse, status = requested_warehouse(document), recorded_storage(document)
+    return {
+        "seeding": warehouse.seeding,
+        "garbage": warehouse.garbage.value if has_pointers(warehouse) else None,
+        "report": report_document(status.report) if status.report else None,
+        "lastSweep": sweep_document(status.last_sweep),
+        "pass": describe_pass(status) or None,
+        "nextPassAt": status.next_at,
+    }
