@@ -4,17 +4,15 @@ from __future__ import annotations
 
 import json
 import threading
-from collections.abc import Iterator
 from dataclasses import replace
 
 import pytest
-from lightkube.models.meta_v1 import ObjectMeta
-from lightkube.resources.core_v1 import ConfigMap, Namespace
+from lightkube import Client
 
 from clickhouse_byoc.clouds.aws.cloud import Aws
 from clickhouse_byoc.collector.layout import layout_of
 from clickhouse_byoc.collector.sweep import sweep
-from clickhouse_byoc.contract.names import COLLECT, FACTS, SYSTEM_NAMESPACE
+from clickhouse_byoc.contract.names import COLLECT
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.storage import (
     Pass,
@@ -26,7 +24,7 @@ from clickhouse_byoc.contract.storage import (
 )
 from clickhouse_byoc.operations.cluster import WAREHOUSE
 from tests.control.cli.conftest import Byoc
-from tests.control.cli.play import Play, ignoring_conflict
+from tests.control.cli.play import Play
 from tests.control.cli.test_warehouse_commands import found, play  # noqa: F401 - a fixture
 from tests.control.collector.fake_bucket import START, FakeBucket
 from tests.control.collector.test_sweep import DAY, take_lists
@@ -64,15 +62,11 @@ def lake(request: pytest.FixtureRequest) -> Play:
 
 
 @pytest.fixture
-def bucket(lake: Play, monkeypatch: pytest.MonkeyPatch) -> Iterator[FakeBucket]:
-    made, meta = FakeBucket(), ObjectMeta(name=FACTS, namespace=SYSTEM_NAMESPACE)
-    ignoring_conflict(
-        lambda: lake.client.create(Namespace(metadata=ObjectMeta(name=SYSTEM_NAMESPACE)))
-    )
-    lake.client.create(ConfigMap(metadata=meta, data={"cloud": "aws", "data_bucket": "data"}))
+def bucket(kube_client: Client, monkeypatch: pytest.MonkeyPatch) -> FakeBucket:
+    """The fixture `kube_client` has named it in the facts of the deployment."""
+    made = FakeBucket()
     monkeypatch.setattr(Aws, "data_bucket", lambda _, name, region: {"data": made}[name])
-    yield made
-    lake.client.delete(ConfigMap, FACTS, namespace=SYSTEM_NAMESPACE)
+    return made
 
 
 def test_the_figures_are_shown(lake: Play, byoc: Byoc) -> None:
