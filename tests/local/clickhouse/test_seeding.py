@@ -16,6 +16,14 @@ from clickhouse_byoc.controller.seeding.checks import SeedChecks
 from clickhouse_byoc.controller.seeding.registry import KeeperRegistry
 from clickhouse_byoc.controller.seeding.source import freeze_source
 from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.operations.verification.seeding.cases import (
+    CASES,
+    COLUMNS,
+    EVENTS,
+    FILL,
+    PLAIN,
+    RENAME,
+)
 from clickhouse_byoc.scaling.seeds import Doubt
 from clickhouse_byoc.seeding import unpacking
 from clickhouse_byoc.seeding.manifest import Seed, SeedError
@@ -34,7 +42,6 @@ from tests.local.clickhouse.bucket_warehouse import (
     peer,
 )
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, QueryError, Server
-from tests.local.clickhouse.seeding_cases import CASES, COLUMNS, EVENTS, FILL, PLAIN, RENAME
 from tests.waiting import wait_for
 
 IN_BUCKET = replace(LAKE, disk=Disk.OBJECT_STORAGE)
