@@ -8,7 +8,7 @@ import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -47,13 +47,15 @@ from clickhouse_byoc.operations.verification.removal import CLAIM, remove_run
 from clickhouse_byoc.operations.verification.results import Status
 from clickhouse_byoc.operations.verification.scratch import Scratch
 from clickhouse_byoc.operations.verification.site import read_site
+from clickhouse_byoc.operations.warehouses.seeding import read_results
+from clickhouse_byoc.seeding.contract_results import Finding
 from tests.stack.checkout import Checkout
 from tests.stack.sql import password
 from tests.waiting import wait_for
 
 NOT_SHOWN = {
     *("images", "dns", "pod-identity", "sql-isolation", "inbound-policy", "outbound-policy"),
-    *("host-name", "notification"),
+    *("host-name", "notification", "seeding-upgrade"),
 }
 
 
@@ -86,11 +88,14 @@ def unchanged(stack: Checkout) -> Iterator[None]:
 
 
 def test_a_run_passes_what_a_local_cloud_can_show(stack: Checkout, unchanged: None, tmp_path: Path):
-    file = tmp_path / "report.json"
+    file, began = tmp_path / "report.json", datetime.now(UTC).replace(microsecond=0)
     lines = stack.byoc("verify", "--yes", "--report", str(file)).ok().out.splitlines()
     assert [(line[:11].strip(), line[11:].split()[0]) for line in lines] == [
         ("not checked" if check.name in NOT_SHOWN else "ok", check.name) for check in CHECKS
     ]
+    [(pair, result)] = read_results(Cluster(stack.kube())).items()
+    assert pair.source == pair.target
+    assert result and result.finding is Finding.PASSED and result.at >= began
     text = file.read_text()
     report: dict[str, Any] = json.loads(text)
     assert report["events"]
@@ -174,16 +179,23 @@ def refused_writes(stack: Checkout, bucket: str, run: str) -> Iterator[None]:
         s3.put_bucket_policy(Bucket=bucket, Policy=before)
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL], ids=lambda each: each.name)
+ENDS = {
+    "SIGTERM while seeds are held": (signal.SIGTERM, [], "has unfinished"),
+    "SIGKILL": (signal.SIGKILL, ["--skip", "seeding"], "resize: Scaling, 4/2"),
+}
+
+
+@pytest.mark.parametrize(("number", "options", "moment"), ENDS.values(), ids=ENDS.keys())
 def test_nothing_stays_of_a_run_that_ends_in_a_resize(
-    stack: Checkout, unchanged: None, number: signal.Signals
+    stack: Checkout, unchanged: None, number: signal.Signals, options: list[str], moment: str
 ) -> None:
-    argv = [str(stack.folder / ".venv" / "bin" / "byoc"), "verify", "--yes"]
+    argv = [str(stack.folder / ".venv" / "bin" / "byoc"), "verify", "--yes", *options]
+    results = read_results(Cluster(stack.kube()))
     with subprocess.Popen(
         argv, cwd=stack.folder, env=stack.env, stderr=subprocess.PIPE, text=True
     ) as process:
         assert process.stderr is not None
-        assert any("resize: Scaling, 4/2" in line for line in process.stderr)
+        assert any(moment in line for line in process.stderr)
         process.send_signal(number)
         told = process.stderr.read()
     if number is signal.SIGKILL:
@@ -191,3 +203,4 @@ def test_nothing_stays_of_a_run_that_ends_in_a_resize(
         told = stack.byoc("verify", "--clean-up", "--yes").ok().err
     assert process.returncode != 0
     assert "Everything that was created has been removed." in told
+    assert read_results(Cluster(stack.kube())) == results

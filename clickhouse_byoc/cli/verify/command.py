@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import signal
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -34,6 +35,30 @@ SkipOption = Annotated[
     list[str] | None,
     typer.Option(metavar="CHECK", help="Leave out a check; repeatable.", show_default=False),
 ]
+OnlyOption = Annotated[
+    list[str] | None,
+    typer.Option(
+        metavar="CHECK",
+        help="Run only this check, and those that it needs; repeatable.",
+        show_default=False,
+    ),
+]
+VersionOption = Annotated[
+    str | None,
+    typer.Option(
+        metavar="VERSION",
+        help="ClickHouse version of the scratch warehouse. Default: that of a new warehouse.",
+        show_default=False,
+    ),
+]
+UpgradeOption = Annotated[
+    str | None,
+    typer.Option(
+        metavar="VERSION",
+        help="Also test seeding to this version, so that an upgrade to it can be seeded.",
+        show_default=False,
+    ),
+]
 AuthorityOption = Annotated[
     Path | None,
     typer.Option(
@@ -60,6 +85,9 @@ def verify(
     clean_up: CleanUpOption = False,
     timeout: TimeoutOption = TIMEOUT_MINUTES,
     as_json: JsonOption = False,
+    only: OnlyOption = None,
+    server_version: VersionOption = None,
+    upgrade_to: UpgradeOption = None,
 ) -> None:
     """Test the deployment in a scratch warehouse, and remove that again.
 
@@ -70,13 +98,13 @@ def verify(
     from clickhouse_byoc.cli.connection import connect
     from clickhouse_byoc.cli.verify import view
     from clickhouse_byoc.operations.verification import run
-    from clickhouse_byoc.operations.verification.checks.sequence import check_names
     from clickhouse_byoc.operations.verification.endpoint import trust_in
     from clickhouse_byoc.operations.verification.evidence import report_text
     from clickhouse_byoc.operations.verification.plan import make_plan
 
-    skipped = {name.strip().lower() for names in skip or () for name in names.split(",")}
-    check_names(skipped)
+    check_version("--server-version", server_version)
+    check_version("--upgrade-to", upgrade_to)
+    skipped = skipped_checks(skip, only, upgrades=upgrade_to is not None)
     if authority is not None:
         trust_in(authority)
     if report is not None:
@@ -85,7 +113,7 @@ def verify(
         confirmation.require_terminal("byoc verify")
     cluster = connect(stack)
     say("Checking your permissions, and looking for other runs ...")
-    plan = make_plan(cluster)
+    plan = make_plan(cluster, server_version=server_version or "", upgrade_to=upgrade_to or "")
     if clean_up and not plan.leftovers:
         say("No run has left anything.")
     for line in view.leftover_lines(plan) + ([] if clean_up else view.plan_lines(plan, skipped)):
@@ -109,6 +137,30 @@ def verify(
     view.conclude(outcome, plan, report)
     if not outcome.has_passed:
         raise typer.Exit(EXIT_FAILED)
+
+
+def check_version(option: str, version: str | None) -> None:
+    from clickhouse_byoc.contract.schemas.warehouse import VERSION_PATTERN
+
+    if version is not None and not re.fullmatch(VERSION_PATTERN, version):
+        raise UsageError(f"{option}: {version!r} is not a version.", "Use one such as 26.8.40.7.")
+
+
+def skipped_checks(skip: list[str] | None, only: list[str] | None, *, upgrades: bool) -> set[str]:
+    from clickhouse_byoc.operations.verification.checks.seeding import SEEDING_UPGRADE
+    from clickhouse_byoc.operations.verification.checks.sequence import check_names, checks_besides
+
+    skipped, wanted = (
+        {name.strip().lower() for names in given or () for name in names.split(",")}
+        for given in (skip, only)
+    )
+    check_names(skipped | wanted)
+    if SEEDING_UPGRADE.name in wanted and not upgrades:
+        raise UsageError(f"{SEEDING_UPGRADE.name} needs a version.", "Use --upgrade-to VERSION.")
+    wanted |= {SEEDING_UPGRADE.name} if upgrades else set()
+    if both := sorted(skipped - checks_besides(wanted)):
+        raise UsageError(f"--skip: {both[0]} is needed for what the other options ask for.")
+    return skipped | (checks_besides(wanted) if only else set())
 
 
 def check_writable(file: Path) -> None:

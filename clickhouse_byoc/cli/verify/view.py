@@ -23,6 +23,9 @@ from clickhouse_byoc.contract.verification import copy_of
 from clickhouse_byoc.costs.prices import read_prices
 from clickhouse_byoc.operations.durations import duration
 from clickhouse_byoc.operations.verification.checks.alerts import NOTIFICATION, TEST_ALERT
+from clickhouse_byoc.operations.verification.checks.backup import BACKUP
+from clickhouse_byoc.operations.verification.checks.resize import RESIZE
+from clickhouse_byoc.operations.verification.checks.seeding import SEEDING
 from clickhouse_byoc.operations.verification.checks.sequence import CHECKS
 from clickhouse_byoc.operations.verification.plan import FIRST_SIZE, VOLUME_GIB, Plan
 from clickhouse_byoc.operations.verification.results import CheckResult, Status
@@ -32,6 +35,7 @@ COLOURS = {Status.OK: "green", Status.FAILED: "red", Status.NOT_CHECKED: "yellow
 STATUS_WIDTH = max(map(len, Status))
 NAME_WIDTH = max(len(check.name) for check in CHECKS)
 INDENT = STATUS_WIDTH + NAME_WIDTH + 4
+RECORDED = "The result of the test of seeding is kept, and applies to those that have seeding on."
 
 
 def leftover_lines(plan: Plan) -> list[str]:
@@ -42,14 +46,17 @@ def leftover_lines(plan: Plan) -> list[str]:
 
 def plan_lines(plan: Plan, skipped: Collection[str]) -> list[str]:
     alerts = plan.site.has_monitoring and NOTIFICATION.name not in skipped
+    restored = f"  a backup of it, restored as {copy_of(plan.run)} with {FIRST_SIZE}"
+    later = "new ones" if RESIZE.name in skipped else plan.resize_target
     return [
         f"This creates in the deployment {plan.site.name}, and removes again:",
         f"  warehouse {plan.run}: one Keeper member and {FIRST_SIZE},",
-        f"    later {plan.resize_target}, with a few MiB of generated rows in the data bucket",
-        f"  a backup of it, restored as {copy_of(plan.run)} with {FIRST_SIZE}",
+        f"    later {later}, with a few MiB of generated rows in the data bucket",
+        *([restored] if BACKUP.name not in skipped else []),
         f"  a volume of {VOLUME_GIB} GiB for each pod, a network policy and a ConfigMap",
         *([f"  the alert {TEST_ALERT}, which your receivers will get"] if alerts else []),
         "Existing warehouses are not touched.",
+        *([RECORDED] if SEEDING.name not in skipped or plan.upgrade_to else []),
         *cost_lines(plan),
     ]
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from enum import StrEnum
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
@@ -11,6 +11,10 @@ from clickhouse_byoc.cli.options import NamespaceOption, WarehouseArgument
 from clickhouse_byoc.cli.output import print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.errors import OperationError
+
+if TYPE_CHECKING:
+    from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 
 
 class Switch(StrEnum):
@@ -27,6 +31,19 @@ def seeding(
     """Let new replicas start from the objects of an existing one, instead of copying the data."""
     from clickhouse_byoc.cli.connection import warehouses_of
 
-    warehouses_of(stack, namespace).set_seeding(name, on=state is Switch.ON)
+    warehouses = warehouses_of(stack, namespace)
+    warehouses.set_seeding(name, on=state is Switch.ON)
     print_line(f"Seeding of {name}: {state}.")
     say("This applies to replicas that are created from now on. Existing ones stay as they are.")
+    if state is Switch.ON:
+        warn_if_not_seeded(warehouses, name)
+
+
+def warn_if_not_seeded(warehouses: Warehouses, name: str) -> None:
+    from clickhouse_byoc.operations.warehouses.seeding import seeding_obstacle
+
+    try:
+        if why := seeding_obstacle(warehouses, name):
+            say(f"Warning: new replicas still copy the data, because {why}.")
+    except OperationError as error:
+        say(f"It is not known whether seeding is tested for its version. {error.problem}")

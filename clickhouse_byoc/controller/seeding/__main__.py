@@ -17,7 +17,8 @@ from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.seeding.registry import KeeperRegistry, responding_member
 from clickhouse_byoc.controller.seeding.source import freeze_source
-from clickhouse_byoc.seeding.manifest import Seed, SeedError
+from clickhouse_byoc.seeding.holds import Hold
+from clickhouse_byoc.seeding.manifest import Seed, SeedError, read_header
 from clickhouse_byoc.seeding.packing import pack
 from clickhouse_byoc.seeding.pointers import PointerError
 from clickhouse_byoc.seeding.unpacking import needs_seed, unpack
@@ -63,8 +64,20 @@ def unpack_when_packed(asked: argparse.Namespace, seed: Seed, volume: Volume) ->
     bucket = find_cloud(asked.cloud).data_bucket(asked.bucket, asked.region)
     while (manifest := bucket.read(seed.manifest_key)) is None:
         time.sleep(MANIFEST_PAUSE.total_seconds())
-    parts = unpack(seed, manifest, volume, KeeperRegistry(responding_member(asked.keeper)))
+    registry = KeeperRegistry(responding_member(asked.keeper))
+    if asked.holds:
+        await_release(Hold.UNPACKING, manifest, registry)
+    parts = unpack(seed, manifest, volume, registry)
+    if asked.holds:
+        await_release(Hold.START, manifest, registry)
     return f"unpacked {parts} parts of {seed.source}"
+
+
+def await_release(hold: Hold, manifest: bytes, registry: KeeperRegistry) -> None:
+    sys.stdout.write(f"{hold.log_line}\n")
+    sys.stdout.flush()
+    while registry.has_table(read_header(manifest), hold):
+        time.sleep(MANIFEST_PAUSE.total_seconds())
 
 
 def parse_arguments(argv: Sequence[str]) -> argparse.Namespace:
@@ -81,6 +94,7 @@ def parse_arguments(argv: Sequence[str]) -> argparse.Namespace:
     packing.set_defaults(step=pack_source)
     unpacking = steps.add_parser("unpack", parents=[common])
     unpacking.add_argument("--keeper", action="append", required=True, metavar="HOST")
+    unpacking.add_argument("--holds", action="store_true", help="for the contract test")
     unpacking.set_defaults(step=unpack_when_packed)
     return parser.parse_args(argv)
 

@@ -71,6 +71,11 @@ class KeeperRegistry:
         written = definitions_to_write(definitions, tables)
         return Schema(database=database, definitions=written, tables=tables)
 
+    def has_table(self, header: Header, name: str) -> bool:
+        paths = (f"{database.keeper_path}/metadata/{name}" for database in header.databases)
+        with keeper_session(self.address) as keeper:
+            return any(keeper.get(path) is not None for path in paths)
+
     def register(self, table: SourceTable, rid: str) -> None:
         """The write to `replicas` tells the others that there is a new one, as the server does."""
         path, nodes = replica_path(table.keeper_path, rid), lost_replica(table, rid)

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.names import NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.verification import (
     MARK,
     MARK_LABEL,
@@ -20,12 +20,14 @@ from clickhouse_byoc.contract.verification import (
 )
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import BACKUP, CONFIG_MAP, SERVICE, WAREHOUSE, Cluster, Kind
+from clickhouse_byoc.seeding.contract_results import RESULTS
 
 NETWORK_POLICY = Kind(
     group="networking.k8s.io", version="v1", name="NetworkPolicy", plural="networkpolicies"
 )
 KINDS = (NETWORK_POLICY, BACKUP, SERVICE, WAREHOUSE, CONFIG_MAP)
 """All that a run creates, in the order of deletion."""
+SEEDING_RESULTS = (CONFIG_MAP, SYSTEM_NAMESPACE, RESULTS)
 HEARTBEAT_S = 5.0
 
 
@@ -57,7 +59,8 @@ def find_owned(cluster: Cluster, run: str | None = None) -> list[OwnedObject]:
 
 
 class RunCluster(Cluster):
-    """Labels what operations create through it, and refuses to write any other object."""
+    """Labels what operations create through it, and refuses to write any other object. Only the
+    results of seeding's contract test belong to no run, and stay."""
 
     def __init__(self, cluster: Cluster, run: str) -> None:
         super().__init__(cluster.connection, cluster._headers.multi_items())
@@ -65,12 +68,15 @@ class RunCluster(Cluster):
 
     def create(self, kind: Kind, document: Document) -> Document:
         meta = document["metadata"]
+        if (kind, meta["namespace"], meta["name"]) == SEEDING_RESULTS:
+            return super().create(kind, document)
         self._refuse_foreign(kind, meta["name"])
         labels = {**meta.get("labels", {}), **labels_of(self._run)}
         return super().create(kind, {**document, "metadata": {**meta, "labels": labels}})
 
     def patch(self, kind: Kind, name: str, namespace: str, change: Document) -> Document:
-        self._refuse_foreign(kind, name)
+        if (kind, namespace, name) != SEEDING_RESULTS:
+            self._refuse_foreign(kind, name)
         return super().patch(kind, name, namespace, change)
 
     def delete(self, kind: Kind, name: str, namespace: str) -> None:

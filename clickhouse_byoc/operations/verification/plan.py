@@ -33,12 +33,13 @@ RIGHTS = (
     (NAMESPACE, "", "secrets", ("get",)),
     (NAMESPACE, "", "services", ("get",)),
     (NAMESPACE, "", "persistentvolumeclaims", ("list",)),
+    (NAMESPACE, "apps", "statefulsets", ("list",)),
     (NAMESPACE, "", "pods/log", ("get",)),
     (NAMESPACE, "", "pods/portforward", ("get", "create")),
     (MONITORING_NAMESPACE, "", "pods/portforward", ("get", "create")),
     (MONITORING_NAMESPACE, "apps", "statefulsets", ("list",)),
     (INGRESS_NAMESPACE, "", "services", ("list",)),
-    (SYSTEM_NAMESPACE, "", "configmaps", ("get",)),
+    (SYSTEM_NAMESPACE, "", "configmaps", ("create", "get", "patch")),
     ("", "", "pods", ("list",)),
     ("", "", "events", ("list",)),
     ("", "", "nodes", ("list",)),
@@ -68,6 +69,10 @@ class Plan:
     site: Site
     leftovers: tuple[OwnedObject, ...] = ()
     """Of killed runs. They are removed first."""
+    server_version: str = ""
+    """Of the scratch warehouse; empty for that of any new warehouse."""
+    upgrade_to: str = ""
+    """The version to which seeding is also tested."""
 
     @property
     def earlier_runs(self) -> list[str]:
@@ -83,8 +88,10 @@ class Plan:
 
     @property
     def peak_gib(self) -> int:
-        """The resized service beside its old replicas, or beside the restored warehouse."""
-        return self.resize_target.total_gib + FIRST_SIZE.total_gib + 2 * KEEPER_GIB
+        """The resized service beside its old replicas, or beside the restored warehouse. The
+        replicas of an upgrade come on top."""
+        upgraded = FIRST_SIZE.total_gib if self.upgrade_to else 0
+        return self.resize_target.total_gib + FIRST_SIZE.total_gib + 2 * KEEPER_GIB + upgraded
 
     def hourly_cost(self, prices: Prices) -> float | None:
         """At the peak, in USD. None if the cloud has no prices."""
@@ -94,7 +101,7 @@ class Plan:
         return self.peak_gib * (rates.memory_gib_hour + prices.fee.memory_gib_hour)
 
 
-def make_plan(cluster: Cluster) -> Plan:
+def make_plan(cluster: Cluster, *, server_version: str = "", upgrade_to: str = "") -> Plan:
     """Raises OperationError if the caller could not finish a run, or another is in progress."""
     if missing := missing_rights(cluster):
         raise OperationError(
@@ -108,7 +115,13 @@ def make_plan(cluster: Cluster) -> Plan:
             f"Another run is in progress: {', '.join(running)}. Nothing was changed.",
             "Wait until it has ended.",
         )
-    return Plan(run=new_run(), site=site, leftovers=tuple(leftovers))
+    return Plan(
+        run=new_run(),
+        site=site,
+        leftovers=tuple(leftovers),
+        server_version=server_version,
+        upgrade_to=upgrade_to,
+    )
 
 
 def missing_rights(cluster: Cluster) -> list[str]:

@@ -13,6 +13,7 @@ from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.verification.checks.backup import RESTORE
 from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.seeding import SEEDING
 from clickhouse_byoc.operations.verification.checks.sequence import CHECKS, skip_reason
 from clickhouse_byoc.operations.verification.evidence import Evidence, collect_evidence
 from clickhouse_byoc.operations.verification.ownership import RunCluster, heartbeat
@@ -91,6 +92,7 @@ def verify(
         poller=poller,
         authority=options.authority,
         restores=RESTORE.name not in options.skipped,
+        seeds=SEEDING.name not in options.skipped,
     )
     outcome.removal = abandoned_removal(plan.earlier_runs)
     try:

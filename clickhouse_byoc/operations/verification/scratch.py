@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import httpx
 
@@ -32,6 +33,9 @@ from clickhouse_byoc.operations.verification.polling import Poller
 from clickhouse_byoc.operations.verification.site import Site
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 from clickhouse_byoc.sql.refusals import EXCEPTION_CODE
+
+if TYPE_CHECKING:
+    from clickhouse_byoc.operations.verification.seeding.replacement import Replacement
 
 USER = "default"
 SQL_TIMEOUT_S = 90.0
@@ -75,6 +79,10 @@ class Scratch:
     authority: Path | None = None
     """Certificates to trust instead of those of this machine."""
     restores: bool = True
+    seeds: bool = False
+    """The resize also runs the first stages of the contract test of seeding."""
+    replacement: Replacement | None = None
+    """Set once it has."""
     entrance: Endpoint | None = None
     """Set once a query from this machine has passed the endpoint."""
     own_addresses: list[str] = field(default_factory=list)

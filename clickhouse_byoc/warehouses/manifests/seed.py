@@ -40,9 +40,10 @@ class SourcePod:
 
 def unpacker(deployment: Deployment, warehouse: Warehouse, rid: str, source: str) -> Manifest:
     keepers = [f"--keeper={host}" for host in keeper_hosts(warehouse)]
+    holds = ["--holds"] if warehouse.scratch else []
     return seed_container(
         deployment,
-        ["unpack", *options(deployment, warehouse, rid, source), *keepers],
+        ["unpack", *options(deployment, warehouse, rid, source), *keepers, *holds],
         UNPACKER_MEMORY,
     )
 

@@ -6,7 +6,9 @@ from __future__ import annotations
 import shutil
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
+from datetime import timedelta
 from functools import partial
+from typing import Any
 
 import pytest
 
@@ -15,7 +17,12 @@ from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.seeding.checks import SeedChecks
 from clickhouse_byoc.controller.seeding.registry import KeeperRegistry
 from clickhouse_byoc.controller.seeding.source import freeze_source
+from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.operations.verification.checks.seeding import judge_seeding, record_outcome
+from clickhouse_byoc.operations.verification.polling import Poller
+from clickhouse_byoc.operations.verification.results import Status
+from clickhouse_byoc.operations.verification.scratch import Answer
 from clickhouse_byoc.operations.verification.seeding.cases import (
     CASES,
     COLUMNS,
@@ -23,10 +30,14 @@ from clickhouse_byoc.operations.verification.seeding.cases import (
     FILL,
     PLAIN,
     RENAME,
+    Case,
 )
+from clickhouse_byoc.operations.verification.seeding.trial import BreachError, Trial, is_breach
 from clickhouse_byoc.scaling.seeds import Doubt
 from clickhouse_byoc.seeding import unpacking
-from clickhouse_byoc.seeding.manifest import Seed, SeedError
+from clickhouse_byoc.seeding.contract_results import Pair, why_untested
+from clickhouse_byoc.seeding.holds import Hold
+from clickhouse_byoc.seeding.manifest import Seed, SeedError, read_header
 from clickhouse_byoc.seeding.packing import pack
 from clickhouse_byoc.seeding.volume import VERSION_FILE, Volume
 from clickhouse_byoc.warehouses.backups.statements import SELF_CONTAINED
@@ -46,6 +57,7 @@ from tests.waiting import wait_for
 
 IN_BUCKET = replace(LAKE, disk=Disk.OBJECT_STORAGE)
 ENCRYPTED = replace(IN_BUCKET, encryption=Encryption(made=1))
+NEW = ("b", "c")
 SHOP = "0a0a0a0a-0000-4000-8000-000000000001"
 
 
@@ -79,6 +91,11 @@ class Seeding:
         assert manifest
         registry = KeeperRegistry(self.lake.keeper.address)
         return unpacking.unpack(self.seed, manifest, self.volume(self.server), registry)
+
+    def holds(self) -> list[Hold]:
+        header = read_header(self.lake.bucket.read(self.seed.manifest_key) or b"")
+        registry = KeeperRegistry(self.lake.keeper.address)
+        return [hold for hold in Hold if registry.has_table(header, hold)]
 
     def verdict(self) -> Doubt | None:
         """Once it agrees, or never will."""
@@ -175,35 +192,79 @@ def leave(server: Server) -> None:
     server.kill()
 
 
-def test_a_seed_carries_tables_in_every_state(lake: BucketWarehouse) -> None:
-    a = first_replica(lake)
-    for name, case in CASES.items():
-        run(a, name, case.before)
-    b = seeding(lake, a, "b")
-    b.pack()
-    for name, case in CASES.items():
-        run(a, name, case.after_freeze)
-    b.unpack()
-    for name, case in CASES.items():
-        run(a, name, case.after_unpacking)
-    b.server.start()
-    for name, case in CASES.items():
-        run(a, name, case.after_start)
-    assert b.verdict() is None
-    await_equal([*CASES, "view"], a, b.server)
-    for name in (name for name, case in CASES.items() if case.shared):
-        assert any("/replicas/a/" in key for key in referenced(b.server, name)), name
-    for name in ("patched", "patched_and_merged"):
-        assert ask(b.server, f"SELECT v FROM {name} WHERE n = 1") == "7"
-    assert ask(b.server, "SELECT sum(w) FROM rename_pending") == "1000"
+def trial_on(lake: BucketWarehouse, source: Server, **chosen: Any) -> Trial:
+    """With the user and the errors that `byoc verify` has."""
 
-    for number, name in enumerate(CASES):
-        run((a, b.server)[number % 2], name, ["ALTER TABLE {t} ADD COLUMN last UInt8 DEFAULT 1"])
-    await_equal(CASES, a, b.server)
+    def send(rid: str, statement: str) -> str:
+        try:
+            return lake.servers[rid].query(statement)
+        except QueryError as error:
+            return Answer(text=str(error), code=1).require()
+
+    poller = Poller(timeout=timedelta(minutes=2), show=print, pause_s=0.2)
+    return Trial(ask=send, poller=poller, old=[source.rid], **chosen)
+
+
+def seed_two(lake: BucketWarehouse, source: Server, trial: Trial) -> None:
+    """In the order that the holds give the pods."""
+    new = [seeding(lake, source, rid) for rid in NEW]
+    trial.prepare()
+    for each in new:
+        each.pack()
+    assert new[0].holds() == [Hold.UNPACKING, Hold.START]
+    trial.after_freeze()
+    for each in new:
+        each.unpack()
+    assert new[0].holds() == [Hold.START]
+    trial.after_unpacking()
+    assert new[0].holds() == []
+    for each in new:
+        each.server.spawn()
+    for each in new:
+        each.server.wait_until_ready()
+    trial.after_start()
+    assert [each.verdict() for each in new] == [None, None]
+
+
+def test_a_seed_carries_tables_in_every_state(lake: BucketWarehouse) -> None:
+    """The contract test, as `byoc verify` runs it in a deployment."""
+    a = first_replica(lake)
+    trial = trial_on(lake, a)
+    seed_two(lake, a, trial)
+    b = lake.servers["b"]
     run(a, "", ["SYSTEM FLUSH LOGS query_log"])
-    at_risk = DATABASES.describe_data_at_risk(OPERATOR, peer(a), [peer(b.server)], Check.EVERYTHING)
-    assert "frozen" not in at_risk
+    assert "frozen" not in DATABASES.describe_data_at_risk(
+        OPERATOR, peer(a), [peer(b)], Check.EVERYTHING
+    )
     assert not list(lake.volume("a").rglob("byoc_seed_*"))
+    leave(a)
+    trial.after_leaving(NEW)
+    for name in ("patched", "patched_and_merged"):
+        assert ask(b, f"SELECT v FROM {name} WHERE n = 1") == "7"
+    assert ask(b, "SELECT sum(w) FROM rename_pending") == "1000"
+
+    with pytest.raises(BreachError, match="fetched what it was seeded with: created"):
+        replace(trial, cases={"created": Case()}, events={}).require_shared("b")
+    trial.drop_tables("b")
+    assert ask(b, "SHOW TABLES FROM default") == ""
+
+
+def test_the_contract_test_records_a_failure_if_a_server_deletes_shared_objects(
+    lake: BucketWarehouse, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The controller's own comparison cannot see this fault."""
+    monkeypatch.setattr(unpacking, "SHARED_LINKS", 0)
+    a = first_replica(lake)
+    trial = trial_on(lake, a, cases={"plain": CASES["plain"]}, events={"merge": EVENTS["merge"]})
+    seed_two(lake, a, trial)
+    leave(a)
+    pair, results = Pair(source="26.9.2.1", target="26.9.2.1"), {}
+    assert not why_untested(pair, results)
+    verdict = judge_seeding(
+        record_outcome(pair, partial(trial.after_leaving, NEW), results.__setitem__)
+    )
+    assert verdict.status is Status.FAILED and "key does not exist" in verdict.message
+    assert "failed its test" in why_untested(pair, results)
 
 
 @pytest.mark.parametrize("lake", [ENCRYPTED], ids=["encrypted"], indirect=True)
@@ -322,6 +383,7 @@ def test_each_precaution_is_needed(lake: BucketWarehouse, monkeypatch: pytest.Mo
     without_versions.server.start()
     doubt = without_versions.verdict()
     assert doubt and "has other values than on its source" in doubt.why
+    assert is_breach(OperationError(doubt.why))
     leave(without_versions.server)
 
     run(a, "t", ["DROP TABLE {t} SYNC", PLAIN, FILL])
@@ -336,6 +398,7 @@ def test_each_precaution_is_needed(lake: BucketWarehouse, monkeypatch: pytest.Mo
     malformed.server.start()
     doubt = malformed.verdict()
     assert doubt and "its server set aside broken" in doubt.why
+    assert is_breach(OperationError(doubt.why))
     leave(malformed.server)
 
     assert not missing_objects(lake, a)

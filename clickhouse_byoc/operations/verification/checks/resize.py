@@ -14,9 +14,10 @@ from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services.changes import Memory
 from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.checks.start import NODES, wait_for_replicas
-from clickhouse_byoc.operations.verification.plan import Size
+from clickhouse_byoc.operations.verification.plan import FIRST_SIZE, Size
 from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
 from clickhouse_byoc.operations.verification.scratch import SQL_TIMEOUT_S, Answer, Scratch
+from clickhouse_byoc.operations.verification.seeding.replacement import new_replacement
 from clickhouse_byoc.scaling.steps import State
 
 TABLE, BATCH_ROWS = "load", 1_000
@@ -50,8 +51,13 @@ def observe_resize(scratch: Scratch) -> Resize:
     table = f"CREATE TABLE {TABLE} (batch UInt32, id UInt64) ORDER BY (batch, id)"
     scratch.ask_replica(first, table).require()
     scratch.ask_replica(second, "SYSTEM SYNC DATABASE REPLICA default").require()
+    if scratch.seeds and wanted.memory_gib != FIRST_SIZE.memory_gib:
+        scratch.replacement = new_replacement(scratch)
+        scratch.replacement.prepare()
     with running_load(scratch.ask_service) as load:
         scratch.services.scale(scratch.name, wanted.replicas, Memory(now=wanted.memory_gib))
+        if scratch.replacement:
+            scratch.replacement.accompany()
         try:
             view = wait_for_replicas(scratch)
         except OperationError as error:

@@ -16,6 +16,7 @@ from clickhouse_byoc.operations.verification.checks import (
     metrics,
     network,
     resize,
+    seeding,
     sleep,
     start,
     storage,
@@ -38,6 +39,7 @@ CHECKS: tuple[Check[Any], ...] = (
     clients.ENDPOINT,
     clients.ALLOWLIST,
     resize.RESIZE,
+    seeding.SEEDING,
     # The restored replicas start meanwhile, on the nodes that the resize has just freed.
     backup.BACKUP,
     metrics.METRICS,
@@ -45,6 +47,8 @@ CHECKS: tuple[Check[Any], ...] = (
     alerts.NOTIFICATION,
     backup.RESTORE,
     sleep.SLEEP,
+    # Last, because all others are about the first version.
+    seeding.SEEDING_UPGRADE,
 )
 
 
@@ -54,6 +58,15 @@ def check_names(names: Collection[str]) -> None:
         raise InvalidRequestError(
             f"There is no check {unknown[0]!r}.", f"The checks are {', '.join(known)}."
         )
+
+
+def checks_besides(wanted: Collection[str]) -> set[str]:
+    """The names of all checks but these and those that they need."""
+    needed = set(wanted)
+    for check in reversed(CHECKS):
+        if check.name in needed:
+            needed.update(check.needs)
+    return {check.name for check in CHECKS} - needed
 
 
 def skip_reason(

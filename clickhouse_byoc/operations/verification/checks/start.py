@@ -67,6 +67,8 @@ def observe_start(scratch: Scratch) -> Start:
     scratch.warehouses.create(
         scratch.name,
         {
+            "version": scratch.plan.server_version or None,
+            "seeding": scratch.seeds or bool(scratch.plan.upgrade_to),
             "dataRetention": "delete",
             "backup": {"enabled": False},
             "keeper": {"replicas": 1, "memoryGib": KEEPER_GIB, "volumeGib": VOLUME_GIB},

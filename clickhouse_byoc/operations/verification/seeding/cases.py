@@ -1,11 +1,23 @@
 """Tables in every state that a seed must carry over, and what happens to them meanwhile."""
 
+# ruff: noqa: S608 - statements consist of constants
+
 from dataclasses import dataclass
 
 COLUMNS = "(n UInt64, v UInt64)"
 PLAIN = f"CREATE TABLE {{t}} {COLUMNS} PARTITION BY n % 2 ORDER BY n"
 FILL = "INSERT INTO {t} (n, v) SELECT number, 10 FROM numbers(100)"
 RENAME = "ALTER TABLE {t} RENAME COLUMN v TO w"
+LAST_ALTER = "ALTER TABLE {t} ADD COLUMN IF NOT EXISTS last UInt8 DEFAULT 1"
+STOP, RESUME = "SYSTEM STOP MERGES {t}", "SYSTEM START MERGES {t}"
+DICTIONARY, VIEW, EARLIER = "names", "view", "earlier"
+"""What cases create besides their own table."""
+UNMERGED = f"{PLAIN} SETTINGS max_bytes_to_merge_at_max_space_in_pool = 1"
+SHORT_LIVED = (
+    f"{PLAIN} SETTINGS old_parts_lifetime = 1, cleanup_delay_period = 1,"
+    " max_cleanup_delay_period = 1, cleanup_delay_period_random_add = 0"
+)
+"""Replaced parts are removed within seconds."""
 PATCHED = (
     f"CREATE TABLE {{t}} {COLUMNS} ORDER BY n SETTINGS enable_block_number_column = 1,"
     " enable_block_offset_column = 1, apply_patches_on_merge = 0"
@@ -45,25 +57,25 @@ CASES = {
     ),
     "looked_up": Case(
         before=(
-            "CREATE DICTIONARY names (n UInt64, v UInt64) PRIMARY KEY n SOURCE(NULL())"
+            f"CREATE DICTIONARY {DICTIONARY} {COLUMNS} PRIMARY KEY n SOURCE(NULL())"
             " LAYOUT(FLAT()) LIFETIME(0)",
-            "CREATE TABLE {t} (n UInt64, v UInt64 DEFAULT dictGet('default.names', 'v', n))"
-            " ORDER BY n",
+            "CREATE TABLE {t} (n UInt64, v UInt64"
+            f" DEFAULT dictGet('default.{DICTIONARY}', 'v', n)) ORDER BY n",
             FILL,
         )
     ),
     "viewed": Case(
         before=(
             PLAIN,
-            "CREATE MATERIALIZED VIEW view ENGINE = ReplicatedMergeTree ORDER BY n"
+            f"CREATE MATERIALIZED VIEW {VIEW} ENGINE = ReplicatedMergeTree ORDER BY n"
             " AS SELECT n FROM {t}",
             FILL,
         )
     ),
     "rename_finished": Case(before=(PLAIN, FILL, RENAME)),
     "rename_pending": Case(
-        before=(PLAIN, FILL, "SYSTEM STOP MERGES {t}", f"{RENAME} SETTINGS alter_sync = 0"),
-        after_start=("SYSTEM START MERGES {t}",),
+        before=(PLAIN, FILL, STOP, f"{RENAME} SETTINGS alter_sync = 0"),
+        after_start=(RESUME,),
         shared=False,
     ),
     "rename_late": Case(after_freeze=(RENAME,), shared=False),
@@ -80,7 +92,7 @@ CASES = {
         after_freeze=("OPTIMIZE TABLE {t} FINAL",),
         shared=False,
     ),
-    "inserted": Case(after_freeze=(f"{FILL} WHERE number > 5",)),
+    "inserted": Case(before=(UNMERGED, FILL), after_freeze=(f"{FILL} WHERE number > 5",)),
     "patched": Case(before=(PATCHED, FILL, "UPDATE {t} SET v = 7 WHERE n = 1")),
     "patched_and_merged": Case(
         before=(
@@ -90,8 +102,8 @@ CASES = {
     ),
     "created": Case(before=(), after_freeze=(PLAIN, FILL), shared=False),
     "moved": Case(
-        before=(PLAIN.replace("{t}", "earlier"), FILL.replace("{t}", "earlier")),
-        after_unpacking=("RENAME TABLE earlier TO {t}",),
+        before=(PLAIN.replace("{t}", EARLIER), FILL.replace("{t}", EARLIER)),
+        after_unpacking=(f"RENAME TABLE {EARLIER} TO {{t}}",),
     ),
     "recreated": Case(after_freeze=("DROP TABLE {t} SYNC", PLAIN, FILL), shared=False),
     "recreated_later": Case(after_unpacking=("DROP TABLE {t} SYNC", PLAIN, FILL), shared=False),
@@ -102,7 +114,7 @@ EVENTS = {
     "mutation": ("ALTER TABLE {t} UPDATE v = 7 WHERE n < 9",),
     "delete": ("DELETE FROM {t} WHERE n < 9",),
     "type": ("ALTER TABLE {t} MODIFY COLUMN v String",),
-    "ttl": ("ALTER TABLE {t} MODIFY TTL toDate(1) + toIntervalDay(n * 300)",),
+    "ttl": ("ALTER TABLE {t} MODIFY TTL toDate(1) + toIntervalDay(if(n < 50, 0, 60000))",),
     "drop_partition": ("ALTER TABLE {t} DROP PARTITION 0",),
     "reattach": ("ALTER TABLE {t} DETACH PARTITION 0", "ALTER TABLE {t} ATTACH PARTITION 0"),
     "truncate": ("TRUNCATE TABLE {t}",),

@@ -7,6 +7,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from clickhouse_byoc.errors import OperationError, UnreachableError
 from clickhouse_byoc.operations.aws.traits import TRAITS as AWS
 from clickhouse_byoc.operations.backups.view import backup_view, restore_view
 from clickhouse_byoc.operations.gcp.traits import TRAITS as GCP
@@ -22,6 +23,7 @@ from clickhouse_byoc.operations.verification.checks.identity import Attempts, Id
 from clickhouse_byoc.operations.verification.checks.metrics import ScrapeResult
 from clickhouse_byoc.operations.verification.checks.network import Paths
 from clickhouse_byoc.operations.verification.checks.resize import Load, Resize
+from clickhouse_byoc.operations.verification.checks.seeding import SeedingOutcome, record_outcome
 from clickhouse_byoc.operations.verification.checks.sequence import CHECKS
 from clickhouse_byoc.operations.verification.checks.sleep import Sleep
 from clickhouse_byoc.operations.verification.checks.start import Start, permanent_failure
@@ -29,6 +31,7 @@ from clickhouse_byoc.operations.verification.checks.storage import StorageResult
 from clickhouse_byoc.operations.verification.plan import Size
 from clickhouse_byoc.operations.verification.results import Status
 from clickhouse_byoc.operations.verification.scratch import Answer
+from clickhouse_byoc.seeding.contract_results import Pair
 
 NOW = datetime(2027, 1, 1, tzinfo=UTC)
 JUDGES = {check.name: check.judge for check in CHECKS}
@@ -103,6 +106,8 @@ GOOD = {
     "endpoint": SERVED,
     "allow-list": Listing(unlisted=refusal("52.0.0.1"), listed=SERVED, from_internet=True),
     "resize": Resize(wanted=LARGER, reached=LARGER, load=LOAD, rows={0: 1000, 1: 1000}),
+    "seeding": SeedingOutcome(pair=Pair(source="26.8.1.1", target="26.8.1.1")),
+    "seeding-upgrade": SeedingOutcome(pair=Pair(source="26.8.1.1", target="26.9")),
     "backup": backup(),
     "restore": restore(),
     "metrics": ScrapeResult(series={"the replicas": 2, "the kubelets": 3}),
@@ -117,6 +122,8 @@ def but(check, **changes):
 
 
 FAULTS = {
+    "a breach": (*but("seeding", breach="Other rows."), "Other rows. Recorded"),
+    "a breach in an upgrade": (*but("seeding-upgrade", breach="No."), "to 26.9 is not used"),
     "no node has room": ("start", stuck("Unschedulable: Insufficient cpu"), "42 GiB more"),
     "no image": ("start", stuck("ImagePullBackOff: not found"), "docs/images.md"),
     "no name service": ("start", stuck("<Error> other", UNRESOLVED.text), "kube-system"),
@@ -248,3 +255,24 @@ def test_a_backup_is_awaited_until_its_first_attempt_has_ended():
     assert not has_ended(backup(phase="Pending", attempt=0, message="waits for a replica"))
     assert not has_ended(backup(phase="Running"))
     assert has_ended(backup(phase="Pending", message="Access Denied"))
+
+
+@pytest.mark.parametrize(
+    "error",
+    [
+        KeyboardInterrupt(),
+        UnreachableError("The connection to a replica failed: timed out."),
+        OperationError(f"A statement failed: {DENIED.text}"),
+        OperationError("Replica b is not seeded: packing failed on replica a: OOMKilled."),
+        OperationError("Replica b is not seeded: it lacks part 0_0_0_0 of default.plain."),
+    ],
+    ids=str,
+)
+def test_what_proves_nothing_about_seeding_is_not_recorded(error):
+    def last_stage():
+        raise error
+
+    results = {}
+    with pytest.raises(type(error)):
+        record_outcome(GOOD["seeding"].pair, last_stage, results.__setitem__)
+    assert results == {}

@@ -13,20 +13,23 @@ from functools import partial
 import pytest
 from lightkube import Client
 
-from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.names import NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.verification import DATA_LEFT, labels_of
 from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.cluster import BACKUP, EVENT, SECRET, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.cluster import BACKUP, CONFIG_MAP, EVENT, SECRET, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.services.changes import NewService
 from clickhouse_byoc.operations.verification import ownership, run
 from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.sequence import CHECKS
 from clickhouse_byoc.operations.verification.ownership import RunCluster, find_owned, heartbeat
 from clickhouse_byoc.operations.verification.plan import make_plan
 from clickhouse_byoc.operations.verification.results import CheckResult, Status, ok
 from clickhouse_byoc.operations.verification.scratch import Scratch
+from clickhouse_byoc.operations.warehouses.seeding import read_results, record_result
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses, object_document
+from clickhouse_byoc.seeding.contract_results import RESULTS, Finding, Pair, Result
 from tests.control.cli.conftest import byoc, folder, terminal
 
 __all__ = ["byoc", "folder", "terminal"]
@@ -225,6 +228,11 @@ def test_it_says_what_it_creates_and_costs_and_stops_at_no(command, terminal):
     [
         ((), "Use --yes"),
         (("--yes", "--skip", "resise"), "no check 'resise'"),
+        (("--yes", "--only", "seed"), "no check 'seed'"),
+        (("--yes", "--only", "seeding", "--skip", "start"), "start is needed"),
+        (("--yes", "--only", "seeding-upgrade"), "Use --upgrade-to"),
+        (("--yes", "--upgrade-to", "latest"), "--upgrade-to: 'latest' is not a version"),
+        (("--yes", "--server-version", ""), "--server-version: '' is not a version"),
         (("--yes", "--report", "missing/report.json"), "cannot write"),
         (("--yes", "--ca-file", "missing.pem"), "Cannot read certificates"),
     ],
@@ -233,6 +241,34 @@ def test_bad_usage_is_refused_first(command, arguments, words):
     answer = command(*arguments)
     assert answer.code == 2
     assert words in answer.err
+
+
+@pytest.mark.parametrize("more", [(), ("--upgrade-to", "26.9")])
+def test_only_runs_a_check_with_those_that_it_needs(command, more):
+    checks = [fake_check(each.name, needs=each.needs) for each in CHECKS]
+    answer = command("--yes", "--json", "--only", "seeding", *more, checks=checks).ok()
+    ran = [each["check"] for each in json.loads(answer.out)["checks"] if each["status"] == "ok"]
+    assert ran == ["start", "object-storage", "seeding", *(["seeding-upgrade"] if more else [])]
+
+
+def test_results_of_seeding_outlast_their_runs_and_end_the_warning(command, byoc, cluster):
+    def record(version, finding):
+        pair = Pair(source=version, target=version)
+        result = Result(finding=finding, at=datetime.now(UTC))
+        check = fake_check("seeding", lambda scratch: record_result(scratch.cluster, pair, result))
+        command("--yes", checks=[CREATES, check]).ok()
+        return byoc("warehouse", "seeding", "old", "on").ok().err
+
+    created = byoc("warehouse", "create", "old", "--version", "25.8.1.1", "--seeding", "--no-wait")
+    try:
+        assert "`byoc verify --only seeding --server-version 25.8.1.1`" in created.ok().err
+        assert "seeding is not tested" in record("25.3.1.1", Finding.PASSED)
+        assert "seeding failed its test" in record("25.8.1.1", Finding.FAILED)
+        assert "Warning" not in record("25.8.1.1", Finding.PASSED)
+        assert len(read_results(cluster)) == 2
+    finally:
+        cluster.delete(WAREHOUSE, "old", NAMESPACE)
+        cluster.delete(CONFIG_MAP, RESULTS, SYSTEM_NAMESPACE)
 
 
 def test_a_failure_is_one_line_with_its_remedy(command):
