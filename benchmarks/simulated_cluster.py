@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+import httpx
 from lightkube import Client, KubeConfig
 from lightkube.generic_resource import create_global_resource
 from lightkube.models.meta_v1 import ObjectMeta
@@ -38,6 +39,7 @@ from tests.kube_api import KubeApi, started_kube_api
 from tests.waiting import wait_for
 
 Documents = Sequence[dict[str, Any]]
+FACTS = {"deployment": "bench", "region": "eu-central-1", "collector_service_account": "default"}
 Definition = create_global_resource(
     "apiextensions.k8s.io", "v1", "CustomResourceDefinition", "customresourcedefinitions"
 )
@@ -46,11 +48,22 @@ Definition = create_global_resource(
 @contextmanager
 def simulated_cluster(*, start_s: float = 0) -> Iterator[tuple[Client, KubeApi]]:
     """`start_s` is how long a pod takes from its node to being ready."""
-    with tempfile.TemporaryDirectory() as name, started_kube_api(Path(name), "gw0") as api:
-        client = Client(KubeConfig.from_file(api.kubeconfig))
+    with (
+        control_plane() as (client, api),
+        process("benchmarks.simulated_node", api, {START_S: str(start_s)}),
+    ):
+        yield client, api
+
+
+@contextmanager
+def control_plane(*options: str) -> Iterator[tuple[Client, KubeApi]]:
+    with (
+        tempfile.TemporaryDirectory() as name,
+        started_kube_api(Path(name), "gw0", *options) as api,
+    ):
+        client = Client(KubeConfig.from_file(api.kubeconfig), timeout=httpx.Timeout(60))
         prepare(client)
-        with process("benchmarks.simulated_node", api, {START_S: str(start_s)}):
-            yield client, api
+        yield client, api
 
 
 def prepare(client: Client) -> None:
@@ -61,8 +74,7 @@ def prepare(client: Client) -> None:
     priority = PriorityClass(metadata=ObjectMeta(name="byoc-data"), value=1_000_000)
     client.apply(priority, field_manager="bench", force=True)
     meta = ObjectMeta(name="deployment", namespace="byoc-system")
-    facts = ConfigMap(metadata=meta, data={"deployment": "bench", "region": "eu-central-1"})
-    client.apply(facts, field_manager="bench", force=True)
+    client.apply(ConfigMap(metadata=meta, data=FACTS), field_manager="bench", force=True)
     wait_for(lambda: are_kinds_served(KubeClient(client)), within_s=60, what="kinds are served")
 
 

@@ -1,70 +1,139 @@
-"""The controller, with databases in memory; a line on stdin is answered with its writes so far."""
+"""The whole controller, with databases in memory; a line on stdin is answered with its counts."""
 
 from __future__ import annotations
 
 import asyncio
 import json
+import os
 import sys
-from collections.abc import Sequence
-from dataclasses import replace
+import threading
+import time
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
 from datetime import timedelta
 
+import httpx
 from lightkube import Client, KubeConfig
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.common.logs import configure_logs
-from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.controller.__main__ import build_world, now
+from clickhouse_byoc.controller.__main__ import build_controller, build_world, now, parse_arguments
 from clickhouse_byoc.controller.clickhouse.databases.throttling import ThrottledDatabases
+from clickhouse_byoc.controller.clickhouse.sql_client import Row
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.controller.keeper_recovery.definitions import KeeperDefinitions, Nodes
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
-from clickhouse_byoc.controller.operator import Operator, run_operator
-from clickhouse_byoc.object_cache.informer import Scope
+from clickhouse_byoc.scaling.database_catalog import Names
+from clickhouse_byoc.scaling.replicas import Probe
 from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.telemetry.program import cloud_of_pod
 from tests.control.controller.memory_databases import MemoryDatabases
 
-WRITES = "byoc_benchmark_writes"
 QUICK = replace(Limits(), soak=timedelta(seconds=1), settle=timedelta(seconds=1))
+QUERY_S = "BYOC_BENCH_QUERY_S"
+"""Variable with the time that a replica or Keeper takes to answer."""
+PRELOADED = "a"
+"""First letter of replicas that have joined before. The controller chooses no id with a vowel."""
+DATABASES_OF_ALL = {"id-of-default": "default"}
 
 
-class CountingKube(CachedKube):
-    def __init__(self, client: Client, watched: Sequence[Scope]) -> None:
-        super().__init__(client, watched, now)
-        self.writes = 0
+@dataclass
+class FakeDatabases(MemoryDatabases):
+    query_s: float = 0.0
 
-    def apply(self, document: Document) -> Document:
-        self.writes += 1
-        return super().apply(document)
+    def probe(self, login: Login, warehouse: Warehouse, peer: Peer) -> Probe | None:
+        self.receive_query(peer)
+        return super().probe(login, warehouse, peer)
 
-    def create(self, document: Document) -> Document:
-        self.writes += 1
-        return super().create(document)
+    def names(self, login: Login, peer: Peer) -> Names:
+        self.receive_query(peer)
+        return super().names(login, peer)
 
-    def patch(self, kind: str, namespace: str, name: str, change: Document) -> Document:
-        self.writes += 1
-        return super().patch(kind, namespace, name, change)
+    def hold(self, rid: str, names: Names) -> None:
+        """Unlike the original, it is safe with threads. All databases have their usual ids."""
+        self.joined[rid] = set(names.values())
 
-    def patch_status(self, kind: str, namespace: str, name: str, status: Document) -> Document:
-        self.writes += 1
-        return super().patch_status(kind, namespace, name, status)
-
-    def delete(self, kind: str, namespace: str, name: str) -> None:
-        self.writes += 1
-        super().delete(kind, namespace, name)
+    def receive_query(self, peer: Peer) -> None:
+        time.sleep(self.query_s)
+        if peer.rid.startswith(PRELOADED) and peer.rid not in self.registered:
+            self.hold(peer.rid, DATABASES_OF_ALL)
+            self.registered.add(peer.rid)
 
 
-async def run() -> None:
-    kube = CountingKube(Client(KubeConfig.from_env()), scopes(NAMESPACE))
-    world = build_world(kube, CollectorRegistry(), cloud_of_pod())
+@dataclass(frozen=True)
+class FakeSql:
+    """Replicas without queries and patches."""
+
+    query_s: float
+
+    def rows(self, login: Login, address: str, statement: str) -> list[Row]:
+        time.sleep(self.query_s)
+        return []
+
+    def run(
+        self,
+        login: Login,
+        address: str,
+        statement: str,
+        settings: Mapping[str, str | int] | None = None,
+    ) -> None:
+        raise AssertionError(f"unexpected statement: {statement}")
+
+
+@dataclass(frozen=True)
+class FakeDefinitions(KeeperDefinitions):
+    """A Keeper without users and functions."""
+
+    query_s: float
+
+    def read(self, address: str) -> Nodes | None:
+        time.sleep(self.query_s)
+        return {}
+
+
+def main() -> None:
+    configure_logs(level="WARNING")
+    query_s, registry = float(os.environ.get(QUERY_S, "0")), CollectorRegistry()
+    kube = CachedKube(Client(KubeConfig.from_env(), http2=False), scopes(NAMESPACE), now)
+    world = build_world(kube, registry, cloud_of_pod())
+    assert world.recovery is not None
     world = replace(
-        world, databases=ThrottledDatabases(MemoryDatabases()), limits=QUICK, recovery=None
+        world,
+        databases=ThrottledDatabases(FakeDatabases(query_s=query_s)),
+        limits=QUICK,
+        recovery=replace(world.recovery, definitions=FakeDefinitions(query_s)),
     )
-    async with run_operator(Operator(world), kube):
-        while await asyncio.to_thread(sys.stdin.readline):
-            print(json.dumps({WRITES: kube.writes}), flush=True)
+    controller = build_controller(kube, world, FakeSql(query_s), registry, parse_arguments())
+    requests = count_requests(kube.client)
+    threading.Thread(target=answer_lines, args=(requests, registry), daemon=True).start()
+    asyncio.run(controller.run_until_stopped())
+
+
+def count_requests(client: Client) -> Counter[str]:
+    """Without watches, which have their own connections, and without the lease."""
+    counts: Counter[str] = Counter()
+    lock = threading.Lock()
+
+    def count(request: httpx.Request) -> None:
+        if "/leases" not in request.url.path:
+            with lock:
+                counts["reads" if request.method == "GET" else "writes"] += 1
+
+    client._client._client.event_hooks["request"].append(count)
+    return counts
+
+
+def answer_lines(requests: Counter[str], registry: CollectorRegistry) -> None:
+    for _ in sys.stdin:
+        passes = registry.get_sample_value(
+            "byoc_controller_pass_seconds_count", {"kind": "Service"}
+        )
+        counts = {"reads": requests["reads"], "writes": requests["writes"]}
+        print(json.dumps(counts | {"passes": int(passes or 0)}), flush=True)
 
 
 if __name__ == "__main__":
-    configure_logs(level="WARNING")
-    asyncio.run(run())
+    main()

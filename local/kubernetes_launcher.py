@@ -48,8 +48,9 @@ def main(words: Sequence[str]) -> int:
         running.append(start(api_server_argv(options)))
         # The others give up on an API server that has not created its roles yet.
         wait_until(lambda: is_ready(options), running)
-        running.append(start(controller_manager_argv(options)))
-        running.append(start(client_argv(options, "scheduler")))
+        if not options.api_only:
+            running.append(start(controller_manager_argv(options)))
+            running.append(start(client_argv(options, "scheduler")))
         os.waitid(os.P_ALL, 0, os.WEXITED | os.WNOWAIT)
         require_running(running)
     finally:
@@ -73,6 +74,7 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
     add("--authentication-webhook-config", type=path, help="kubeconfig of a TokenReview webhook")
     add("--authorization-webhook-config", type=path, help="kubeconfig of an authorization webhook")
     add("--genuine-nodes", action="store_true", help="pods have addresses outside of loopback")
+    add("--api-only", action="store_true", help="without the controller manager and the scheduler")
     return parser.parse_args(words)
 
 

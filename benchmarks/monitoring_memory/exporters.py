@@ -7,7 +7,7 @@ import time
 from contextlib import ExitStack
 from pathlib import Path
 
-from benchmarks.many_services import measure_baseline
+from benchmarks.many_services.creation import measure_baseline
 from benchmarks.monitoring_memory.measuring import (
     program_path,
     run_container,

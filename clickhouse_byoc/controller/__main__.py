@@ -31,7 +31,7 @@ from clickhouse_byoc.controller.clickhouse.access_users import SqlAccess
 from clickhouse_byoc.controller.clickhouse.backups import SqlBackups
 from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.databases.throttling import ThrottledDatabases
-from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Sql
 from clickhouse_byoc.controller.collection.metrics import StorageMetrics
 from clickhouse_byoc.controller.collection.passes import Passes, collect_forever
 from clickhouse_byoc.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
@@ -63,36 +63,9 @@ def main() -> None:
     registry = CollectorRegistry()
     client = Client(config=KubeConfig.from_env(), http2=False)
     kube = CachedKube(client, scopes(args.namespace), now)
-    lease = Lease(client, os.environ.get("POD_NAME") or socket.gethostname())
     world = build_world(kube, registry, cloud, tailnet=args.tailnet)
-    operator = Operator(world, may_act=lambda: lease.is_held)
-    autoscaler = build_autoscaler(kube, registry, args)
-    ports = (args.health_port, args.metrics_port)
-    registry.register(WatchMetrics(kube))
-    query_durations = QueryDurations(
-        cluster=world.cluster, sql=HttpSql(), namespace=args.namespace, clock=now, ask=ParallelMap()
-    )
-    registry.register(query_durations)
-    registry.register(StorageMetrics(kube, args.namespace))
-    controller = Controller(
-        operator=operator,
-        kube=kube,
-        autoscaler=autoscaler,
-        survey=DataSurvey(
-            cluster=world.cluster,
-            databases=world.databases,
-            namespace=args.namespace,
-            clock=now,
-            ask=ParallelMap(),
-        ),
-        query_durations=query_durations,
-        patch_cleanup=PatchCleanup(
-            cluster=world.cluster, sql=HttpSql(), namespace=args.namespace, ask=ParallelMap()
-        ),
-        passes=Passes(kube=kube, cluster=world.cluster, namespace=args.namespace, clock=now),
-        lease=lease,
-    )
-    serve(args.address, ports, registry, controller.problem)
+    controller = build_controller(kube, world, HttpSql(), registry, args)
+    serve(args.address, (args.health_port, args.metrics_port), registry, controller.problem)
     asyncio.run(controller.run_until_stopped())
 
 
@@ -209,6 +182,37 @@ def build_world(
         access=AccessTools(
             objects=KubeAccess(kube, clock=now, tailnet=tailnet), sql=SqlAccess(sql)
         ),
+    )
+
+
+def build_controller(
+    kube: CachedKube, world: World, sql: Sql, registry: CollectorRegistry, args: argparse.Namespace
+) -> Controller:
+    cluster, namespace = world.cluster, args.namespace
+    lease = Lease(kube.client, os.environ.get("POD_NAME") or socket.gethostname())
+    query_durations = QueryDurations(
+        cluster=cluster, sql=sql, namespace=namespace, clock=now, ask=ParallelMap()
+    )
+    registry.register(WatchMetrics(kube))
+    registry.register(query_durations)
+    registry.register(StorageMetrics(kube, namespace))
+    return Controller(
+        operator=Operator(world, may_act=lambda: lease.is_held),
+        kube=kube,
+        autoscaler=build_autoscaler(kube, registry, args),
+        survey=DataSurvey(
+            cluster=cluster,
+            databases=world.databases,
+            namespace=namespace,
+            clock=now,
+            ask=ParallelMap(),
+        ),
+        query_durations=query_durations,
+        patch_cleanup=PatchCleanup(
+            cluster=cluster, sql=sql, namespace=namespace, ask=ParallelMap()
+        ),
+        passes=Passes(kube=kube, cluster=cluster, namespace=namespace, clock=now),
+        lease=lease,
     )
 
 
