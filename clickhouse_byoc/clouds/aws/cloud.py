@@ -2,6 +2,7 @@
 
 import functools
 import os
+import threading
 from collections.abc import Callable
 from datetime import datetime
 from typing import TYPE_CHECKING
@@ -56,6 +57,8 @@ class Aws:
 
 
 CLOUD: Cloud = Aws()
+ONE_CLIENT_AT_A_TIME = threading.Lock()
+"""After a start, all workers ask at once, and each would load its own copy of the SDK's data."""
 
 
 def client_for(service: str, destination: "Destination") -> "Callable[[], object]":
@@ -68,8 +71,13 @@ def client_for(service: str, destination: "Destination") -> "Callable[[], object
 
 @functools.cache
 def s3_endpoint(region: str) -> str:
-    """S3 endpoint of the region, as resolved by botocore."""
+    """S3 endpoint of the region, as resolved by botocore. An unsigned client does not look for
+    credentials."""
     import boto3
+    from botocore import UNSIGNED
+    from botocore.config import Config
 
-    endpoint: str = boto3.client("s3", region_name=region).meta.endpoint_url
+    with ONE_CLIENT_AT_A_TIME:
+        client = boto3.client("s3", region_name=region, config=Config(signature_version=UNSIGNED))
+    endpoint: str = client.meta.endpoint_url
     return endpoint
