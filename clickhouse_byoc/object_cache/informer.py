@@ -19,10 +19,12 @@ from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 ChangeListener = Callable[[Change], None]
 Url = str
 
-PAGE_SIZE = 500
-WATCH_TIMEOUT = timedelta(minutes=5)
+PAGE_SIZE = 100
+"""All kinds are listed at once, and the process keeps the memory of their pages."""
+WATCH_TIMEOUT = timedelta(minutes=2)
 READ_TIMEOUT = timedelta(seconds=150)
-"""Bookmarks arrive every minute, so a connection without data for longer is dead."""
+"""The server ends a watch before this, so the connection is dead. Bookmarks would not show that:
+with some versions of etcd, a kind that does not change gets none."""
 LIST_TIMEOUT = timedelta(seconds=60)
 """For one page. A busy API server responds late, and retrying does not make it faster."""
 RELIST_INTERVAL = timedelta(hours=1)

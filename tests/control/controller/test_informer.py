@@ -211,3 +211,9 @@ def test_a_quiet_watch_that_ends_in_order_is_no_failure(world: World) -> None:
 def test_it_waits_longer_each_time_up_to_a_limit() -> None:
     assert pause_after(0) < pause_after(1) < pause_after(3) <= MAX_RETRY_DELAY
     assert pause_after(50) == MAX_RETRY_DELAY
+
+
+def test_a_watch_without_news_is_ended_by_the_server_before_it_counts_as_dead(world: World) -> None:
+    """Otherwise every kind that does not change would be listed again and again."""
+    asked = started(world).server.asked[-1]
+    assert int(asked["timeoutSeconds"]) < informers.READ_TIMEOUT.total_seconds()
