@@ -32,6 +32,7 @@ from clickhouse_byoc.controller.__main__ import new_rid, now
 from clickhouse_byoc.controller.kubernetes.client import RESOURCES, SERVICE, WAREHOUSE, KubeClient
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.operator import WORKERS
+from clickhouse_byoc.controller.work_queue import Lane
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
 from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from clickhouse_byoc.warehouses.manifests.service import service_manifests
@@ -128,14 +129,14 @@ def bare_documents(
 
 
 def apply_all(client: Client, groups: Sequence[Documents]) -> None:
-    """By as many threads as the controller has workers; each group in its order."""
+    """By as many threads as the controller has for operations; each group in its order."""
     kube = KubeClient(client)
 
     def apply(group: Documents) -> None:
         for document in group:
             kube.apply(document)
 
-    with ThreadPoolExecutor(WORKERS) as threads:
+    with ThreadPoolExecutor(WORKERS[Lane.PROGRESS]) as threads:
         list(threads.map(apply, groups))
 
 

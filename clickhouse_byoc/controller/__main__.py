@@ -163,7 +163,6 @@ def build_world(
     return World(
         cluster=cluster,
         databases=ThrottledDatabases(SqlDatabases(sql)),
-        ask=ParallelMap(),
         journal=Journal(cluster=cluster, metrics=ControllerMetrics(registry)),
         clock=now,
         new_id=new_rid,

@@ -1,9 +1,10 @@
 """Runs the controller: informers report changes, a queue orders them, and threads reconcile."""
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Iterable
+from collections.abc import AsyncIterator, Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import asynccontextmanager, suppress
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
@@ -18,14 +19,16 @@ from clickhouse_byoc.controller.kubernetes.change_mapper import (
     WorkItem,
     WorkKind,
 )
+from clickhouse_byoc.controller.lanes import lane_after_change, lane_after_start, next_pass
+from clickhouse_byoc.controller.parallel_queries import ParallelMap
 from clickhouse_byoc.controller.reconcile.access import reconcile_access
 from clickhouse_byoc.controller.reconcile.backups import reconcile_backups
 from clickhouse_byoc.controller.reconcile.service import World, reconcile_service
 from clickhouse_byoc.controller.reconcile.warehouse import reconcile_warehouse
-from clickhouse_byoc.controller.work_queue import WorkQueue
+from clickhouse_byoc.controller.work_queue import Lane, WorkQueue
 from clickhouse_byoc.object_cache.object_store import Change
 
-WORKERS = 12
+WORKERS: Mapping[Lane, int] = {Lane.REQUEST: 6, Lane.PROGRESS: 12, Lane.ROUTINE: 8}
 """Concurrent passes. Most of their time is spent waiting for the API server or a replica."""
 MIN_RETRY_DELAY, MAX_RETRY_DELAY = timedelta(seconds=1), timedelta(seconds=60)
 MAX_CONSECUTIVE_STEPS = 25
@@ -44,7 +47,7 @@ class Operator:
         self,
         world: World,
         *,
-        workers: int = WORKERS,
+        workers: Mapping[Lane, int] = WORKERS,
         may_act: Callable[[], bool] = lambda: True,
     ) -> None:
         self.world = world
@@ -55,18 +58,27 @@ class Operator:
         self.queue: WorkQueue[WorkItem]
         self.news: asyncio.Queue[Change]
         self.loop: asyncio.AbstractEventLoop | None = None
-        self.threads = ThreadPoolExecutor(workers, thread_name_prefix="pass")
+        self.threads = ThreadPoolExecutor(sum(workers.values()), thread_name_prefix="pass")
         self.tasks: list[asyncio.Task[None]] = []
         self.in_a_row: dict[WorkItem, int] = {}
         self.failures: dict[WorkItem, int] = {}
 
     async def start(self) -> None:
         self.queue, self.news = WorkQueue(), asyncio.Queue()
-        self.tasks = [asyncio.create_task(self.work()) for _ in range(self.workers)]
+        self.world.journal.metrics.waiting.set_function(self.queue.__len__)
+        for lane, count in self.workers.items():
+            # Silent replicas fill a pool of queries, so the lanes do not share one.
+            world = replace(self.world, ask=ParallelMap())
+            self.tasks += [asyncio.create_task(self.work(lane, world)) for _ in range(count)]
         self.tasks.append(asyncio.create_task(self.listen()))
         self.loop = asyncio.get_running_loop()
         # Requests that were deleted in the meantime cause no event, but may have left a session.
-        await self.queue.add(ALL_ACCESS)
+        self.queue.add(ALL_ACCESS, Lane.REQUEST)
+
+    def add_existing(self, changes: Iterable[Change]) -> None:
+        for change in changes:
+            for item in self.watching.items_for(change):
+                self.queue.add(item, lane_after_start(item, change))
 
     async def stop(self) -> None:
         """Running passes finish. The next pass of each object starts from the state of the
@@ -92,33 +104,30 @@ class Operator:
         while True:
             change = await self.news.get()
             delay = DEBOUNCE_DELAY if change.kind in WATCHED_CHILD_KINDS else timedelta(0)
-            await self.add(self.watching.items_for(change), delay)
+            for item in self.watching.items_for(change):
+                self.failures.pop(item, None)
+                self.queue.add(item, lane_after_change(item, change), delay_s=delay.total_seconds())
 
-    async def add(self, items: Iterable[WorkItem], delay: timedelta) -> None:
-        for item in items:
-            self.failures.pop(item, None)
-            await self.queue.add(item, delay_s=delay.total_seconds())
-        self.world.journal.metrics.waiting.set(len(self.queue))
-
-    async def work(self) -> None:
+    async def work(self, lane: Lane, world: World) -> None:
         loop = asyncio.get_running_loop()
         while True:
-            item = await self.queue.take()
+            item = await self.queue.take(lane)
             try:
-                delay = await loop.run_in_executor(self.threads, self.reconcile, item)
+                delay = await loop.run_in_executor(self.threads, self.reconcile, item, world)
             finally:
-                await self.queue.done(item)
+                self.queue.done(item)
             if delay is not None:
-                await self.queue.add(item, delay_s=delay.total_seconds())
+                next_lane, delay_s = next_pass(item, lane, delay, loop.time())
+                self.queue.add(item, next_lane, delay_s=delay_s)
 
-    def reconcile(self, item: WorkItem) -> timedelta | None:
+    def reconcile(self, item: WorkItem, world: World) -> timedelta | None:
         """One pass. A failure is only logged here, and the pass is retried later."""
         if not self.may_act():
             return MIN_RETRY_DELAY
         one_pass = PASSES[item.kind]
         try:
             with self.world.journal.metrics.passes.labels(item.kind.value).time():
-                delay = one_pass(item.key, self.world)
+                delay = one_pass(item.key, world)
         except ClusterError as error:
             log.warning("pass failed", object=str(item.key), kind=item.kind, error=str(error))
             return self.retry(item)
@@ -164,9 +173,8 @@ async def run_operator(operator: Operator, kube: CachedKube) -> AsyncIterator[No
             )
         await operator.start()
         kube.listen(operator.on_change)
-        for change in kube.initial_changes():
-            operator.on_change(change)
-        log.info("controller started", workers=operator.workers)
+        operator.add_existing(kube.initial_changes())
+        log.info("controller started", workers=sum(operator.workers.values()))
         yield
     finally:
         await operator.stop()

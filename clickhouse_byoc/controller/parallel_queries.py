@@ -21,7 +21,7 @@ def map_sequentially(question: Callable[[A], B], of: Iterable[A], /) -> list[B]:
 
 
 class ParallelMap:
-    """One thread pool for all passes. No task in it waits for another."""
+    """One thread pool for many passes. No task in it waits for another."""
 
     def __init__(self, at_a_time: int = MAX_THREADS) -> None:
         self.threads = ThreadPoolExecutor(at_a_time, thread_name_prefix="ask")

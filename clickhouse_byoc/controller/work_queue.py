@@ -1,76 +1,71 @@
 """Queue of objects to process, each at most once at a time and not before its due time."""
 
 import asyncio
-import heapq
+from collections import OrderedDict
 from collections.abc import Hashable
+from enum import StrEnum
 from typing import Generic, TypeVar
 
 T = TypeVar("T", bound=Hashable)
 
 
+class Lane(StrEnum):
+    """Each has its own workers, so that no kind of work can hold up another."""
+
+    REQUEST = "request"
+    """Someone has asked for something, and waits."""
+    PROGRESS = "progress"
+    """An operation is under way, or something has happened to a pod or a related object."""
+    ROUTINE = "routine"
+    """Nothing is known to have changed."""
+
+
 class WorkQueue(Generic[T]):
-    """An item that is added while it is being processed is processed again afterwards."""
+    """An item can wait in several lanes, and leaves all when one takes it. An item that is added
+    while it is being processed is processed again afterwards."""
 
     def __init__(self) -> None:
-        self.due: dict[T, float] = {}
-        self.heap: list[tuple[float, int, T]] = []
+        self.timers: dict[tuple[T, Lane], asyncio.TimerHandle] = {}
+        self.due: dict[Lane, OrderedDict[T, None]] = {lane: OrderedDict() for lane in Lane}
+        self.changed = {lane: asyncio.Event() for lane in Lane}
         self.working: set[T] = set()
-        self.count = 0
-        self.changed = asyncio.Condition()
 
     def __len__(self) -> int:
-        return len(self.due)
+        """Items that are due and wait for a worker."""
+        return sum(map(len, self.due.values()))
 
-    async def add(self, item: T, *, delay_s: float = 0.0) -> None:
+    def add(self, item: T, lane: Lane, *, delay_s: float = 0.0) -> None:
         """The earliest of several due times counts."""
-        at = asyncio.get_running_loop().time() + delay_s
-        async with self.changed:
-            if at >= self.due.get(item, float("inf")):
-                return
-            self.due[item] = at
-            self.count += 1
-            heapq.heappush(self.heap, (at, self.count, item))
-            self.changed.notify_all()
+        if delay_s <= 0:
+            self.make_due(item, lane)
+            return
+        loop, timer = asyncio.get_running_loop(), self.timers.get((item, lane))
+        at = loop.time() + delay_s
+        if timer is None or at < timer.when():
+            self.cancel_timer(item, lane)
+            self.timers[item, lane] = loop.call_at(at, self.make_due, item, lane)
 
-    async def take(self) -> T:
-        loop = asyncio.get_running_loop()
-        async with self.changed:
-            while True:
-                item, wait_s = self.next_item(loop.time())
-                if item is not None:
-                    self.working.add(item)
-                    return item
-                try:
-                    # Python 3.11's wait_for can swallow a cancellation.
-                    async with asyncio.timeout(wait_s):
-                        await self.changed.wait()
-                except TimeoutError:
-                    continue
+    def make_due(self, item: T, lane: Lane) -> None:
+        self.cancel_timer(item, lane)
+        self.due[lane][item] = None
+        self.changed[lane].set()
 
-    def next_item(self, now: float) -> tuple[T | None, float | None]:
-        """An item that is due, or the time until the next one may be."""
-        put_back = []
-        found: T | None = None
-        wait_s: float | None = None
-        while self.heap:
-            at, order, item = heapq.heappop(self.heap)
-            if self.due.get(item) != at:
-                continue
-            if at > now:
-                put_back.append((at, order, item))
-                wait_s = at - now
-                break
-            if item in self.working:
-                put_back.append((at, order, item))
-                continue
-            del self.due[item]
-            found = item
-            break
-        for entry in put_back:
-            heapq.heappush(self.heap, entry)
-        return found, wait_s
+    def cancel_timer(self, item: T, lane: Lane) -> None:
+        if timer := self.timers.pop((item, lane), None):
+            timer.cancel()
 
-    async def done(self, item: T) -> None:
-        async with self.changed:
-            self.working.discard(item)
-            self.changed.notify_all()
+    async def take(self, lane: Lane) -> T:
+        while (item := next((i for i in self.due[lane] if i not in self.working), None)) is None:
+            self.changed[lane].clear()
+            await self.changed[lane].wait()
+        for each in Lane:
+            self.cancel_timer(item, each)
+            self.due[each].pop(item, None)
+        self.working.add(item)
+        return item
+
+    def done(self, item: T) -> None:
+        self.working.discard(item)
+        for lane in Lane:
+            if item in self.due[lane]:
+                self.changed[lane].set()

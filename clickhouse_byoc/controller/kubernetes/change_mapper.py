@@ -50,7 +50,8 @@ ALL_ACCESS = WorkItem(WorkKind.ACCESS, Key(SYSTEM_NAMESPACE, "access"))
 class ChangeMapper:
     """Remembers enough of each object to distinguish real changes from echoes of our own writes."""
 
-    services: dict[Key, tuple[str, object, object]] = field(default_factory=dict)
+    services: dict[Key, dict[Key, tuple[object, object]]] = field(default_factory=dict)
+    """By warehouse, which a service cannot change."""
     warehouses: dict[Key, object] = field(default_factory=dict)
     backups: dict[Key, object] = field(default_factory=dict)
 
@@ -67,15 +68,18 @@ class ChangeMapper:
 
     def items_for_service(self, event: str | None, document: ReadOnlyDocument) -> set[WorkItem]:
         key, warehouse = key_of(document), warehouse_name_of(document)
-        before = self.services.get(key)
+        home = Key(key.namespace, warehouse)
+        siblings = self.services.setdefault(home, {})
+        before = siblings.pop(key, None)
         if event == "DELETED":
-            self.services.pop(key, None)
+            if not siblings:
+                del self.services[home]
             return self.all_items_of(key.namespace, warehouse)
         own, shared = user_fields(document), shared_fields(document)
-        self.services[key] = (warehouse, own, shared)
-        if before is None or before[2] != shared:
+        siblings[key] = (own, shared)
+        if before is None or before[1] != shared:
             return self.all_items_of(key.namespace, warehouse)
-        return set() if before[1] == own else {WorkItem(WorkKind.SERVICE, key)}
+        return set() if before[0] == own else {WorkItem(WorkKind.SERVICE, key)}
 
     def items_for_warehouse(self, event: str | None, document: ReadOnlyDocument) -> set[WorkItem]:
         key = key_of(document)
@@ -100,12 +104,8 @@ class ChangeMapper:
         return {WorkItem(WorkKind.BACKUPS, Key(key.namespace, warehouse_name_of(document)))}
 
     def all_items_of(self, namespace: str, warehouse: str) -> set[WorkItem]:
-        services = {
-            WorkItem(WorkKind.SERVICE, key)
-            for key, (name, _, _) in self.services.items()
-            if key.namespace == namespace and name == warehouse
-        }
         key = Key(namespace, warehouse)
+        services = {WorkItem(WorkKind.SERVICE, each) for each in self.services.get(key, ())}
         return services | {WorkItem(WorkKind.WAREHOUSE, key), WorkItem(WorkKind.BACKUPS, key)}
 
 

@@ -62,7 +62,7 @@ class ControllerMetrics:
         )
         self.waiting = Gauge(
             "byoc_controller_queue_length",
-            "Objects waiting in the queue.",
+            "Objects that are due for a pass and wait for a worker.",
             registry=registry,
         )
 

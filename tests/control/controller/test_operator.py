@@ -29,6 +29,7 @@ from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.operator import Operator, run_operator
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
 from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.work_queue import Lane
 from clickhouse_byoc.scaling.time_limits import Limits
 from tests.control.controller.memory_access import access_tools
 from tests.control.controller.memory_backups import MemoryBackupSql, MemoryStore
@@ -50,7 +51,7 @@ LAKE = changed(changed(documents.WAREHOUSE, "spec.disk", "volume"), "spec.dataRe
 def controller(client: Client, databases: MemoryDatabases) -> Iterator[Operator]:
     """A controller in a thread, which knows only the cluster; leaving stops it wherever it is."""
     kube = CachedKube(client, scopes("clickhouse"), now)
-    operator = Operator(world_of(kube, databases), workers=3)
+    operator = Operator(world_of(kube, databases), workers=dict.fromkeys(Lane, 2))
     loop, stop = asyncio.new_event_loop(), asyncio.Event()
 
     async def run() -> None:

@@ -10,6 +10,6 @@ def test_a_pass_is_put_off_until_the_lease_is_held() -> None:
     untouched: Any = None  # a pass would fail on it
     operator = Operator(untouched, may_act=lambda: False)
     assert (
-        operator.reconcile(WorkItem(kind=WorkKind.WAREHOUSE, key=cast("Any", "main")))
+        operator.reconcile(WorkItem(kind=WorkKind.WAREHOUSE, key=cast("Any", "main")), untouched)
         == MIN_RETRY_DELAY
     )

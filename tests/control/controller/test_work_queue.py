@@ -4,7 +4,9 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.controller.work_queue import WorkQueue
+from clickhouse_byoc.controller.work_queue import Lane, WorkQueue
+
+REQUEST, PROGRESS, ROUTINE = Lane
 
 
 def run(coroutine: Coroutine[Any, Any, None]) -> None:
@@ -14,9 +16,9 @@ def run(coroutine: Coroutine[Any, Any, None]) -> None:
 def test_items_come_at_their_due_time() -> None:
     async def scenario() -> None:
         queue: WorkQueue[str] = WorkQueue()
-        await queue.add("later", delay_s=0.05)
-        await queue.add("now")
-        assert [await queue.take(), await queue.take()] == ["now", "later"]
+        queue.add("later", PROGRESS, delay_s=0.05)
+        queue.add("now", PROGRESS)
+        assert [await queue.take(PROGRESS), await queue.take(PROGRESS)] == ["now", "later"]
 
     run(scenario())
 
@@ -24,28 +26,54 @@ def test_items_come_at_their_due_time() -> None:
 def test_an_item_waits_once_and_at_its_earliest_time() -> None:
     async def scenario() -> None:
         queue: WorkQueue[str] = WorkQueue()
-        await queue.add("a", delay_s=60)
-        await queue.add("a")
-        await queue.add("a", delay_s=30)
-        assert len(queue) == 1
-        assert await queue.take() == "a"
-        assert len(queue) == 0
+        for delay_s in (600, 0.001, 300):
+            queue.add("a", PROGRESS, delay_s=delay_s)
+        assert await queue.take(PROGRESS) == "a"
+        assert (len(queue), queue.timers) == (0, {})
 
     run(scenario())
 
 
-def test_an_item_is_never_worked_on_twice_at_once() -> None:
+def test_only_items_that_are_due_count_as_waiting() -> None:
+    """Every object has a routine pass ahead, which is no reason for the alert ControllerBusy."""
+
     async def scenario() -> None:
         queue: WorkQueue[str] = WorkQueue()
-        await queue.add("a")
-        assert await queue.take() == "a"
-        await queue.add("a")
-        await queue.add("b")
-        assert await queue.take() == "b"
-        again = asyncio.create_task(queue.take())
+        queue.add("later", ROUTINE, delay_s=600)
+        queue.add("now", ROUTINE)
+        assert len(queue) == 1
+
+    run(scenario())
+
+
+def test_a_request_takes_its_item_out_of_the_other_lanes() -> None:
+    async def scenario() -> None:
+        queue: WorkQueue[str] = WorkQueue()
+        for item in "abc":
+            queue.add(item, ROUTINE)
+        queue.add("b", PROGRESS, delay_s=600)
+        queue.add("b", REQUEST)
+        assert await queue.take(REQUEST) == "b"
+        queue.done("b")
+        assert [await queue.take(ROUTINE), await queue.take(ROUTINE)] == ["a", "c"]
+        assert (len(queue), queue.timers) == (0, {})
+
+    run(scenario())
+
+
+@pytest.mark.parametrize("lane", Lane)
+def test_an_item_is_never_worked_on_twice_at_once(lane: Lane) -> None:
+    async def scenario() -> None:
+        queue: WorkQueue[str] = WorkQueue()
+        queue.add("a", ROUTINE)
+        assert await queue.take(ROUTINE) == "a"
+        queue.add("a", lane)
+        queue.add("b", lane)
+        assert await queue.take(lane) == "b"
+        again = asyncio.create_task(queue.take(lane))
         await asyncio.sleep(0)
         assert not again.done()
-        await queue.done("a")
+        queue.done("a")
         assert await again == "a"
 
     run(scenario())
@@ -54,10 +82,10 @@ def test_an_item_is_never_worked_on_twice_at_once() -> None:
 def test_a_waiting_worker_hears_of_an_earlier_item() -> None:
     async def scenario() -> None:
         queue: WorkQueue[str] = WorkQueue()
-        await queue.add("slow", delay_s=60)
-        taking = asyncio.create_task(queue.take())
+        queue.add("slow", PROGRESS, delay_s=60)
+        taking = asyncio.create_task(queue.take(PROGRESS))
         await asyncio.sleep(0)
-        await queue.add("quick")
+        queue.add("quick", PROGRESS)
         assert await taking == "quick"
 
     run(scenario())
@@ -69,11 +97,12 @@ def test_a_worker_that_is_cancelled_while_it_wakes_ends(turns: int) -> None:
 
     async def scenario() -> None:
         queue: WorkQueue[str] = WorkQueue()
-        await queue.add("slow", delay_s=60)
-        taking = asyncio.create_task(queue.take())
+        queue.add("busy", PROGRESS)
+        await queue.take(PROGRESS)
+        taking = asyncio.create_task(queue.take(PROGRESS))
         for _ in range(5):
             await asyncio.sleep(0)
-        await queue.add("also slow", delay_s=50)
+        queue.add("busy", PROGRESS)
         for _ in range(turns):
             await asyncio.sleep(0)
         taking.cancel()
