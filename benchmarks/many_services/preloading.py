@@ -8,6 +8,7 @@ import itertools
 import json
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
+from datetime import timedelta
 
 from benchmarks.simulated_cluster import FACTS, service_document, warehouse_document
 from benchmarks.simulated_controller import DATABASES_OF_ALL, PRELOADED
@@ -19,6 +20,7 @@ from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.objects import deployment_from, service_from, warehouse_from
 from clickhouse_byoc.controller.__main__ import now
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.controller.kubernetes.server_passwords import ServerPasswords
 from clickhouse_byoc.warehouses.admission import MAX_SERVICES
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
 from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
@@ -49,8 +51,11 @@ class Preloader:
         warehouse = warehouse_from(self.create_guarded(warehouse_document(name)))
         members = first_members(warehouse.keeper.replicas, Standing.MEMBER)
         self.kube.create(credentials_manifest(warehouse))
+        self.kube.create(ServerPasswords(kube=self.kube, clock=now).desired_secret(warehouse) or {})
         for document in keeper_manifests(self.deployment, replace(warehouse, recorded=members)):
-            self.create(document, {})
+            self.kube.create(document)
+            if document["kind"] == "StatefulSet":
+                self.create_pods(document, {})
         for number in services:
             asked = service_document(
                 f"s{number}", name, self.replicas, primary=number == services[0]
@@ -61,19 +66,17 @@ class Preloader:
             for _ in range(self.replicas):
                 rid = f"{PRELOADED}{next(self.numbers):05}"
                 files, main = replica_manifests(self.deployment, warehouse, service, rid)
-                main["metadata"]["annotations"] |= notes_of_serving_replica()
                 self.kube.create(files)
-                self.create(main, {names.SERVING_LABEL: "true"})
+                self.create_pods(main, {names.SERVING_LABEL: "true"})
+                main["metadata"]["annotations"] |= notes_of_serving_replica()
+                self.kube.create(main)
 
     def create_guarded(self, document: Document) -> Document:
         document["metadata"]["finalizers"] = [names.FINALIZER]
         return self.kube.create(document)
 
-    def create(self, document: Document, pod_labels: dict[str, str]) -> None:
-        """A StatefulSet gets its claims and ready pods."""
-        self.kube.create(document)
-        if document["kind"] != "StatefulSet":
-            return
+    def create_pods(self, document: Document, pod_labels: dict[str, str]) -> None:
+        """The claims and ready pods of a StatefulSet."""
         template = document["spec"]["template"]
         for name in pod_names(document):
             volumes = list(template["spec"]["volumes"])
@@ -93,7 +96,8 @@ class Preloader:
 
 
 def notes_of_serving_replica() -> dict[str, str]:
-    moment = moment_text(now())
+    """The controller would check databases again that were noted before the pod started."""
+    moment = moment_text(now() + timedelta(seconds=1))
     return {
         names.SERVED_AT: moment,
         names.ADMITTED_AT: moment,

@@ -57,9 +57,17 @@ class Editor:
         replicas = self.seen.get(name)["spec"]["replicas"] + by
         return edit(self.client, name, {"replicas": replicas})
 
+    def has_reacted(self, name: str, generation: int) -> bool:
+        """With too many replicas, one must also have left: that is decided on fresh reads."""
+        status = self.seen.get(name)["status"]
+        serving = sum(replica["serving"] for replica in status["replicas"])
+        return bool(
+            status["observedGeneration"] >= generation and serving <= status["wantedReplicas"]
+        )
+
     def time_reaction(self, name: str, generation: int) -> float:
         begun_s = time.monotonic()
-        while self.seen.get(name)["status"]["observedGeneration"] < generation:
+        while not self.has_reacted(name, generation):
             if time.monotonic() - begun_s > REACTION_TIMEOUT_S:
                 raise SystemExit(f"the controller did not react within {REACTION_TIMEOUT_S} s")
             time.sleep(0.005)
@@ -135,7 +143,7 @@ def report(many: Figures, few: Figures, services: int, idle_s: float) -> None:
     for what, ours, theirs in (
         ("one more replica", many.growth_s, few.growth_s),
         ("the same, right after a restart", many.after_restart_s, few.after_restart_s),
-        ("one replica less, which reads anew", many.shrinking_s, few.shrinking_s),
+        ("one less, until it gets no clients", many.shrinking_s, few.shrinking_s),
     ):
         print(f"  {f'{what} ({len(ours)})':<42}{summary(ours)} {summary(theirs)}")
     print(f"{'start until the first reaction':<44}{many.restart_s:15.1f} {few.restart_s:15.1f}")

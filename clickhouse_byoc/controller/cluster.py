@@ -115,6 +115,13 @@ class Cluster(Protocol):
 
     def services(self, namespace: str) -> Sequence[Service]: ...
 
+    def services_of(self, warehouse: Key) -> Sequence[Service]: ...
+
+    def neighbours(self, service: Service) -> Sequence[Service]:
+        """Those of its warehouse and those that may have its name. All, if it needs a free port of
+        the activator."""
+        ...
+
     def report(self, subject: Service | Warehouse, status: Mapping[str, Any]) -> None: ...
 
     def announce(
@@ -135,7 +142,11 @@ class Cluster(Protocol):
     ) -> WarehouseObservation: ...
 
     def refresh_warehouse_cache(self, warehouse: Warehouse) -> bool:
-        """Like `refresh_cache`, for a warehouse and its services."""
+        """Like `refresh_cache`, for a warehouse and its Keeper."""
+        ...
+
+    def refresh_services(self, namespace: str) -> None:
+        """Lists all of them, because the API server cannot select those of one warehouse."""
         ...
 
     def ensure_credentials(self, warehouse: Warehouse) -> None: ...

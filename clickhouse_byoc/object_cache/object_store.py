@@ -5,11 +5,12 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.names import APP_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
 
-Label = tuple[str, str]
+Term = tuple[str, str]
+"""Name and value of a label or a field."""
 MAX_TOMBSTONES = 10_000
-INDEXED_LABELS = (WAREHOUSE_LABEL, SERVICE_LABEL)
+INDEXED_LABELS = (WAREHOUSE_LABEL, SERVICE_LABEL, APP_LABEL)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -30,8 +31,10 @@ class ObjectStore:
     kind: str
     keep: Callable[[Document], Document]
     """Reduces a document to the fields to cache."""
+    terms: Callable[[Document], Iterable[Term]] = lambda document: ()
+    """Fields by which `look_up` finds a document."""
     documents: dict[str, Document] = field(default_factory=dict)
-    names_by_label: dict[Label, dict[str, None]] = field(default_factory=dict)
+    names_by_term: dict[Term, dict[str, None]] = field(default_factory=dict)
     gone: dict[str, None] = field(default_factory=dict)
     """UIDs of deleted objects, so that late events and responses do not restore them."""
     newest: int = 0
@@ -44,16 +47,20 @@ class ObjectStore:
     def select(self, labels: Mapping[str, str]) -> list[Document]:
         with self.lock:
             sets = [
-                self.names_by_label.get(label, {}) for label in labels.items() if is_indexed(label)
+                self.names_by_term.get(label, {}) for label in labels.items() if is_indexed(label)
             ]
             names = sorted(min(sets, key=len) if sets else self.documents)
             found = [self.documents[name] for name in names]
         return [document for document in found if labels.items() <= labels_of(document).items()]
 
+    def look_up(self, term: Term) -> list[Document]:
+        with self.lock:
+            return [self.documents[name] for name in sorted(self.names_by_term.get(term, ()))]
+
     def record_write(self, document: Document) -> Change | None:
         """Store the API server's response to one of our writes."""
         with self.lock:
-            return self.put(self.keep(document), "MODIFIED")
+            return self.put_if_new(document, "MODIFIED")
 
     def record_deletion(self, name: str) -> Change | None:
         """We deleted the object, so earlier events must not restore it."""
@@ -69,7 +76,7 @@ class ObjectStore:
         with self.lock:
             uid, name = uid_of(document), document["metadata"]["name"]
             if event != "DELETED":
-                return self.put(self.keep(document), event)
+                return self.put_if_new(document, event)
             self.mark_deleted(uid)
             current = self.documents.get(name)
             if current is None or uid_of(current) != uid:
@@ -101,6 +108,13 @@ class ObjectStore:
             for document in self.documents.values():
                 document["metadata"]["resourceVersion"] = "0"
 
+    def put_if_new(self, document: Document, event: str) -> Change | None:
+        """Reducing a document takes time, and most that are read again have not changed."""
+        current = self.documents.get(document["metadata"]["name"])
+        if current is not None and version_of(document) <= version_of(current):
+            return None
+        return self.put(self.keep(document), event)
+
     def put(self, document: Document, event: str) -> Change | None:
         name = document["metadata"]["name"]
         self.newest = max(self.newest, version_of(document))
@@ -112,8 +126,8 @@ class ObjectStore:
                 return None
             self.drop(name)
         self.documents[name] = document
-        for label in filter(is_indexed, labels_of(document).items()):
-            self.names_by_label.setdefault(label, {})[name] = None
+        for term in self.indexed_terms(document):
+            self.names_by_term.setdefault(term, {})[name] = None
         return Change(kind=self.kind, event=event, document=document)
 
     def mark_deleted(self, uid: str) -> None:
@@ -123,15 +137,18 @@ class ObjectStore:
 
     def drop(self, name: str) -> Document | None:
         document = self.documents.pop(name, None)
-        for label in filter(is_indexed, labels_of(document).items() if document else ()):
-            names = self.names_by_label[label]
+        for term in self.indexed_terms(document) if document else ():
+            names = self.names_by_term[term]
             del names[name]
             if not names:
-                del self.names_by_label[label]
+                del self.names_by_term[term]
         return document
 
+    def indexed_terms(self, document: Document) -> set[Term]:
+        return {*filter(is_indexed, labels_of(document).items()), *self.terms(document)}
 
-def is_indexed(label: Label) -> bool:
+
+def is_indexed(label: Term) -> bool:
     return label[0] in INDEXED_LABELS
 
 

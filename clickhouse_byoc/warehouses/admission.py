@@ -49,7 +49,8 @@ def admit(
     deployment: Deployment,
     neighbours: Sequence[Service],
 ) -> Verdict:
-    """`neighbours` are all services of the namespace and may include this one."""
+    """`neighbours` are at least the services of `warehouses_of_namesakes`, and may include this
+    one."""
     if warehouse is None:
         return refuse(
             Refusal.NO_WAREHOUSE,
@@ -135,6 +136,12 @@ def admit_stop(service: Service, siblings: Sequence[Service]) -> Verdict:
 
 def is_older(other: Service, service: Service) -> bool:
     return (other.created_at, other.name) < (service.created_at, service.name)
+
+
+def warehouses_of_namesakes(service: Service) -> list[str]:
+    """Names of all warehouses in which `find_namesake` can find one, including its own."""
+    words = service.peers_name.split("-")
+    return ["-".join(words[:count]) for count in range(1, len(words))]
 
 
 def find_namesake(service: Service, neighbours: Sequence[Service]) -> Service | None:

@@ -11,7 +11,7 @@ from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.restore import Restore
 from clickhouse_byoc.controller.backups.metrics import BackupMetrics
-from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.controller.cluster import Key, Login, Peer
 from clickhouse_byoc.warehouses.backups.completeness import LeftOut
 from clickhouse_byoc.warehouses.backups.decision import Progress, Sleeping
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
@@ -24,6 +24,8 @@ class BackupObjects(Protocol):
     """Backup objects in the Kubernetes API."""
 
     def backups(self, namespace: str) -> Sequence[Backup]: ...
+
+    def backups_of(self, warehouse: Key) -> Sequence[Backup]: ...
 
     def create(self, warehouse: str, namespace: str, due: datetime) -> None: ...
 

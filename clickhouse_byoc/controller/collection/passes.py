@@ -23,7 +23,7 @@ from clickhouse_byoc.contract.storage import (
     recorded_storage,
     storage_document,
 )
-from clickhouse_byoc.controller.cluster import Cluster
+from clickhouse_byoc.controller.cluster import Cluster, Key
 from clickhouse_byoc.controller.collection.observation import (
     WarehouseObjects,
     hold_of,
@@ -122,8 +122,7 @@ class Passes:
         return plan_pass(status, state, now), pods
 
     def services(self, warehouse: Warehouse) -> list[str]:
-        everyone = self.cluster.services(self.namespace)
-        return [each.name for each in everyone if each.warehouse == warehouse.name]
+        return [each.name for each in self.cluster.services_of(Key(self.namespace, warehouse.name))]
 
     def refresh(self, warehouse: Warehouse) -> None:
         """Services before claims: if a seed is seen closed, its replica's claim is seen too."""

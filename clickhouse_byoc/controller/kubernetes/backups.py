@@ -15,8 +15,11 @@ from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import FINALIZER, WAKE
 from clickhouse_byoc.contract.restore import RestorePhase
 from clickhouse_byoc.controller.backups.interfaces import RefusedError
+from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.client import BACKUP, SERVICE, WAREHOUSE, KubeClient
 from clickhouse_byoc.controller.kubernetes.events import event_document
+from clickhouse_byoc.controller.kubernetes.indexes import in_restore_phase, of_warehouse
+from clickhouse_byoc.controller.kubernetes.parsed_objects import ParsedObjects
 from clickhouse_byoc.warehouses.backups.decision import Sleeping
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
 from clickhouse_byoc.warehouses.backups.isolation_record import (
@@ -40,9 +43,14 @@ class KubeBackups:
         self.kube = kube
         self.clock = clock
         self.scheme = scheme
+        self.parse = ParsedObjects(backup_from)
 
     def backups(self, namespace: str) -> Sequence[Backup]:
-        return [backup_from(found) for found in self.kube.list(BACKUP, namespace, {})]
+        return [self.parse(found) for found in self.kube.list(BACKUP, namespace, {})]
+
+    def backups_of(self, warehouse: Key) -> Sequence[Backup]:
+        found = self.kube.look_up(BACKUP, warehouse.namespace, of_warehouse(warehouse.name))
+        return [self.parse(each) for each in found]
 
     def create(self, warehouse: str, namespace: str, due: datetime) -> None:
         self.kube.create(scheduled_backup(warehouse, namespace, due))
@@ -78,12 +86,12 @@ class KubeBackups:
         self.kube.create(document)
 
     def backups_in_use(self, namespace: str) -> Collection[str]:
-        found = set()
-        for document in self.kube.list(WAREHOUSE, namespace, {}):
-            restore = (document.get("status") or {}).get("restore") or {}
-            if restore.get("phase") in ACTIVE_RESTORE_PHASES and restore.get("backup"):
-                found.add(restore["backup"])
-        return found
+        return {
+            name
+            for phase in ACTIVE_RESTORE_PHASES
+            for each in self.kube.look_up(WAREHOUSE, namespace, in_restore_phase(phase.value))
+            if (name := each["status"]["restore"].get("backup"))
+        }
 
     def secret(self, namespace: str, name: str) -> Mapping[str, str]:
         found = self.kube.find("Secret", namespace, name)

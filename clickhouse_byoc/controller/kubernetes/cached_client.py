@@ -24,8 +24,9 @@ from clickhouse_byoc.controller.kubernetes.client import (
     kind_of,
     url_of,
 )
+from clickhouse_byoc.controller.kubernetes.indexes import terms_of
 from clickhouse_byoc.object_cache.informer import READ_TIMEOUT, ChangeListener, Informer, Scope
-from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
+from clickhouse_byoc.object_cache.object_store import Change, ObjectStore, Term
 
 DATA_KINDS = (WAREHOUSE, SERVICE, BACKUP)
 ACCESS_KINDS = (ACCESS_REQUEST, ACCESS_POLICY)
@@ -73,7 +74,8 @@ class CachedKube(KubeClient):
 
     def informer(self, scope: Scope) -> Informer:
         place = (scope.kind, scope.namespace)
-        store = ObjectStore(kind=scope.kind, keep=TRIM_BY_KIND.get(scope.kind, keep_all))
+        keep = TRIM_BY_KIND.get(scope.kind, keep_all)
+        store = ObjectStore(kind=scope.kind, keep=keep, terms=terms_of)
         self.stores[place] = store
         if scope.name:
             self.named[place] = frozenset({scope.name})
@@ -147,6 +149,12 @@ class CachedKube(KubeClient):
         if store is None:
             return super().list(kind, namespace, labels)
         return self.require_fresh(place, store).select(labels)
+
+    def look_up(self, kind: str, namespace: str, term: Term) -> Sequence[Document]:
+        store = self.stores.get((kind, namespace))
+        if store is None:
+            return super().look_up(kind, namespace, term)
+        return self.require_fresh((kind, namespace), store).look_up(term)
 
     def refresh_cache(self, kind: str, namespace: str, labels: Mapping[str, str]) -> bool:
         store = self.stores[kind, namespace]

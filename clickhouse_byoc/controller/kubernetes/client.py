@@ -17,6 +17,8 @@ from lightkube.types import CascadeType, PatchType
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import GROUP, MANAGER, VERSION
+from clickhouse_byoc.controller.kubernetes.indexes import terms_of
+from clickhouse_byoc.object_cache.object_store import Term
 
 Resource = type[GenericNamespacedResource]
 
@@ -92,6 +94,10 @@ class KubeClient:
         with translate_errors(f"list {kind} in {namespace}"):
             found = self.client.list(RESOURCES[kind], namespace=namespace, labels=dict(labels))
             return [dict(item) for item in found]
+
+    def look_up(self, kind: str, namespace: str, term: Term) -> Sequence[Document]:
+        """For our own kinds. A cache answers without reading the other objects."""
+        return [each for each in self.list(kind, namespace, {}) if term in terms_of(each)]
 
     def stream(self, kind: str, namespace: str) -> Iterator[Document]:
         """Reads page by page, so memory does not grow with the number of objects."""

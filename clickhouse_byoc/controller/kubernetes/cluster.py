@@ -8,6 +8,7 @@ from typing import Any
 
 from clickhouse_byoc.collector.manifests import collector_selector
 from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Deployment, Retention, Service, Warehouse
 from clickhouse_byoc.contract.names import (
     FACTS,
@@ -38,6 +39,7 @@ from clickhouse_byoc.controller.kubernetes.client import (
 from clickhouse_byoc.controller.kubernetes.database_catalog import read_catalog, record_changes
 from clickhouse_byoc.controller.kubernetes.earlier_replicas import record_requests
 from clickhouse_byoc.controller.kubernetes.events import event_document
+from clickhouse_byoc.controller.kubernetes.indexes import of_warehouse, with_activator_port
 from clickhouse_byoc.controller.kubernetes.keeper_documents import is_rolling, members_from
 from clickhouse_byoc.controller.kubernetes.operator_login import operator_login
 from clickhouse_byoc.controller.kubernetes.parsed_objects import ParsedObjects
@@ -45,9 +47,11 @@ from clickhouse_byoc.controller.kubernetes.replica_documents import pod_phase, r
 from clickhouse_byoc.controller.kubernetes.replica_settings import ReplicaSettings
 from clickhouse_byoc.controller.kubernetes.seeds import KubeSeeds
 from clickhouse_byoc.controller.kubernetes.server_passwords import ServerPasswords
+from clickhouse_byoc.controller.last_results import LastResults
 from clickhouse_byoc.scaling.database_catalog import Catalog
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, PodPhase
 from clickhouse_byoc.scaling.seeds import SeedRecord
+from clickhouse_byoc.warehouses.admission import warehouses_of_namesakes
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
 from clickhouse_byoc.warehouses.lifecycle.status import Reported, reported_from
 from clickhouse_byoc.warehouses.manifests.data_keys import (
@@ -82,6 +86,9 @@ class KubernetesCluster:
         self.server_cloud = server_cloud
         self.cloud = cloud
         self.parse_service = ParsedObjects(service_from)
+        self.parse_warehouse = ParsedObjects(warehouse_from)
+        self.parse_deployment = ParsedObjects(self.deployment_in)
+        self.keeper_manifests = LastResults(keeper_manifests)
         self.awaited_nodes = AwaitedNodes(kube, clock)
         self.passwords = ServerPasswords(kube=kube, clock=clock)
         self.seeds = KubeSeeds(kube, clock)
@@ -89,7 +96,10 @@ class KubernetesCluster:
 
     def deployment(self) -> Deployment:
         found = self.kube.find("ConfigMap", SYSTEM_NAMESPACE, FACTS)
-        facts: Mapping[str, str] = (found or {}).get("data") or {}
+        return self.parse_deployment(found) if found else self.deployment_in({})
+
+    def deployment_in(self, document: Document) -> Deployment:
+        facts: Mapping[str, str] = document.get("data") or {}
         named = facts.get("cloud", self.cloud)
         if self.cloud and named != self.cloud:
             raise ClusterError(
@@ -100,14 +110,30 @@ class KubernetesCluster:
 
     def warehouse(self, key: Key) -> tuple[Warehouse, Reported] | None:
         found = self.kube.find(WAREHOUSE, key.namespace, key.name)
-        return (warehouse_from(found), reported_from(found.get("status") or {})) if found else None
+        return (self.parse_warehouse(found), reported_in(found)) if found else None
 
     def service(self, key: Key) -> tuple[Service, Reported] | None:
         found = self.kube.find(SERVICE, key.namespace, key.name)
-        return (service_from(found), reported_from(found.get("status") or {})) if found else None
+        return (self.parse_service(found), reported_in(found)) if found else None
 
     def services(self, namespace: str) -> Sequence[Service]:
         return [self.parse_service(found) for found in self.kube.list(SERVICE, namespace, {})]
+
+    def services_of(self, warehouse: Key) -> Sequence[Service]:
+        found = self.kube.look_up(SERVICE, warehouse.namespace, of_warehouse(warehouse.name))
+        return [self.parse_service(each) for each in found]
+
+    def neighbours(self, service: Service) -> Sequence[Service]:
+        namespace, port = service.namespace, service.activator_port
+        if port is None:
+            needs_port = service.idle.enabled
+        else:
+            holders = self.kube.look_up(SERVICE, namespace, with_activator_port(port))
+            needs_port = any(each["metadata"]["name"] != service.name for each in holders)
+        if needs_port:
+            return self.services(namespace)
+        warehouses = (Key(namespace, name) for name in warehouses_of_namesakes(service))
+        return [each for warehouse in warehouses for each in self.services_of(warehouse)]
 
     def report(self, subject: Service | Warehouse, status: Mapping[str, Any]) -> None:
         self.kube.patch_status(kind_of(subject), subject.namespace, subject.name, dict(status))
@@ -157,7 +183,7 @@ class KubernetesCluster:
         selector, name = keeper_selector(warehouse), warehouse.keeper_name
         pods = self.kube.list("Pod", namespace, selector)
         claims = self.kube.list("PersistentVolumeClaim", namespace, selector)
-        documents = keeper_manifests(deployment, warehouse)
+        documents = self.keeper_manifests.of(warehouse.uid, deployment, warehouse)
         return WarehouseObservation(
             members=members_from(name, pods, claims),
             rolling=is_rolling(self.kube.find("StatefulSet", namespace, name)),
@@ -171,9 +197,13 @@ class KubernetesCluster:
     def refresh_warehouse_cache(self, warehouse: Warehouse) -> bool:
         namespace = warehouse.namespace
         self.kube.refresh_object(WAREHOUSE, namespace, warehouse.name)
-        for kind in ("Pod", "PersistentVolumeClaim"):
-            self.kube.refresh_cache(kind, namespace, keeper_selector(warehouse))
-        return self.kube.refresh_cache(SERVICE, namespace, {})
+        self.kube.refresh_cache("Pod", namespace, keeper_selector(warehouse))
+        return self.kube.refresh_cache(
+            "PersistentVolumeClaim", namespace, keeper_selector(warehouse)
+        )
+
+    def refresh_services(self, namespace: str) -> None:
+        self.kube.refresh_cache(SERVICE, namespace, {})
 
     def ensure_credentials(self, warehouse: Warehouse) -> None:
         self.kube.create(credentials_manifest(warehouse))
@@ -260,16 +290,14 @@ class KubernetesCluster:
         return [self.seeds.with_packer(service, one) for one in replicas]
 
     def refresh_cache(self, service: Service) -> bool:
-        namespace, siblings = service.namespace, self.services(service.namespace)
-        of_warehouse = {WAREHOUSE_LABEL: service.warehouse}
-        if not self.kube.refresh_cache("Pod", namespace, of_warehouse):
+        namespace = service.namespace
+        if not self.kube.refresh_cache("Pod", namespace, {WAREHOUSE_LABEL: service.warehouse}):
             return False
         for kind in REPLICA_KINDS:
             self.kube.refresh_cache(kind, namespace, service_selector(service))
         self.kube.refresh_object(WAREHOUSE, namespace, service.warehouse)
-        for sibling in siblings:
-            if sibling.warehouse == service.warehouse:
-                self.kube.refresh_object(SERVICE, namespace, sibling.name)
+        for sibling in self.services_of(Key(namespace, service.warehouse)):
+            self.kube.refresh_object(SERVICE, namespace, sibling.name)
         return True
 
     def peers(self, services: Sequence[Service]) -> Sequence[Peer]:
@@ -345,6 +373,10 @@ def peer_from(pod: Mapping[str, Any], services: Mapping[str, Service]) -> Peer:
         read_only=services[labels[SERVICE_LABEL]].read_only,
         image=pod["spec"]["containers"][0]["image"],
     )
+
+
+def reported_in(document: Document) -> Reported:
+    return reported_from(document.get("status") or {})
 
 
 def kind_of(subject: Service | Warehouse) -> str:

@@ -11,8 +11,7 @@ MAX_CACHE_ENTRIES = 20_000
 
 
 class ParsedObjects(Generic[T]):
-    """A pass over one service reads all objects in the namespace, and most of them have not
-    changed.
+    """Most passes read objects that have not changed since the last one.
 
     Comparison is by identity, because the cluster cache returns the same document until it changes.
     """

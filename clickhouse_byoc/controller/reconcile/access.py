@@ -157,7 +157,7 @@ def database_of(warehouse: Warehouse, world: World) -> Database:
     login = world.cluster.login(warehouse)
     if login is None:
         raise AccessError(f"warehouse {warehouse.name} has no password yet")
-    services = [s for s in world.cluster.services(NAMESPACE) if s.warehouse == warehouse.name]
+    services = world.cluster.services_of(Key(NAMESPACE, warehouse.name))
     peers = sorted(world.cluster.peers(services), key=lambda peer: (peer.read_only, peer.rid))
     running = [
         Peer(rid=one.seen.rid, service=service.name, address=one.address)

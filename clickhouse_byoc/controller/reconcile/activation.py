@@ -7,6 +7,7 @@ import structlog
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.restore import RestorePhase
 from clickhouse_byoc.controller.backups.interfaces import RefusedError
+from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.reconcile.restore import report
 from clickhouse_byoc.controller.reconcile.service import World
 
@@ -45,8 +46,8 @@ def activate(warehouse: Warehouse, world: World) -> None:
     isolated = tools.objects.isolated_objects(warehouse)
     if isolated is None:
         raise RefusedError("the Secret with the definitions was deleted: restore the backup again")
-    services = cluster.services(warehouse.namespace)
-    peers = cluster.peers([s for s in services if s.warehouse == warehouse.name and s.is_primary])
+    services = cluster.services_of(Key(warehouse.namespace, warehouse.name))
+    peers = cluster.peers([s for s in services if s.is_primary])
     login = cluster.login(warehouse)
     if login is None or not peers:
         raise RefusedError("no replica of the primary is serving: start or wake it first")

@@ -77,7 +77,7 @@ def reconcile_backups(key: Key, world: World) -> timedelta | None:
     """`key` is the name of a warehouse. Its backups outlive it, so it may be gone."""
     tools = world.backups
     found = world.cluster.warehouse(key)
-    backups = tuple(b for b in tools.objects.backups(key.namespace) if b.warehouse == key.name)
+    backups = tuple(tools.objects.backups_of(key))
     if found is None and not backups:
         tools.metrics.forget(key.name)
         return None
@@ -114,7 +114,7 @@ def observe_backups(
     cluster = world.cluster
     warehouse, reported = found if found else (None, None)
     there = warehouse if warehouse is not None and not warehouse.deleting else None
-    siblings = [s for s in cluster.services(key.namespace) if s.warehouse == key.name]
+    siblings = cluster.services_of(key)
     primary = next((s for s in siblings if s.is_primary), None)
     observed = {one.seen.rid: one for one in cluster.observe(primary)} if primary else {}
     login = cluster.login(there) if there else None

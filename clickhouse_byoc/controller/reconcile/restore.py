@@ -79,7 +79,7 @@ def reconcile_restore(warehouse: Warehouse, world: World) -> timedelta:
 def observe_restore(warehouse: Warehouse, world: World) -> RestoreView:
     cluster = world.cluster
     backups = world.backups.objects.backups(warehouse.namespace)
-    services = [s for s in cluster.services(warehouse.namespace) if s.warehouse == warehouse.name]
+    services = cluster.services_of(Key(warehouse.namespace, warehouse.name))
     primary = next((s for s in services if s.is_primary and not s.deleting), None)
     login = cluster.login(warehouse)
     restore = warehouse.restore or Restore()

@@ -14,6 +14,7 @@ from clickhouse_byoc.controller.backups.interfaces import BackupTools
 from clickhouse_byoc.controller.clickhouse.activity import IdleChecker
 from clickhouse_byoc.controller.cluster import Cluster, Databases, Key, Login, Peer
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
+from clickhouse_byoc.controller.last_results import LastResults
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.controller.reconcile.journal import Journal
 from clickhouse_byoc.controller.reconcile.keeper.reports import HttpKeeperReports, KeeperReports
@@ -84,6 +85,9 @@ class World:
     """None where no Keeper runs."""
     limits: Limits = field(default_factory=Limits)
     ask: MapFunction = map_sequentially
+    wanted_replicas: LastResults[[Deployment, Warehouse | None, Service], WantedReplicas] = field(
+        default_factory=lambda: LastResults(desired_replicas)
+    )
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -158,7 +162,7 @@ def observe_service(
 ) -> ServicePass:
     cluster = world.cluster
     deployment = cluster.deployment()
-    neighbours = cluster.services(service.namespace)
+    neighbours = cluster.neighbours(service)
     siblings = [s for s in neighbours if s.warehouse == service.warehouse]
     found = cluster.warehouse(Key(service.namespace, service.warehouse))
     warehouse = found[0] if found else None
@@ -202,7 +206,7 @@ def observe_service(
         primary_serves=any(peer.service in primaries for peer in survivors),
     )
     existing = ObservedReplicas(
-        wanted=desired_replicas(deployment, warehouse, service),
+        wanted=world.wanted_replicas.of(service.uid, deployment, warehouse, service),
         replicas=tuple(replicas),
         op=reported.op,
         limits=world.limits,

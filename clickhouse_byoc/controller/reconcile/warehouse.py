@@ -62,6 +62,8 @@ def reconcile_warehouse(key: Key, world: World) -> timedelta | None:
             if found is None:
                 return None
             warehouse, reported = found
+            if warehouse.deleting or wants_recovery(warehouse):  # members do not depend on services
+                world.cluster.refresh_services(key.namespace)
             view = observe_warehouse(warehouse, world)
         view = with_keeper_data(view, world)
         report(view, reported, world)
@@ -105,8 +107,7 @@ def observe_warehouse(recorded: Warehouse, world: World) -> WarehousePass:
     upgrade = next_images(deployment, recorded, now)
     images = images_during_change(recorded, upgrade.images)
     warehouse = with_members(replace(recorded, images=images), cluster)
-    everyone = cluster.services(recorded.namespace)
-    services = [s for s in everyone if s.warehouse == recorded.name]
+    services = list(cluster.services_of(Key(recorded.namespace, recorded.name)))
     observed = cluster.observe_warehouse(deployment, warehouse)
     members = member_step(warehouse, observed, world)
     keyring = observe_keys(warehouse, deployment, cluster, world.data_keys)
@@ -151,6 +152,7 @@ def current_warehouse(key: Key, world: World) -> tuple[Warehouse, Reported] | No
     if found is None or not found[0].deleting:
         return found
     world.cluster.refresh_warehouse_cache(found[0])
+    world.cluster.refresh_services(key.namespace)
     return world.cluster.warehouse(key)
 
 

@@ -12,10 +12,17 @@ from prometheus_client import CollectorRegistry
 from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
 from clickhouse_byoc.controller.__main__ import now
 from clickhouse_byoc.controller.kubernetes.cached_client import MAX_STALENESS, CachedKube, scopes
-from clickhouse_byoc.controller.kubernetes.client import KubeClient, KubeConflictError, KubeError
+from clickhouse_byoc.controller.kubernetes.client import (
+    SERVICE,
+    KubeClient,
+    KubeConflictError,
+    KubeError,
+)
+from clickhouse_byoc.controller.kubernetes.indexes import of_warehouse
 from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
 from clickhouse_byoc.object_cache.informer import hang_up
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
+from tests.control.warehouses.documents import PRIMARY
 from tests.waiting import wait_for
 
 pytestmark = pytest.mark.cluster
@@ -60,6 +67,21 @@ def test_writes_are_read_back_at_once_and_without_asking(
         assert cached.find("ConfigMap", "byoc-system", "deployment")["data"]["deployment"] == "test"
     cached.delete("ConfigMap", "clickhouse", "cache-a")
     assert cached.find("ConfigMap", "clickhouse", "cache-a") is None
+
+
+def test_services_are_looked_up_without_reading_the_others(
+    cached: CachedKube, kube: KubeClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    cached.create(PRIMARY)
+    try:
+        monkeypatch.delattr(ObjectStore, "select")
+        for client in (cached, kube):
+            [found] = client.look_up(SERVICE, "clickhouse", of_warehouse("lake"))
+            assert found["metadata"]["name"] == "main"
+            assert not client.look_up(SERVICE, "clickhouse", of_warehouse("pond"))
+    finally:
+        monkeypatch.undo()
+        kube.delete(SERVICE, "clickhouse", "main")
 
 
 def test_what_others_write_is_heard_and_told(cached: CachedKube, kube: KubeClient) -> None:

@@ -115,3 +115,29 @@ def test_little_is_remembered_of_what_is_many() -> None:
     running = document("p", 1) | {"spec": {"nodeName": "n1", "containers": []}, "status": {"a": 1}}
     assert trim_pod(running)["spec"] == {"nodeName": "n1", "containers": []}
     assert trim_pod(running)["status"] == {"a": 1}
+
+
+def test_the_index_of_fields_follows_changes_and_deletions() -> None:
+    made = ObjectStore(kind="Pod", keep=keep_all, terms=lambda each: [("node", each["node"])])
+    for name in "ab":
+        made.apply_event("ADDED", document(name, 1) | {"node": "old"})
+    moved = document("a", 2) | {"node": "new"}
+    made.apply_event("MODIFIED", moved)
+    assert made.look_up(("node", "old")) == [made.get("b")]
+    assert made.look_up(("node", "new")) == [made.get("a")]
+    made.apply_event("DELETED", moved)
+    assert list(made.names_by_term) == [("node", "old")]
+
+
+def test_a_document_that_is_read_again_is_not_reduced_again() -> None:
+    reduced: list[dict[str, Any]] = []
+
+    def keep(found: dict[str, Any]) -> dict[str, Any]:
+        reduced.append(found)
+        return found
+
+    made = ObjectStore(kind="Pod", keep=keep)
+    made.record_write(document("a", 2))
+    made.apply_event("MODIFIED", document("a", 2))
+    made.record_write(document("a", 2))
+    assert len(reduced) == 1

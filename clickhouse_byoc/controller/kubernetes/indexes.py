@@ -1,0 +1,32 @@
+"""Values by which passes find the few objects that concern them among all of a kind."""
+
+from collections.abc import Iterator
+
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.outline import warehouse_name_of
+from clickhouse_byoc.object_cache.object_store import Term
+
+
+def of_warehouse(name: str) -> Term:
+    """Services and backups."""
+    return ("spec.warehouse", name)
+
+
+def with_activator_port(port: int) -> Term:
+    """Services."""
+    return ("status.idle.port", str(port))
+
+
+def in_restore_phase(phase: str) -> Term:
+    """Warehouses."""
+    return ("status.restore.phase", phase)
+
+
+def terms_of(document: ReadOnlyDocument) -> Iterator[Term]:
+    status = document.get("status") or {}
+    if warehouse := warehouse_name_of(document):
+        yield of_warehouse(warehouse)
+    if (port := (status.get("idle") or {}).get("port")) is not None:
+        yield with_activator_port(port)
+    if phase := (status.get("restore") or {}).get("phase"):
+        yield in_restore_phase(phase)
