@@ -53,6 +53,7 @@ def upgrade(
     """Change the version, release channel or maintenance window, without downtime."""
     from clickhouse_byoc.cli.connection import warehouses_of
     from clickhouse_byoc.cli.waiting import progress_lines
+    from clickhouse_byoc.operations.services.estimates import describe_upgrade_duration
     from clickhouse_byoc.operations.warehouses.upgrade import (
         describe,
         requested_change,
@@ -62,6 +63,8 @@ def upgrade(
 
     change = requested_change(to=to, follow=follow, channel=channel, window=window, now=now)
     warehouses = warehouses_of(stack, namespace)
+    if to and (duration := describe_upgrade_duration(warehouses.document(name), to)):
+        say(duration)
     warehouses.change(name, change)
     if wait:
         limit = timedelta(minutes=timeout) if timeout else None

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.model import Service
-from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.objects import requested_warehouse, service_from
 from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.backups.view import format_bytes
@@ -20,9 +20,19 @@ from clickhouse_byoc.operations.services.changes import (
 from clickhouse_byoc.operations.services.copy_progress import rough_duration
 from clickhouse_byoc.operations.services.scaling import scaling_patch
 from clickhouse_byoc.operations.services.services import Services
-from clickhouse_byoc.scaling.estimates import Estimate, Method, needs_new_replicas
+from clickhouse_byoc.scaling.estimates import (
+    Estimate,
+    Method,
+    estimate_new_replicas,
+    needs_new_replicas,
+)
 from clickhouse_byoc.scaling.slow_changes import is_slow
-from clickhouse_byoc.warehouses.lifecycle.data_status import Outlook, outlook_for
+from clickhouse_byoc.warehouses.lifecycle.data_status import (
+    Outlook,
+    data_from,
+    outlook_for,
+    shares_data,
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,6 +72,19 @@ def duration_of_restart(services: Services, name: str) -> Duration | None:
 def duration_of_creation(services: Services, new: NewService) -> Duration | None:
     service = services.draft(new)
     return duration_of_new_replicas(service_from(service), find_warehouse(services, service))
+
+
+def describe_upgrade_duration(warehouse: ReadOnlyDocument, version: str) -> str:
+    """Empty if the version stays or the data has not been measured. The controller decides about
+    a seed only when it creates the replicas, so this is the time of a copy."""
+    status = warehouse.get("status") or {}
+    data = data_from(status)
+    if data is None or status.get("version") == version:
+        return ""
+    spec = requested_warehouse(warehouse)
+    method = Method.SHARE if shares_data(spec) else Method.COPY
+    subject = "Unless they are seeded, new replicas" if spec.seeding else "New replicas"
+    return f"{subject} take {describe_estimate(estimate_new_replicas(data, method))}."
 
 
 def find_warehouse(services: Services, service: ReadOnlyDocument) -> ReadOnlyDocument | None:

@@ -10,6 +10,7 @@ from clickhouse_byoc.controller.autoscaler.data_survey import DataSurvey
 from clickhouse_byoc.operations.services.changes import apply_patch
 from clickhouse_byoc.operations.services.estimates import (
     Duration,
+    describe_upgrade_duration,
     duration_of_change,
     duration_of_new_replicas,
 )
@@ -74,6 +75,14 @@ def test_an_untested_release_copies_although_seeding_is_on(lake: Stage) -> None:
     survey(lake)
     assert duration(lake).method == "copy"
     assert "cannot be seeded: seeding is not tested from version 26.9" in duration(lake).advice
+
+
+def test_an_upgrade_is_estimated_as_a_copy(lake: Stage) -> None:
+    survey(lake)
+    assert describe_upgrade_duration(documents(lake)[1], "26.9") == ""
+    lake.kube.person_edits("Warehouse", "lake", {"seeding": True})
+    text = describe_upgrade_duration(documents(lake)[1], "26.10")
+    assert text.startswith("Unless they are seeded, new replicas take about 14 h 36 min")
 
 
 def test_first_replicas_show_no_speed(lake: Stage) -> None:

@@ -67,7 +67,9 @@ def copy(warehouse: Mapping[str, Server]) -> Iterator[Copy]:
 
 
 def test_a_part_that_is_still_arriving_is_progress(copy: Copy) -> None:
-    missing = copy.measure().last.missing
+    first = copy.measure().last
+    assert (first.source.parts, first.own.parts) == (1, 0)
+    missing = first.missing
     assert (missing.tables, missing.bytes // MB) == (2, 40)
     DATABASES.join(LOGIN, LAKE, peer(copy.new), [peer(copy.source)])
     copy.progress = None
