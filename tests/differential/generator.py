@@ -31,7 +31,7 @@ from tests.differential.script import (
 )
 
 T = TypeVar("T")
-COMPARE = Event(action=Action.COMPARE)
+COMPARE, SWEEP = Event(action=Action.COMPARE), Event(action=Action.SWEEP)
 SUITE_SEED = 13
 EXAMPLES = 4
 """The last one is used, because the first examples of Hypothesis are minimal."""
@@ -132,16 +132,17 @@ def example(strategy: st.SearchStrategy[T], number: int) -> T:
 
 @st.composite
 def plans(draw: st.DrawFn, mode: Mode) -> list[Round]:
-    rounds = [Round(events=(COMPARE,))]
+    """The secondary is seeded first, so that all later changes meet shared objects."""
+    rounds = [Round(events=(Event(action=Action.RESTART, argument="reports"), COMPARE))]
     for action in draw(st.permutations(mode.actions)):
         rounds += rounds_of(action, draw)
-    return [*rounds, Round(events=(COMPARE,))]
+    return [*rounds, Round(events=(SWEEP, COMPARE))]
 
 
 def rounds_of(action: Action, draw: st.DrawFn) -> list[Round]:
     if action is Action.SLEEP:
-        wake = Event(action=Action.WAKE)
-        return [Round(events=(COMPARE, Event(action=action))), Round(events=(wake, COMPARE))]
+        sleep, wake = Event(action=action), Event(action=Action.WAKE)
+        return [Round(events=(COMPARE, sleep, SWEEP)), Round(events=(wake, COMPARE))]
     kill = Event(action=Action.KILL_CONTROLLER, argument=str(draw(st.integers(1, 30))))
     arguments = {Action.RESTART: ["primary"], Action.RESIZE: ["3", "3", "5"], Action.BACKUP: [""]}
     event = Event(action=action, argument=draw(st.sampled_from(arguments[action])))
@@ -150,7 +151,7 @@ def rounds_of(action: Action, draw: st.DrawFn) -> list[Round]:
         back = Event(action=action, argument="2")
         return [
             Round(events=events),
-            Round(events=(COMPARE, back, COMPARE), during_replacement=True),
+            Round(events=(COMPARE, back, COMPARE, SWEEP), during_replacement=True),
         ]
     return [Round(events=(*events, COMPARE))]
 

@@ -34,7 +34,7 @@ class Run:
     plain: Connection
     say: Callable[[str], None]
     clients: dict[str, Client] = field(default_factory=dict)
-    kept: int = 0
+    own_counts: Counter[str] = field(default_factory=Counter)
     held: list[str] = field(default_factory=list)
     general: list[Difference] = field(default_factory=list)
 
@@ -45,8 +45,7 @@ class Run:
 
     @property
     def counts(self) -> Counter[str]:
-        kept = Counter({f"refused: {KEPT_REPLICA}": self.kept})
-        return sum((client.counts for client in self.clients.values()), kept)
+        return sum((client.counts for client in self.clients.values()), self.own_counts)
 
     def play(self, steps: Sequence[Step]) -> None:
         groups = itertools.groupby(enumerate(steps), lambda each: getattr(each[1], "action", None))
@@ -130,12 +129,23 @@ class Run:
                 self.warehouse.kill_controller(int(event.argument))
             case Action.BACKUP:
                 self.back_up_and_restore(place)
+            case Action.SWEEP:
+                self.sweep(place)
             case Action.COMPARE:
                 try:
                     self.settle()
                 finally:
                     for client in self.compare(place, "the warehouse differs", self.serving):
                         client.ended = True
+
+    def sweep(self, place: int) -> None:
+        report = self.warehouse.sweep()
+        for condition in self.warehouse.seeded():
+            self.say(f"  {condition['message']}")
+            self.own_counts["sweeps of seeded services"] += condition["status"] == "True"
+        self.own_counts["objects swept"] += report.sweep.objects if report.sweep else 0
+        if report.missing_objects:
+            self.report(place, "objects are missing", ", ".join(report.missing_examples))
 
     def settle(self) -> None:
         self.release(unless_before=lambda: not self.warehouse.unsettled())
@@ -154,7 +164,7 @@ class Run:
 
     def attach(self, rid: str, sql: str) -> None:
         """The script's own ATTACH then has the same effect on both sides: none."""
-        self.kept += 1
+        self.own_counts[f"refused: {KEPT_REPLICA}"] += 1
         self.plain.ask(sql)
         for name, replica in self.warehouse.replicas(serving_only=False).items():
             if rid in name.split():

@@ -38,6 +38,8 @@ class Action(StrEnum):
     """Now, and once more after this number of changes."""
     BACKUP = "backup"
     """Also restores the backup, and compares the copy."""
+    SWEEP = "sweep"
+    """The collector deletes the garbage, and the replicas empty their caches."""
     COMPARE = "compare"
     """Every serving replica, once the services have settled."""
 

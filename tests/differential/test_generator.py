@@ -21,7 +21,7 @@ SITUATIONS = {
     "data is detached during a restart": rf"DETACH .*\n{SAME_ROUND}{KILL}event: restart",
     "a mutation is pending during a backup": rf"_sync = 0\n{SAME_ROUND}{KILL}event: backup",
     "a subquery reads new rows": r"INSERT INTO (\S+) .*\n.* IN \(SELECT id FROM \1\)",
-    "rows are deleted while a service sleeps": rf"event: sleep\n{SAME_ROUND}.*DELETE FROM",
+    "rows are deleted while a service sleeps": rf"sleep\nevent: sweep\n{SAME_ROUND}.*DELETE FROM",
     "the controller is killed": r"event: kill-controller",
     "a materialized view": r"CREATE MATERIALIZED VIEW",
     "a dictionary": r"CREATE DICTIONARY",

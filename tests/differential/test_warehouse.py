@@ -1,4 +1,4 @@
-"""A warehouse gives the answers of one server, through a restart, sleep and a restore."""
+"""A warehouse gives the answers of one server, through seeding, sleep, sweeps and a restore."""
 
 from __future__ import annotations
 
@@ -41,3 +41,5 @@ def test_a_script_gives_the_same_results(
         run.play(steps)
     assert not run.found, "\n".join(format_report(each, steps) for each in run.found)
     assert run.counts["facts equal"] > len(run.clients)
+    assert run.counts["objects swept"]
+    assert run.counts["sweeps of seeded services"]

@@ -16,6 +16,7 @@ from lightkube import ApiError
 from lightkube.types import PatchType
 
 from clickhouse_byoc.contract.names import SLEEP, WAKE
+from clickhouse_byoc.contract.storage import StorageReport
 from tests.differential.connection import Connection
 from tests.differential.script import Address
 from tests.stack.checkout import Checkout
@@ -32,6 +33,7 @@ from tests.stack.operating import (
     service,
 )
 from tests.stack.sql import NAMESPACE, WAREHOUSE, password, service_address
+from tests.stack.sweeps import sweep_now
 
 PRIMARY, SECONDARY = "primary", "reports"
 WAITS_S = {"look_again": 5, "share_again": 5}
@@ -128,6 +130,18 @@ class Warehouse:
     def kill_controller(self, changes: int) -> None:
         self.controller.lives = itertools.chain([changes], itertools.repeat(0))
         self.controller.live_again(WAITS_S)
+
+    def sweep(self) -> StorageReport:
+        report = sweep_now(self.stack)
+        for name, replica in self.replicas().items():
+            if (answer := replica.ask("SYSTEM DROP FILESYSTEM CACHE")).failed:
+                raise StuckError(f"{name} keeps its cache: {answer}")
+        return report
+
+    def seeded(self) -> list[dict[str, Any]]:
+        """This condition of each service."""
+        conditions = (self.status(name)["conditions"] for name in (PRIMARY, SECONDARY))
+        return [each for listed in conditions for each in listed if each["type"] == "Seeded"]
 
     def begin_backup(self, name: str) -> None:
         self.stack.byoc("backup", "create", WAREHOUSE, "--name", name, "--no-wait").ok()

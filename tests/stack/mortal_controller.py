@@ -26,6 +26,7 @@ from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDat
 from clickhouse_byoc.controller.clickhouse.databases.throttling import ThrottledDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Login
+from clickhouse_byoc.controller.collection.passes import Passes, collect_forever
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scopes
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.operator import Operator, run_operator
@@ -105,8 +106,10 @@ class MortalSql(HttpSql):
 async def run(changes: int, limits: Limits) -> None:
     life = Life(changes)
     kube = MortalKube(Client(config=KubeConfig.from_env(), http2=False), life)
-    async with run_operator(Operator(mortal_world(kube, life, limits)), kube):
-        await asyncio.Event().wait()
+    world = mortal_world(kube, life, limits)
+    passes = Passes(kube=kube, cluster=world.cluster, namespace=NAMESPACE, clock=now)
+    async with run_operator(Operator(world), kube):
+        await collect_forever(passes, kube.listen, lambda: True)
 
 
 def mortal_world(kube: MortalKube, life: Life, limits: Limits) -> World:

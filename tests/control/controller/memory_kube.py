@@ -8,6 +8,7 @@ from typing import Any
 
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import API_VERSION, GROUP
+from clickhouse_byoc.controller.kubernetes.cached_fields import TRIM_BY_KIND
 from clickhouse_byoc.controller.kubernetes.client import (
     KubeClient,
     KubeConflictError,
@@ -271,3 +272,21 @@ def merge(document: dict[str, Any], change: Mapping[str, Any]) -> None:
             merge(document[name], value)
         else:
             document[name] = value
+
+
+class TrimmedView:
+    """What the controller sees through its cache, which drops most fields of some kinds."""
+
+    def __init__(self, kube: MemoryKube) -> None:
+        self.kube = kube
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self.kube, name)
+
+    def find(self, kind, namespace, name):
+        found = self.kube.find(kind, namespace, name)
+        return TRIM_BY_KIND[kind](found) if found and kind in TRIM_BY_KIND else found
+
+    def list(self, kind, namespace, labels):
+        found = self.kube.list(kind, namespace, labels)
+        return [*map(TRIM_BY_KIND[kind], found)] if kind in TRIM_BY_KIND else found

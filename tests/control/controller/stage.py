@@ -22,7 +22,7 @@ from tests.control.controller.memory_access import MemoryAccessSql, access_tools
 from tests.control.controller.memory_backups import MemoryBackupSql, MemoryStore, backup_tools
 from tests.control.controller.memory_databases import MemoryDatabases
 from tests.control.controller.memory_keys import MemoryKeys
-from tests.control.controller.memory_kube import Died, MemoryKube
+from tests.control.controller.memory_kube import Died, MemoryKube, TrimmedView
 
 WAREHOUSE: dict[str, Any] = {"version": "26.9", "disk": "volume", "dataRetention": "delete"}
 SMALL = {"minGib": 8, "maxGib": 8}
@@ -71,7 +71,7 @@ class Stage:
     def restart(self) -> None:
         """A new controller process: nothing is remembered but what the cluster holds."""
         cluster = KubernetesCluster(
-            self.kube,
+            TrimmedView(self.kube),
             clock=lambda: self.kube.now,
             server_cloud=lambda region: s3_servers(region, "http://s3"),
         )
