@@ -1,4 +1,4 @@
-"""New replicas with and without seeding, for two sizes of data; or seeded, for two numbers of parts.
+"""New replicas with and without seeding, for two sizes of data or two numbers of parts.
 
 Each case has a warehouse of its own on the local stack. The controller's fixed waits are short.
 """
