@@ -1,6 +1,7 @@
 """Time and memory of the collector for generated listings ten times apart, without a network.
 
-Three replicas each refer to 60 % of the objects, and 10 % are garbage.
+Three replicas each refer to 60 % of the objects, and 10 % are garbage. The smaller listing is
+measured ten times, while the larger one runs.
 """
 
 from __future__ import annotations
@@ -14,6 +15,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from statistics import fmean
 
 from clickhouse_byoc.clouds.data_bucket import Deletion, ListedObject
 from clickhouse_byoc.collector.layout import Layout
@@ -94,10 +96,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--objects", type=int, default=100_000, help="of the smaller listing")
     small = parser.parse_args().objects
-    results = []
-    for count in (small, 10 * small):
-        with multiprocessing.get_context("spawn").Pool(1) as process:
-            results.append(found := process.apply(measure, (count,)))
+    spawn = multiprocessing.get_context("spawn")
+    with spawn.Pool(1) as first, spawn.Pool(1) as second:  # so both meet the same load
+        large_run = first.apply_async(measure, (10 * small,))
+        small_runs = second.map(measure, [small] * 10)
+        results = [tuple(map(fmean, zip(*small_runs, strict=True))), large_run.get()]
+    for count, found in zip((small, 10 * small), results, strict=True):
         print(
             "{:>10,} objects: lists {:.1f} s, sweep {:.1f} s of CPU, {:.0f} MiB".format(
                 count, *found

@@ -8,6 +8,7 @@ import gzip
 import heapq
 import tempfile
 import zlib
+from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from itertools import groupby, islice
@@ -20,7 +21,9 @@ from clickhouse_byoc.collector.errors import CollectorError
 Row = tuple[str, ...]
 """The first field is the key of an object. No field has a tab or a line break."""
 HEADER = "byoc collector 1\n"
-MAX_ROWS_IN_MEMORY = 100_000
+MAX_ROWS_IN_MEMORY = 50_000
+ROWS_PER_BLOCK = 256
+KEY = itemgetter(0)
 T = TypeVar("T")
 
 
@@ -60,11 +63,28 @@ def sort_rows(rows: Iterable[Row]) -> Iterator[Row]:
     remaining = iter(rows)
     with scratch_folder() as folder:
         runs: list[Path] = []
-        while run := sorted(islice(remaining, MAX_ROWS_IN_MEMORY)):
+        while run := sorted(islice(remaining, MAX_ROWS_IN_MEMORY), key=KEY):
             runs.append(write_rows(folder / str(len(runs)), run))
             run.clear()
-        for _, equal in groupby(heapq.merge(*map(read_rows, runs)), itemgetter(0)):
+        for _, equal in groupby(merge_runs(list(map(read_rows, runs))), KEY):
             yield next(equal)
+
+
+def merge_runs(runs: list[Iterator[Row]]) -> Iterator[Row]:
+    """Like heapq.merge, whose loop in Python gets slower with each further run."""
+    blocks: list[list[Row]] = [[] for _ in runs]
+    while True:
+        for block, run in zip(blocks, runs, strict=True):
+            block.extend(islice(run, ROWS_PER_BLOCK - len(block)))
+        if not any(blocks):
+            return
+        last = min(block[-1][0] for block in blocks if block)
+        ready: list[Row] = []
+        for block in blocks:
+            end = bisect_right(block, last, key=KEY)
+            ready += block[:end]
+            del block[:end]
+        yield from sorted(ready, key=KEY)
 
 
 def join(*sources: Iterable[tuple[Any, ...]]) -> Iterator[tuple[str, list[list[Any]]]]:
