@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from datetime import datetime, timedelta
+from typing import Any
 
 import httpx
 from google.cloud.storage import Client
@@ -24,12 +27,14 @@ from clickhouse_byoc.contract.names import COLLECT, FACTS, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.storage import Garbage, StorageReport, StorageStatus, recorded_storage
 from clickhouse_byoc.local import object_age
+from clickhouse_byoc.local.gcp.access.identity import OWNER
 from clickhouse_byoc.local.instance import Cloud
 from tests.stack.checkout import Checkout
 from tests.stack.operating import WAREHOUSES, edit_warehouse
 from tests.stack.sql import NAMESPACE, WAREHOUSE
 from tests.waiting import wait_for
 
+OBJECT_USER, WEEK_S = "roles/storage.objectUser", "604800"
 LONG_AGO = Rules().longest_write + Rules().between_passes
 
 
@@ -46,12 +51,13 @@ def sweep_now(stack: Checkout, name: str = WAREHOUSE) -> StorageReport:
 def sweep_findings(stack: Checkout, name: str = WAREHOUSE) -> StorageReport:
     """The second half of `sweep_now`, after a pass."""
     warehouse, before = read_storage(stack, name)
-    backdate_findings(stack, warehouse)
-    edit_warehouse(stack, name, garbage=Garbage.DELETE.value)
-    try:
-        after = run_pass(stack, name)
-    finally:
-        edit_warehouse(stack, name, garbage=warehouse.garbage.value)
+    with undoable_sweeps(stack, bucket_name(stack, warehouse)):
+        backdate_findings(stack, warehouse)
+        edit_warehouse(stack, name, garbage=Garbage.DELETE.value)
+        try:
+            after = run_pass(stack, name)
+        finally:
+            edit_warehouse(stack, name, garbage=warehouse.garbage.value)
     assert after.report and not after.report.kept_because, after.report
     sweep = after.last_sweep if after.last_sweep != before.last_sweep else None
     return replace(after.report, sweep=sweep)
@@ -110,6 +116,33 @@ def open_bucket(stack: Checkout, name: str) -> DataBucket:
     token = Credentials(stack.stack_env()["GOOGLE_OAUTH_ACCESS_TOKEN"])  # type: ignore[no-untyped-call]
     options = {"api_endpoint": storage_url(stack)}
     return GcsBucket(Client(project=None, credentials=token, client_options=options).bucket(name))
+
+
+@contextmanager
+def undoable_sweeps(stack: Checkout, bucket: str) -> Iterator[None]:
+    """What docs/storage.md asks for, and the local Google Cloud stack lacks: soft delete, and a
+    role with which the project's owner can read objects."""
+    if stack.cloud is Cloud.AWS:
+        yield
+        return
+    env = stack.stack_env()
+    path = f"{env['GOOGLE_STORAGE_CUSTOM_ENDPOINT']}b/{bucket}"
+    login = {"Authorization": f"Bearer {env['GOOGLE_OAUTH_ACCESS_TOKEN']}"}
+    with httpx.Client(headers=login, timeout=30) as google:
+
+        def configure(bindings: list[Any], kept_s: str) -> None:
+            google.put(f"{path}/iam", json={"version": 3, "bindings": bindings}).raise_for_status()
+            policy = {"softDeletePolicy": {"retentionDurationSeconds": kept_s}}
+            google.patch(path, json=policy).raise_for_status()
+
+        asked = {"optionsRequestedPolicyVersion": 3}
+        bindings = google.get(f"{path}/iam", params=asked).raise_for_status().json()["bindings"]
+        soft_delete = google.get(path).raise_for_status().json()["softDeletePolicy"]
+        configure([*bindings, {"role": OBJECT_USER, "members": [OWNER]}], WEEK_S)
+        try:
+            yield
+        finally:
+            configure(bindings, soft_delete["retentionDurationSeconds"])
 
 
 def storage_url(stack: Checkout) -> str:

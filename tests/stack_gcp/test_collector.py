@@ -6,7 +6,7 @@ from clickhouse_byoc.collector.layout import layout_of
 from tests.control.collector.fake_bucket import server_key
 from tests.stack.checkout import Checkout
 from tests.stack.sql import WAREHOUSE, cell, connect, replica_addresses
-from tests.stack.sweeps import bucket_name, open_bucket, read_storage, sweep_now
+from tests.stack.sweeps import bucket_name, open_bucket, read_storage, sweep_now, undoable_sweeps
 
 ROWS = 1000
 
@@ -17,12 +17,13 @@ def test_a_sweep_deletes_only_garbage_and_is_undone(stack: Checkout) -> None:
     primary.command("CREATE TABLE swept (n UInt64) ORDER BY n")
     primary.command(f"INSERT INTO swept SELECT * FROM numbers({ROWS})")
     warehouse, _ = read_storage(stack)
-    bucket = open_bucket(stack, bucket_name(stack, warehouse))
+    bucket = open_bucket(stack, name := bucket_name(stack, warehouse))
     bucket.write(key := server_key("gone", 1, layout_of(warehouse)), b"left by a lost replica")
 
     report = sweep_now(stack)
-    assert report.sweep and (bucket.read(key), report.missing_objects) == (None, 0)
+    assert report.sweep and (list(bucket.objects(key)), report.missing_objects) == ([], 0)
     assert cell(primary, "SELECT sum(n) FROM swept") == sum(range(ROWS))
-    stack.byoc("warehouse", "undo-sweep", WAREHOUSE, report.sweep.name).ok()
-    assert bucket.read(key) == b"left by a lost replica"
+    with undoable_sweeps(stack, name):
+        stack.byoc("warehouse", "undo-sweep", WAREHOUSE, report.sweep.name).ok()
+        assert bucket.read(key) == b"left by a lost replica"
     primary.command("DROP TABLE swept SYNC")
