@@ -54,7 +54,7 @@ class LocalApplication:
         self.iam = Enforcement()
         self.outages = Outages()
         self.propagation = RolePropagation()
-        self.routes = {
+        self.routes: dict[str, Route] = {
             "/local/healthz": healthz,
             "/local/iam/enforcement": self.iam.settings_page,
             "/local/iam/trace": self.iam.trace_page,

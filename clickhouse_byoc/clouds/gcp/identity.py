@@ -34,7 +34,7 @@ def own_credentials(scopes: tuple[str, ...] = (SCOPE,)) -> Credentials:
 def given_or_own_credentials(scopes: tuple[str, ...] = (SCOPE,)) -> Credentials:
     """For what also runs on a workstation."""
     given = os.environ.get(GIVEN_TOKEN)
-    return TokenCredentials(given) if given else own_credentials(scopes)  # type: ignore[no-untyped-call]
+    return TokenCredentials(given) if given else own_credentials(scopes)
 
 
 @functools.cache
