@@ -35,6 +35,7 @@ class Reason(StrEnum):
     OPERATION_IN_FLIGHT = "operation_in_flight"
     PROTECTED = "protected"
     LOAD_TOO_SHORT = "load_too_short_to_add"
+    QUIET_TOO_SHORT = "quiet_too_short_to_remove"
     ADD_REPLICAS = "add_replicas"
     REMOVE_REPLICAS = "remove_replicas"
 

@@ -17,7 +17,7 @@ ZERO = timedelta(0)
 MAX_QUICK_CHANGE = timedelta(minutes=15)
 """A change that takes no longer is never held back."""
 MAX_QUICK_SHRINK = timedelta(hours=1)
-"""The same for scaling down, for which every policy has already seen three quiet hours."""
+"""The same for scaling down, for which every policy has already seen a quiet hour or more."""
 RECENT = horizontal.CADENCE
 """Length of the window that shows whether a service is busy now."""
 CRASHES_TO_GROW = 3
@@ -25,6 +25,7 @@ SAME_CRASH = timedelta(hours=1)
 """Crashes within this time count as one, so that the retries of one query start no copy."""
 NOT_QUIET = frozenset(
     {vertical.Reason.GROW, vertical.Reason.STEADY, vertical.Reason.AT_BOUND, vertical.Reason.PINNED}
+    | {horizontal.Reason.ADD_REPLICAS, horizontal.Reason.STEADY, horizontal.Reason.AT_BOUND}
 )
 
 
@@ -79,7 +80,9 @@ def decide_size(
     if not is_slow(takes):
         return decision, NO_DEMAND, None
     demand = count_size_demand(facts, recent, demand, takes, now)
-    demand = count_quiet(demand, facts, decision, now)
+    window = vertical.LONG_WINDOW if facts.policy is Policy.CLASSIC else vertical.SHORT_WINDOW
+    seen = window if decision.reason is vertical.Reason.SHRINK else None
+    demand = count_quiet(demand, seen, ended=decision.reason in NOT_QUIET, now=now)
     if not decision.apply or decision.reason not in (vertical.Reason.GROW, vertical.Reason.SHRINK):
         return decision, demand, None
     if facts.target_in_flight is not None:  # another size would start the copy again
@@ -88,15 +91,16 @@ def decide_size(
     if decision.reason is vertical.Reason.GROW:
         delay, reason = growth_delay(demand, takes, now), vertical.Reason.LOAD_TOO_SHORT
     else:
-        decision, delay = shrink_with_care(facts, decision, demand, takes, now)
-        reason = vertical.Reason.QUIET_TOO_SHORT
+        delay, reason = shrink_delay(demand, takes, now), vertical.Reason.QUIET_TOO_SHORT
+        if not delay and takes > MAX_QUICK_SHRINK:  # the size for a whole day, not its last hours
+            decision = vertical.decide(replace(facts, short=facts.long), now)
     return replace(decision, reason=reason, apply=False) if delay else decision, demand, delay
 
 
 def decide_count(
     facts: horizontal.Facts, demand: Demand, takes: timedelta, now: datetime
 ) -> tuple[horizontal.Decision, Demand, Delay | None]:
-    """Removing a replica copies nothing, so only more of them are held back."""
+    """Removing a replica copies nothing, but getting it back the next morning does."""
     decision = horizontal.decide(facts)
     if not is_slow(takes):
         return decision, NO_DEMAND, None
@@ -105,17 +109,19 @@ def decide_count(
         demand_at(demand, facts.units, facts.replicas),
         busy=recent is not None and horizontal.utilisation(recent, facts.units) > horizontal.HIGH,
         crashed=recent is not None and out_of_memory_floor(recent) > facts.units,
-        max_pause=horizontal.CALM_WINDOW,
+        max_pause=horizontal.CALM_WINDOW if takes <= MAX_QUICK_SHRINK else vertical.LONG_WINDOW,
         now=now,
     )
-    adds = decision.apply and decision.reason is horizontal.Reason.ADD_REPLICAS
-    if adds and (delay := growth_delay(demand, takes, now)):
-        return (
-            replace(decision, reason=horizontal.Reason.LOAD_TOO_SHORT, apply=False),
-            demand,
-            delay,
-        )
-    return decision, demand, None
+    removes = decision.reason is horizontal.Reason.REMOVE_REPLICAS
+    seen = horizontal.CALM_WINDOW if removes else None
+    demand = count_quiet(demand, seen, ended=decision.reason in NOT_QUIET, now=now)
+    if not decision.apply or decision.reason is horizontal.Reason.OUT_OF_BOUNDS:
+        return decision, demand, None
+    if removes:
+        delay, reason = shrink_delay(demand, takes, now), horizontal.Reason.QUIET_TOO_SHORT
+    else:
+        delay, reason = growth_delay(demand, takes, now), horizontal.Reason.LOAD_TOO_SHORT
+    return replace(decision, reason=reason, apply=False) if delay else decision, demand, delay
 
 
 def demand_at(demand: Demand, units: int, replicas: int) -> Demand:
@@ -160,14 +166,12 @@ def count_load(
     return replace(demand, busy_since=None, busy_before=demand.busy_for(now), busy_until=now)
 
 
-def count_quiet(
-    demand: Demand, facts: vertical.Facts, decision: vertical.Decision, now: datetime
-) -> Demand:
-    """Sleep and missing metrics do not end a quiet period."""
-    if decision.reason is vertical.Reason.SHRINK and demand.quiet_since is None:
-        seen = vertical.LONG_WINDOW if facts.policy is Policy.CLASSIC else vertical.SHORT_WINDOW
+def count_quiet(demand: Demand, seen: timedelta | None, *, ended: bool, now: datetime) -> Demand:
+    """`seen` is the window in which the policy found the service too large, if it did. Sleep and
+    missing metrics do not end a quiet period."""
+    if seen is not None and demand.quiet_since is None:
         return replace(demand, quiet_since=now - seen)
-    return replace(demand, quiet_since=None) if decision.reason in NOT_QUIET else demand
+    return replace(demand, quiet_since=None) if ended else demand
 
 
 def growth_delay(demand: Demand, takes: timedelta, now: datetime) -> Delay | None:
@@ -177,18 +181,9 @@ def growth_delay(demand: Demand, takes: timedelta, now: datetime) -> Delay | Non
     return Delay(takes=takes, lasted=lasted, needed=takes, crashes=demand.crashes)
 
 
-def shrink_with_care(
-    facts: vertical.Facts,
-    decision: vertical.Decision,
-    demand: Demand,
-    takes: timedelta,
-    now: datetime,
-) -> tuple[vertical.Decision, Delay | None]:
-    """The quiet must cover a daily cycle, and the way down and back. The new size is that for the
-    whole cycle, not for its last hours."""
-    if takes <= MAX_QUICK_SHRINK:
-        return decision, None
+def shrink_delay(demand: Demand, takes: timedelta, now: datetime) -> Delay | None:
+    """The quiet must cover a daily cycle, and the way down and back."""
     lasted, needed = now - (demand.quiet_since or now), max(vertical.LONG_WINDOW, 2 * takes)
-    if lasted < needed:
-        return decision, Delay(takes=takes, lasted=lasted, needed=needed)
-    return vertical.decide(replace(facts, short=facts.long), now), None
+    if takes <= MAX_QUICK_SHRINK or lasted >= needed:
+        return None
+    return Delay(takes=takes, lasted=lasted, needed=needed)

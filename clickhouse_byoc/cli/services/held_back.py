@@ -6,8 +6,10 @@ from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.operations.services.copy_progress import rough_duration
 from clickhouse_byoc.operations.services.estimates import Duration
+from clickhouse_byoc.scaling import horizontal, vertical
 from clickhouse_byoc.scaling.slow_changes import CRASHES_TO_GROW
-from clickhouse_byoc.scaling.vertical import Reason
+
+QUIET_TOO_SHORT = (vertical.Reason.QUIET_TOO_SHORT, horizontal.Reason.QUIET_TOO_SHORT)
 
 
 def delay_of(recommendation: ReadOnlyDocument) -> ReadOnlyDocument:
@@ -18,7 +20,7 @@ def describe_delay(recommendation: ReadOnlyDocument) -> str:
     delay = delay_of(recommendation)
     if not delay:
         return ""
-    what = "quiet" if recommendation["reason"] == Reason.QUIET_TOO_SHORT else "load"
+    what = "quiet" if recommendation["reason"] in QUIET_TOO_SHORT else "load"
     lasted_s, needed = delay["lastedSeconds"], rough_duration(delay["neededSeconds"])
     lasted = rough_duration(lasted_s) if lasted_s >= 60 else "less than 10 min"
     text = f"the {what} has lasted {lasted}; the change starts at {needed}"

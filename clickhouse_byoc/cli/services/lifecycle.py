@@ -168,12 +168,14 @@ def start(
     timeout: CopyTimeoutOption = None,
     as_json: JsonOption = False,
 ) -> None:
-    """Start a stopped service."""
+    """Start a stopped service, or wake a sleeping one."""
     from clickhouse_byoc.cli.connection import services_of
-    from clickhouse_byoc.operations.services.state import is_running
+    from clickhouse_byoc.operations.services.state import is_idle, is_running
 
     services = services_of(stack, namespace)
     services.start(name)
+    if is_idle(services.get(name)):
+        services.wake(name)
     finish(services, name, is_running if wait else None, timeout, as_json=as_json)
 
 

@@ -46,6 +46,7 @@ SENTENCES: Mapping[str, str] = {
     H.WAITING: "the next check is in a few minutes",
     H.LOAD_TOO_SHORT: "not scaling up to {replicas} replicas yet: it would take longer than the"
     " load has lasted",
+    H.QUIET_TOO_SHORT: "not scaling down to {replicas} replicas yet: they are slow to get back",
     H.ADD_REPLICAS: "scaling up to {replicas} replicas: the busiest is above 80 %",
     H.REMOVE_REPLICAS: "scaling down to {replicas} replicas: the busiest was below 45 % for 1 hour",
     SCHEDULE_BEGAN: "schedule rule {rule!r} started: {size}, {replicas} replicas",

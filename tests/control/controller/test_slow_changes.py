@@ -85,7 +85,7 @@ def test_more_load_does_not_start_a_long_copy_again() -> None:
     assert (scene.gib, scene.told["reason"]) == (20, "operation_in_flight")
 
 
-def test_more_replicas_wait_and_fewer_do_not(capsys: pytest.CaptureFixture[str]) -> None:
+def test_more_replicas_wait_and_so_do_fewer(capsys: pytest.CaptureFixture[str]) -> None:
     scene = scene_with(10 * TIB, **HORIZONTAL)
     scene.load(3.8)
     scene.tick()
@@ -93,6 +93,9 @@ def test_more_replicas_wait_and_fewer_do_not(capsys: pytest.CaptureFixture[str])
     assert "`byoc service scale main --replicas 5`" in explain(scene, capsys)
     scene.load(0.5)
     scene.tick(2 * HOUR)
+    assert scene.replicas == 3
+    assert "quiet has lasted 1 h 00 min; the change starts at 30 h 00 min" in explain(scene, capsys)
+    scene.tick(29 * HOUR)
     assert scene.replicas == 2
 
 

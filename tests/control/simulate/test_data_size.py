@@ -60,8 +60,10 @@ def test_daily_load_adds_up_and_keeps_its_size_through_the_nights(policy: Policy
     assert (outcome.resizes[0], capacity(outcome)[-1]) == (1, 12)
 
 
-def test_daily_load_adds_no_replicas_that_the_night_would_remove() -> None:
-    assert play(Policy.HORIZONTAL, *[(8 * HOUR, 1.9, 1), (16 * HOUR, 0.1, 1)] * 3).resizes[0] == 0
+def test_daily_load_adds_replicas_once_and_keeps_them_through_the_nights() -> None:
+    outcome = play(Policy.HORIZONTAL, *[(8 * HOUR, 1.9, 1), (16 * HOUR, 0.1, 1)] * 4)
+    assert outcome.resizes[0] == 1
+    assert capacity(outcome)[-1] > capacity(outcome)[0]
 
 
 @pytest.mark.parametrize("policy", VERTICAL)
