@@ -46,6 +46,21 @@ def discard(seen: ObservedReplicas, now: datetime) -> Step | None:
     return None
 
 
+def discard_emptied(seen: ObservedReplicas, now: datetime) -> Step | None:
+    """Keeper knows its name, so it cannot join again. While no other replica serves, it stays:
+    Keeper's record of its tables must not give way to empty ones."""
+    emptied = rids(seen.replicas, lambda r: r.lost_volume and not r.removing)
+    if not emptied or not seen.warehouse_serves:
+        return None
+    return Step(
+        action=Action.CONDEMN,
+        reason=Reason.VOLUME_LOST,
+        state=State.REMOVE,
+        rids=emptied[:1],
+        message=f"replica {emptied[0]} has lost its volume, and is replaced",
+    )
+
+
 def start_stopped(seen: ObservedReplicas, now: datetime) -> Step | None:
     stopped = rids(seen.replicas, lambda r: r.staying and r.stopped)
     if not stopped:

@@ -22,6 +22,7 @@ RULES: tuple[Rule, ...] = (
     removal.fence,
     removal.undrain,
     creation.discard,
+    creation.discard_emptied,
     seeding.discard_seed,
     creation.start_stopped,
     database_changes.share_before_serving,

@@ -113,6 +113,7 @@ class ReplicaSeen:
     """It stands in for a replica of the new release until the maintenance window."""
     pod: PodPhase = PodPhase.ABSENT
     pod_created_at: datetime | None = None
+    volume_created_at: datetime | None = None
     scheduled_at: datetime | None = None
     scale_up_reported: bool = False
     trouble: Trouble | None = None
@@ -182,6 +183,13 @@ class ReplicaSeen:
         return self.admitted_at is None or self.soaking_failed
 
     @property
+    def lost_volume(self) -> bool:
+        """Kubernetes replaces a deleted claim with an empty one."""
+        born, admitted, probe = self.volume_created_at, self.admitted_at, self.probe
+        replaced = born is not None and admitted is not None and born > admitted
+        return replaced and probe is not None and not probe.databases
+
+    @property
     def seed_open(self) -> bool:
         return self.seed is not None and self.seed.phase is SeedPhase.OPEN
 
@@ -202,6 +210,8 @@ class ObservedReplicas:
     wanted: WantedReplicas
     replicas: tuple[ReplicaSeen, ...] = ()
     op: Operation | None = None
+    warehouse_serves: bool = False
+    """A replica of any of its services does."""
     limits: Limits = field(default_factory=Limits)
 
     @property

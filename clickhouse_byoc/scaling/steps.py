@@ -79,6 +79,7 @@ class Reason(StrEnum):
     CRASHING = "Crashing"
     SEEDING = "Seeding"
     SEED_DISCARDED = "SeedDiscarded"
+    VOLUME_LOST = "VolumeLost"
     NOT_JOINED = "NotJoined"
     SYNCING = "Syncing"
     KEEPER_LOST = "KeeperLost"

@@ -73,7 +73,8 @@ def replica_from(
         units=int(labels.get(SIZE_LABEL, "0u").removesuffix("u") or 0),
         created_at=moment_from(some["metadata"]["creationTimestamp"]),
         pod=pod_phase(pod),
-        pod_created_at=moment_from(pod["metadata"]["creationTimestamp"]) if pod else None,
+        pod_created_at=creation_of(pod),
+        volume_created_at=creation_of(parts.get("PersistentVolumeClaim")),
         scheduled_at=condition_since(pod, "PodScheduled"),
         scale_up_reported=pod is not None and pod["metadata"]["name"] in awaiting_nodes,
         trouble=trouble,
@@ -100,6 +101,10 @@ def replica_from(
         pod=pod["metadata"]["name"] if pod else "",
         address=((pod or {}).get("status") or {}).get("podIP", ""),
     )
+
+
+def creation_of(document: ReadOnlyDocument | None) -> datetime | None:
+    return moment_from(document["metadata"]["creationTimestamp"]) if document else None
 
 
 def recorded_from(text: str) -> Recorded | None:

@@ -24,6 +24,7 @@ WARNING_REASONS = frozenset(
         Reason.KEEPER_LOST,
         Reason.KEEPER_DATA_LOST,
         Reason.MEMBER_LOST,
+        Reason.VOLUME_LOST,
         Reason.PARTS_NOT_PROVEN,
         Reason.DETACHED_DATA,
         Reason.IMAGE_PULL,

@@ -209,6 +209,7 @@ def observe_service(
         wanted=world.wanted_replicas.of(service.uid, deployment, warehouse, service),
         replicas=tuple(replicas),
         op=reported.op,
+        warehouse_serves=bool(survivors),
         limits=world.limits,
     )
     existing = within_window(existing, warehouse, reported.phase, now)

@@ -423,6 +423,12 @@ def test_a_wish_to_sleep_and_a_wake_are_written_on_the_service(play: Play, byoc:
         assert play.read("primary")["metadata"]["annotations"][annotation]
 
 
+def test_start_wakes_a_sleeping_service(play: Play, byoc: Byoc) -> None:
+    play.reach("primary", phase="Idle")
+    byoc("service", "start", "primary", "--no-wait").ok()
+    assert play.read("primary")["metadata"]["annotations"][WAKE]
+
+
 @pytest.mark.usefixtures("kube_client")  # creates the facts about the deployment
 def test_a_dry_run_prints_the_price_and_changes_nothing(play: Play, byoc: Byoc) -> None:
     scaled = byoc("service", "scale", "primary", "--replicas", "4", "--dry-run").ok().out

@@ -77,6 +77,31 @@ def test_a_replica_that_someone_deletes_is_replaced_by_a_seeded_one(bucket: Memo
     assert finish(bucket) == {"r00000", "r00003"}
 
 
+def lose_volume(lake: Stage, rid: str) -> None:
+    lake.kube.tick(5)
+    for kind, prefix in (("PersistentVolumeClaim", "data-"), ("Pod", "")):
+        del lake.kube.documents[kind, "clickhouse", f"{prefix}lake-main-{rid}-0"]
+    lake.databases.hold(rid, {})
+
+
+def test_a_replica_that_loses_its_volume_is_replaced_by_a_seeded_one(bucket: MemoryBucket) -> None:
+    lake = bucket.stage
+    lose_volume(lake, "r00001")
+    lake.run(lambda: "r00002" in bucket.seeded)
+    assert finish(bucket) == {"r00000", "r00002"}
+    assert "VolumeLost" in [event["reason"] for event in lake.kube.events]
+
+
+def test_replicas_stay_if_all_have_lost_their_volumes(bucket: MemoryBucket) -> None:
+    lake = bucket.stage
+    lose_volume(lake, "r00000")
+    lose_volume(lake, "r00001")
+    lake.databases.join_errors, until = 1000, lake.kube.now + timedelta(minutes=1)
+    lake.run(lambda: lake.kube.now > until, 1000)
+    assert (len(lake.sets("main")), lake.databases.registered) == (2, set(OLD))
+    assert next(lake.ids) == 2
+
+
 def test_the_option_replaces_no_replica_and_leaves_no_trace_in_a_pod(
     running_lake: Stage, bucket: MemoryBucket
 ) -> None:
