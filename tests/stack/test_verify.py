@@ -180,7 +180,7 @@ def refused_writes(stack: Checkout, bucket: str, run: str) -> Iterator[None]:
 
 
 ENDS = {
-    "SIGTERM while seeds are held": (signal.SIGTERM, [], "has unfinished"),
+    "SIGTERM while seeds are held": (signal.SIGTERM, [], "waiting for mutations"),
     "SIGKILL": (signal.SIGKILL, ["--skip", "seeding"], "resize: Scaling, 4/2"),
 }
 

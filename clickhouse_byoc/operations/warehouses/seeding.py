@@ -43,6 +43,7 @@ def seeding_obstacle(warehouses: Warehouses, name: str) -> str:
     versions = [each for each in (*reported, warehouses.get(name).version) if each != UNKNOWN]
     if not versions:
         return ""
-    pair = Pair(source=versions[0], target=versions[0])
+    version = versions[0].partition(",")[0]  # there are two during an upgrade
+    pair = Pair(source=version, target=version)
     warehouse = requested_warehouse(warehouses.document(name))
     return why_not_seeded(warehouse, pair, read_results(warehouses.cluster))

@@ -183,7 +183,7 @@ class Trial:
             return differing()
 
         self.ask(rid, "SYSTEM SYNC DATABASE REPLICA default")
-        if wrong := self.poller.settle(differing_in_sync, lambda all: not all, AGREEMENT_TIMEOUT):
+        if wrong := self.poller.settle(differing_in_sync, lambda left: not left, AGREEMENT_TIMEOUT):
             raise BreachError(f"Replica {rid} has other rows than its source: {', '.join(wrong)}.")
 
     def require_shared(self, rid: str) -> None:
@@ -223,7 +223,7 @@ class Trial:
         self.poller.until(
             lambda: self.ask(rid, f"{query} WHERE {where}"),
             lambda tables: not tables,
-            lambda tables: f"replica {rid} has unfinished {rows}: {tables or 'none'}",
+            lambda tables: f"waiting for {rows} of replica {rid}{tables and ': '}{tables}",
         )
 
     def checksums(self, rid: str, tables: Iterable[str], columns: str = "*") -> dict[str, str]:
