@@ -22,6 +22,7 @@ READERS_OF_OTHER_KINDS = {
     "controller/kubernetes/cluster.py",
     "controller/kubernetes/lease.py",
     "controller/kubernetes/replica_documents.py",
+    "controller/kubernetes/seeds.py",
     "controller/kubernetes/volume_growth.py",
     "ingress/services.py",
     "operations/deployments/cluster_state.py",
