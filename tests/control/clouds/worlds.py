@@ -50,6 +50,8 @@ def aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
     }
     for name, value in settings.items():
         monkeypatch.setenv(name, value)
+    reset = f"{settings['AWS_ENDPOINT_URL']}/moto-api/reset"
+    httpx.post(reset).raise_for_status()  # the local Cloud Storage keeps its buckets in moto too
     s3, kms, sqs = (boto3.client(name) for name in ("s3", "kms", "sqs"))
     s3.create_bucket(Bucket=BUCKET, CreateBucketConfiguration={"LocationConstraint": REGION})
     s3.create_bucket(Bucket=DATA_BUCKET, CreateBucketConfiguration={"LocationConstraint": REGION})
@@ -71,7 +73,7 @@ def aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
             ],
         )
     finally:
-        httpx.post(f"{settings['AWS_ENDPOINT_URL']}/moto-api/reset").raise_for_status()
+        httpx.post(reset).raise_for_status()
         moto.stop()
 
 
