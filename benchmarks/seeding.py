@@ -21,7 +21,7 @@ from benchmarks.stack_env import ROOT, local_instance
 from clickhouse_byoc.collector.layout import layout_of
 from tests.stack.checkout import Checkout, shell_env
 from tests.stack.operating import edit_service, own_controller, rids, service, settle
-from tests.stack.seeded import Lake, scratch_lake
+from tests.stack.seeded import Lake, require_seeded, scratch_lake
 from tests.stack.sweeps import bucket_name, open_bucket, read_storage, sweep_now
 from tests.waiting import wait_for
 
@@ -70,6 +70,8 @@ def measure(stack: Checkout, size: int, *, seeding: bool) -> Figures:
         answer_s = time_answer(lake)
         written = bytes_written(lake)
         resize_s = time_resize(lake)
+        for name in (lake.name, lake.reader) if seeding else ():
+            require_seeded(stack, name)
         stored = sweep_now(stack, lake.name).stored_bytes
     print(
         f"{size / MB:5.0f} MB {'seeded' if seeding else 'copied'}: first answer {answer_s:.1f} s,"
@@ -84,6 +86,7 @@ def compare_parts(stack: Checkout, few: int) -> None:
     for parts in (few, 10 * few):
         with filled(stack, parts=parts, rows=parts, seeding=True) as lake, seed_programs() as used:
             times_s.append(time_answer(lake))
+            require_seeded(stack, lake.reader)
         steps = "; ".join(f"{step} {usage}" for step, usage in used.items())
         print(f"{parts:6} parts: first answer {times_s[-1]:.1f} s; {steps}", flush=True)
     print(f"ten times the parts: {times_s[1] / times_s[0]:.1f} times as long (goal: at most 10)")
@@ -110,9 +113,7 @@ def time_answer(lake: Lake) -> float:
     rows, started_s = lake.run("SELECT count() FROM t"), time.monotonic()
     lake.add_reader(within_s=TIMEOUT_S)
     assert lake.run("SELECT count() FROM t", lake.reader) == rows
-    took_s = time.monotonic() - started_s
-    lake.require_seeded(lake.reader)
-    return took_s
+    return time.monotonic() - started_s
 
 
 def bytes_written(lake: Lake) -> int:
@@ -134,7 +135,6 @@ def time_resize(lake: Lake) -> float:
     wait_for(lambda: len(serving() - old) == len(old), within_s=TIMEOUT_S, what="new replicas")
     took_s = time.monotonic() - started_s
     settle(lake.stack, lake.name, within_s=TIMEOUT_S)
-    lake.require_seeded(lake.name)
     return took_s
 
 

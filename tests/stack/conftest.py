@@ -19,6 +19,7 @@ REPLACING = {
     "test_life_cycle.py",
     "test_resize.py",
     "test_resize_under_faults.py",
+    "test_seeding.py",
 }
 """They run last, because they leave the services different from the stack file."""
 

@@ -7,11 +7,12 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any
 
+from clickhouse_connect.driver.client import Client
 from lightkube import ApiError
 
 from tests.stack.checkout import Checkout
 from tests.stack.operating import SERVICES, WAREHOUSES, service, settle
-from tests.stack.sql import NAMESPACE, connect, service_address
+from tests.stack.sql import NAMESPACE, connect, replica_addresses
 from tests.waiting import wait_for
 
 WITHIN_S = 300
@@ -26,11 +27,13 @@ class Lake:
     def reader(self) -> str:
         return f"{self.name}-reader"
 
+    def connect(self, on: str = "") -> Client:
+        """To the first replica of this service, by default of the primary."""
+        address = replica_addresses(self.stack, on or self.name)[0]
+        return connect(self.stack, address, warehouse=self.name, lets_go=True)
+
     def run(self, sql: str, on: str = "") -> Any:
-        """On a replica of this service, or of the primary."""
-        address = service_address(self.stack, on or self.name, self.name)
-        client = connect(self.stack, address, warehouse=self.name, lets_go=True)
-        return client.command(sql)
+        return self.connect(on).command(sql)
 
     def add_service(self, name: str, *options: str, within_s: float) -> None:
         size = ["--memory", "8", "--no-wait"]
@@ -40,16 +43,12 @@ class Lake:
     def add_reader(self, within_s: float = WITHIN_S) -> None:
         self.add_service(self.reader, "--read-only", "--replicas", "1", within_s=within_s)
 
-    def require_seeded(self, name: str) -> None:
-        """If the warehouse seeds, no replica of the service has fallen back to a copy."""
-        if self.stack.kube().get(WAREHOUSES, self.name, namespace=NAMESPACE)["spec"].get("seeding"):
-            assert seeded_condition(self.stack, name)["status"] == "True"
 
-
-def seeded_condition(stack: Checkout, name: str) -> dict[str, Any]:
+def require_seeded(stack: Checkout, name: str) -> None:
+    """No replica of the service has fallen back to a copy."""
     conditions = service(stack, name)["status"]["conditions"]
-    [found] = [each for each in conditions if each["type"] == "Seeded"]
-    return found
+    [seeded] = [each for each in conditions if each["type"] == "Seeded"]
+    assert seeded["status"] == "True", seeded["message"]
 
 
 @contextmanager
@@ -63,10 +62,8 @@ def scratch_lake(stack: Checkout, name: str, *options: str) -> Iterator[Lake]:
         for kind, each in ((SERVICES, lake.reader), (SERVICES, name), (WAREHOUSES, name)):
             with suppress(ApiError):
                 kube.delete(kind, each, namespace=NAMESPACE)
-        wait_for(
-            lambda: (
-                name not in [w.metadata.name for w in kube.list(WAREHOUSES, namespace=NAMESPACE)]
-            ),
-            within_s=WITHIN_S,
-            what=f"the end of {name}",
-        )
+        wait_for(lambda: name not in warehouse_names(stack), within_s=WITHIN_S, what="its end")
+
+
+def warehouse_names(stack: Checkout) -> set[str]:
+    return {each["metadata"]["name"] for each in stack.kube().list(WAREHOUSES, namespace=NAMESPACE)}

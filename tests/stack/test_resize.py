@@ -20,6 +20,7 @@ from tests.stack.operating import (
     rids,
     settle,
 )
+from tests.stack.seeded import require_seeded
 from tests.stack.sql import NAMESPACE, connect, replica_addresses, service_address
 from tests.stack.traffic import Traffic
 from tests.waiting import wait_for
@@ -90,6 +91,7 @@ def test_changes_cost_no_row_no_query_and_no_history(
     assert len(rids(stack, "primary")) == 2
     assert {each.image for each in containers(stack, "primary")} == {VERSIONED}
     assert memory(stack, "reports") == ["8Gi"]
+    require_seeded(stack, "primary")
     primary = connect(stack, service_address(stack, "primary"), lets_go=True)
     logs = "clusterAllReplicas('default', system.query_log)"
     [hosts] = primary.query(f"SELECT DISTINCT hostname FROM {logs}").result_columns

@@ -13,6 +13,8 @@ from clickhouse_connect.driver.exceptions import DatabaseError
 
 from tests.stack.checkout import Checkout
 from tests.stack.drill import drilled
+from tests.stack.operating import edit_service, settle
+from tests.stack.seeded import require_seeded
 from tests.stack.sql import cell, connect, replica_addresses, service_address
 
 ROWS = 1000
@@ -61,6 +63,17 @@ def test_the_bucket_s_policy_decides_who_writes(stack: Checkout, kept: str) -> N
         insert(primary, kept, ROWS)
     insert(primary, kept, ROWS)
     assert cell(primary, f"SELECT max(n) FROM {kept}") == ROWS
+
+
+def test_a_new_replica_is_seeded_from_encrypted_objects(stack: Checkout, kept: str) -> None:
+    edit_service(stack, "primary", replicas=3)
+    settle(stack, "primary", within_s=300)
+    require_seeded(stack, "primary")
+    total = f"SELECT sum(n) FROM {kept} WHERE n < {ROWS} SETTINGS enable_filesystem_cache = 0"
+    for address in replica_addresses(stack, "primary"):
+        assert cell(connect(stack, address, lets_go=True), total) == sum(range(ROWS))
+    edit_service(stack, "primary", replicas=2)
+    settle(stack, "primary", within_s=300)
 
 
 def test_a_backup_is_restored_and_compared(stack: Checkout, kept: str) -> None:
