@@ -31,8 +31,9 @@ class WatchCache:
     def run(self) -> None:
         resource = RESOURCES[self.kind]
         with suppress(httpx.TransportError):  # the API server has ended, and so has the benchmark
+            # Without a version, the watch of a kind that does not change times out on etcd 3.4.
             for event, found in self.client.watch(
-                resource, namespace=NAMESPACE, on_error=on_error_retry
+                resource, namespace=NAMESPACE, resource_version="0", on_error=on_error_retry
             ):
                 self.take(event, dict(found))
 

@@ -4,6 +4,7 @@ Only the API server and etcd run beside it, so a new replica gets no pod.
 """
 
 import itertools
+import math
 import statistics
 import time
 from collections.abc import Iterator, Sequence
@@ -30,7 +31,7 @@ SAMPLING_S = 30.0
 """Changes are spread over one round of periodic passes."""
 FEW_SAMPLES = 5
 SILENCE_S = 3.0
-REACTION_TIMEOUT_S = 300.0
+REACTION_TIMEOUT_S = 120.0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -69,7 +70,7 @@ class Editor:
         begun_s = time.monotonic()
         while not self.has_reacted(name, generation):
             if time.monotonic() - begun_s > REACTION_TIMEOUT_S:
-                raise SystemExit(f"the controller did not react within {REACTION_TIMEOUT_S} s")
+                return math.inf
             time.sleep(0.005)
         return time.monotonic() - begun_s
 
@@ -77,6 +78,8 @@ class Editor:
         times_s = []
         for name in itertools.islice(self.growing if by > 0 else self.shrinking, samples):
             times_s.append(self.time_reaction(name, self.resize(name, by)))
+            if times_s[-1] == math.inf:
+                break
             time.sleep(max(pause_s - times_s[-1], 0))
         return times_s
 
