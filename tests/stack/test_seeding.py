@@ -10,7 +10,7 @@ from lightkube.resources.core_v1 import PersistentVolumeClaim, Pod
 
 from clickhouse_byoc.scaling.time_limits import Limits
 from tests.stack.checkout import Checkout
-from tests.stack.operating import edit_service, rids, service, settle
+from tests.stack.operating import edit_service, own_controller, rids, service, settle
 from tests.stack.seeded import WITHIN_S, Lake, require_seeded
 from tests.stack.sql import NAMESPACE, WAREHOUSE
 from tests.waiting import wait_for
@@ -18,12 +18,19 @@ from tests.waiting import wait_for
 CHECKSUM = "SELECT sum(cityHash64(*)) FROM slow SETTINGS enable_filesystem_cache = 0"
 
 
+@pytest.fixture(scope="module", autouse=True)
+def controller(stack: Checkout, tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    log = tmp_path_factory.mktemp("controller") / "controller.log"
+    with own_controller(stack, log, waits_s={"measure_every": 5, "start": 300, "schedule": 300}):
+        yield
+
+
 @pytest.fixture
 def lake(stack: Checkout) -> Iterator[Lake]:
     """A copy of 100 MB of its table would take 8 minutes."""
     made = Lake(stack=stack, name=WAREHOUSE)
     made.run(
-        "CREATE TABLE slow (k UInt32, s String) PARTITION BY k % 10 ORDER BY k"
+        "CREATE TABLE slow (k UInt32, s String) ORDER BY k"
         " SETTINGS max_replicated_fetches_network_bandwidth = 200000",
         "primary",
     )

@@ -36,7 +36,9 @@ class CopyMeter:
     now: datetime
 
     def source(self, survivors: Sequence[Peer]) -> Contents | None:
-        return source_contents(self.databases, self.login, survivors)
+        """The most that any replica has: one that serves may be behind itself."""
+        found = (source_contents(self.databases, self.login, [peer]) for peer in survivors)
+        return max(filter(None, found), key=lambda contents: contents.bytes, default=None)
 
     def progress(self, replica: ReplicaSeen, peer: Peer, source: Contents | None) -> Progress:
         before = replica.progress
