@@ -6,7 +6,12 @@ from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import APP_LABEL, POOL_LABEL, WAREHOUSE_LABEL
 from clickhouse_byoc.warehouses.manifests.identity_check import awaiting_identity
-from clickhouse_byoc.warehouses.manifests.parts import Manifest, common_labels, metadata
+from clickhouse_byoc.warehouses.manifests.parts import (
+    Manifest,
+    common_labels,
+    metadata,
+    without_requests,
+)
 from clickhouse_byoc.warehouses.manifests.security_context import (
     restricted_container,
     restricted_pod,
@@ -66,13 +71,6 @@ def collector_pod(deployment: Deployment, warehouse: Warehouse, order: Order) ->
             "volumes": volumes,
         },
     }
-
-
-def without_requests(container: Manifest) -> Manifest:
-    """No scheduler makes room for a pod with a node name, and the kubelet of a full node rejects
-    it. This one always fits, takes no room from a replica, and is the first to be evicted."""
-    nothing = {"requests": {"cpu": "0", "memory": "0"}}
-    return container | {"resources": container["resources"] | nothing}
 
 
 def place_arguments(deployment: Deployment, warehouse: Warehouse) -> list[str]:

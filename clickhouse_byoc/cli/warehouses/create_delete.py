@@ -18,7 +18,7 @@ from clickhouse_byoc.cli.options import (
 )
 from clickhouse_byoc.cli.output import print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
-from clickhouse_byoc.cli.warehouses.seeding import warn_if_not_seeded
+from clickhouse_byoc.cli.warehouses.seeding import warn_about_seeding
 from clickhouse_byoc.contract.limits import DEFAULT_KEEPER_MEMBERS, KEEPER_MEMBERS
 from clickhouse_byoc.contract.names import NAMESPACE
 
@@ -117,7 +117,7 @@ def create(
     if (problem := refusal(view)) is not None:
         raise CliError(problem, f"`byoc warehouse delete {name}` removes it.")
     if seeding:
-        warn_if_not_seeded(warehouses, name)
+        warn_about_seeding(warehouses, name)
     if as_json:
         print_json(view)
     else:

@@ -36,12 +36,19 @@ def seeding(
     print_line(f"Seeding of {name}: {state}.")
     say("This applies to replicas that are created from now on. Existing ones stay as they are.")
     if state is Switch.ON:
-        warn_if_not_seeded(warehouses, name)
+        warn_about_seeding(warehouses, name)
 
 
-def warn_if_not_seeded(warehouses: Warehouses, name: str) -> None:
+def warn_about_seeding(warehouses: Warehouses, name: str) -> None:
+    from clickhouse_byoc.contract.objects import requested_warehouse
+    from clickhouse_byoc.contract.storage import Garbage
     from clickhouse_byoc.operations.warehouses.seeding import seeding_obstacle
 
+    if requested_warehouse(warehouses.document(name)).garbage is not Garbage.DELETE:
+        say(
+            "Shared objects stay in the bucket after their rows are merged or deleted, until you"
+            f" run `byoc warehouse garbage {name} delete`."
+        )
     try:
         if why := seeding_obstacle(warehouses, name):
             say(f"Warning: new replicas still copy the data, because {why}.")

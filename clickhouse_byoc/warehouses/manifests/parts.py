@@ -155,3 +155,10 @@ def service_ports(**numbers: int) -> list[Manifest]:
         {"name": name, "port": number, "targetPort": name, "protocol": "TCP"}
         for name, number in numbers.items()
     ]
+
+
+def without_requests(container: Manifest) -> Manifest:
+    """No scheduler makes room for a pod with a node name, and the kubelet of a full node rejects
+    it. This one always fits, takes no room from a replica, and is the first to be evicted."""
+    nothing = {"requests": {"cpu": "0", "memory": "0"}}
+    return container | {"resources": container["resources"] | nothing}

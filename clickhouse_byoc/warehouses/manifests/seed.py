@@ -16,6 +16,7 @@ from clickhouse_byoc.warehouses.manifests.parts import (
     env_from_secret,
     metadata,
     on_workload_nodes,
+    without_requests,
 )
 from clickhouse_byoc.warehouses.manifests.security_context import (
     restricted_container,
@@ -25,7 +26,7 @@ from clickhouse_byoc.warehouses.manifests.security_context import (
 CONTAINER = "seed"
 PASSWORD_VARIABLE = "OPERATOR_PASSWORD"  # noqa: S105 - its name
 PACKER_MEMORY, UNPACKER_MEMORY = "256Mi", "1Gi"
-"""The source's node may be nearly full. An init container uses what its server will need anyway."""
+"""The source's node has little to spare. An init container uses what its server needs anyway."""
 PACK_TIMEOUT = timedelta(minutes=30)
 """Longer than the controller waits for a replica to start."""
 
@@ -66,7 +67,7 @@ def packer(
     container = seed_container(
         deployment, [*arguments, f"--address={source.address}"], PACKER_MEMORY
     )
-    first = awaiting_identity(deployment)
+    first = [without_requests(each) for each in awaiting_identity(deployment)]
     return {
         "apiVersion": "v1",
         "kind": "Pod",
@@ -81,7 +82,7 @@ def packer(
             "enableServiceLinks": False,
             "securityContext": restricted_pod(),
             **({"initContainers": first} if first else {}),
-            "containers": [container | {"env": [password]}],
+            "containers": [without_requests(container) | {"env": [password]}],
             "volumes": [
                 {"name": "data", "persistentVolumeClaim": {"claimName": f"data-{source.name}"}}
             ],

@@ -192,7 +192,8 @@ def test_members_of_keeper_are_asked_for_and_followed(play: Play, byoc: Byoc) ->
 
 
 def test_seeding_is_turned_on_and_off(play: Play, byoc: Byoc) -> None:
-    byoc("warehouse", "create", "pond", "--seeding", "--no-wait").ok()
+    created = byoc("warehouse", "create", "pond", "--seeding", "--no-wait").ok()
+    assert "`byoc warehouse garbage pond delete`" in created.err
     assert '"seeding": true' in byoc("warehouse", "show", "pond", "--json").ok().out
     byoc("warehouse", "seeding", "pond", "off").ok()
     assert '"seeding": false' in byoc("warehouse", "show", "pond", "--json").ok().out

@@ -43,7 +43,9 @@ def test_closing_a_seed_keeps_the_pod_and_changes_the_next_one(
     try:
         for manifest in made:
             kube.apply(without_owner(manifest))
-        kube.create(without_owner(packer(*PLACE, RID, source)))
+        packing = kube.create(without_owner(packer(*PLACE, RID, source)))
+        [container] = packing["spec"]["containers"]
+        assert set(container["resources"]["requests"].values()) == {"0"}, "a full node rejects it"
         first = pod()
         assert has_unpacker(first["spec"])
 
