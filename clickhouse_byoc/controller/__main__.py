@@ -6,6 +6,7 @@ import os
 import secrets
 import signal
 import socket
+import sys
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -54,6 +55,9 @@ from clickhouse_byoc.controller.reconcile.service import World
 
 RID_LETTERS = "bcdfghjklmnpqrstvwxz0123456789"
 RID_LENGTH = 6
+SWITCH_INTERVAL_S = 0.001
+"""After each read or write, a thread waits this long for every busy one. With Python's 5 ms, a
+request takes more than a second while all objects get their first pass."""
 
 
 def main() -> None:
@@ -91,6 +95,7 @@ class Controller:
         return None if self.operator.alive else "the reconcile loop has stopped"
 
     async def run_until_stopped(self) -> None:
+        sys.setswitchinterval(SWITCH_INTERVAL_S)
         stop_requested, taken = asyncio.Event(), asyncio.Event()
         for number in (signal.SIGTERM, signal.SIGINT):
             asyncio.get_running_loop().add_signal_handler(number, stop_requested.set)
