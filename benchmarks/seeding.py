@@ -28,6 +28,7 @@ from tests.waiting import wait_for
 MB = 1_000_000
 PARTS, ROW_BYTES = 10, 1000
 TIMEOUT_S = 1800
+PATIENT_S = {"start": TIMEOUT_S, "schedule": TIMEOUT_S}
 LARGER = {"gib": 12, "minGib": 12, "maxGib": 12}
 
 
@@ -46,7 +47,10 @@ def main() -> None:
     parser.add_argument("--parts", type=int, default=500, help="the smaller number")
     given = parser.parse_args()
     stack = Checkout(folder=ROOT, env=shell_env(), cloud=local_instance().cloud)
-    with TemporaryDirectory() as folder, own_controller(stack, Path(folder) / "log"):
+    with (
+        TemporaryDirectory() as folder,
+        own_controller(stack, Path(folder) / "log", waits_s=PATIENT_S),
+    ):
         if given.vary == "size":
             compare_sizes(stack, given.megabytes * MB)
         else:

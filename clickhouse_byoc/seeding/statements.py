@@ -2,7 +2,7 @@
 
 # ruff: noqa: S608 - names are constants, or quoted
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 from clickhouse_byoc.warehouses.server.storage_profiles import POLICY
@@ -38,6 +38,10 @@ REJECTED_PARTS = f"""
 SELECT database, table, name FROM system.detached_parts
 WHERE {REPLICATED} AND (reason LIKE 'broken%' OR reason = 'unexpected') LIMIT 1
 """
+PENDING_ALTERS = f"""
+SELECT database, table FROM system.replication_queue
+WHERE {REPLICATED} AND type = 'ALTER_METADATA' LIMIT 1
+"""
 
 
 def freeze(database: str, table: str, name: str) -> str:
@@ -50,6 +54,22 @@ def freeze(database: str, table: str, name: str) -> str:
 def register_database(name: str) -> str:
     """Fails for a database that is registered."""
     return f"SYSTEM RESTORE DATABASE REPLICA {identifier(name)}"
+
+
+def comments(database: str, table: str) -> str:
+    return (
+        "SELECT name, comment FROM system.columns"
+        f" WHERE database = {literal(database)} AND table = {literal(table)}"
+    )
+
+
+def set_comments(database: str, table: str, by_column: Mapping[str, str]) -> str:
+    """Runs on all replicas."""
+    commands = (
+        f"COMMENT COLUMN IF EXISTS {identifier(name)} {literal(text)}"
+        for name, text in by_column.items()
+    )
+    return f"ALTER TABLE {identifier(database)}.{identifier(table)} {', '.join(commands)}"
 
 
 def stable_columns(database: str, table: str, part: str) -> str:

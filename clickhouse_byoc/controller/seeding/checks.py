@@ -8,6 +8,7 @@ from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.scaling.seeds import Doubt
 from clickhouse_byoc.seeding import statements
 from clickhouse_byoc.seeding.verification import ActivePart, Table, Tables, compare, samples
+from clickhouse_byoc.warehouses.server.statements import sync_database
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -33,12 +34,37 @@ class SeedChecks:
         for row in self.rows(self.replica, statements.REJECTED_PARTS):
             why = f"its server set aside {row['name']} of {row['database']}.{row['table']}"
             return Doubt(why, final=True)
+        for row in self.rows(self.replica, statements.PENDING_ALTERS):
+            return Doubt(f"it lacks the last ALTER of {row['database']}.{row['table']}")
         started_at = self.rows(self.replica, statements.STARTED_AT)[0]["at"]
         source, own = self.tables(self.source), self.tables(self.replica)
+        for uuid, table in own.items():
+            if uuid in source and table.definition != source[uuid].definition:
+                self.restore_comments(table)
         if doubt := compare(own, source, started_at):
             return doubt
         doubts = (self.compare_rows(*sample) for sample in samples(own, source, started_at))
         return next(filter(None, doubts), None)
+
+    def restore_comments(self, table: Table) -> None:
+        """A replica that recovers takes its columns from Keeper, where comments are those of the
+        last ALTER that changed more than comments. So the present ones are set again."""
+        if not self.differing_comments(table):
+            return
+        for peer in (self.source, self.replica):  # or a user's new comment would be undone
+            self.sql.run(self.login, peer.address, sync_database(table.database))
+        if differing := self.differing_comments(table):
+            statement = statements.set_comments(table.database, table.name, differing)
+            self.sql.run(self.login, self.source.address, statement)
+
+    def differing_comments(self, table: Table) -> dict[str, str]:
+        """Those of the source, by column."""
+        query = statements.comments(table.database, table.name)
+        own, wanted = (
+            {row["name"]: row["comment"] for row in self.rows(peer, query)}
+            for peer in (self.replica, self.source)
+        )
+        return {name: text for name, text in wanted.items() if own.get(name, text) != text}
 
     def tables(self, peer: Peer) -> Tables:
         parts: dict[tuple[str, str], dict[str, ActivePart]] = defaultdict(dict)

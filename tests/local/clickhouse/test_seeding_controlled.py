@@ -39,6 +39,8 @@ def test_a_new_service_is_seeded_while_rows_arrive(
         stage, kube = controlled.stage, controlled.stage.kube
         a.query("CREATE TABLE t (n UInt64) PARTITION BY n < 1000 ORDER BY n")
         a.query("INSERT INTO t SELECT number FROM numbers(1000)")
+        a.query("ALTER TABLE t ADD INDEX i n TYPE minmax")
+        a.query("ALTER TABLE t COMMENT COLUMN n 'it''s newer than the columns in Keeper'")
 
         def held_back(pod: dict[str, Any]) -> dict[str, Any] | None:
             if pod["metadata"]["labels"].get(REPLICA_LABEL) != "c" or c.running:
@@ -66,6 +68,8 @@ def test_a_new_service_is_seeded_while_rows_arrive(
         assert not has_unpacker(stage.sets("reader")[0]["spec"]["template"]["spec"])
         wait_for(lambda: c.query(ROWS) == b.query(ROWS), within_s=20, what="both have all rows")
         assert c.query("SELECT count() FROM t") == str(1000 + len(acknowledged))
+        comment = "SELECT comment FROM system.columns WHERE table = 't'"
+        assert "newer than the columns" in c.query(comment) == a.query(comment)
         fetched = "SELECT count() FROM system.part_log WHERE table = 't' AND partition_id = '1'"
         c.query("SYSTEM FLUSH LOGS part_log", "byoc_operator", OPERATOR_PASSWORD)
         assert c.query(fetched, "byoc_operator", OPERATOR_PASSWORD) == "0"

@@ -73,6 +73,7 @@ CASES = {
         )
     ),
     "rename_finished": Case(before=(PLAIN, FILL, RENAME)),
+    "commented": Case(before=(PLAIN, FILL, RENAME, "ALTER TABLE {t} COMMENT COLUMN n 'key'")),
     "rename_pending": Case(
         before=(PLAIN, FILL, STOP, f"{RENAME} SETTINGS alter_sync = 0"),
         after_start=(RESUME,),
