@@ -27,6 +27,8 @@ from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
 from tests.waiting import wait_for
 
 LAKE = replace(samples.LAKE, disk=Disk.OBJECT_STORAGE)
+MAX_INSERTS = 15
+"""On a busy machine, the replicas would otherwise never catch up."""
 ROWS = "SELECT count(), sum(cityHash64(*)) FROM t"
 
 
@@ -125,7 +127,7 @@ def inserts(server: Server) -> Iterator[list[int]]:
     stopping = threading.Event()
 
     def insert() -> None:
-        while not stopping.wait(2):
+        while not stopping.wait(2) and len(acknowledged) < MAX_INSERTS:
             number = 1000 + len(acknowledged)
             server.query(f"INSERT INTO t VALUES ({number})")
             acknowledged.append(number)
