@@ -91,8 +91,8 @@ def compare_parts(stack: Checkout, few: int) -> None:
         with filled(stack, parts=parts, rows=parts, seeding=True) as lake, seed_programs() as used:
             times_s.append(time_answer(lake))
             require_seeded(stack, lake.reader)
-        steps = "; ".join(f"{step} {usage}" for step, usage in used.items())
-        print(f"{parts:6} parts: first answer {times_s[-1]:.1f} s; {steps}", flush=True)
+            steps = "; ".join(f"{step} {usage}" for step, usage in used.items())
+            print(f"{parts:6} parts: first answer {times_s[-1]:.1f} s; {steps}", flush=True)
     print(f"ten times the parts: {times_s[1] / times_s[0]:.1f} times as long (goal: at most 10)")
 
 
