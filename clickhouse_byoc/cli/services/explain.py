@@ -97,7 +97,7 @@ def explanation(document: Document, duration: Duration | None = None) -> Explana
         raise CliError(
             f"Service {name!r} has no autoscaling result: its scaling.mode is"
             f" {scaling.mode.value!r} and no scheduled rule has run.",
-            "Set spec.scaling.mode to recommend or apply. The first result takes up to a minute.",
+            f"Run `byoc service autoscale {name} --mode recommend`, and wait a minute.",
         )
     figures = recommendation.get("figures") or {}
     units = (service.asked_size or service.smallest).units

@@ -174,7 +174,7 @@ def simulate(
 
     if (file is None) == (pattern is None):
         raise UsageError(
-            "Expected either a file or a generated load.", "Give FILE or --pattern, but not both."
+            "Expected either a file or a generated load.", "Give one of FILE and --pattern."
         )
     setting = Setting(
         replicas=replicas,
@@ -232,13 +232,15 @@ def estimate_of(
 
     if seeding != (parts is not None):
         raise UsageError(
-            "A seed takes time for each part, and a copy for each byte.",
+            "--seeding and --parts need each other.",
             "Use --seeding with --parts, or --data-size without either.",
         )
-    if speed is not None and (seeding or size is None or not speed):
+    if speed == 0:
+        raise UsageError("--copy-speed is 0.", "Use a speed such as 200MiB.")
+    if speed is not None and (seeding or size is None):
         raise UsageError(
             "--copy-speed applies only to data that is copied.",
-            "Use a speed above 0, with --data-size and without --seeding.",
+            "Use it with --data-size and without --seeding.",
         )
     if size is None and not seeding:
         return None

@@ -83,7 +83,7 @@ def print_warehouse(view: WarehouseView, services: list[ServiceView]) -> None:
             "version": view.version,
             "storage": f"{view.profile} on {view.disk}",
             "encrypted": view.encryption,
-            "shared bytes": answer(view.shared_bytes),
+            "one copy for all": answer(view.shared_bytes),
             "production grade": answer(view.production),
             "keeper": f"{view.keeper} members ready",
             "seeding": "on" if view.seeding else "off",

@@ -37,6 +37,8 @@ def seeding(
     say("This applies to replicas that are created from now on. Existing ones stay as they are.")
     if state is Switch.ON:
         warn_about_seeding(warehouses, name)
+    else:
+        say("Seeded replicas share their objects until `byoc service restart` replaces them.")
 
 
 def warn_about_seeding(warehouses: Warehouses, name: str) -> None:
@@ -44,6 +46,7 @@ def warn_about_seeding(warehouses: Warehouses, name: str) -> None:
     from clickhouse_byoc.contract.storage import Garbage
     from clickhouse_byoc.operations.warehouses.seeding import seeding_obstacle
 
+    say("Seeded replicas share objects: never delete any in the data bucket yourself.")
     if requested_warehouse(warehouses.document(name)).garbage is not Garbage.DELETE:
         say(
             "Shared objects stay in the bucket after their rows are merged or deleted, until you"

@@ -84,16 +84,19 @@ def garbage(
 ) -> None:
     """Choose what is done about objects that no replica refers to."""
     storage_of(name, stack, namespace).set_garbage(choice)
-    print_line(f"Garbage of {name}: {choice}.")
+    print_line(f"Warehouse {name} now has garbage: {choice}.")
     if choice == "delete":
         say("An object is deleted once two passes, 24 hours apart, have found it unreferenced.")
+        say("`byoc warehouse undo-sweep` restores it while the bucket keeps it, by default 7 days.")
+    elif choice == "ignore":
+        say("This also ends the check for missing objects.")
 
 
 def undo_sweep(
     name: WarehouseArgument,
     sweep: Annotated[str, typer.Argument(help="Without it, the sweeps are listed.")] = "",
     missing: Annotated[
-        bool, typer.Option("--missing", help="Restore what the last pass missed instead.")
+        bool, typer.Option("--missing", help="Instead, restore the objects that are missing.")
     ] = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,

@@ -36,8 +36,9 @@ class WarehouseStorage:
 
     def set_garbage(self, choice: str) -> None:
         if choice not in set(Garbage):
-            raise InvalidRequestError(f"{choice!r} cannot be chosen.", f"Use {', '.join(Garbage)}.")
-        self.read()
+            raise InvalidRequestError(
+                f"garbage cannot be {choice!r}.", f"Use {', '.join(Garbage)}."
+            )
         self.warehouses.change(self.name, {"garbage": choice})
 
     def refresh(self, timeout: timedelta, progress: Progress = no_progress) -> None:

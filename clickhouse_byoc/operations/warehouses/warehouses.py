@@ -68,6 +68,7 @@ class Warehouses:
             )
 
     def change(self, name: str, spec: Document) -> WarehouseView:
+        self.document(name)  # its error names the warehouses that exist
         patched = self.cluster.patch(WAREHOUSE, name, self.namespace, {"spec": spec})
         return warehouse_view(patched)
 
