@@ -21,6 +21,8 @@ from clickhouse_byoc.operations.services.copy_progress import rough_duration
 from clickhouse_byoc.operations.services.scaling import scaling_patch
 from clickhouse_byoc.operations.services.services import Services
 from clickhouse_byoc.scaling.estimates import (
+    MIN_CHANGED_BYTES,
+    MIN_CHANGED_PARTS,
     Estimate,
     Method,
     estimate_new_replicas,
@@ -137,6 +139,8 @@ def duration_of_new_replicas(
 
 def describe_estimate(estimate: Estimate) -> str:
     """For example: about 14 h 36 min: each copies 10.0 TiB, at an assumed 200.0 MiB/s."""
+    if estimate.bytes < MIN_CHANGED_BYTES and estimate.parts < MIN_CHANGED_PARTS:
+        return f"about {rough_duration(estimate.seconds)}: there is little data"
     parts, speed = f"{estimate.parts:,} parts", f"{estimate.per_second:.3g} parts/s"
     work = f"is seeded with {parts}" if estimate.method is Method.SEED else f"links {parts}"
     if estimate.method is Method.COPY:
