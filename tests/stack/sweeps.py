@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import secrets
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
@@ -65,6 +66,7 @@ def sweep_findings(stack: Checkout, name: str = WAREHOUSE) -> StorageReport:
 
 def run_pass(stack: Checkout, name: str = WAREHOUSE) -> StorageStatus:
     """As `byoc warehouse storage --refresh` does. It waits while a replica joins."""
+    time.sleep(1)  # a pass ignores objects from the second in which it starts
     request = secrets.token_hex(8)
     change = {"metadata": {"annotations": {COLLECT: request}}}
     stack.kube().patch(WAREHOUSES, name, change, namespace=NAMESPACE, patch_type=PatchType.MERGE)

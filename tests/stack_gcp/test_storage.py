@@ -38,18 +38,19 @@ def without_role(stack: Checkout, bucket: str) -> Iterator[None]:
     path = f"{env['GOOGLE_STORAGE_CUSTOM_ENDPOINT']}b/{bucket}/iam"
     login = {"Authorization": f"Bearer {env['GOOGLE_OAUTH_ACCESS_TOKEN']}"}
     with httpx.Client(headers=login, timeout=30) as google:
-        policy: dict[str, Any] = google.get(path).raise_for_status().json()
+        asked = {"optionsRequestedPolicyVersion": 3}
+        policy: dict[str, Any] = google.get(path, params=asked).raise_for_status().json()
         bindings = policy["bindings"]
         [role] = [
             each for each in bindings if each["role"] == WRITER and SERVERS in each["members"]
         ]
         others = [name for name in role["members"] if name != SERVERS]
         fewer = [each for each in bindings if each is not role] + [{**role, "members": others}]
-        google.put(path, json={"bindings": fewer}).raise_for_status()
+        google.put(path, json={"version": 3, "bindings": fewer}).raise_for_status()
         try:
             yield
         finally:
-            google.put(path, json={"bindings": bindings}).raise_for_status()
+            google.put(path, json={"version": 3, "bindings": bindings}).raise_for_status()
 
 
 def insert(client: Client, table: str, n: int) -> None:
