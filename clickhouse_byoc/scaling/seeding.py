@@ -76,7 +76,9 @@ def why_discarded(
     if seed.doubt and (seed.doubt.final or doubted_too_long(seen, seed)):
         return seed.doubt.why
     failure = why_failed(seen, replica, now)
-    return describe_failure(seen, replica, failure) if failure in PERHAPS_THE_SEED else ""
+    if failure not in PERHAPS_THE_SEED:
+        return ""
+    return f"it did not get ready: {describe_failure(seen, replica, failure)}"
 
 
 def doubted_too_long(seen: ObservedReplicas, seed: SeedRecord) -> bool:

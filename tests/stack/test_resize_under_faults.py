@@ -29,11 +29,13 @@ from tests.stack.operating import (
     Capacity,
     MortalController,
     edit_service,
+    edit_warehouse,
     own_controller,
     rids,
     service,
     settle,
 )
+from tests.stack.sql import WAREHOUSE
 from tests.stack.traffic import Reader, Traffic
 from tests.waiting import wait_for
 
@@ -93,6 +95,15 @@ def load(stack: Checkout, request: pytest.FixtureRequest) -> Iterator[Traffic]:
     drop_table(stack)
 
 
+@pytest.fixture
+def copying(stack: Checkout) -> Iterator[None]:
+    """A seeded replica that fails is followed by one that copies, which the harm would spare."""
+    edit_warehouse(stack, WAREHOUSE, seeding=False)
+    yield
+    edit_warehouse(stack, WAREHOUSE, seeding=True)
+
+
+@pytest.mark.usefixtures("copying")
 def test_what_cannot_succeed_ends_with_the_old_replicas(
     stack: Checkout, controller: MortalController, load: Traffic
 ) -> None:
