@@ -39,6 +39,7 @@ class WarehouseStorage:
             raise InvalidRequestError(
                 f"garbage cannot be {choice!r}.", f"Use {', '.join(Garbage)}."
             )
+        self.read()  # it refuses a warehouse without a collector
         self.warehouses.change(self.name, {"garbage": choice})
 
     def refresh(self, timeout: timedelta, progress: Progress = no_progress) -> None:

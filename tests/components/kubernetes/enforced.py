@@ -5,8 +5,11 @@ from __future__ import annotations
 import functools
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
+from datetime import UTC, datetime
 from typing import Any
 
+from clickhouse_byoc.collector.manifests import collector_pod
+from clickhouse_byoc.collector.sweep import SweepOrder
 from clickhouse_byoc.components.kubernetes.flows import Pods
 from clickhouse_byoc.components.kubernetes.labels import selector
 from clickhouse_byoc.contract.model import Front, Service, Warehouse
@@ -57,7 +60,10 @@ def cluster(*services: Service, warehouse: Warehouse = LAKE) -> Cluster:
             for each in replica_manifests(DEPLOYMENT, warehouse, service, "k3x9q2")
         ),
     ]
+    order = SweepOrder(lists=(), replicas=(), started_at=datetime.now(UTC), deletes=False)
+    collector = collector_pod(DEPLOYMENT, warehouse, order)
     templates = [
+        {"metadata": collector["metadata"], "spec": {"template": collector}},
         *(item.inputs for item in workloads(everything())),
         *(each for each in made if each["kind"] == "StatefulSet"),
     ]
@@ -84,7 +90,7 @@ def pods_of(owners: Iterable[Mapping[str, Any]]) -> Iterator[Pod]:
             ports=tuple(
                 (port["name"], port["containerPort"], port.get("protocol", "TCP"))
                 for container in template["spec"]["containers"]
-                for port in container["ports"]
+                for port in container.get("ports", ())
             ),
         )
 

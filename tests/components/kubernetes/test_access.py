@@ -58,7 +58,7 @@ class OneWarehouse:
     def service(self, key: Key) -> Any:
         return SimpleNamespace(name=key.name, warehouse="lake"), None
 
-    def services(self, namespace: str) -> list[Any]:
+    def services_of(self, warehouse: Key) -> list[Any]:
         return [SimpleNamespace(name="main", warehouse="lake")]
 
     def observe(self, service: Any) -> list[Any]:
