@@ -169,7 +169,7 @@ def test_a_pass_of_the_collector_leaves_a_report_and_no_pods(
         assert list(tasks.values()) == ["list", "list", "sweep"]
         for kind, name in ((WAREHOUSE, "lake"), (SERVICE, "main")):
             kube.delete(kind, "clickhouse", name)
-        wait_for(lambda: not kube.list(WAREHOUSE, "clickhouse", {}), within_s=60, what="removed")
+        wait_for(lambda: not kube.find(WAREHOUSE, "clickhouse", "lake"), within_s=60, what="gone")
     wait_for(lambda: leftovers(kube) == [], within_s=60, what="nothing of it is left")
 
 
