@@ -108,7 +108,8 @@ def filled(stack: Checkout, *, parts: int, rows: int, seeding: bool) -> Iterator
                 f" WHERE number % {parts} BETWEEN {first} AND {first + 99}"
                 " SETTINGS min_insert_block_size_bytes = 0"
             )
-        lake.run("SYSTEM SYNC REPLICA ON CLUSTER default t")
+        counts = "SELECT count() FROM clusterAllReplicas(default, default.t)"
+        wait_for(lambda: lake.run(counts) == 2 * rows, within_s=TIMEOUT_S, what="both replicas")
         yield lake
 
 
