@@ -11,6 +11,7 @@ from clickhouse_connect.driver.client import Client
 from lightkube import ApiError
 
 from tests.stack.checkout import Checkout
+from tests.stack.drill import names
 from tests.stack.operating import SERVICES, WAREHOUSES, service, settle
 from tests.stack.sql import NAMESPACE, connect, replica_addresses
 from tests.waiting import wait_for
@@ -62,8 +63,4 @@ def scratch_lake(stack: Checkout, name: str, *options: str) -> Iterator[Lake]:
         for kind, each in ((SERVICES, lake.reader), (SERVICES, name), (WAREHOUSES, name)):
             with suppress(ApiError):
                 kube.delete(kind, each, namespace=NAMESPACE)
-        wait_for(lambda: name not in warehouse_names(stack), within_s=WITHIN_S, what="its end")
-
-
-def warehouse_names(stack: Checkout) -> set[str]:
-    return {each["metadata"]["name"] for each in stack.kube().list(WAREHOUSES, namespace=NAMESPACE)}
+        wait_for(lambda: name not in names(stack, WAREHOUSES), within_s=WITHIN_S, what="its end")

@@ -29,6 +29,9 @@ def controller(stack: Checkout, tmp_path_factory: pytest.TempPathFactory) -> Ite
 def lake(stack: Checkout) -> Iterator[Lake]:
     """A copy of 100 MB of its table would take 8 minutes."""
     made = Lake(stack=stack, name=WAREHOUSE)
+    # An earlier test may have upgraded the primary, and an older version is not seeded from it.
+    edit_service(stack, "reports", image=service(stack, "primary")["spec"].get("image"))
+    settle(stack, "primary", "reports", within_s=WITHIN_S)
     made.run(
         "CREATE TABLE slow (k UInt32, s String) ORDER BY k"
         " SETTINGS max_replicated_fetches_network_bandwidth = 200000",
