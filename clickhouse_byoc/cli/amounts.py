@@ -38,6 +38,11 @@ def data_bytes(typed: str | int) -> int:
     return round(float(found[1]) * float(1024 if found[3] else 1000) ** power)
 
 
+def bytes_per_s(typed: str | int) -> int:
+    """Accepts 200MiB and 200MiB/s."""
+    return typed if isinstance(typed, int) else data_bytes(typed.strip().removesuffix("/s"))
+
+
 MOMENTS = "such as 2026-12-18T23:30 in UTC, 2026-12-18T23:30:00Z or 2026-12-19T01:30+02:00"
 
 

@@ -13,6 +13,7 @@ from clickhouse_byoc.cli.output import (
     age,
     column,
     heading,
+    pluralize,
     print_facts,
     print_json,
     print_line,
@@ -105,9 +106,9 @@ def explanation(document: Document, duration: Duration | None = None) -> Explana
         service=name,
         mode=recommendation["mode"],
         policy="horizontal" if scaling.horizontal else scaling.policy.value,
-        size=f"{service.replicas} replicas of {size_text(units)}",
+        size=f"{pluralize(service.replicas, 'replica')} of {size_text(units)}",
         bounds=bounds_text(service),
-        recommended=f"{recommendation['replicas']} replicas"
+        recommended=pluralize(recommendation["replicas"], "replica")
         if recommendation.get("replicas")
         else size_text(recommendation["units"]),
         reason=recommendation["reason"],

@@ -5,7 +5,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from clickhouse_byoc.cli.options import JsonOption, NameArgument, NamespaceOption
-from clickhouse_byoc.cli.output import age, heading, print_facts, print_json, print_line, say
+from clickhouse_byoc.cli.output import (
+    age,
+    heading,
+    pluralize,
+    print_facts,
+    print_json,
+    print_line,
+    say,
+)
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.documents import UNKNOWN
 from clickhouse_byoc.contract.names import NAMESPACE
@@ -59,7 +67,7 @@ def print_service(view: ServiceView) -> None:
         "display name": view.display_name,
         "warehouse": view.warehouse,
         "role": f"{view.role}, {view.access}",
-        "desired": f"{view.desired}, {view.wanted_replicas} replicas of {view.size}",
+        "desired": f"{view.desired}, {pluralize(view.wanted_replicas, 'replica')} of {view.size}",
         "phase": view.phase,
         "ready": view.ready,
         "scaling": f"{smallest} to {largest} GiB",

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from clickhouse_byoc.cli.amounts import data_bytes
+from clickhouse_byoc.cli.amounts import bytes_per_s, data_bytes
 from clickhouse_byoc.cli.errors import CliError, UsageError
 from clickhouse_byoc.cli.output import column, print_json, print_table, say
 from clickhouse_byoc.common.extras import install_command
@@ -138,7 +138,7 @@ def simulate(
         int | None,
         typer.Option(
             metavar="SIZE",
-            parser=data_bytes,
+            parser=bytes_per_s,
             help="What a new replica copies in a second. Default: 200MiB.",
             show_default=False,
         ),

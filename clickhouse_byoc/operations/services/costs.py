@@ -52,7 +52,7 @@ def price_of_scaling(
 
 def price_of_creation(services: Services, new: NewService, prices: Prices) -> PriceChange:
     price = price_change(
-        services.cluster, new.name, None, service_from(services.draft(new)), prices
+        services.cluster, new.name, None, service_from(services.checked_draft(new)), prices
     )
     return replace(price, duration=duration_of_creation(services, new))
 

@@ -78,8 +78,16 @@ class Services:
         return self.cluster.list(SERVICE, self.namespace)
 
     def create(self, new: NewService) -> None:
+        self.cluster.create(SERVICE, self.checked_draft(new))
+
+    def checked_draft(self, new: NewService) -> Document:
+        """Raises OperationError if the service cannot be created."""
+        from clickhouse_byoc.operations.services.rules import check_creation
+
         warehouse = existing_object(self.cluster, WAREHOUSE, new.warehouse, self.namespace)
-        self.add(self.draft(new), warehouse)
+        service = self.draft(new)
+        check_creation(service, warehouse, self.documents())
+        return service
 
     def draft(self, new: NewService) -> Document:
         """By default, the first service of a warehouse becomes its primary."""

@@ -15,7 +15,7 @@ from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.schemas.defaults import field_of
 from clickhouse_byoc.contract.schemas.warehouse import MAX_DATA_KEYS, SPEC
 from clickhouse_byoc.contract.unreadable import parse_readable
-from clickhouse_byoc.errors import InvalidRequestError, OperationError
+from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, SECRET, SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.services.changes import object_document
@@ -68,8 +68,11 @@ class Warehouses:
             )
 
     def change(self, name: str, spec: Document) -> WarehouseView:
-        self.document(name)  # its error names the warehouses that exist
-        patched = self.cluster.patch(WAREHOUSE, name, self.namespace, {"spec": spec})
+        try:
+            patched = self.cluster.patch(WAREHOUSE, name, self.namespace, {"spec": spec})
+        except NotFoundError:
+            self.document(name)  # its error names the warehouses that exist
+            raise
         return warehouse_view(patched)
 
     def scale_keeper(self, name: str, members: int) -> WarehouseView:

@@ -437,4 +437,8 @@ def test_a_dry_run_prints_the_price_and_changes_nothing(play: Play, byoc: Byoc) 
     options = ("--warehouse", "main", "--memory", "8", "--idle-after", "15")
     created = byoc("service", "create", "reports", *options, "--dry-run").ok().out
     assert "reports would cost 0.00 to 0.08 USD an hour." in created
+    taken = byoc("service", "create", "primary", *options, "--dry-run")
+    assert "The service primary already exists." in taken.err
+    unknown = byoc("service", "create", "reports", "--warehouse", "mian", "--dry-run")
+    assert "There is no warehouse 'mian'" in unknown.err
     assert [row[0] for row in rows(byoc("service", "list").ok().out)] == ["primary"]

@@ -93,7 +93,7 @@ def test_the_command_takes_the_size_or_the_parts() -> None:
         0,
         "New replicas take about 14 h 36 min: each copies 10.0 TiB, at an assumed 200.0 MiB/s.\n",
     )
-    assert "about 19 min" in run("--data-size", "1TB", "--copy-speed", "1GB")[1]
+    assert "about 19 min" in run("--data-size", "1TB", "--copy-speed", "1GB/s")[1]
     assert run("--seeding", "--parts", "500")[0] == run()[0] > 0
 
 
