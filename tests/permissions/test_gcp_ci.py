@@ -116,6 +116,12 @@ def test_gcloud_has_commands_for_pipelines_and_their_key_only_on_request() -> No
     assert count("kms keys", replace(GITHUB, secrets_key=KEY)) == 2
 
 
+@pytest.mark.parametrize(("wanted", "former"), [(GITHUB, "gitlab"), (GITLAB, "github")])
+def test_gcloud_removes_only_the_provider_of_the_other_system(wanted, former) -> None:
+    commands = [line.split() for line in gcloud((), SCOPE, wanted)["commands"]]
+    assert [words[2] for words in commands if words[:2] == ["retry", "remove_provider"]] == [former]
+
+
 def test_templates_let_creators_of_nodes_use_only_the_account_of_nodes() -> None:
     given = (
         access_accounts(OnboardingOptions(scope=SCOPE, operators=())),

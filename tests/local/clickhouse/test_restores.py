@@ -179,7 +179,9 @@ def test_a_restore_neither_writes_nor_deletes_elsewhere(
         f"CREATE TABLE cold (id UInt32) ORDER BY id SETTINGS disk = {own_disk}",
         "INSERT INTO cold VALUES (1), (2)",
     )
-    pair.source[1].query("SYSTEM SYNC REPLICA cold")
+    # The other replica refuses SYSTEM SYNC REPLICA while its new table is still starting.
+    rows = "SELECT count() FROM cold"
+    wait_for(lambda: pair.source[1].query(rows) == "2", within_s=30, what="the rows on both")
     before = files_in(pair, "exports")
     restored = restore_of(pair, "exports")
     assert restored["inactive"] == [
