@@ -12,6 +12,10 @@ config:
     servicesCidr: 172.20.0.0/16
   byoc:encryption:
     tde: true
+  byoc:destinations:
+    - name: this-machine # local buckets, and brokers and databases that you start
+      cidrs: [127.0.0.0/8]
+      ports: [1024-65535]
   byoc:storage:
     removal: disposable
     softDeleteDays: 0

@@ -14,6 +14,10 @@ config:
       - us-east-1a
       - us-east-1b
       - us-east-1c
+  byoc:destinations:
+    - name: this-machine # local buckets, and brokers and databases that you start
+      cidrs: [127.0.0.0/8]
+      ports: [1024-65535]
   byoc:storage:
     removal: disposable
   byoc:cluster:

@@ -33,6 +33,7 @@ from clickhouse_byoc.contract.crds import crd_documents
 from clickhouse_byoc.infra.admission import admission
 from clickhouse_byoc.infra.cloud_facts import CloudFacts, PrivateService
 from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.destinations import destinations_of
 from clickhouse_byoc.infra.config.monitoring import SharedMonitoringConfig
 from clickhouse_byoc.infra.config.section import Secret
 from clickhouse_byoc.infra.config.tailscale import MonitoringAccess
@@ -87,6 +88,7 @@ def deployment(config: AnyConfig, facts: CloudFacts) -> Deployment:
         features=frozenset(feature for feature, present in features.items() if present),
         images=chosen_images(config),
         largest_replica_gib=facts.largest_replica_gib,
+        destinations=destinations_of(config),
     )
 
 

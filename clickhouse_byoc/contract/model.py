@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 
 from clickhouse_byoc.contract.backup import BackupPlan
+from clickhouse_byoc.contract.destinations import Destination
 from clickhouse_byoc.contract.keeper_ensemble import Ensemble, first_members
 from clickhouse_byoc.contract.keeper_recovery import Recovery, trouble_message
 from clickhouse_byoc.contract.limits import (
@@ -170,6 +171,7 @@ class Deployment:
     """Other host names of single services, by namespace/name of the client Service."""
     unmatched_pod_cidr: str = ""
     """The range of pods, if network policies do not match pods by their address."""
+    destinations: tuple[Destination, ...] = ()
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 
 from clickhouse_byoc.contract.backup_record import plan_from
+from clickhouse_byoc.contract.destinations import destinations_from
 from clickhouse_byoc.contract.documents import DRAFT, ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_ensemble import ensemble_from
 from clickhouse_byoc.contract.keeper_recovery import recovery_from
@@ -254,6 +255,7 @@ def deployment_from(facts: Mapping[str, str], server_cloud: ServerCloud) -> Depl
         server_cloud=server_cloud,
         releases=releases_from(facts.get("releases", "{}")),
         unmatched_pod_cidr=facts.get("unmatched_pod_cidr", ""),
+        destinations=destinations_from(facts),
         host_pattern=facts.get("host_pattern", ""),
         hosts=json.loads(facts.get("service_hosts", "{}")),
     )

@@ -8,6 +8,7 @@ from clickhouse_byoc.components.earlier_arguments import earlier_name
 from clickhouse_byoc.components.errors import ConfigError
 from clickhouse_byoc.components.kubernetes.cloud import Cloud
 from clickhouse_byoc.components.kubernetes.names import Feature, ImageName, ServiceAccount
+from clickhouse_byoc.contract.destinations import Destination
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -46,6 +47,8 @@ class Deployment:
     version."""
     largest_replica_gib: int | None = None
     """Memory of the largest replica that fits on a node; None if it is not known."""
+    destinations: tuple[Destination, ...] = ()
+    """What servers and pipes may connect to, besides port 443."""
 
     @property
     def unmatched_pod_cidr(self) -> str | None:

@@ -47,6 +47,7 @@ class Network(StrEnum):
     POD_IDENTITY = "the node's agent that hands out cloud credentials"
     PUBLIC_CLIENTS = "networks listed for the public load balancer"
     PRIVATE_CLIENTS = "networks listed for the private load balancer"
+    DESTINATIONS = "networks listed as destinations, each on its own ports"
     ANYWHERE = "any address but the instance metadata service"
 
 
@@ -187,6 +188,7 @@ FLOWS = (
         HTTPS,
         "Object storage: data, backups, tables that users read; data keys.",
     ),
+    flow(SERVERS, Network.DESTINATIONS, (), "Brokers, databases and other sources of data."),
     flow(COLLECTOR, Network.POD_IDENTITY, CREDENTIALS, "Credentials for the data bucket."),
     flow(COLLECTOR, Network.ANYWHERE, HTTPS, "Object storage: finds unreferenced objects."),
     # Clients

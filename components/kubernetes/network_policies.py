@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from ipaddress import IPv4Network
 from typing import Any
 
 import pulumi_kubernetes as k8s
@@ -11,12 +12,12 @@ from clickhouse_byoc.components.kubernetes.flows import Flow, Network, Pods, Por
 from clickhouse_byoc.components.kubernetes.labels import NAMESPACE_NAME_LABEL, metadata, selector
 from clickhouse_byoc.components.kubernetes.names import PERMANENT, Namespace
 from clickhouse_byoc.components.kubernetes.workload import Children
+from clickhouse_byoc.contract.destinations import METADATA_SERVICE, Destination
 from clickhouse_byoc.contract.names import WAREHOUSE_LABEL
 from clickhouse_byoc.contract.pod_range import includes_all_pods
 
 COMPONENT = "network"
-EVERYWHERE = "0.0.0.0/0"
-METADATA_SERVICE = "169.254.169.254/32"
+EVERYWHERE = IPv4Network("0.0.0.0/0")
 
 Rule = dict[str, Any]
 
@@ -40,7 +41,7 @@ class Surroundings:
         if network is Network.DNS:
             return [_name_servers(app) for app in self.deployment.cloud.pod_network.dns_apps]
         if network is Network.ANYWHERE:
-            return [{"ip_block": {"cidr": EVERYWHERE, "except": [METADATA_SERVICE]}}]
+            return [_without_metadata_service(EVERYWHERE)]
         addresses = self.deployment.addresses
         cidrs: Mapping[Network, Sequence[str]] = {
             # Includes both, because some plugins apply policies before the Service address is
@@ -126,10 +127,7 @@ def policy_spec(pods: Pods, flows: tuple[Flow, ...], surroundings: Surroundings)
         if flow.target == pods and (peers := _peers(flow.source, surroundings))
     ]
     outbound = [
-        ({"to": peers} if surroundings.can_name(flow.target) else {})
-        | {"ports": surroundings.ports(flow.target, flow.ports)}
-        for flow in flows
-        if flow.source == pods and (peers := _peers(flow.target, surroundings))
+        rule for flow in flows if flow.source == pods for rule in _outbound(flow, surroundings)
     ]
     return {
         "pod_selector": _pod_selector(pods),
@@ -137,6 +135,32 @@ def policy_spec(pods: Pods, flows: tuple[Flow, ...], surroundings: Surroundings)
         "ingress": inbound,
         "egress": outbound,
     }
+
+
+def _outbound(flow: Flow, surroundings: Surroundings) -> list[Rule]:
+    if flow.target is Network.DESTINATIONS:
+        return [
+            _to_destination(each, surroundings) for each in surroundings.deployment.destinations
+        ]
+    peers = _peers(flow.target, surroundings)
+    named = {"to": peers} if surroundings.can_name(flow.target) else {}
+    return [named | {"ports": surroundings.ports(flow.target, flow.ports)}] if peers else []
+
+
+def _to_destination(destination: Destination, surroundings: Surroundings) -> Rule:
+    ports = tuple(
+        Port(number=each.first, last=each.last if each.last > each.first else None)
+        for each in destination.ports
+    )
+    return {
+        "to": [_without_metadata_service(network) for network in destination.networks],
+        "ports": surroundings.ports(Network.DESTINATIONS, ports),
+    }
+
+
+def _without_metadata_service(network: IPv4Network) -> Rule:
+    excepted = {"except": [f"{METADATA_SERVICE}/32"]} if METADATA_SERVICE in network else {}
+    return {"ip_block": {"cidr": str(network), **excepted}}
 
 
 def _peers(end: Pods | Network, surroundings: Surroundings) -> list[Rule]:

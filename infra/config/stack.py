@@ -17,6 +17,7 @@ from clickhouse_byoc.infra.config.aws.pipelines import PipelinesConfig
 from clickhouse_byoc.infra.config.aws.retention import RetentionConfig
 from clickhouse_byoc.infra.config.aws.storage import StorageConfig
 from clickhouse_byoc.infra.config.cluster import ClusterConfig
+from clickhouse_byoc.infra.config.destinations import DESCRIPTION, DestinationConfig
 from clickhouse_byoc.infra.config.monitoring import MonitoringConfig
 from clickhouse_byoc.infra.config.platform import EndpointsConfig, PlatformConfig
 from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, pattern_validator
@@ -74,6 +75,7 @@ class AwsStackConfig(Section):
     encryption: EncryptionConfig = Field(EncryptionConfig.model_construct(), description="KMS keys")
     network: NetworkConfig = Field(NetworkConfig.model_construct(), description="VPC and egress")
     peering: tuple[PeeringConfig, ...] = Field((), description="VPC peerings to request")
+    destinations: tuple[DestinationConfig, ...] = Field((), description=DESCRIPTION)
     storage: StorageConfig = Field(StorageConfig.model_construct(), description="Buckets")
     retention: RetentionConfig = Field(
         RetentionConfig.model_construct(), description="Retention periods"

@@ -41,6 +41,7 @@ from clickhouse_byoc.components.kubernetes.workloads import (
     create_deployment,
     create_service_account,
 )
+from clickhouse_byoc.contract.destinations import FACT, destinations_fact
 
 LEASE_RIGHTS = (
     Right(
@@ -163,6 +164,8 @@ def deployment_facts(
         optional["largest_replica_gib"] = str(deployment.largest_replica_gib)
     if pod_cidr := deployment.unmatched_pod_cidr:
         optional["unmatched_pod_cidr"] = pod_cidr
+    if deployment.destinations:
+        optional[FACT] = destinations_fact(deployment.destinations)
     return optional | {
         "deployment": deployment.name,
         "cloud": deployment.cloud.name,

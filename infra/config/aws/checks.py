@@ -19,6 +19,7 @@ from clickhouse_byoc.infra.config.aws.private_link import check_private_link
 from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, nearest_regions
 from clickhouse_byoc.infra.config.aws.storage import check_storage
 from clickhouse_byoc.infra.config.aws.zones import check_zones
+from clickhouse_byoc.infra.config.destinations import check_destinations
 from clickhouse_byoc.infra.config.logs import check_logs
 from clickhouse_byoc.infra.config.monitoring import (
     check_long_term,
@@ -90,6 +91,7 @@ CHECKS: tuple[Callable[[AwsStackConfig], Iterator[Finding]], ...] = (
     check_own_vpc,
     check_interface_endpoints,
     check_peering,
+    check_destinations,
     check_service_cidr,
     check_storage,
     check_pools,

@@ -4,6 +4,7 @@ import re
 from collections.abc import Callable, Iterator
 
 from clickhouse_byoc.infra.config.alert_email import check_alert_email
+from clickhouse_byoc.infra.config.destinations import check_destinations
 from clickhouse_byoc.infra.config.gcp.access import check_access
 from clickhouse_byoc.infra.config.gcp.cluster import check_arm_version, check_maintenance
 from clickhouse_byoc.infra.config.gcp.encryption import check_data_keys, check_encryption
@@ -97,6 +98,7 @@ CHECKS: tuple[Check, ...] = (
     check_alert_email,
     check_private_service_connect,
     check_peering,
+    check_destinations,
     check_tailscale,
     check_logs,
     check_warehouses,

@@ -5,6 +5,7 @@ from typing import Annotated
 from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.infra.config import deletions
+from clickhouse_byoc.infra.config.destinations import DESCRIPTION, DestinationConfig
 from clickhouse_byoc.infra.config.gcp.access import AccessConfig
 from clickhouse_byoc.infra.config.gcp.cluster import ClusterConfig
 from clickhouse_byoc.infra.config.gcp.encryption import EncryptionConfig
@@ -85,6 +86,7 @@ class GcpStackConfig(Section):
     peering: tuple[PeeringConfig, ...] = Field(
         (), description="Peerings with other networks, whose clients can then connect"
     )
+    destinations: tuple[DestinationConfig, ...] = Field((), description=DESCRIPTION)
     monitoring: MonitoringConfig = Field(
         MonitoringConfig.model_construct(), description="Metrics and alerts"
     )
