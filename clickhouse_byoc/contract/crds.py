@@ -2,6 +2,7 @@
 
 from copy import deepcopy
 
+from clickhouse_byoc.contract.pipes import schema as pipe_schema
 from clickhouse_byoc.contract.schemas import access as access_schema
 from clickhouse_byoc.contract.schemas import backup as backup_schema
 from clickhouse_byoc.contract.schemas import service as service_schema
@@ -10,7 +11,8 @@ from clickhouse_byoc.contract.schemas.parts import Schema, column, crd
 
 
 def crd_documents() -> list[Schema]:
-    return [deepcopy(each) for each in (WAREHOUSE, SERVICE, BACKUP, ACCESS_REQUEST, ACCESS_POLICY)]
+    kinds = (WAREHOUSE, SERVICE, BACKUP, PIPE, ACCESS_REQUEST, ACCESS_POLICY)
+    return [deepcopy(each) for each in kinds]
 
 
 WAREHOUSE = crd(
@@ -69,6 +71,22 @@ BACKUP = crd(
         column("Replica", ".status.replica", wide=True),
         column("Location", ".status.location", wide=True),
         column("Expires", ".status.expiresAt", wide=True),
+        column("Age", ".metadata.creationTimestamp", "date"),
+    ],
+)
+
+PIPE = crd(
+    kind="Pipe",
+    plural="pipes",
+    short_name="chpipe",
+    root=pipe_schema.ROOT,
+    columns=[
+        column("Service", ".spec.service"),
+        column("Table", ".spec.destination.table"),
+        column("Phase", ".status.phase"),
+        column("Reason", ".status.reason"),
+        column("Rows a minute", ".status.rowsPerMinute", "integer"),
+        column("Message", ".status.message", wide=True),
         column("Age", ".metadata.creationTimestamp", "date"),
     ],
 )

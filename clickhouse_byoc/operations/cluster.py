@@ -92,6 +92,7 @@ class Kind:
 WAREHOUSE = Kind(group=GROUP, version=VERSION, name="Warehouse", plural="warehouses")
 SERVICE = Kind(group=GROUP, version=VERSION, name="Service", plural="services")
 BACKUP = Kind(group=GROUP, version=VERSION, name="Backup", plural="backups")
+PIPE = Kind(group=GROUP, version=VERSION, name="Pipe", plural="pipes")
 ACCESS_REQUEST = Kind(
     group=GROUP,
     version=VERSION,
@@ -125,6 +126,10 @@ class Cluster:
         to impersonate."""
         headers = [("Impersonate-User", user), *(("Impersonate-Group", each) for each in groups)]
         return Cluster(replace(self.connection, requests=self.connection.new_client()), headers)
+
+    def dry_run(self) -> Cluster:
+        """The same cluster, whose API server checks what is created or patched and stores none."""
+        return Cluster(replace(self.connection, dry_run=True), self._headers.multi_items())
 
     @cached_property
     def client(self) -> Client:

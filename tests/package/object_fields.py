@@ -24,6 +24,10 @@ def backup_fields() -> str:
     return fields_of("Backup")
 
 
+def pipe_fields() -> str:
+    return fields_of("Pipe")
+
+
 def access_request_fields() -> str:
     return fields_of("AccessRequest")
 

@@ -18,6 +18,7 @@ from tests.package.object_fields import (
     access_policy_fields,
     access_request_fields,
     backup_fields,
+    pipe_fields,
     service_fields,
     warehouse_fields,
 )
@@ -34,6 +35,7 @@ PARTS: dict[str, dict[str, Callable[[], str]]] = {
         "fields of a Warehouse": warehouse_fields,
         "fields of a Service": service_fields,
         "fields of a Backup": backup_fields,
+        "fields of a Pipe": pipe_fields,
         "fields of an AccessRequest": access_request_fields,
         "fields of an AccessPolicy": access_policy_fields,
     },

@@ -57,6 +57,10 @@ def immutable_rule(what: str) -> Schema:
     return rule("self == oldSelf", f"{what} is fixed at creation")
 
 
+def listing(description: str, item: Schema, longest: int, **more: Any) -> Schema:
+    return {"type": "array", "description": description, "items": item, "maxItems": longest, **more}
+
+
 def named_list(description: str, item: Schema, *, key: str, longest: int) -> Schema:
     return {
         "type": "array",

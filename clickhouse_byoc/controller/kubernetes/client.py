@@ -23,7 +23,7 @@ from clickhouse_byoc.object_cache.object_store import Term
 Resource = type[GenericNamespacedResource]
 
 WAREHOUSE, SERVICE = f"{GROUP}/Warehouse", f"{GROUP}/Service"
-BACKUP = f"{GROUP}/Backup"
+BACKUP, PIPE = f"{GROUP}/Backup", f"{GROUP}/Pipe"
 ACCESS_REQUEST, ACCESS_POLICY = f"{GROUP}/AccessRequest", f"{GROUP}/AccessPolicy"
 RBAC = "rbac.authorization.k8s.io"
 NOT_FOUND, CONFLICT = 404, 409
@@ -49,6 +49,7 @@ KINDS: Mapping[str, tuple[str, str, str]] = {
     WAREHOUSE: (GROUP, VERSION, "warehouses"),
     SERVICE: (GROUP, VERSION, "services"),
     BACKUP: (GROUP, VERSION, "backups"),
+    PIPE: (GROUP, VERSION, "pipes"),
     ACCESS_REQUEST: (GROUP, VERSION, "accessrequests"),
     ACCESS_POLICY: (GROUP, VERSION, "accesspolicies"),
 }

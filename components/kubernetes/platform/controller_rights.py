@@ -57,6 +57,7 @@ CONTROLLER_RIGHTS = (
     *own("warehouses"),
     *own("services"),
     *own("backups"),
+    *own("pipes"),
     right(
         "backups",
         API_GROUP,

@@ -1,0 +1,222 @@
+"""Pipes of one deployment."""
+
+from __future__ import annotations
+
+import base64
+import secrets
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from datetime import timedelta
+
+from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.names import NAMESPACE, PIPE_LABEL
+from clickhouse_byoc.contract.pipes.model import SECRET_PREFIX, Pipe, SourceKind
+from clickhouse_byoc.contract.pipes.objects import pipe_from, source_from
+from clickhouse_byoc.contract.pipes.status import PipePhase
+from clickhouse_byoc.contract.stored_spec import stored_spec
+from clickhouse_byoc.contract.unreadable import parse_readable
+from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
+from clickhouse_byoc.operations.cluster import PIPE, SECRET, SERVICE, Cluster
+from clickhouse_byoc.operations.existing_objects import existing_object
+from clickhouse_byoc.operations.pipes.discovery import Discovery, discover, table_columns
+from clickhouse_byoc.operations.pipes.rules import check_change, check_new, check_source
+from clickhouse_byoc.operations.services.changes import apply_patch, object_document
+from clickhouse_byoc.operations.services.services import new_token
+from clickhouse_byoc.operations.waiting import Progress, no_progress, wait_until
+
+WAIT_TIMEOUT = timedelta(minutes=10)
+PLACEHOLDER = [{"name": "unknown", "type": "String"}]
+BUSY_PHASES = (PipePhase.PROVISIONING, PipePhase.STOPPING, PipePhase.DELETING)
+
+
+@dataclass(frozen=True, kw_only=True)
+class NewPipe:
+    name: str
+    spec: Document
+    """As in the object, without `credentialsSecret`. Without `destination.columns`, they are those
+    of the existing table, or else inferred from the source."""
+    credentials: Mapping[str, str] = field(default_factory=dict, repr=False)
+    """By the keys of `Credential`."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Pipes:
+    cluster: Cluster
+    namespace: str = NAMESPACE
+
+    def all(self, service: str | None = None) -> list[Pipe]:
+        found = parse_readable(pipe_from, self.documents())
+        return [each for each in found if service in (None, each.service)]
+
+    def get(self, name: str) -> Pipe:
+        return pipe_from(self.document(name))
+
+    def document(self, name: str) -> Document:
+        return existing_object(self.cluster, PIPE, name, self.namespace)
+
+    def documents(self) -> list[Document]:
+        return self.cluster.list(PIPE, self.namespace)
+
+    def create(self, new: NewPipe) -> Document:
+        """Does not wait. The pipe is deleted with its service, and its Secret with the pipe."""
+        service = existing_object(self.cluster, SERVICE, new.spec["service"], self.namespace)
+        spec = new.spec | ({"credentialsSecret": secret_name(new.name)} if new.credentials else {})
+        complete = "postgres" in spec["source"] or spec.get("destination", {}).get("columns")
+        trial = spec if complete else with_columns(spec, PLACEHOLDER)
+        draft = pipe_from(self.validated(new.name, trial))
+        check_new(draft, service)
+        check_source(self.cluster, draft.source, new.credentials)
+        if not complete:
+            spec = with_columns(spec, self.columns_for(draft, spec, new.credentials))
+        document = object_document("Pipe", new.name, self.namespace, spec)
+        check_change(None, pipe_from(document))
+        document["metadata"]["ownerReferences"] = [owner(service)]
+        made = self.cluster.create(PIPE, document)
+        try:
+            self.store(made, spec.get("credentialsSecret", ""), new.credentials)
+        except OperationError:
+            self.delete(new.name)
+            raise
+        return made
+
+    def validated(self, name: str, spec: Document) -> Document:
+        """As the API server would store it."""
+        document = object_document("Pipe", name, self.namespace, spec)
+        return self.cluster.dry_run().create(PIPE, document)
+
+    def columns_for(
+        self, draft: Pipe, spec: Document, credentials: Mapping[str, str]
+    ) -> list[Document]:
+        found = table_columns(self.cluster, self.namespace, draft)
+        columns = found or self.discover(draft.service, spec["source"], credentials).columns
+        return [{"name": each.name, "type": each.type} for each in columns]
+
+    def discover(
+        self, service: str, source: Document, credentials: Mapping[str, str] | None = None
+    ) -> Discovery:
+        """Columns and first rows of a bucket or topic, as the service reads them. `source` is as in
+        the spec. It creates no pipe, moves no consumer group, and wakes a sleeping service."""
+        if SourceKind.POSTGRES in source:
+            raise InvalidRequestError("A PostgreSQL pipe takes its columns from the source tables.")
+        spec = with_columns({"service": service, "source": source}, PLACEHOLDER)
+        spec["destination"]["table"] = "unknown"
+        draft = pipe_from(self.validated(f"discovery-{secrets.token_hex(4)}", spec))
+        check_new(draft, existing_object(self.cluster, SERVICE, service, self.namespace))
+        check_source(self.cluster, source_from(source), credentials or {})
+        return discover(self.cluster, draft, credentials or {})
+
+    def update(
+        self, name: str, patch: Document, credentials: Mapping[str, str] | None = None
+    ) -> Document:
+        """`patch` is a merge patch of the spec. Credentials that are not passed stay."""
+        current = self.document(name)
+        before = pipe_from(current)
+        after = pipe_from({**current, "spec": apply_patch(stored_spec(current), patch)})
+        check_change(before, after)
+        if not credentials and after.source == before.source:
+            return self.cluster.patch(PIPE, name, self.namespace, {"spec": patch})
+        needed = after.source.credentials
+        kept = {key: value for key, value in self.stored(before).items() if key in needed}
+        merged = kept | dict(credentials or {})
+        check_source(self.cluster, after.source, merged)
+        # The controller notices a new name at once, and never sees half of a change.
+        secret = secret_name(name) if merged else ""
+        change = {"spec": patch | {"credentialsSecret": secret or None}}
+        self.cluster.dry_run().patch(PIPE, name, self.namespace, change)
+        self.store(current, secret, merged)
+        changed = self.cluster.patch(PIPE, name, self.namespace, change)
+        self.delete_own_secret(before)
+        return changed
+
+    def stop(self, name: str) -> Document:
+        return self.update(name, {"desired": "Stopped"})
+
+    def start(self, name: str) -> Document:
+        """Also for a failed pipe."""
+        pipe = self.get(name)
+        if pipe.status.phase is PipePhase.COMPLETED:
+            raise InvalidRequestError(
+                f"Pipe {name} has loaded its source, and does not run again.",
+                "Create another pipe for new data.",
+            )
+        again = {"restartToken": new_token()} if pipe.status.phase is PipePhase.FAILED else {}
+        return self.update(name, {"desired": "Running", **again})
+
+    def delete(self, name: str) -> None:
+        """The destination tables stay."""
+        self.document(name)
+        self.cluster.delete(PIPE, name, self.namespace)
+
+    def wait(
+        self,
+        name: str,
+        reached: Callable[[Pipe | None], bool],
+        *,
+        timeout: timedelta = WAIT_TIMEOUT,
+        progress: Progress = no_progress,
+    ) -> Pipe | None:
+        """`reached` gets None for a pipe that no longer exists."""
+        return wait_until(
+            self.cluster,
+            PIPE,
+            name,
+            self.namespace,
+            read=pipe_from,
+            describe=describe,
+            reached=reached,
+            timeout=timeout,
+            progress=progress,
+            advances=lambda pipe: pipe.status.figures.files_loaded,
+        )
+
+    def store(self, pipe: ReadOnlyDocument, name: str, credentials: Mapping[str, str]) -> None:
+        if not credentials:
+            return
+        meta = {
+            "name": name,
+            "namespace": self.namespace,
+            "labels": {PIPE_LABEL: pipe["metadata"]["name"]},
+            "ownerReferences": [owner(pipe)],
+        }
+        secret = {"metadata": meta, "immutable": True, "stringData": dict(credentials)}
+        self.cluster.create(SECRET, secret)
+
+    def secret_of(self, pipe: Pipe) -> Document:
+        name = pipe.credentials_secret
+        return (self.cluster.find(SECRET, name, self.namespace) if name else None) or {}
+
+    def stored(self, pipe: Pipe) -> dict[str, str]:
+        data = self.secret_of(pipe).get("data") or {}
+        return {key: base64.b64decode(value).decode() for key, value in data.items()}
+
+    def delete_own_secret(self, pipe: Pipe) -> None:
+        """Not one that a user has created."""
+        owners = self.secret_of(pipe).get("metadata", {}).get("ownerReferences") or ()
+        if any(each["uid"] == pipe.uid for each in owners):
+            with suppress(NotFoundError):
+                self.cluster.delete(SECRET, pipe.credentials_secret, self.namespace)
+
+
+def is_settled(pipe: Pipe | None) -> bool:
+    """The controller has acted on the last change."""
+    return pipe is None or (pipe.is_current and pipe.status.phase not in BUSY_PHASES)
+
+
+def describe(pipe: Pipe) -> str:
+    status = pipe.status
+    return f"{status.phase}: {status.message}" if status.message else status.phase.value
+
+
+def secret_name(pipe: str) -> str:
+    return f"{SECRET_PREFIX}{pipe}-{secrets.token_hex(4)}"
+
+
+def with_columns(spec: Document, columns: list[Document]) -> Document:
+    return spec | {"destination": spec.get("destination", {}) | {"columns": columns}}
+
+
+def owner(document: ReadOnlyDocument) -> Document:
+    meta = document["metadata"]
+    kind = {"apiVersion": document["apiVersion"], "kind": document["kind"]}
+    return {**kind, "name": meta["name"], "uid": meta["uid"]}

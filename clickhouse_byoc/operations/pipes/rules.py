@@ -1,0 +1,51 @@
+"""Requests for pipes that are refused before anything is stored."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.outline import outline_from
+from clickhouse_byoc.contract.pipes.model import Pipe, Source, SourceKind
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.destinations import check_sources
+
+
+def check_new(pipe: Pipe, service: ReadOnlyDocument) -> None:
+    if outline_from(service).read_only:
+        raise InvalidRequestError(
+            f"Service {pipe.service} is read-only, so it cannot load rows.",
+            "Choose a service of the warehouse that may write.",
+        )
+
+
+def check_source(cluster: Cluster, source: Source, credentials: Mapping[str, str]) -> None:
+    check_sources(cluster, *source.addresses)
+    needed = source.credentials
+    if missing := [key for key in needed if not credentials.get(key)]:
+        raise InvalidRequestError(f"The source needs the credentials {', '.join(missing)}.")
+    if unused := [key for key in credentials if key not in needed]:
+        raise InvalidRequestError(
+            f"The authentication of the source does not use {', '.join(unused)}.",
+            "Choose another authentication, or leave them out.",
+        )
+
+
+def check_change(before: Pipe | None, after: Pipe) -> None:
+    """`before` is None for a new pipe."""
+    columns = [each.name for each in after.destination.columns]
+    for source, column in after.field_mappings:
+        if column not in columns:
+            raise InvalidRequestError(
+                f"The field {source} is mapped to {column}, which is not a column of the pipe.",
+                f"Its columns: {', '.join(columns)}.",
+            )
+    if before is None or after.kind is not SourceKind.BUCKET:
+        return
+    layouts = {(each.destination.columns, each.field_mappings) for each in (before, after)}
+    if len(layouts) > 1:
+        raise InvalidRequestError(
+            "The columns of a bucket pipe are fixed at creation.",
+            "Create another pipe for the same table, with startAfter or a narrower URL.",
+        )
