@@ -3,11 +3,14 @@ are tried: the official release, conda-forge, Debian, a Go build."""
 
 from __future__ import annotations
 
+from pathlib import Path
+
 from clickhouse_byoc.local import go_tools
 from clickhouse_byoc.local.conda_forge import CondaEnvironment, CondaPackages
 from clickhouse_byoc.local.debian import DebianPackage, Scope
 from clickhouse_byoc.local.downloads import Release
 from clickhouse_byoc.local.go_tools import GoTool
+from clickhouse_byoc.local.maven import MavenJars
 from clickhouse_byoc.local.obtain import Tool
 
 
@@ -230,6 +233,29 @@ ACTIONLINT = Tool(
         ),
     ),
 )
+JAVA = Tool(
+    name="java",
+    on_path=("java",),
+    oldest="21",  # for Debezium
+    sources=(
+        CondaEnvironment(
+            version="21.0.10",
+            executable="java",
+            packages={
+                "openjdk": "87126a0022812fb81df02f6807a6c844bf43bffbf51a1320fbc41647cae0fcb2"
+            },
+        ),
+    ),
+)
+KAFKA = Tool(
+    name="kafka",
+    sources=(
+        MavenJars(
+            artifact="kafka_2.13", version="4.1.0", lock=Path(__file__).with_name("kafka.lock")
+        ),
+    ),
+)
+"""The broker's jar, in the folder of its class path."""
 OLDEST_PYTHON = python(
     "3.11.17", "4429baf50718406938c256b8b65bc4fbbaeb9b1513ba161f618908f302cc03e3"
 )
