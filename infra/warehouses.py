@@ -13,7 +13,9 @@ import pulumi_kubernetes as kubernetes
 
 from clickhouse_byoc.contract.limits import NEW_SYSTEM_TABLES
 from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
+from clickhouse_byoc.contract.server_config import server_config_section
 from clickhouse_byoc.contract.storage import Garbage
+from clickhouse_byoc.infra.config.server_config import OwnServerConfig, as_requested
 from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
 from clickhouse_byoc.infra.nesting import nested_name
 
@@ -90,6 +92,7 @@ def warehouse_spec(warehouse: WarehouseConfig) -> dict[str, Any]:
         "replicaVolume": {"sizeGib": warehouse.volume_gib},
         "channel": warehouse.channel.value,
         "systemTables": NEW_SYSTEM_TABLES,
+        **server_config_field(warehouse.server_config),
     }
     if warehouse.tde:
         spec["encryption"] = {}
@@ -125,4 +128,10 @@ def service_spec(service: ServiceConfig, warehouse: WarehouseConfig) -> dict[str
         },
         "allowlist": [{"cidr": str(cidr)} for cidr in service.allowed_cidrs],
         **({"tls": {"secret": tls.secret, "hosts": list(tls.hosts)}} if tls else {}),
+        **server_config_field(service.server_config),
     }
+
+
+def server_config_field(own: OwnServerConfig | None) -> dict[str, Any]:
+    section = server_config_section(as_requested(own))
+    return {"serverConfig": section} if section else {}

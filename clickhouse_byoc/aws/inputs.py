@@ -11,6 +11,7 @@ import pulumi
 
 from clickhouse_byoc.infra.library.inputs import (
     AlertEmailArgsDict,
+    DestinationArgsDict,
     LogsArgsDict,
     PlatformArgsDict,
     TailscaleArgsDict,
@@ -216,6 +217,7 @@ class DeploymentArgs(TypedDict, total=False):
     encryption: EncryptionArgsDict
     network: NetworkArgsDict
     peering: Sequence[PeeringArgsDict]
+    destinations: Sequence[DestinationArgsDict]
     storage: StorageArgsDict
     retention: RetentionArgsDict
     cluster: ClusterArgsDict

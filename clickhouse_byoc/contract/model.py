@@ -1,6 +1,5 @@
 """Desired state of warehouses, services and the deployment."""
 
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
@@ -8,6 +7,7 @@ from enum import StrEnum
 
 from clickhouse_byoc.contract.backup import BackupPlan
 from clickhouse_byoc.contract.destinations import Destination
+from clickhouse_byoc.contract.image_names import image_of
 from clickhouse_byoc.contract.keeper_ensemble import Ensemble, first_members
 from clickhouse_byoc.contract.keeper_recovery import Recovery, trouble_message
 from clickhouse_byoc.contract.limits import (
@@ -23,6 +23,7 @@ from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
 from clickhouse_byoc.contract.restore import Restore, RestoreFrom
 from clickhouse_byoc.contract.scaling import Autoscaling, ScheduleRule
 from clickhouse_byoc.contract.server_cloud import ServerCloud
+from clickhouse_byoc.contract.server_config import ReplicaConfig, ServerConfig
 from clickhouse_byoc.contract.storage import Garbage
 
 GIB = 1024**3
@@ -218,6 +219,7 @@ class Warehouse:
     seeding: bool = False
     system_tables_granted: bool = False
     """Only users with a grant can read the system tables."""
+    server_config: ServerConfig = field(default_factory=ServerConfig)
     scratch: bool = False
     """Created by `byoc verify`."""
     deleting: bool = False
@@ -299,6 +301,9 @@ class Service:
     """The allow-list includes all pods, and network policies need a selector to match them."""
     settings: tuple[tuple[str, str | int], ...] = ()
     """ClickHouse settings for queries of users."""
+    server_config: ServerConfig = field(default_factory=ServerConfig)
+    replica_config: ReplicaConfig = field(default_factory=ReplicaConfig)
+    """What new replicas get of it and of that of the warehouse. The controller adds it."""
     tls: Tls | None = None
     idle: Idle = field(default_factory=Idle)
     requests: Requests = field(default_factory=Requests)
@@ -354,24 +359,6 @@ class Service:
         return f"{self.pod_name(rid)}.{self.peers_name}.{self.namespace}.svc.cluster.local"
 
 
-def repository_of(image: str) -> str:
-    """An image reference without tag and digest."""
-    name = image.partition("@")[0]
-    head, _, last = name.rpartition("/")
-    last = last.partition(":")[0]
-    return f"{head}/{last}" if head else last
-
-
-def tag_of(image: str) -> str:
-    return image.partition("@")[0].rpartition("/")[2].partition(":")[2]
-
-
-def release_of(image: str) -> tuple[int, ...] | None:
-    """Year and month, as in (26, 9). None for a tag that is not a version, such as `latest`."""
-    found = re.match(r"(\d+)\.(\d+)(?![^.-])", tag_of(image))
-    return (int(found[1]), int(found[2])) if found else None
-
-
 def server_image(deployment: Deployment, warehouse: Warehouse, service: Service) -> str:
     if service.image:
         return service.image
@@ -392,7 +379,3 @@ def server_base(deployment: Deployment, warehouse: Warehouse) -> str:
 
 def keeper_base(deployment: Deployment, warehouse: Warehouse) -> str:
     return warehouse.keeper.image or deployment.image_keeper
-
-
-def image_of(image: str, version: str) -> str:
-    return f"{repository_of(image)}:{version}" if version else image

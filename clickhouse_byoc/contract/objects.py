@@ -46,6 +46,7 @@ from clickhouse_byoc.contract.schemas import service as service_schema
 from clickhouse_byoc.contract.schemas import warehouse as warehouse_schema
 from clickhouse_byoc.contract.schemas.defaults import with_defaults
 from clickhouse_byoc.contract.server_cloud import ServerCloud
+from clickhouse_byoc.contract.server_config import server_config_from
 from clickhouse_byoc.contract.storage import Garbage
 from clickhouse_byoc.contract.unreadable import parser
 from clickhouse_byoc.contract.verification import run_of
@@ -101,6 +102,7 @@ def warehouse_from(document: ReadOnlyDocument) -> Warehouse:
         created_at=moment_from(meta["creationTimestamp"]),
         seeding=spec["seeding"],
         carry_logs=spec["carrySystemLogs"],
+        server_config=server_config_from(spec.get("serverConfig")),
         scratch=bool(run_of(meta)),
         system_tables_granted=spec["systemTables"] == "granted",
         deleting="deletionTimestamp" in meta,
@@ -163,6 +165,7 @@ def service_from(document: ReadOnlyDocument) -> Service:
         allowlist=allowlist_from(spec.get("allowlist", ())),
         private_endpoint_ids=tuple(each["id"] for each in spec.get("privateEndpoints", ())),
         settings=tuple(sorted((spec.get("settings") or {}).items())),
+        server_config=server_config_from(spec.get("serverConfig")),
         tls=tls_from(spec.get("tls")),
         idle=idle_from(spec["idle"]),
         requests=requests_from(meta.get("annotations") or {}),

@@ -12,6 +12,8 @@ DATA_FIELDS = (
     *("version", "image", "storageProfile", "acceptExperimental", "disk", "replicaVolume"),
     # The identity that can read the source's backups may only write to the source's buckets.
     *("dataBucket", "serviceAccount"),
+    # Tables refer to its macros, format schemas and keys.
+    "serverConfig",
 )
 """The fields of a warehouse that its data depends on."""
 RESTORED_FIELDS = ("keeper", "dataRetention", "systemTables", "seeding")

@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from typing import Any, Protocol
 
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
+from clickhouse_byoc.contract.server_config import ReplicaConfig
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe, ReplicaSeen
@@ -103,7 +104,18 @@ class Seeds(Protocol):
         ...
 
 
+class OwnConfigs(Protocol):
+    def wanted(self, warehouse: Warehouse, service: Service) -> ReplicaConfig:
+        """For new replicas. Cheap enough for every pass."""
+        ...
+
+    def of_replica(self, service: Service, rid: str) -> ReplicaConfig: ...
+
+
 class Cluster(Protocol):
+    @property
+    def own_configs(self) -> OwnConfigs: ...
+
     @property
     def seeds(self) -> Seeds: ...
 

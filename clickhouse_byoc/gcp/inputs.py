@@ -12,6 +12,7 @@ import pulumi
 
 from clickhouse_byoc.infra.library.inputs import (
     AlertEmailArgsDict,
+    DestinationArgsDict,
     LogsArgsDict,
     PlatformArgsDict,
     TailscaleArgsDict,
@@ -188,6 +189,7 @@ class DeploymentArgs(TypedDict, total=False):
     platform: PlatformArgsDict
     endpoints: EndpointsArgsDict
     peering: Sequence[PeeringArgsDict]
+    destinations: Sequence[DestinationArgsDict]
     monitoring: MonitoringArgsDict
     tailscale: TailscaleArgsDict
     labels: Mapping[str, str]

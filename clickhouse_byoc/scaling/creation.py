@@ -121,6 +121,14 @@ def create_replica(seen: ObservedReplicas, now: datetime) -> Step | None:
     missing = seen.wanted.replicas - len(matching_replicas(seen))
     if missing <= 0:
         return None
+    if seen.wanted.problem:
+        return Step(
+            action=Action.WAIT,
+            reason=Reason.INVALID_CONFIG,
+            state=State.FAILED,
+            message=seen.wanted.problem,
+            look_again=seen.limits.look_again,
+        )
     if seen.backing_off(now):
         return wait_for_retry(seen, now)
     if waiting := wait_for_attach(seen):

@@ -12,6 +12,8 @@ class WantedReplicas:
     units: int = 2
     request: str = ""
     """Identifies the part of the definition that users choose."""
+    problem: str = ""
+    """Why no such replica can be created."""
 
 
 class State(StrEnum):
@@ -72,6 +74,7 @@ class Reason(StrEnum):
     REPLICAS_MISSING = "ReplicasMissing"
     TOO_MANY_REPLICAS = "TooManyReplicas"
     DETACHED_DATA = "DetachedData"
+    INVALID_CONFIG = "InvalidServerConfig"
     BACKING_OFF = "BackingOff"
     WAITING_FOR_NODE = "WaitingForNode"
     STARTING = "Starting"

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
 
-from clickhouse_byoc.contract.model import release_of
+from clickhouse_byoc.contract.image_names import release_of
 from clickhouse_byoc.contract.moments import moment_from, moment_text
 
 RESULTS = "seeding-contract"

@@ -3,7 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from clickhouse_byoc.contract.model import Warehouse, release_of, tag_of
+from clickhouse_byoc.contract.image_names import release_of, tag_of
+from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.scaling.seeds import Doubt, SeedPhase, SeedRecord
 from clickhouse_byoc.seeding.contract_results import Pair, Results, why_untested
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES, uses_bucket

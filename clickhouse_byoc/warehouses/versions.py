@@ -2,16 +2,8 @@
 
 from datetime import datetime
 
-from clickhouse_byoc.contract.model import (
-    Deployment,
-    Warehouse,
-    image_of,
-    keeper_base,
-    release_of,
-    repository_of,
-    server_base,
-    tag_of,
-)
+from clickhouse_byoc.contract.image_names import image_of, release_of, repository_of, tag_of
+from clickhouse_byoc.contract.model import Deployment, Warehouse, keeper_base, server_base
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.releases import Images
 from clickhouse_byoc.scaling.upgrading import Currency, Upgrade, decide, offered_version

@@ -23,7 +23,7 @@ from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH, MAX_WAREHOUSE_NAME_LENGTH
 from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel
 from clickhouse_byoc.contract.schemas.defaults import default_and_limits
-from clickhouse_byoc.contract.schemas.service import HOST_NAME, MAX_HOSTS, OBJECT_NAME
+from clickhouse_byoc.contract.schemas.service import HOST_NAME, MAX_HOSTS
 from clickhouse_byoc.contract.schemas.service import SPEC as SERVICE
 from clickhouse_byoc.contract.schemas.warehouse import SPEC as WAREHOUSE
 from clickhouse_byoc.contract.storage import Garbage
@@ -35,6 +35,12 @@ from clickhouse_byoc.infra.config.section import (
     Section,
     pattern_validator,
     wrong,
+)
+from clickhouse_byoc.infra.config.server_config import (
+    OwnServerConfig,
+    SecretName,
+    as_requested,
+    check_server_config,
 )
 from clickhouse_byoc.warehouses.admission import MAX_SERVICES
 
@@ -98,13 +104,6 @@ class IdleConfig(Section):
     )
 
 
-SecretName = Annotated[
-    str,
-    Field(max_length=253),
-    AfterValidator(
-        pattern_validator(OBJECT_NAME, "is not a valid Secret name", "Use a name such as main-tls")
-    ),
-]
 HostName = Annotated[
     str,
     AnyCase,
@@ -160,6 +159,9 @@ class ServiceConfig(Section):
     )
     tls: ServiceTlsConfig | None = Field(
         None, description="Terminate TLS in the replicas, on ports 8443 and 9440"
+    )
+    server_config: OwnServerConfig | None = Field(
+        None, description="Your own server configuration, added to that of the warehouse"
     )
 
 
@@ -238,6 +240,9 @@ class WarehouseConfig(Section):
         **default_and_limits(WAREHOUSE, "replicaVolume.sizeGib"),
         description="Volume size of a replica in GiB, for metadata and cache",
     )
+    server_config: OwnServerConfig | None = Field(
+        None, description="Your own server configuration for all services"
+    )
     services: tuple[ServiceConfig, ...] = Field(
         min_length=1,
         description="One primary and any number of secondaries",
@@ -255,12 +260,15 @@ def check_warehouses(config: "AnyConfig") -> Iterator[Finding]:
         names.add(warehouse.name)
         yield from _check_storage(warehouse, path)
         yield from _check_roles(warehouse, path)
+        yield from check_server_config(warehouse.server_config, path)
+        shared = as_requested(warehouse.server_config)
         for position, service in enumerate(warehouse.services):
             service_path = (*path, "services", position)
             if service.name in service_names:
                 yield Finding((*service_path, "name"), "is used twice", "Use a unique name")
             service_names.add(service.name)
             yield from _check_service(service, service_path)
+            yield from check_server_config(service.server_config, service_path, shared)
     yield from _check_tls_names(config)
 
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from datetime import date
 
 from clickhouse_byoc.components.aws.eks_releases import today
-from clickhouse_byoc.contract.model import repository_of, tag_of
+from clickhouse_byoc.contract.image_names import repository_of, tag_of
 from clickhouse_byoc.infra.end_of_support.dates import (
     SupportEnd,
     clickhouse_end,

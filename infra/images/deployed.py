@@ -13,7 +13,7 @@ from clickhouse_byoc.components.kubernetes.images import (
     reference,
 )
 from clickhouse_byoc.components.kubernetes.names import ImageName
-from clickhouse_byoc.contract.model import tag_of
+from clickhouse_byoc.contract.image_names import tag_of
 from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.config.node_pools import Architecture
 from clickhouse_byoc.infra.config.stack import Cloud

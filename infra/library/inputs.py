@@ -11,6 +11,12 @@ from typing import Literal, Required, TypedDict
 import pulumi
 
 
+class DestinationArgsDict(TypedDict, total=False):
+    name: Required[str]
+    cidrs: Required[Sequence[str | IPv4Network]]
+    ports: Required[Sequence[int | str]]
+
+
 class PlatformArgsDict(TypedDict, total=False):
     autoscaling: Literal["off", "recommend", "apply"]
     await_workloads: bool
@@ -56,6 +62,14 @@ class KeeperArgsDict(TypedDict, total=False):
     volume_gib: int
 
 
+class OwnServerArgsDict(TypedDict, total=False):
+    settings: Mapping[str, str | int | float | bool]
+    secret_settings: Mapping[str, str]
+    merge_tree: Mapping[str, str | int | float | bool]
+    macros: Mapping[str, str | int | float | bool]
+    files_secret: str | None
+
+
 class IdleArgsDict(TypedDict, total=False):
     enabled: bool
     timeout_minutes: int
@@ -75,6 +89,7 @@ class ServiceSettings(TypedDict, total=False):
     idle: IdleArgsDict
     allowed_cidrs: Sequence[str | IPv4Network]
     tls: ServiceTlsArgsDict | None
+    server_config: OwnServerArgsDict | None
 
 
 class ServiceArgsDict(ServiceSettings, total=False):
@@ -94,6 +109,7 @@ class WarehouseSettings(TypedDict, total=False):
     data_retention: Literal["retain", "delete"]
     keeper: KeeperArgsDict
     volume_gib: int
+    server_config: OwnServerArgsDict | None
 
 
 class WarehouseArgsDict(WarehouseSettings, total=False):

@@ -77,8 +77,17 @@ def write(config: ServerConfig, listeners: Listeners) -> EngineFiles:
     values = engine_values(config, listeners, users)
     slow = () if config.env.get(KEEPS_METRIC_LOG) else ("metric_log",)
     write_copy(config.files, folder, "config.xml", (*DECIDED_HERE, *slow), values)
+    link_schemas(Path(config.text("format_schema_path", f"{data}/format_schemas")), folder)
     ensure_system_database(data)
     return EngineFiles(folder=folder, data=data, server_uuid=ensure_uuid(data / "uuid"))
+
+
+def link_schemas(schemas: Path, folder: Path) -> None:
+    """The engine ignores format_schema_path, and looks in its working folder."""
+    for schema in schemas.glob("*.proto"):
+        link = folder / schema.name
+        link.unlink(missing_ok=True)
+        link.symlink_to(schema)
 
 
 def write_users(config: ServerConfig, folder: Path) -> Path:

@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from clickhouse_byoc.components.kubernetes.names import ImageName
-from clickhouse_byoc.contract.model import tag_of
+from clickhouse_byoc.contract.image_names import tag_of
 from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.config.stack import Cloud

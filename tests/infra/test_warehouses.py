@@ -155,3 +155,15 @@ def test_a_pinned_size_has_equal_bounds() -> None:
     (warehouse,) = parse(GOOD).warehouses
     memory = service_spec(warehouse.services[0], warehouse)["memory"]
     assert memory == {"minGib": 8, "maxGib": 8}
+
+
+def test_server_configuration_is_passed_on_as_text() -> None:
+    own = {"settings": {"a.b": 0.5, "c": True}, "macros": {"env": "a"}, "filesSecret": "mine"}
+    services = [{"name": "a", "role": "primary", "serverConfig": {"macros": {"env": 1}}}]
+    document = {"name": "main", "serverConfig": own, "services": services}
+    [warehouse] = parse(changed("warehouses", [document])).warehouses
+    stored = own | {"settings": {"a.b": "0.5", "c": "true"}}
+    assert warehouse_spec(warehouse)["serverConfig"] == stored
+    assert service_spec(warehouse.services[0], warehouse)["serverConfig"] == {
+        "macros": {"env": "1"}
+    }

@@ -117,7 +117,14 @@ def type_of(annotation: Any, text: str) -> str:
         return f"Literal{[member.value for member in annotation]}"
     if issubclass(annotation, Section):
         return class_name(annotation)
-    names = {**PLAIN, Secret: "pulumi.Input[str]", str: text, int: "int", bool: "bool"}
+    names = {
+        **PLAIN,
+        Secret: "pulumi.Input[str]",
+        str: text,
+        int: "int",
+        bool: "bool",
+        float: "float",
+    }
     return names[annotation]
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import typer
 
+from clickhouse_byoc.cli.server_config import config_command
 from clickhouse_byoc.cli.services import autoscale as service_sizing
 from clickhouse_byoc.cli.services import explain as service_explain
 from clickhouse_byoc.cli.services import health as service_health
@@ -37,6 +38,7 @@ app.command()(service_rest.sleep)
 app.command()(service_writing.restart)
 app.command()(service_writing.rename)
 app.command()(service_tls.tls)
+app.command()(config_command("service"))
 app.command()(service_writing.delete)
 app.command()(service_watching.logs)
 app.command()(service_watching.events)

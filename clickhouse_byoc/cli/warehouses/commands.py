@@ -8,6 +8,7 @@ import typer
 
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, WarehouseArgument
 from clickhouse_byoc.cli.output import age, heading, print_facts, print_json, print_line, say
+from clickhouse_byoc.cli.server_config import config_command
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.cli.warehouses import create_delete
 from clickhouse_byoc.cli.warehouses import keys as warehouse_keys
@@ -148,5 +149,6 @@ app.command()(warehouse_storage.storage)
 app.command()(warehouse_storage.garbage)
 app.command("undo-sweep")(warehouse_storage.undo_sweep)
 app.command()(create_delete.delete)
+app.command()(config_command("warehouse"))
 app.command()(warehouse_seeding.seeding)
 app.command("system-tables")(warehouse_system_tables.system_tables)

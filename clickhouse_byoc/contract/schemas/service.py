@@ -39,6 +39,7 @@ from clickhouse_byoc.contract.schemas.scaling import (
     SCALING_STATUS,
     SCHEDULE,
 )
+from clickhouse_byoc.contract.schemas.server_config import SERVER_CONFIG
 from clickhouse_byoc.contract.schemas.warehouse import IMAGE_PATTERN
 
 
@@ -189,6 +190,7 @@ SPEC = record(
         "privateEndpoints": PRIVATE_ENDPOINTS,
         "tls": TLS,
         "settings": SETTINGS,
+        "serverConfig": SERVER_CONFIG,
         "tags": TAGS,
         "image": text(
             "Image and tag for this service only, instead of the warehouse's image.",
@@ -326,6 +328,7 @@ STATUS = record(
         "memoryGib": integer("Memory of one replica."),
         "image": text("Image that the replicas run."),
         "version": text("Version reported by the replicas."),
+        "serverConfigId": text("Digest of the two serverConfig fields that this status describes."),
         "replicas": REPLICA_STATUS,
         "seeds": named_list(
             "Open seeds. No object of the warehouse is collected while there is one.",

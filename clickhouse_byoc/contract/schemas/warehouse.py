@@ -38,6 +38,7 @@ from clickhouse_byoc.contract.schemas.parts import (
     text,
     values_of,
 )
+from clickhouse_byoc.contract.schemas.server_config import SERVER_CONFIG
 from clickhouse_byoc.contract.storage import Garbage
 
 VERSION_PATTERN = r"^[0-9]+\.[0-9]+(\.[0-9]+){0,2}(-[a-z0-9.]+)?$"
@@ -210,6 +211,7 @@ SPEC = record(
             values_of(Garbage),
             default=Warehouse.garbage.value,
         ),
+        "serverConfig": SERVER_CONFIG,
         "encryption": ENCRYPTION,
         "backup": PLAN,
         "restoreFrom": RESTORE_FROM,

@@ -169,6 +169,8 @@ class CachedKube(KubeClient):
         return True
 
     def refresh_object(self, kind: str, namespace: str, name: str) -> None:
+        if kind == "Secret":
+            self.secrets.pop((namespace, name), None)
         self.notify(self.reread(kind, namespace, name))
 
     def secret(self, namespace: str, name: str) -> Document | None:

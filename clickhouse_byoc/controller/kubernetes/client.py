@@ -120,6 +120,20 @@ class KubeClient:
             found = self.client.list(RESOURCES["Event"], namespace=namespace, fields=dict(fields))
             return [dict(event) for event in found]
 
+    def log(
+        self, namespace: str, pod: str, container: str, *, lines: int, previous: bool
+    ) -> Sequence[str]:
+        """The last lines. lightkube's own method cannot ask for the previous container."""
+        params = {
+            "container": container,
+            "tailLines": str(lines),
+            "previous": str(previous).lower(),
+        }
+        with translate_errors(f"read the log of {namespace}/{pod}"):
+            url = f"{url_of('Pod', namespace)}/{pod}/log"
+            answer = self.client._client._client.get(url, params=params)
+            return answer.raise_for_status().text.splitlines()
+
     def refresh_cache(self, kind: str, namespace: str, labels: Mapping[str, str]) -> bool:
         """Ensure that later reads of these are no older than this call; False if there is no
         cache."""

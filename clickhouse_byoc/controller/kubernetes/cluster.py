@@ -42,6 +42,7 @@ from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.controller.kubernetes.indexes import of_warehouse, with_activator_port
 from clickhouse_byoc.controller.kubernetes.keeper_documents import is_rolling, members_from
 from clickhouse_byoc.controller.kubernetes.operator_login import operator_login
+from clickhouse_byoc.controller.kubernetes.own_configs import KubeOwnConfigs
 from clickhouse_byoc.controller.kubernetes.parsed_objects import ParsedObjects
 from clickhouse_byoc.controller.kubernetes.replica_documents import pod_phase, replicas_from
 from clickhouse_byoc.controller.kubernetes.replica_settings import ReplicaSettings
@@ -59,6 +60,7 @@ from clickhouse_byoc.warehouses.manifests.data_keys import (
     keyring_manifest,
     keyring_name,
 )
+from clickhouse_byoc.warehouses.manifests.own_config import own_secret_name
 from clickhouse_byoc.warehouses.manifests.parts import keeper_selector, service_selector
 from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from clickhouse_byoc.warehouses.manifests.service import service_manifests
@@ -91,6 +93,7 @@ class KubernetesCluster:
         self.keeper_manifests = LastResults(keeper_manifests)
         self.awaited_nodes = AwaitedNodes(kube, clock)
         self.passwords = ServerPasswords(kube=kube, clock=clock)
+        self.own_configs = KubeOwnConfigs(kube, self.passwords)
         self.seeds = KubeSeeds(kube, clock)
         self.settings = ReplicaSettings(kube=kube, clock=clock)
 
@@ -287,7 +290,8 @@ class KubernetesCluster:
         kinds = ("Pod", *REPLICA_KINDS)
         found = {kind: self.kube.list(kind, service.namespace, labels) for kind in kinds}
         replicas = replicas_from(found, self.awaited_nodes.of(service.namespace, found["Pod"]))
-        return [self.seeds.with_packer(service, one) for one in replicas]
+        explained = (self.own_configs.with_start_error(service, one) for one in replicas)
+        return [self.seeds.with_packer(service, one) for one in explained]
 
     def refresh_cache(self, service: Service) -> bool:
         namespace = service.namespace
@@ -361,6 +365,7 @@ class KubernetesCluster:
         else:
             self.kube.delete("PersistentVolumeClaim", namespace, claim)
         self.kube.delete("StatefulSet", namespace, name)
+        self.kube.delete("Secret", namespace, own_secret_name(service, rid))
         self.kube.delete("ConfigMap", namespace, name)
 
 

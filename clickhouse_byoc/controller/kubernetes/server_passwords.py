@@ -61,6 +61,15 @@ class ServerPasswords:
             raise ClusterError(f"Secret {name}: {error}") from error
         return passwords_manifest(warehouse, accepted, collections_key(data, credentials))
 
+    def lasting_key(self, warehouse: Warehouse) -> str:
+        """A secret of the warehouse that never changes. Empty until it has credentials."""
+        coded = self.secret(warehouse, warehouse.secret_name).get("data") or {}
+        credentials = {key: decode_base64(value) for key, value in coded.items()}
+        try:
+            return collections_key(self.data(warehouse), credentials)
+        except CredentialsError:
+            return ""
+
     def data(self, warehouse: Warehouse) -> Mapping[str, str]:
         return self.secret(warehouse, secret_of(warehouse)).get("data") or {}
 

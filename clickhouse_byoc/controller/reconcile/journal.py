@@ -27,6 +27,7 @@ WARNING_REASONS = frozenset(
         Reason.VOLUME_LOST,
         Reason.PARTS_NOT_PROVEN,
         Reason.DETACHED_DATA,
+        Reason.INVALID_CONFIG,
         Reason.IMAGE_PULL,
         Reason.CRASHING,
         Reason.TOO_SMALL,

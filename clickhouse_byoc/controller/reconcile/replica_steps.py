@@ -3,7 +3,7 @@
 import json
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 
 from clickhouse_byoc.common.cluster_error import ClusterError
@@ -132,7 +132,8 @@ def login_of(context: StepContext) -> Login:
 def start(context: StepContext, rid: str) -> None:
     service = context.service
     if service.deleting and service.tls is not None and context.warehouse is not None:
-        going = service.without_tls_if_deleted
+        own = context.cluster.own_configs.of_replica(service, rid)
+        going = replace(service.without_tls_if_deleted, replica_config=own)
         context.cluster.ensure_replica(context.deployment, context.warehouse, going, rid)
     context.cluster.start(service, rid)
 

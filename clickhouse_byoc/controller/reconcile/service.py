@@ -169,6 +169,8 @@ def observe_service(
     login = cluster.login(warehouse) if warehouse else None
     if warehouse is not None:
         cluster.record_requests(deployment, warehouse, service, reported)
+    if warehouse is not None and not service.deleting:
+        service = replace(service, replica_config=cluster.own_configs.wanted(warehouse, service))
     observed = cluster.observe(service)
     survivors = survivors_of(service, siblings, cluster.peers(siblings))
     catalog = cluster.catalog(warehouse) if warehouse else Catalog()
@@ -287,6 +289,7 @@ def desired_replicas(
         spec_hash=spec_hash(*made_of),
         units=service.size.units,
         request=full_request(digest_of(request_of(*made_of)), settings_digest(service)),
+        problem=service.replica_config.problem,
     )
 
 
@@ -336,6 +339,7 @@ def report(
     status = service_status(
         service=service,
         image=image,
+        warehouse=seen.warehouse,
         seen=seen.replicas,
         pods=view.pods,
         phase=decision.phase,

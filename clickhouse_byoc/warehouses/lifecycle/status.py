@@ -5,11 +5,13 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
+from clickhouse_byoc.contract.image_names import tag_of
 from clickhouse_byoc.contract.keeper_ensemble import ensemble_rows
 from clickhouse_byoc.contract.keeper_recovery import recovery_status
 from clickhouse_byoc.contract.limits import UNIT_GIB
-from clickhouse_byoc.contract.model import Service, Warehouse, tag_of
+from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.moments import moment_from, moment_text
+from clickhouse_byoc.contract.server_config import ServerConfig, server_config_id
 from clickhouse_byoc.scaling.idling import Awake
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.selection import capacity
@@ -94,7 +96,7 @@ def operation_status(op: Operation, memory_gib: int) -> Status:
         "started": moment_text(op.started),
         "finished": moment_text(op.finished) if op.finished else None,
         "reason": op.reason.value,
-        "message": op.message,
+        "message": op.message[:2000],
         "failures": op.failures,
         "seedFailure": op.seed_failure[:2000] or None,
         "renews": op.renews or None,
@@ -107,6 +109,7 @@ def service_status(
     *,
     service: Service,
     image: str,
+    warehouse: Warehouse | None,
     seen: ObservedReplicas,
     pods: Mapping[str, tuple[str, str]],
     phase: Phase,
@@ -118,6 +121,7 @@ def service_status(
 ) -> Status:
     """`pods` maps replica IDs to the name and address of their pods."""
     versions = {r.probe.version for r in seen.replicas if r.up and r.probe}
+    shared = warehouse.server_config if warehouse else ServerConfig()
     return {
         "phase": phase.value,
         "observedGeneration": service.generation,
@@ -127,6 +131,7 @@ def service_status(
         "memoryGib": service.size.memory_gib,
         "image": image,
         "version": ", ".join(sorted(versions)) or before.get("version"),
+        "serverConfigId": server_config_id(shared, service.server_config) or None,
         "replicas": [replica_status(r, *pods.get(r.rid, ("", ""))) for r in seen.replicas],
         "seeds": seeds_status(seen),
         "op": operation_status(op, service.size.memory_gib) if op else None,

@@ -15,10 +15,17 @@ from clickhouse_byoc.contract.names import (
     SPEC_HASH_LABEL,
 )
 from clickhouse_byoc.contract.ports import HTTP_PORT, INTERSERVER_PORT, METRICS_PORT, TCP_PORT
+from clickhouse_byoc.contract.server_config import ReplicaConfig
 from clickhouse_byoc.scaling.seeds import SeedPhase, SeedRecord
 from clickhouse_byoc.warehouses.backups.storage import backup_environment
 from clickhouse_byoc.warehouses.manifests.data_keys import key_mount, key_volumes, opening_keys
 from clickhouse_byoc.warehouses.manifests.identity_check import awaiting_identity
+from clickhouse_byoc.warehouses.manifests.own_config import (
+    own_mounts,
+    own_secret,
+    own_settings_source,
+    own_volumes,
+)
 from clickhouse_byoc.warehouses.manifests.parts import (
     DATA_FOLDER,
     LISTENING,
@@ -47,6 +54,7 @@ from clickhouse_byoc.warehouses.server.config import TLS_FOLDER, UNFINISHED_QUER
 from clickhouse_byoc.warehouses.server.passwords import COLLECTIONS_KEY, file_for, secret_of
 from clickhouse_byoc.warehouses.server.users import users_config
 
+SERVER_CONTAINER = "clickhouse"
 CONFIG_FOLDER = "/etc/clickhouse-server"
 PREPROCESSED_FOLDER = f"{DATA_FOLDER}/preprocessed_configs"
 """The server writes its processed configuration here, including the values of variables that hold
@@ -85,6 +93,7 @@ def replica_manifests(
         pod["initContainers"] = [*pod.get("initContainers", ()), last]
     return [
         config_map(deployment, warehouse, service, rid),
+        *own_secret(service, rid, labels),
         {
             "apiVersion": "apps/v1",
             "kind": "StatefulSet",
@@ -173,13 +182,16 @@ def full_request(digest: str, settings: str) -> str:
 
 
 def definition(deployment: Deployment, warehouse: Warehouse, service: Service) -> Manifest:
-    service = replace(service, settings=())
+    """The replicas of a service that is being deleted keep whichever configuration they have."""
+    own = ReplicaConfig() if service.deleting else service.replica_config
+    service = replace(service, settings=(), replica_config=own)
     pod = pod_spec(replace(deployment, image_control=""), warehouse, service, "rid")
     return {
         "files": config_files(deployment, warehouse, service, "rid"),
         "pod": pod | {"topologySpreadConstraints": spread(service_selector(service))},
         "volume": [warehouse.volume.size_gib, warehouse.volume.storage_class],
         "restart": service.restart_token,
+        **({"own": own.digest} if own.digest else {}),
     }
 
 
@@ -202,6 +214,7 @@ def pod_spec(deployment: Deployment, warehouse: Warehouse, service: Service, rid
             {"name": "preprocessed", "emptyDir": {"medium": "Memory", "sizeLimit": "8Mi"}},
             *tls_volume(service),
             *key_volumes(warehouse),
+            *own_volumes(service, rid),
         ],
     }
 
@@ -219,14 +232,18 @@ def config_volume(
             }
         ],
     }
-    sources = [{"configMap": {"name": service.replica_name(rid)}}, {"secret": passwords}]
+    sources = [
+        {"configMap": {"name": service.replica_name(rid)}},
+        {"secret": passwords},
+        *own_settings_source(service, rid),
+    ]
     return {"name": "config", "projected": {"defaultMode": 0o440, "sources": sources}}
 
 
 def server_container(deployment: Deployment, warehouse: Warehouse, service: Service) -> Manifest:
     size = service.size
     return {
-        "name": "clickhouse",
+        "name": SERVER_CONTAINER,
         "image": server_image(deployment, warehouse, service),
         "command": ["clickhouse-server", f"--config-file={CONFIG_FOLDER}/config.xml"],
         "env": [
@@ -260,6 +277,7 @@ def server_container(deployment: Deployment, warehouse: Warehouse, service: Serv
             {"name": "tmp", "mountPath": "/tmp"},  # noqa: S108 - inside the container
             *tls_mount(service),
             *key_mount(warehouse),
+            *own_mounts(service),
         ],
     }
 

@@ -17,7 +17,8 @@ from clickhouse_byoc.contract.credentials import (
     PASSWORD_KEYS,
     password_in,
 )
-from clickhouse_byoc.contract.model import Warehouse, release_of
+from clickhouse_byoc.contract.image_names import release_of
+from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.moments import moment_from, moment_text
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.warehouses.manifests.parts import Manifest, metadata, warehouse_labels

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from clickhouse_byoc.contract.model import release_of
+from clickhouse_byoc.contract.image_names import release_of
 from clickhouse_byoc.warehouses.server.xml_document import Node
 
 

@@ -2,7 +2,8 @@
 
 from dataclasses import dataclass
 
-from clickhouse_byoc.contract.model import Deployment, Disk, Warehouse, repository_of
+from clickhouse_byoc.contract.image_names import repository_of
+from clickhouse_byoc.contract.model import Deployment, Disk, Warehouse
 from clickhouse_byoc.warehouses.backups.storage import backup_disks
 from clickhouse_byoc.warehouses.server.data_keys import KEYS_SECTION
 from clickhouse_byoc.warehouses.server.xml_document import Including, Node

@@ -93,6 +93,7 @@ CONTROLLER_RIGHTS = (
             "delete": "deletes those pods when they have ended",
         },
     ),
+    right("replicas", "", "pods/log", {"get": "reports why a new server does not start"}),
     right(
         "replicas",
         "",
@@ -123,10 +124,10 @@ CONTROLLER_RIGHTS = (
         "",
         "secrets",
         {
-            "get": "reads the password that it created, to log in, and its copy of SQL users",
+            "get": "reads its password, its copy of SQL users, and the files of a serverConfig",
             "create": "stores passwords, data keys, that copy and what a restore left inactive",
-            "patch": "updates that copy, adds a data key, or re-encrypts the existing ones",
-            "delete": "deletes them with the warehouse and its data",
+            "patch": "updates that copy and the data keys, and gives each replica its files",
+            "delete": "deletes them with the replica, or with the warehouse and its data",
         },
     ),
     right(

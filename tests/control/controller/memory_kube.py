@@ -36,6 +36,7 @@ class MemoryKube(KubeClient):
         self.away = False
         self.longest_token = timedelta(hours=24)
         self.told: dict[str, set[str]] = {}
+        self.logs: Callable[[str], Sequence[str]] = lambda pod: ()
         self.numbers = itertools.count(1)
         self.refuse: Callable[[dict[str, Any]], str | None] = lambda document: None
         self.unready: Callable[[dict[str, Any]], dict[str, Any] | None] = lambda pod: None
@@ -54,6 +55,9 @@ class MemoryKube(KubeClient):
     def names_with_events(self, kind: str, namespace: str, reasons: Sequence[str]) -> set[str]:
         """By others, about pods."""
         return {name for name, told in self.told.items() if kind == "Pod" and told & set(reasons)}
+
+    def log(self, namespace, pod, container, *, lines, previous):
+        return self.logs(pod)[-lines:]
 
     def apply(self, document: dict[str, Any]) -> dict[str, Any]:
         self.write()

@@ -10,6 +10,7 @@ from xml.etree import ElementTree
 
 import pytest
 
+from clickhouse_byoc.contract.image_names import image_of
 from clickhouse_byoc.contract.model import (
     AllowedNetwork,
     Deployment,
@@ -20,7 +21,6 @@ from clickhouse_byoc.contract.model import (
     Size,
     Tls,
     Warehouse,
-    image_of,
 )
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.local.kubelet.pods.env import LISTENING_EVERYWHERE

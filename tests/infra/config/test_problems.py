@@ -574,6 +574,18 @@ CASES: dict[str, tuple[Document, str, str | None, str]] = {
         changed(f"{SERVICES}.0.tls", {"secret": "Main_TLS"}),
         "byoc:warehouses[0].services[0].tls.secret", '"Main_TLS"', "main-tls",
     ),
+    "a server setting of the product": (
+        changed("warehouses.0.serverConfig", {"settings": {"tcp_port": 9001}}),
+        "byoc:warehouses[0].serverConfig.settings.tcp_port", "9001", "Remove it",
+    ),
+    "nested server settings": (
+        changed("warehouses.0.serverConfig", {"settings": {"kafka": {"debug": "all"}}}),
+        "byoc:warehouses[0].serverConfig.settings.kafka", '{"debug": "all"}', "with dots",
+    ),
+    "a macro of one service only": (
+        changed(f"{SERVICES}.0.serverConfig", {"macros": {"env": "a"}}),
+        "byoc:warehouses[0].services[0].serverConfig.macros.env", '"a"', "on the warehouse too",
+    ),
     "TLS without a certificate": (
         changed(f"{SERVICES}.0.tls", {"hosts": ["a.example.com"]}),
         "byoc:warehouses[0].services[0].tls.secret", None, "main-tls",
@@ -836,6 +848,14 @@ SECRETS = {
     "secret of the wrong form": changed("tailscale.authKey", Secret("hidden")),
     "secret under a wrong name": changed("tailscale.autKey", "hidden"),
     "secret in a field that is none": changed("region", "tskey-auth-hidden"),
+    "secret as a server setting": changed(
+        "warehouses.0.serverConfig.settings",
+        {
+            "kafka.sasl_password": "hidden",
+            "proxy.uri": "http://u:hidden@proxy.test",
+            "kafka": {"sasl_password": "hidden"},
+        },
+    ),
     "secret section that is text": changed("tailscale", "hidden"),
 }
 

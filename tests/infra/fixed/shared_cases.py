@@ -7,10 +7,14 @@ from clickhouse_byoc.infra.config.section import Secret
 from tests.infra.config.documents import GOOD, Document
 from tests.infra.fixed.changes import Edits
 
+OWN = {"filesSecret": "files", "macros": {"env": "prod"}}
 SECOND = {
     "name": "second",
     "maintenanceWindow": {"weekday": "Sun", "startHourUtc": 0},
-    "services": [{"name": "etl", "role": "primary", "tls": {"secret": "etl-tls"}}],
+    "services": [
+        {"name": "etl", "role": "primary", "tls": {"secret": "etl-tls"}, "serverConfig": OWN}
+    ],
+    "serverConfig": OWN,
 }
 INSIDE: Document = {
     "warehouses": [*GOOD["warehouses"], SECOND],
@@ -87,4 +91,15 @@ VALUES: Mapping[str, Sequence[Any]] = {
     "warehouses[].services[].allowedCidrs": [["10.0.0.0/8"]],
     "warehouses[].services[].tls.secret": ["other"],
     "warehouses[].services[].tls.hosts": [["etl.example.com"]],
+    **{
+        f"warehouses[].{owner}serverConfig.{key}": [value]
+        for owner in ("", "services[].")
+        for key, value in {
+            "settings": {"kafka.debug": "all"},
+            "secretSettings": {"kafka.sasl_password": "password"},
+            "mergeTree": {"parts_to_throw_insert": 600},
+            "macros": {"env": "test"},
+            "filesSecret": "other",
+        }.items()
+    },
 }  # fmt: skip

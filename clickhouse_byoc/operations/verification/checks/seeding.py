@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 from functools import partial
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.model import image_of, release_of
+from clickhouse_byoc.contract.image_names import image_of, release_of
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services.changes import Memory, resize_request
 from clickhouse_byoc.operations.services.scaling import scaling_patch
