@@ -14,6 +14,8 @@ LOGS_NAMESPACE = "byoc-logs"
 """The agents that read the log files of their node, and nothing else."""
 LOG_STORE = "loghouse"
 """Warehouse and service in which the deployment keeps its logs."""
+SERVER_ACCOUNT = "clickhouse-server"
+"""Service account of all servers whose warehouse names no other."""
 ACCESS_REQUESTERS, ACCESS_APPROVERS = "byoc:access-requesters", "byoc:access-approvers"
 """Groups of people in each cluster. They have no members at first."""
 

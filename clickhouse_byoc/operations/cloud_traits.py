@@ -7,9 +7,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from clickhouse_byoc.contract.model import Warehouse
     from clickhouse_byoc.operations.deployments.acting import Acting
     from clickhouse_byoc.operations.deployments.audit_log import AuditLog
     from clickhouse_byoc.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.warehouses.bucket_role import BucketRole, Place, RoleRequest
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -30,6 +32,9 @@ class CloudTraits:
     """Opens the log with the credentials of an environment."""
     use_role: Callable[[Deployment, Acting], None] | None = None
     """Makes the engine use a role. Does nothing for a stack on another cloud."""
+    server_role: Callable[[Place], str] | None = None
+    bucket_role: Callable[[Place, Warehouse, RoleRequest], BucketRole] | None = None
+    """Both are None if servers cannot assume roles for their owner's buckets."""
     advice: tuple[tuple[str, str], ...] = ()
     """Patterns in the engine's errors, and what to do about each."""
     propagation_errors: tuple[str, ...] = ()

@@ -12,6 +12,10 @@ DEFAULT: CloudTraits = import_cloud(DEFAULT_CLOUD, CloudPart.TRAITS).TRAITS
 """For deployments that do not name their cloud."""
 
 
+def cloud_named(name: str) -> CloudTraits:
+    return next((cloud for cloud in CLOUDS if cloud.name == name), DEFAULT)
+
+
 def cloud_of_types(types: Iterable[str]) -> CloudTraits:
     """The cloud of a stack, from the types of its recorded resources."""
     providers = {type_.partition(":")[0] for type_ in types}

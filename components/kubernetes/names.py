@@ -63,7 +63,7 @@ class Priority(StrEnum):
 
 
 class ServiceAccount(StrEnum):
-    CLICKHOUSE_SERVER = "clickhouse-server"
+    CLICKHOUSE_SERVER = names.SERVER_ACCOUNT
     CLICKHOUSE_KEEPER = "clickhouse-keeper"
     CLICKHOUSE_COLLECTOR = "clickhouse-collector"
     CONTROLLER = "controller"

@@ -84,12 +84,13 @@ def pod_trust(scope: Scope, namespace: str, service_account: str) -> Document:
     )
 
 
-def chained_trust(scope: Scope, suffix: str) -> Document:
+def chained_trust(scope: Scope, suffix: str, *, external_id: str = "") -> Document:
     """Trusts another role of this deployment, including the session tags of pods."""
+    with_id = {"StringEquals": {"sts:ExternalId": external_id}} if external_id else {}
     return _trust(
         {"AWS": f"arn:{scope.partition}:iam::{scope.account}:root"},
         ["sts:AssumeRole", "sts:TagSession"],
-        {"ArnEquals": {"aws:PrincipalArn": scope.role_arn(suffix)}},
+        {"ArnEquals": {"aws:PrincipalArn": scope.role_arn(suffix)}, **with_id},
     )
 
 

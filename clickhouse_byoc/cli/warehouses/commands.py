@@ -10,7 +10,7 @@ from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, WarehouseAr
 from clickhouse_byoc.cli.output import age, heading, print_facts, print_json, print_line, say
 from clickhouse_byoc.cli.server_config import config_command
 from clickhouse_byoc.cli.stack import StackOption
-from clickhouse_byoc.cli.warehouses import create_delete
+from clickhouse_byoc.cli.warehouses import bucket_role, create_delete
 from clickhouse_byoc.cli.warehouses import keys as warehouse_keys
 from clickhouse_byoc.cli.warehouses import members as warehouse_members
 from clickhouse_byoc.cli.warehouses import password as warehouse_password
@@ -151,4 +151,5 @@ app.command("undo-sweep")(warehouse_storage.undo_sweep)
 app.command()(create_delete.delete)
 app.command()(config_command("warehouse"))
 app.command()(warehouse_seeding.seeding)
+app.command("bucket-role")(bucket_role.bucket_role)
 app.command("system-tables")(warehouse_system_tables.system_tables)

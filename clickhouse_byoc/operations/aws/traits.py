@@ -8,9 +8,11 @@ from typing import TYPE_CHECKING
 from clickhouse_byoc.operations.cloud_traits import CloudTraits
 
 if TYPE_CHECKING:
+    from clickhouse_byoc.contract.model import Warehouse
     from clickhouse_byoc.operations.deployments.acting import Acting
     from clickhouse_byoc.operations.deployments.audit_log import AuditLog
     from clickhouse_byoc.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.warehouses.bucket_role import BucketRole, Place, RoleRequest
 
 
 def audit_log(environment: Mapping[str, str]) -> AuditLog:
@@ -25,6 +27,18 @@ def use_role(deployment: Deployment, acting: Acting) -> None:
     use_profile(deployment, acting)
 
 
+def server_role(place: Place) -> str:
+    from clickhouse_byoc.operations.aws import bucket_role as roles
+
+    return roles.server_role(place)
+
+
+def bucket_role(place: Place, warehouse: Warehouse, request: RoleRequest) -> BucketRole:
+    from clickhouse_byoc.operations.aws import bucket_role as roles
+
+    return roles.bucket_role(place, warehouse, request)
+
+
 TRAITS = CloudTraits(
     name="aws",
     region_pattern=r"[a-z]{2}(-[a-z]+){1,2}-\d",
@@ -34,6 +48,8 @@ TRAITS = CloudTraits(
     access_key="roleArn",
     audit_log=audit_log,
     use_role=use_role,
+    server_role=server_role,
+    bucket_role=bucket_role,
     advice=(
         (
             r"(?i)no valid credential|unable to locate credentials|ExpiredToken"

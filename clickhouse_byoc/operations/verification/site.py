@@ -9,7 +9,7 @@ from enum import StrEnum
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import APP_LABEL, FACTS, MONITORING_NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.operations.cloud_traits import CloudTraits
-from clickhouse_byoc.operations.clouds import CLOUDS, DEFAULT
+from clickhouse_byoc.operations.clouds import cloud_named
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, NODE, STATEFUL_SET, Cluster
 from clickhouse_byoc.operations.metrics import PROMETHEUS
 
@@ -36,7 +36,7 @@ class Site:
 
     @property
     def cloud(self) -> CloudTraits:
-        return next((each for each in CLOUDS if each.name == self.facts.get("cloud")), DEFAULT)
+        return cloud_named(self.facts.get("cloud", ""))
 
     @property
     def is_local(self) -> bool:

@@ -9,6 +9,7 @@ from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.objects import requested_warehouse, service_from
 from clickhouse_byoc.operations.services.allowlist import shown_networks
 from clickhouse_byoc.operations.services.view import service_view
+from clickhouse_byoc.operations.warehouses.bucket_role import Place, server_role
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.services.progress_document import progress_document, restore_document
 from clickhouse_byoc.server.services.scaling_document import scaling_fields
@@ -32,6 +33,11 @@ def service_document(
     spec, shared = service_from(service), requested_warehouse(warehouse or {})
     status: Document = service.get("status") or {}
     state = state_of(state_inputs(spec, status))
+    place = Place(
+        name=infrastructure.deployment,
+        region=infrastructure.region_id,
+        account=infrastructure.account_id,
+    )
     found: Document = {
         "id": spec.uid,
         "name": spec.shown_name,
@@ -48,6 +54,7 @@ def service_document(
         "isPrimary": spec.is_primary,
         "isReadonly": spec.read_only,
         "dataWarehouseId": shared.uid or None,
+        "iamRole": server_role(infrastructure.cloud_provider, place, shared),
         "releaseChannel": shared.channel.value,
         "hasTransparentDataEncryption": shared.encryption is not None,
         "enableCoreDumps": False,

@@ -18,6 +18,7 @@ from clickhouse_byoc.permissions.aws.deployment.data_keys import DATA_KEYS
 from clickhouse_byoc.permissions.aws.deployment.flow_logs import FLOW_LOGS
 from clickhouse_byoc.permissions.aws.deployment.volumes import SECRET_KEYS, VOLUME_KEYS
 from clickhouse_byoc.permissions.aws.names import Scope
+from clickhouse_byoc.permissions.aws.own_buckets import SERVER_ROLE
 from clickhouse_byoc.permissions.aws.rows import Grant
 
 
@@ -129,7 +130,7 @@ DEPLOYMENT_ROLES = (
         needs=RoleFeature.DNS,
     ),
     DeploymentRole(
-        suffix="CH-S3-Role",
+        suffix=SERVER_ROLE,
         purpose="data and backups of ClickHouse",
         taken_on_by=ServiceAccount(namespace="clickhouse", name="clickhouse-server"),
         rows=storage.CLICKHOUSE,

@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+import re
 from collections.abc import Iterator
 from typing import Any
 from uuid import UUID
@@ -108,6 +109,7 @@ def test_the_first_service_brings_a_warehouse_and_a_password(client: Client) -> 
         }.items()
     )
     assert "tier" not in service
+    assert re.fullmatch(r"arn:aws:iam::1{12}:role/.+-eu-central-1-CH-S3-Role", service["iamRole"])
     [secret] = [
         each
         for each in client.cluster.list(SECRET, NAMESPACE)

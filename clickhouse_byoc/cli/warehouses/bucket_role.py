@@ -1,0 +1,64 @@
+"""`byoc warehouse bucket-role`: the role with which a warehouse uses your buckets."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import typer
+
+from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, WarehouseArgument
+from clickhouse_byoc.cli.output import print_json, print_line, say
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
+
+
+def bucket_role(
+    name: WarehouseArgument,
+    buckets: Annotated[
+        list[str], typer.Argument(metavar="BUCKET[/FOLDER]...", help="What the role may read.")
+    ],
+    write: Annotated[
+        bool, typer.Option("--write", help="Also allow writing and overwriting files.")
+    ] = False,
+    kms_key: Annotated[
+        list[str] | None,
+        typer.Option(metavar="ARN", help="KMS key that encrypts the files. Can be repeated."),
+    ] = None,
+    account: Annotated[
+        str | None,
+        typer.Option(metavar="ID", help="Account of the role; the deployment's by default."),
+    ] = None,
+    role_name: Annotated[
+        str | None,
+        typer.Option(metavar="NAME", help="End of the role's name, for a second role."),
+    ] = None,
+    stack: StackOption = None,
+    namespace: NamespaceOption = NAMESPACE,
+    as_json: JsonOption = False,
+) -> None:
+    """Print the commands that create an IAM role for your S3 buckets. Changes nothing."""
+    from clickhouse_byoc.cli.connection import warehouses_of
+    from clickhouse_byoc.operations.warehouses.bucket_role import (
+        Folder,
+        RoleRequest,
+        describe_bucket_role,
+    )
+
+    request = RoleRequest(
+        folders=tuple(map(Folder.parse, dict.fromkeys(buckets))),
+        write=write,
+        keys=tuple(kms_key or ()),
+        account=account,
+        name=role_name,
+    )
+    role = describe_bucket_role(warehouses_of(stack, namespace), name, request)
+    if as_json:
+        print_json(role)
+        return
+    print_line("\n".join(role.commands))
+    say(f"Run these commands in the account of {role.arn}. Then try the role in {name}:")
+    say(f"  {role.query}")
+    say(
+        "All warehouses of the deployment share one identity. SQL on any of them can assume the"
+        " role if it has this external ID."
+    )

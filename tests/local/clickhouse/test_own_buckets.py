@@ -1,0 +1,177 @@
+"""The role of `byoc warehouse bucket-role` and the SQL of docs/own-buckets.md, on the engine and a
+local AWS that evaluates IAM policies. The server reaches AWS only through that one, as a proxy."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.operations.aws.bucket_role import bucket_role, scope_of, server_role
+from clickhouse_byoc.operations.warehouses.bucket_role import BucketRole, Folder, Place, RoleRequest
+from clickhouse_byoc.permissions.aws.boundary import boundary_document
+from clickhouse_byoc.permissions.aws.deployment.storage import CLICKHOUSE
+from clickhouse_byoc.permissions.aws.documents import document
+from tests.control.warehouses.samples import LAKE
+from tests.local.aws.cloud import CUSTOMER, REGION, Key, LocalAws, started_local_aws
+from tests.local.aws.iam.control import control
+from tests.local.clickhouse.documents import SECRETS, users_in_folder, write_server
+from tests.local.clickhouse.processes import QueryError, Server, ended_afterwards
+
+GUIDE = (Path(__file__).parents[3] / "docs" / "own-buckets.md").read_text()
+WITH_ROLE, COLLECTION, WITH_COLLECTION = re.findall(r"```sql\n(.*?)```", GUIDE, re.DOTALL)
+PLACE = Place(name="acme", region=REGION, account=CUSTOMER)
+BUCKET = "acme-events"
+
+
+@pytest.fixture(scope="module")
+def aws(tmp_path_factory: pytest.TempPathFactory) -> Iterator[LocalAws]:
+    with started_local_aws(tmp_path_factory.mktemp("aws")) as aws:
+        s3 = aws.client("s3")
+        s3.create_bucket(Bucket=BUCKET, CreateBucketConfiguration={"LocationConstraint": REGION})
+        for name in ("2026/a.csv", "2026/b.csv", "private/c.csv"):
+            s3.put_object(Bucket=BUCKET, Key=name, Body=b"n\n1\n2\n")
+        yield aws
+
+
+@pytest.fixture(scope="module")
+def pod_key(aws: LocalAws) -> Key:
+    """Of the servers' role, with its real permissions and boundary."""
+    iam, scope, name = aws.client("iam"), scope_of(PLACE), server_role(PLACE).rpartition("/")[2]
+    boundary = iam.create_policy(
+        PolicyName="boundary", PolicyDocument=json.dumps(boundary_document(scope))
+    )
+    trust = {"Effect": "Allow", "Principal": {"AWS": CUSTOMER}, "Action": "sts:*"}
+    iam.create_role(
+        RoleName=name,
+        AssumeRolePolicyDocument=json.dumps({"Statement": [trust]}),
+        PermissionsBoundary=boundary["Policy"]["Arn"],
+    )
+    rights = json.dumps(document(CLICKHOUSE, scope))
+    iam.put_role_policy(RoleName=name, PolicyName="rights", PolicyDocument=rights)
+    tags = {"Tags": [{"Key": "pod", "Value": "a"}], "TransitiveTagKeys": ["pod"]}  # as pods have
+    key = aws.assume(server_role(PLACE), aws.user_key("agent"), **tags)
+    control(aws, "enforcement", "PUT", {"principals": [f"arn:aws:iam::{CUSTOMER}:*/*"]})
+    return key
+
+
+@pytest.fixture(scope="module")
+def server(
+    engine: Engine,
+    network: str,
+    aws: LocalAws,
+    pod_key: Key,
+    tmp_path_factory: pytest.TempPathFactory,
+) -> Iterator[Server]:
+    folder = tmp_path_factory.mktemp("own-buckets") / "server"
+    proxy = f"<proxy><http><uri>{aws.url}</uri></http><https><uri>{aws.url}</uri></https></proxy>"
+    identity = {
+        "AWS_ACCESS_KEY_ID": pod_key.id,
+        "AWS_SECRET_ACCESS_KEY": pod_key.secret,
+        "AWS_SESSION_TOKEN": pod_key.token or "",
+        "AWS_REGION": REGION,
+        "AWS_DEFAULT_REGION": REGION,
+        "AWS_EC2_METADATA_DISABLED": "true",
+    }
+    made = Server(
+        program=engine.server,
+        config_file=write_server(folder, more=proxy + users_in_folder(folder / "access")),
+        address=f"{network}.9",
+        env=SECRETS | identity,
+        rid="alone",
+    )
+    with ended_afterwards(made):
+        made.start()
+        yield made
+
+
+def create_role(aws: LocalAws, name: str, *, write: bool = False) -> BucketRole:
+    """Runs the printed commands as the AWS CLI does: each option is a parameter of the call."""
+    request = RoleRequest(folders=(Folder.parse(f"{BUCKET}/2026"),), name=name, write=write)
+    role = bucket_role(PLACE, LAKE, request)
+    for command in role.commands:
+        _, service, call, *words = shlex.split(command)
+        names = (option.title().replace("-", "") for option in words[::2])
+        parameters = dict(zip(names, words[1::2], strict=True))
+        getattr(aws.client(service), call.replace("-", "_"))(**parameters)
+    control(aws, "trace", "DELETE")
+    return role
+
+
+def localize(statement: str, aws: LocalAws, role: BucketRole | None = None) -> str:
+    if role is not None:
+        statement = statement.replace("ROLE_ARN", role.arn).replace("EXTERNAL_ID", role.external_id)
+    return re.sub(r"s3://|https://storage\.googleapis\.com/", f"{aws.url}/", statement)
+
+
+def callers(aws: LocalAws, service: str) -> set[str]:
+    """The local AWS finds them by the key that signed."""
+    return {call["principal"] for call in control(aws, "trace") if call["service"] == service}
+
+
+def test_a_request_is_signed_with_the_key_of_the_assumed_role(
+    aws: LocalAws, server: Server
+) -> None:
+    role = create_role(aws, "reader")
+    assert server.query(localize(WITH_ROLE, aws, role)) == "4"
+    assert callers(aws, "sts") == {server_role(PLACE)}
+    assert callers(aws, "s3") == {role.arn}
+    listed = server.query(localize(role.query, aws)).split()
+    assert sorted(listed) == [f"{BUCKET}/2026/a.csv", f"{BUCKET}/2026/b.csv"]
+
+
+@pytest.mark.parametrize(("name", "files"), [("lists", "private/*.csv"), ("gets", "private/c.csv")])
+def test_the_role_reads_no_other_folder(
+    aws: LocalAws, server: Server, name: str, files: str
+) -> None:
+    role = create_role(aws, name)
+    with pytest.raises(QueryError, match=r"403|AccessDenied|not authorized"):
+        server.query(localize(WITH_ROLE.replace("2026/*.csv", files), aws, role))
+    assert callers(aws, "s3") == {role.arn}
+
+
+def test_the_external_id_of_another_warehouse_gets_no_key(aws: LocalAws, server: Server) -> None:
+    role = replace(create_role(aws, "guarded"), external_id="another-warehouse")
+    with pytest.raises(QueryError, match=r"403|AccessDenied"):
+        server.query(localize(WITH_ROLE.replace("*.csv", "a.csv"), aws, role))
+    assert callers(aws, "s3") == set()
+
+
+def test_only_a_role_for_writing_writes(aws: LocalAws, server: Server) -> None:
+    target = WITH_ROLE.removeprefix("SELECT count() FROM").replace("*.csv", "new.txt")
+    insert = f"INSERT INTO FUNCTION {target} SELECT 7 AS n"
+    with pytest.raises(QueryError, match=r"403|AccessDenied|not authorized"):
+        server.query(localize(insert, aws, create_role(aws, "no-writer")))
+    server.query(localize(insert, aws, create_role(aws, "writer", write=True)))
+    s3 = aws.client("s3")
+    assert s3.get_object(Bucket=BUCKET, Key="2026/new.txt")["Body"].read() == b'"n"\n7\n'
+    s3.delete_object(Bucket=BUCKET, Key="2026/new.txt")
+
+
+def test_a_collection_signs_with_its_key_and_hides_it(aws: LocalAws, server: Server) -> None:
+    key = aws.user_key("hmac")
+    everything = {"Effect": "Allow", "Action": "s3:*", "Resource": "*"}
+    policy = json.dumps({"Version": "2012-10-17", "Statement": [everything]})
+    aws.client("iam").put_user_policy(UserName="hmac", PolicyName="read", PolicyDocument=policy)
+    control(aws, "trace", "DELETE")
+    statement = localize(COLLECTION, aws).replace("ACCESS_ID", key.id)
+    server.query(statement.replace("SECRET", key.secret))
+    server.query("CREATE USER analyst IDENTIFIED BY 'a-password'")
+    for grant in re.findall(r"`(GRANT [^`]+)`", GUIDE):
+        server.query(f"{grant} TO analyst")
+    assert server.query(WITH_COLLECTION, "analyst", "a-password") == "4"
+    assert callers(aws, "s3") == {f"arn:aws:iam::{CUSTOMER}:user/hmac"}
+    with pytest.raises(QueryError, match="Override not allowed"):
+        server.query(
+            f"SELECT * FROM s3(events, url = '{aws.url}/other/a')", "analyst", "a-password"
+        )
+    server.query("SYSTEM FLUSH LOGS")
+    logged = server.query("SELECT query FROM system.query_log")
+    assert "CREATE NAMED COLLECTION" in logged
+    assert key.secret not in logged + server.log()
