@@ -14,10 +14,15 @@ config:
       network: applications
       cidrs: [192.168.0.0/20]
       bothSides: true
+      admitServers: true
     - name: analytics
       project: acme-analytics
       network: shared
       cidrs: [192.168.64.0/20]
+  byoc:destinations:
+    - name: kafka
+      cidrs: [192.168.8.0/24]
+      ports: [9092-9094]
   byoc:cluster:
     nodePools:
       - name: system

@@ -18,7 +18,12 @@ config:
         roleArn: arn:aws:iam::333333333333:role/clickhouse-peering
         routeTableIds: [rtb-0123456789abcdef0, rtb-0123456789abcdef1]
         securityGroupIds: [sg-0123456789abcdef0]
+        sourceSecurityGroupIds: [sg-0123456789abcdef1]
         dnsResolution: true
+  byoc:destinations:
+    - name: kafka
+      cidrs: [10.162.8.0/24]
+      ports: [9092-9094]
   byoc:cluster:
     apiAllowedCidrs: [198.51.100.0/24] # replace it with the network where you run `byoc up`
     nodePools:

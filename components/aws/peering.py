@@ -9,6 +9,7 @@ from pulumi_aws import ec2, vpc
 
 from clickhouse_byoc.components.aws.tags import Tags
 from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.contract.destinations import PortRange
 
 SERVICE_PORTS = (8443, 9440)
 """HTTPS and the native protocol with TLS, which clients of the services use."""
@@ -22,6 +23,9 @@ class PeerSide:
     route_table_ids: tuple[str, ...] = ()
     security_group_ids: tuple[str, ...] = ()
     dns_resolution: bool = False
+    source_security_group_ids: tuple[str, ...] = ()
+    """Of brokers and databases, which admit the deployment's VPC on `source_ports`."""
+    source_ports: tuple[PortRange, ...] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -102,6 +106,7 @@ class Peering(pulumi.ComponentResource):
                 opts=there,
             )
         self._admit_clients(side, there)
+        self._admit_servers(side, there)
         if side.dns_resolution:
             self._resolve_names(accepted, there)
 
@@ -117,6 +122,21 @@ class Peering(pulumi.ComponentResource):
                     ip_protocol="tcp",
                     from_port=port,
                     to_port=port,
+                    tags=self._tags(),
+                    opts=there,
+                )
+
+    def _admit_servers(self, side: PeerSide, there: pulumi.ResourceOptions) -> None:
+        for group_id in side.source_security_group_ids:
+            for ports in side.source_ports:
+                vpc.SecurityGroupIngressRule(
+                    f"{self._name}-source-{group_id}-{ports}",
+                    security_group_id=group_id,
+                    description=f"Servers of {self._args.tags.deployment}",
+                    cidr_ipv4=str(self._args.vpc_cidr),
+                    ip_protocol="tcp",
+                    from_port=ports.first,
+                    to_port=ports.last,
                     tags=self._tags(),
                     opts=there,
                 )

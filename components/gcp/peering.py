@@ -1,9 +1,24 @@
 """A peering with another network, whose subnetworks Google Cloud then routes to."""
 
+import hashlib
 from dataclasses import dataclass
 
 import pulumi
 from pulumi_gcp import compute
+
+from clickhouse_byoc.contract.destinations import Destination
+
+MAX_NAME_LENGTH = 63
+
+
+@dataclass(frozen=True, kw_only=True)
+class PeerFirewall:
+    """Rules in the other network, which refuses all inbound connections by default."""
+
+    prefix: str
+    """Of the deployment's resources."""
+    source_ranges: tuple[str, ...]
+    destinations: tuple[Destination, ...]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -16,6 +31,7 @@ class PeeringArgs:
     """Otherwise the owner of the other network creates its side."""
     after: tuple[pulumi.Resource, ...] = ()
     """Peerings of the same network, which Google Cloud only changes one at a time."""
+    firewall: PeerFirewall | None = None
 
 
 class Peering(pulumi.ComponentResource):
@@ -43,4 +59,24 @@ class Peering(pulumi.ComponentResource):
                 opts=pulumi.ResourceOptions(parent=self, depends_on=[here]),
             )
             self.state = there.state
+        if args.firewall is not None:
+            self._admit_servers(name, args.peer, args.firewall)
         self.register_outputs({"state": self.state})
+
+    def _admit_servers(self, name: str, peer: str, firewall: PeerFirewall) -> None:
+        """Names of rules are unique in a project, which may have several of the peers."""
+        for destination in firewall.destinations:
+            words = f"{firewall.prefix}-{destination.name}"
+            digest = hashlib.sha256(f"{peer}/{words}".encode()).hexdigest()[:6]
+            compute.Firewall(
+                f"{name}-to-{destination.name}",
+                name=f"{words[: MAX_NAME_LENGTH - len(digest) - 1]}-{digest}",
+                description=f"Servers of {firewall.prefix}",
+                project=peer.split("/")[1],
+                network=peer,
+                direction="INGRESS",
+                source_ranges=list(firewall.source_ranges),
+                destination_ranges=list(map(str, destination.networks)),
+                allows=[{"protocol": "tcp", "ports": list(map(str, destination.ports))}],
+                opts=pulumi.ResourceOptions(parent=self),
+            )

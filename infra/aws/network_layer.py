@@ -13,11 +13,13 @@ from clickhouse_byoc.components.aws.key_policies import KeyPurpose
 from clickhouse_byoc.components.aws.network import Network, NetworkArgs
 from clickhouse_byoc.components.aws.own_network import OwnNetwork, OwnNetworkArgs
 from clickhouse_byoc.components.aws.peering import PeerSide, PeerVpc
+from clickhouse_byoc.contract.destinations import PortRange
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.aws.clients import SESSION_NAME
 from clickhouse_byoc.infra.config.aws.egress import Egress, HubSubnets, needs_public_subnets
 from clickhouse_byoc.infra.config.aws.network import FlowLogTraffic
 from clickhouse_byoc.infra.config.aws.peering import AccepterConfig, PeeringConfig
+from clickhouse_byoc.infra.config.destinations import destinations_in
 from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.nesting import nested_name
 
@@ -92,24 +94,33 @@ def flow_log_target(
 
 def peer(config: AwsStackConfig, peering: PeeringConfig, opts: pulumi.ResourceOptions) -> PeerVpc:
     region = peering.region or config.region
+    inside = destinations_in(peering.cidrs, config)
+    ports = tuple(dict.fromkeys(ports for each in inside for ports in each.ports))
+    accepter = peering.accepter
     return PeerVpc(
         name=peering.name,
         vpc_id=peering.vpc_id,
         account=peering.account or config.account,
         region=region,
         cidrs=peering.cidrs,
-        side=peer_side(peering.name, peering.accepter, region, opts) if peering.accepter else None,
+        side=peer_side(peering.name, accepter, region, ports, opts) if accepter else None,
     )
 
 
 def peer_side(
-    name: str, accepter: AccepterConfig, region: str, opts: pulumi.ResourceOptions
+    name: str,
+    accepter: AccepterConfig,
+    region: str,
+    source_ports: tuple[PortRange, ...],
+    opts: pulumi.ResourceOptions,
 ) -> PeerSide:
     return PeerSide(
         provider=other_account(f"peer-{name}", accepter.role_arn, region, opts),
         route_table_ids=accepter.route_table_ids,
         security_group_ids=accepter.security_group_ids,
         dns_resolution=accepter.dns_resolution,
+        source_security_group_ids=tuple(dict.fromkeys(accepter.source_security_group_ids)),
+        source_ports=source_ports,
     )
 
 

@@ -1,6 +1,7 @@
 """Networks and ports that servers and pipes may connect to."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from ipaddress import IPv4Network
 from typing import TYPE_CHECKING, Annotated, Any
 
@@ -76,6 +77,24 @@ def destinations_of(config: "AnyConfig") -> tuple[Destination, ...]:
         )
         for each in config.destinations
     )
+
+
+def destinations_in(
+    networks: Sequence[IPv4Network], config: "AnyConfig"
+) -> tuple[Destination, ...]:
+    """The parts of destinations that are in these networks. An entry for the whole internet is not
+    meant for a peer."""
+    found = []
+    for each in destinations_of(config):
+        shared = (
+            max(own, other, key=lambda network: network.prefixlen)
+            for own in each.networks
+            for other in networks
+            if own.prefixlen and own.overlaps(other)
+        )
+        if inside := tuple(dict.fromkeys(shared)):
+            found.append(replace(each, networks=inside))
+    return tuple(found)
 
 
 def check_destinations(config: "AnyConfig") -> Iterator[Finding]:

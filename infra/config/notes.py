@@ -5,6 +5,8 @@ from datetime import date
 
 from clickhouse_byoc.components.aws.eks_releases import Support, release_of, support_of
 from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.infra.config.aws.egress import NAT_EGRESS, Egress
+from clickhouse_byoc.infra.config.cidr import is_private
 from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.config.cluster import NEW_CLUSTERS
 from clickhouse_byoc.infra.config.stack import AwsStackConfig
@@ -18,6 +20,7 @@ def notes(config: AnyConfig, day: date) -> Iterator[str]:
     if isinstance(config, AwsStackConfig):
         yield from version_notes(config.cluster.version.value, day)
         yield from api_notes(config)
+        yield from route_notes(config)
     yield from storage_notes(config)
     yield from image_notes(config)
 
@@ -29,6 +32,22 @@ def api_notes(config: AwsStackConfig) -> Iterator[str]:
             " reach the API server. To run `byoc up` from anywhere else, add your"
             " network, such as ADDRESS/32"
         )
+
+
+def route_notes(config: AwsStackConfig) -> Iterator[str]:
+    """A transit gateway or the customer's own VPC may have routes to anywhere."""
+    egress = config.network.egress
+    routed = (config.network.cidr, *(cidr for each in config.peering for cidr in each.cidrs))
+    for index, destination in enumerate(config.destinations):
+        for cidr in destination.cidrs:
+            if cidr.is_loopback or any(map(cidr.overlaps, routed)):
+                continue
+            if egress is Egress.NONE or (egress in NAT_EGRESS and is_private(cidr)):
+                yield (
+                    f"byoc:destinations[{index}]: the VPC has no route to {cidr} while"
+                    f" network.egress is {egress}. Add the network to byoc:peering, or use"
+                    " a transit gateway with egress: hub"
+                )
 
 
 def image_notes(config: AnyConfig) -> Iterator[str]:

@@ -8,13 +8,15 @@ from pulumi_gcp import compute
 
 from clickhouse_byoc.components.errors import ComponentError
 from clickhouse_byoc.components.gcp.network import Subnet
-from clickhouse_byoc.components.gcp.peering import Peering, PeeringArgs
+from clickhouse_byoc.components.gcp.peering import PeerFirewall, Peering, PeeringArgs
 from clickhouse_byoc.components.gcp.private_service_connect import (
     NatSubnetwork,
     NatSubnetworkArgs,
     PrivateServiceConnect,
     PrivateServiceConnectArgs,
 )
+from clickhouse_byoc.infra.config.destinations import destinations_in
+from clickhouse_byoc.infra.config.gcp.peering import PeeringConfig
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.gcp import scope
 from clickhouse_byoc.infra.nesting import nested_name
@@ -34,10 +36,20 @@ def create_peerings(
                 peer=f"projects/{project}/global/networks/{peering.network}",
                 both_sides=peering.both_sides,
                 after=tuple(made.values()),
+                firewall=peer_firewall(config, peering) if peering.admit_servers else None,
             ),
             opts,
         )
     return made
+
+
+def peer_firewall(config: GcpStackConfig, peering: PeeringConfig) -> PeerFirewall:
+    """A connection has the address of its pod or of its node, depending on GKE's masquerading."""
+    return PeerFirewall(
+        prefix=scope.scope(config).prefix,
+        source_ranges=(str(config.network.cidr), str(config.network.pods_cidr)),
+        destinations=destinations_in(peering.cidrs, config),
+    )
 
 
 def create_private_service_connect(

@@ -81,12 +81,10 @@ def hand_over(aws: LocalAws, peering: Document, accepter: Document, region: str)
     vpc = peering["vpcId"]
     tables = [ec2.create_route_table(VpcId=vpc) for _ in accepter.get("routeTableIds", [])]
     accepter["routeTableIds"] = [made["RouteTable"]["RouteTableId"] for made in tables]
-    accepter["securityGroupIds"] = [
-        ec2.create_security_group(VpcId=vpc, GroupName=f"{vpc}-{id_}", Description="clients")[
-            "GroupId"
-        ]
-        for id_ in accepter.get("securityGroupIds", [])
-    ]
+    for key in ("securityGroupIds", "sourceSecurityGroupIds"):
+        names = [f"{vpc}-{key}-{id_}" for id_ in accepter.get(key, [])]
+        groups = [ec2.create_security_group(VpcId=vpc, GroupName=n, Description=key) for n in names]
+        accepter[key] = [made["GroupId"] for made in groups]
     name = accepter["roleArn"].rpartition("/")[2]
     iam.create_role(RoleName=name, AssumeRolePolicyDocument=trusting(CUSTOMER))
 

@@ -9,6 +9,7 @@ from clickhouse_byoc.infra.config.aws.identifiers import AccountId, RoleArn
 from clickhouse_byoc.infra.config.aws.own_vpc import VpcId
 from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, nearest_regions
 from clickhouse_byoc.infra.config.cidr import Cidr
+from clickhouse_byoc.infra.config.destinations import destinations_in
 from clickhouse_byoc.infra.config.networks import TAILNET, UsedRange, overlaps
 from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator
 
@@ -66,6 +67,11 @@ class AccepterConfig(Section):
         description="Security groups of clients that restrict egress. They get access to the"
         " service ports in this deployment's VPC",
     )
+    source_security_group_ids: tuple[SecurityGroupId, ...] = Field(
+        (),
+        description="Security groups of brokers and databases. They admit this deployment's VPC on"
+        " the ports of the destinations in the peer's networks",
+    )
     dns_resolution: bool = Field(
         False,
         description="Resolve public DNS names of either VPC to private addresses in the other",
@@ -108,6 +114,14 @@ def check_peering(config: "AwsStackConfig") -> Iterator[Finding]:
         if peering.region is not None and peering.region not in REGION_ZONES:
             right = nearest_regions(peering.region)
             yield Finding(("peering", index, "region"), "is not a public AWS region", right)
+        groups = peering.accepter.source_security_group_ids if peering.accepter else ()
+        if groups and not destinations_in(peering.cidrs, config):
+            yield Finding(
+                ("peering", index, "accepter", "sourceSecurityGroupIds"),
+                "has no effect while no destination is in the networks of the peering",
+                "Add the source to byoc:destinations, or remove this key",
+                also=(("destinations",), ("peering", index, "cidrs")),
+            )
         for position, cidr in enumerate(peering.cidrs):
             taken.append((cidr, ("peering", index, "cidrs", position), f"peering {peering.name}"))
     yield from overlaps(taken, {"peering"})

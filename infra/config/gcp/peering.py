@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 from pydantic import Field
 
 from clickhouse_byoc.infra.config.cidr import Cidr
+from clickhouse_byoc.infra.config.destinations import destinations_in
 from clickhouse_byoc.infra.config.gcp.identifiers import ProjectId, ResourceName
 from clickhouse_byoc.infra.config.networks import TAILNET, UsedRange, overlaps
 from clickhouse_byoc.infra.config.section import Finding, Section
@@ -34,6 +35,12 @@ class PeeringConfig(Section):
         description="Create the peering in the other network as well. The account that applies the"
         " deployment needs roles/compute.networkAdmin there. If not set, its owner does that",
     )
+    admit_servers: bool = Field(
+        False,
+        description="Create firewall rules in the other network that admit this deployment to the"
+        " destinations there. The account that applies the deployment needs"
+        " roles/compute.securityAdmin there",
+    )
 
 
 def check_peering(config: "GcpStackConfig") -> Iterator[Finding]:
@@ -45,6 +52,14 @@ def check_peering(config: "GcpStackConfig") -> Iterator[Finding]:
             also=(("network", "vpc"),),
         )
     yield from check_duplicates(config)
+    for index, peering in enumerate(config.peering):
+        if peering.admit_servers and not destinations_in(peering.cidrs, config):
+            yield Finding(
+                ("peering", index, "admitServers"),
+                "has no effect while no destination is in the ranges of the peering",
+                "Add the source to byoc:destinations, or remove this key",
+                also=(("destinations",), ("peering", index, "cidrs")),
+            )
     # `check_ranges` compares the deployment's own three.
     yield from overlaps(tuple(used_ranges(config)), {"endpoints", "peering"})
 

@@ -105,6 +105,7 @@ CASES = Cases(
         "peering[].accepter.roleArn": [role("other", PEER)],
         "peering[].accepter.routeTableIds": [[f"rtb-{ID}0"]],
         "peering[].accepter.securityGroupIds": [[f"sg-{ID}0"]],
+        "peering[].accepter.sourceSecurityGroupIds": [[f"sg-{ID}1"]],
         "storage.outsideVpcRoleArns": [Edits({"storage.outsideVpcRoleArns": [role("auditor")],
                                               "storage.onlyFromVpc": True})],
         "storage.versioning": [Edits({"storage.versioning": False,

@@ -17,6 +17,7 @@ SECOND = {
     "serverConfig": OWN,
 }
 INSIDE: Document = {
+    "destinations": [{"name": "kafka", "cidrs": ["192.168.8.0/24"], "ports": [9092]}],
     "warehouses": [*GOOD["warehouses"], SECOND],
     "monitoring": {
         "logs": {"enabled": True},
@@ -41,6 +42,9 @@ VALUES: Mapping[str, Sequence[Any]] = {
     "pipelines.stateBucket": ["other-state"],
     "peering[].name": ["other"],
     "peering[].cidrs": [["192.168.8.0/24"]],
+    "destinations[].name": ["other"],
+    "destinations[].cidrs": [["192.168.8.0/25"]],
+    "destinations[].ports": [["9092-9094"]],
     "cluster.nodePools[].name": ["other"],
     "cluster.nodePools[].labels": [{"team": "data"}],
     "cluster.nodePools[].taints[].key": ["other"],
