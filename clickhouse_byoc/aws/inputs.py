@@ -92,6 +92,7 @@ class AccepterArgsDict(TypedDict, total=False):
     role_arn: Required[str]
     route_table_ids: Sequence[str]
     security_group_ids: Sequence[str]
+    source_security_group_ids: Sequence[str]
     dns_resolution: bool
 
 

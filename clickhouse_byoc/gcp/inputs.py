@@ -149,6 +149,7 @@ class PeeringArgsDict(TypedDict, total=False):
     project: str | None
     cidrs: Required[Sequence[str | IPv4Network]]
     both_sides: bool
+    admit_servers: bool
 
 
 class MonitoringArgsDict(TypedDict, total=False):

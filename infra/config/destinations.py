@@ -61,7 +61,7 @@ class DestinationConfig(Section):
         " advertise",
         examples=[["192.168.8.0/24"]],
     )
-    ports: tuple[Annotated[int | str, BeforeValidator(_port)], ...] = Field(
+    ports: tuple[Annotated[str | int, BeforeValidator(_port)], ...] = Field(
         min_length=1,
         description="TCP ports, or ranges such as 9092-9094",
         examples=[[9092]],

@@ -84,13 +84,23 @@ def pod_trust(scope: Scope, namespace: str, service_account: str) -> Document:
     )
 
 
-def chained_trust(scope: Scope, suffix: str, *, external_id: str = "") -> Document:
+def chained_trust(scope: Scope, suffix: str) -> Document:
     """Trusts another role of this deployment, including the session tags of pods."""
-    with_id = {"StringEquals": {"sts:ExternalId": external_id}} if external_id else {}
     return _trust(
         {"AWS": f"arn:{scope.partition}:iam::{scope.account}:root"},
         ["sts:AssumeRole", "sts:TagSession"],
-        {"ArnEquals": {"aws:PrincipalArn": scope.role_arn(suffix)}, **with_id},
+        {"ArnEquals": {"aws:PrincipalArn": scope.role_arn(suffix)}},
+    )
+
+
+def guarded_chained_trust(scope: Scope, suffix: str, external_id: str) -> Document:
+    """The same, with an external ID. Only sts:AssumeRole has that condition key, so sts:TagSession
+    needs a statement without it. By itself, that one admits nobody."""
+    account = {"AWS": f"arn:{scope.partition}:iam::{scope.account}:root"}
+    role = {"ArnEquals": {"aws:PrincipalArn": scope.role_arn(suffix)}}
+    return combine_trust(
+        _trust(account, ["sts:AssumeRole"], role | {"StringEquals": {"sts:ExternalId": external_id}}),
+        _trust(account, ["sts:TagSession"], role),
     )
 
 

@@ -12,7 +12,7 @@ from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.warehouses.bucket_role import BucketRole, Place, RoleRequest
 from clickhouse_byoc.permissions.aws import own_buckets
 from clickhouse_byoc.permissions.aws.names import MAX_IAM_NAME_LENGTH, Scope, partition_of
-from clickhouse_byoc.permissions.aws.trust import chained_trust
+from clickhouse_byoc.permissions.aws.trust import guarded_chained_trust
 from clickhouse_byoc.warehouses.server.statements import literal
 
 MAX_NAME_LENGTH = MAX_IAM_NAME_LENGTH - len(own_buckets.ROLE_PREFIX)
@@ -31,7 +31,7 @@ def bucket_role(place: Place, warehouse: Warehouse, request: RoleRequest) -> Buc
     ending = request.name or f"{warehouse.name}-{place.name}"[:MAX_NAME_LENGTH]
     name = f"{own_buckets.ROLE_PREFIX}{ending}"
     arn = f"arn:{scope.partition}:iam::{request.account or place.account}:role/{name}"
-    trust = chained_trust(scope, own_buckets.SERVER_ROLE, external_id=warehouse.uid)
+    trust = guarded_chained_trust(scope, own_buckets.SERVER_ROLE, warehouse.uid)
     folders = [(each.bucket, each.prefix) for each in request.folders]
     access = own_buckets.access_document(scope, folders, request.keys, write=request.write)
     files = literal("s3://{}/{}**".format(*folders[0]))

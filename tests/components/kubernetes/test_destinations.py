@@ -5,6 +5,7 @@ from dataclasses import replace
 from ipaddress import IPv4Network
 
 from clickhouse_byoc.components.kubernetes.flows import FLOWS, SERVERS, Network
+from clickhouse_byoc.components.kubernetes.platform.layer import OWN_NAMESPACES
 from clickhouse_byoc.contract.destinations import (
     FACT,
     Address,
@@ -54,7 +55,8 @@ def test_the_check_refuses_exactly_what_the_policies_drop() -> None:
 
 def test_only_pods_with_a_row_reach_a_destination() -> None:
     seen, broker = policies(platform(WITH_LIST)), AddressEnd(address="10.8.0.9")
-    reaching = {pods for pods in apps() if allowed(seen, end(pods), broker, 9092)}
+    own = (pods for pods in apps() if pods.namespace in OWN_NAMESPACES)
+    reaching = {pods for pods in own if allowed(seen, end(pods), broker, 9092)}
     assert reaching == {flow.source for flow in FLOWS if flow.target is Network.DESTINATIONS}
 
 

@@ -43,7 +43,7 @@ def test_the_output_is_a_script_with_the_warehouses_own_external_id(
         "--role-name",
         "ClickHouseAccessRole-main-acme",
     ]
-    [trust] = json.loads(words[6])["Statement"]
+    trust, _ = json.loads(words[6])["Statement"]
     uid = cluster.get(WAREHOUSE, "main", NAMESPACE)["metadata"]["uid"]
     assert trust["Condition"] == {
         "ArnEquals": {
