@@ -14,7 +14,7 @@ import pulumi
 class DestinationArgsDict(TypedDict, total=False):
     name: Required[str]
     cidrs: Required[Sequence[str | IPv4Network]]
-    ports: Required[Sequence[int | str]]
+    ports: Required[Sequence[str | int]]
 
 
 class PlatformArgsDict(TypedDict, total=False):

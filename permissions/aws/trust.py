@@ -99,7 +99,9 @@ def guarded_chained_trust(scope: Scope, suffix: str, external_id: str) -> Docume
     account = {"AWS": f"arn:{scope.partition}:iam::{scope.account}:root"}
     role = {"ArnEquals": {"aws:PrincipalArn": scope.role_arn(suffix)}}
     return combine_trust(
-        _trust(account, ["sts:AssumeRole"], role | {"StringEquals": {"sts:ExternalId": external_id}}),
+        _trust(
+            account, ["sts:AssumeRole"], role | {"StringEquals": {"sts:ExternalId": external_id}}
+        ),
         _trust(account, ["sts:TagSession"], role),
     )
 

@@ -26,9 +26,7 @@ def check(props: Props, parameters: Parameters) -> Iterator[str]:
             yield f"{who} can connect to the whole internet on {which}."
         for entry in as_list(rule.get("ports")):
             if last := entry.get("endPort"):
-                further = range(int(entry["port"]) + 1, int(last) + 1)
-                if not set(further) <= set(parameters["ports"]):
-                    yield f"{who} can connect to the whole internet on ports up to {last:g}."
+                yield f"{who} can connect to the whole internet on ports up to {last:g}."
 
 
 def reaches_everything(rule: Mapping[str, Any]) -> bool:
