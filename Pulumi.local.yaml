@@ -37,6 +37,7 @@ config:
   byoc:endpoints:
     domain: clickhouse.test
     tlsSecret: ingress-tls # from the local authority
+    mysql: true
   byoc:monitoring:
     grafana: false # no package registry has it
     kubeStateMetrics: false # `byoc local enable-all` turns on the add-ons

@@ -71,6 +71,7 @@ def endpoint_outputs(platform: Platform) -> dict[str, pulumi.Output[str]]:
 def deployment(config: AnyConfig, facts: CloudFacts) -> Deployment:
     features = {
         Feature.INGRESS: config.endpoints.domain is not None,
+        Feature.MYSQL: config.endpoints.mysql,
         Feature.MONITORING: config.monitoring.enabled,
         Feature.THANOS: config.monitoring.enabled and config.monitoring.long_term,
         Feature.METRICS_ENDPOINT: config.monitoring.scrape_tokens is not None,
@@ -142,6 +143,7 @@ def ingress(config: AnyConfig, facts: CloudFacts) -> IngressArgs | None:
         host_patterns=host_patterns(config, offered),
         tls_secret=endpoints.tls_secret or DEFAULT_TLS_SECRET,
         metrics=metrics_endpoint(config),
+        mysql=endpoints.mysql,
     )
 
 

@@ -129,6 +129,7 @@ def service_spec(service: ServiceConfig, warehouse: WarehouseConfig) -> dict[str
         "allowlist": [{"cidr": str(cidr)} for cidr in service.allowed_cidrs],
         **({"tls": {"secret": tls.secret, "hosts": list(tls.hosts)}} if tls else {}),
         **server_config_field(service.server_config),
+        **({"mysql": True} if service.mysql else {}),
     }
 
 

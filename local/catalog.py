@@ -179,6 +179,35 @@ HAPROXY = Tool(
         DebianPackage(name="haproxy", executable="usr/sbin/haproxy", scope=Scope.WITH_MISSING),
     ),
 )
+MARIADB = Tool(
+    name="mariadb",
+    sources=(
+        DebianPackage(
+            name="mariadb-server-core", executable="usr/sbin/mariadbd", scope=Scope.WITH_MISSING
+        ),
+    ),
+)
+MARIADB_CLIENT = Tool(
+    name="mariadb-client",
+    sources=(
+        DebianPackage(
+            name="mariadb-client-core", executable="usr/bin/mariadb", scope=Scope.WITH_MISSING
+        ),
+    ),
+)
+MYSQL_CLIENT = Tool(
+    name="mysql-client",
+    sources=(
+        CondaEnvironment(
+            version="9.7.1",
+            executable="mysql",
+            packages={
+                "mysql-client": "28225e70021d1da96495070783b497318ae114913d5426a784d5fbeec912e492"
+            },
+        ),
+    ),
+)
+"""Oracle's. On PATH, `mysql` is often MariaDB's."""
 THANOS = Tool(
     name="thanos",
     on_path=("thanos",),

@@ -180,6 +180,7 @@ class EndpointsArgsDict(TypedDict, total=False):
     public_source_ranges: Sequence[str | IPv4Network]
     private: bool
     private_source_ranges: Sequence[str | IPv4Network]
+    mysql: bool
     hosted_zone_id: pulumi.Input[str] | None
     load_balancers: Literal["cloudProvider", "awsLoadBalancerController"]
     private_link: PrivateLinkArgsDict | None

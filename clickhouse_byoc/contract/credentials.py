@@ -7,6 +7,9 @@ from collections.abc import Mapping
 DEFAULT_USER = "default"
 OPERATOR_USER = "byoc_operator"
 PASSWORD_KEYS = {DEFAULT_USER: "default_password", OPERATOR_USER: "operator_password"}
+DOUBLE_SHA1_KEY = "default_password_double_sha1"
+"""For the MySQL protocol, if the Secret has only the hash of the password. The value is
+`SHA256:DOUBLE_SHA1`, so that it ends with the password that it belongs to."""
 
 
 def password_in(credentials: Mapping[str, str], key: str) -> str:

@@ -17,6 +17,9 @@ class Table(StrEnum):
     name; `SERVICE/id/CRC` -> its address."""
     CLIENTS = "clients.map"
     """Prefixes of the client addresses that a service allows."""
+    MYSQL = "mysql.map"
+    """Services with the MySQL interface. `mysql4NAME` -> name of the client Service; `on/` and
+    that name -> 1."""
     STATE = "state.map"
     """What the other tables and the certificate were filled with. Empty after a restart."""
 
@@ -46,8 +49,8 @@ class IngressFiles:
 
     @property
     def certificate(self) -> str:
-        """Only a name in the proxy's memory."""
-        return f"{self.config}/ingress.pem"
+        """A name in the proxy's memory. The file, if it exists, is only a placeholder."""
+        return f"{self.run}/ingress.pem"
 
     @property
     def runtime_socket(self) -> str:
@@ -64,6 +67,14 @@ class IngressFiles:
     @property
     def progress_socket(self) -> str:
         return f"{self.run}/progress.sock"
+
+    @property
+    def mysql_router(self) -> str:
+        return f"{self.config}/mysql.lua"
+
+    @property
+    def mysql_socket(self) -> str:
+        return f"{self.run}/mysql.sock"
 
     @property
     def http_socket(self) -> str:

@@ -170,6 +170,7 @@ class Deployment:
     there is no ingress."""
     hosts: Mapping[str, str] = field(default_factory=dict, hash=False)
     """Other host names of single services, by namespace/name of the client Service."""
+    has_mysql_port: bool = False
     unmatched_pod_cidr: str = ""
     """The range of pods, if network policies do not match pods by their address."""
     destinations: tuple[Destination, ...] = ()
@@ -305,12 +306,15 @@ class Service:
     replica_config: ReplicaConfig = field(default_factory=ReplicaConfig)
     """What new replicas get of it and of that of the warehouse. The controller adds it."""
     tls: Tls | None = None
+    mysql: bool = False
     idle: Idle = field(default_factory=Idle)
     requests: Requests = field(default_factory=Requests)
     activator_port: int | None = None
     front: Front = Front.REPLICAS
     outer_host: str = ""
     """Its host name outside the cluster, if it has one."""
+    has_mysql_port: bool = False
+    """The load balancers have it."""
     deleting: bool = False
     finalizing: bool = False
 

@@ -30,6 +30,7 @@ from clickhouse_byoc.contract.model import (
     Warehouse,
 )
 from clickhouse_byoc.contract.moments import moment_from, optional_moment
+from clickhouse_byoc.contract.mysql import MYSQL_FACT
 from clickhouse_byoc.contract.names import ACTIVATE, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
 from clickhouse_byoc.contract.outline import tags_from
 from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
@@ -167,6 +168,7 @@ def service_from(document: ReadOnlyDocument) -> Service:
         settings=tuple(sorted((spec.get("settings") or {}).items())),
         server_config=server_config_from(spec.get("serverConfig")),
         tls=tls_from(spec.get("tls")),
+        mysql=spec.get("mysql", False),
         idle=idle_from(spec["idle"]),
         requests=requests_from(meta.get("annotations") or {}),
         activator_port=((document.get("status") or {}).get("idle") or {}).get("port"),
@@ -259,6 +261,7 @@ def deployment_from(facts: Mapping[str, str], server_cloud: ServerCloud) -> Depl
         releases=releases_from(facts.get("releases", "{}")),
         unmatched_pod_cidr=facts.get("unmatched_pod_cidr", ""),
         destinations=destinations_from(facts),
+        has_mysql_port=MYSQL_FACT in facts,
         host_pattern=facts.get("host_pattern", ""),
         hosts=json.loads(facts.get("service_hosts", "{}")),
     )

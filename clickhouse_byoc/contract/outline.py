@@ -9,7 +9,7 @@ from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.model import Access, Role
 from clickhouse_byoc.contract.unreadable import parser
 
-ROUTING_FIELDS = ("warehouse", "access", "allowlist")
+ROUTING_FIELDS = ("warehouse", "access", "allowlist", "mysql")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -22,6 +22,7 @@ class ServiceOutline:
     is_primary: bool
     read_only: bool
     allowed_cidrs: tuple[str, ...]
+    mysql: bool
     deleting: bool
 
     @property
@@ -41,6 +42,7 @@ def outline_from(document: ReadOnlyDocument) -> ServiceOutline:
         is_primary=spec.get("role") == Role.PRIMARY,
         read_only=spec.get("access") == Access.READ_ONLY,
         allowed_cidrs=tuple(each["cidr"] for each in spec.get("allowlist") or ()),
+        mysql=spec.get("mysql") is True,
         deleting="deletionTimestamp" in meta,
     )
 

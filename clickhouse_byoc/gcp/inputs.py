@@ -139,6 +139,7 @@ class EndpointsArgsDict(TypedDict, total=False):
     public_source_ranges: Sequence[str | IPv4Network]
     private: bool
     private_source_ranges: Sequence[str | IPv4Network]
+    mysql: bool
     dns_zone: pulumi.Input[str] | None
     private_service_connect: PrivateServiceConnectArgsDict | None
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.ingress import Table, host_name
+from clickhouse_byoc.contract.mysql import mysql_user
 from clickhouse_byoc.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOUSE_LABEL
 from clickhouse_byoc.contract.outline import outline_from
 from clickhouse_byoc.contract.unreadable import parse_readable
@@ -27,6 +28,7 @@ class RoutedService:
     admitted: tuple[str, ...]
     """Beginnings of client addresses, as `address_prefixes` writes them."""
     read_only: bool = False
+    mysql: bool = False
 
 
 def routed_service(document: ReadOnlyDocument) -> RoutedService | None:
@@ -42,6 +44,7 @@ def routed_service(document: ReadOnlyDocument) -> RoutedService | None:
         if service.allowed_cidrs
         else ("",),
         read_only=service.read_only,
+        mysql=service.mysql,
     )
 
 
@@ -95,6 +98,15 @@ def tables(
             f"{client_service}/{begin}": "1"
             for client_service, service in sorted(reachable.items())
             for begin in service.admitted
+        },
+        Table.MYSQL: {
+            key: value
+            for client_service, service in sorted(reachable.items())
+            if service.mysql
+            for key, value in (
+                (mysql_user(service.name), client_service),
+                (f"on/{client_service}", "1"),
+            )
         },
     }
 

@@ -11,7 +11,7 @@ from pulumi_aws import ec2
 from clickhouse_byoc.components.aws.egress import EgressRoutes, EgressRoutesArgs, SubnetIds
 from clickhouse_byoc.components.aws.flow_logs import FlowLogs, FlowLogsArgs, FlowLogTarget
 from clickhouse_byoc.components.aws.hub import HubTarget
-from clickhouse_byoc.components.aws.peering import Peering, PeeringArgs, PeerVpc
+from clickhouse_byoc.components.aws.peering import SERVICE_PORTS, Peering, PeeringArgs, PeerVpc
 from clickhouse_byoc.components.aws.subnet_layout import SubnetLayout, lay_out
 from clickhouse_byoc.components.aws.tags import Tags
 from clickhouse_byoc.components.aws.vpc_endpoints import VpcEndpoints, VpcEndpointsArgs
@@ -47,6 +47,8 @@ class NetworkArgs:
     interface_endpoints: tuple[str, ...] = ()
     flow_logs: FlowLogTarget | None = None
     peers: tuple[PeerVpc, ...] = ()
+    service_ports: tuple[int, ...] = SERVICE_PORTS
+    """Security groups of the peers may connect to these."""
     tags_default_group: bool = True
     """The operator's role may not do this: permission to tag resources that it did not create
     would affect more than this group."""
@@ -183,6 +185,7 @@ class Network(pulumi.ComponentResource):
                 vpc_cidr=self._args.cidr,
                 peer=peer,
                 route_table_ids=egress.private_route_table_ids,
+                service_ports=self._args.service_ports,
             ),
             self._child,
         ).id

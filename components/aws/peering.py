@@ -47,6 +47,7 @@ class PeeringArgs:
     peer: PeerVpc
     route_table_ids: Mapping[str, pulumi.Input[str]]
     """Route tables of the private subnets, by zone."""
+    service_ports: tuple[int, ...] = SERVICE_PORTS
 
 
 class Peering(pulumi.ComponentResource):
@@ -113,7 +114,7 @@ class Peering(pulumi.ComponentResource):
     def _admit_clients(self, side: PeerSide, there: pulumi.ResourceOptions) -> None:
         """Allows access to the services from security groups that restrict egress."""
         for group_id in side.security_group_ids:
-            for port in SERVICE_PORTS:
+            for port in self._args.service_ports:
                 vpc.SecurityGroupEgressRule(
                     f"{self._name}-{group_id}-{port}",
                     security_group_id=group_id,

@@ -16,6 +16,8 @@ from clickhouse_byoc.contract.ports import (
     LAST_ACTIVATOR_PORT,
     METRICS_ENDPOINT_PORT,
     MONITORING_PORTS,
+    MYSQL_PORT,
+    MYSQL_TLS_PORT,
     NATIVE_TLS_PORT,
     TCP_PORT,
 )
@@ -127,6 +129,7 @@ N = Feature.CLUSTER_AUTOSCALER
 L = (Feature.MONITORING, Feature.THANOS)
 """Long-term metrics."""
 E = (Feature.MONITORING, Feature.METRICS_ENDPOINT)
+Q = (Feature.INGRESS, Feature.MYSQL)
 
 FLOWS = (
     *(
@@ -201,6 +204,12 @@ FLOWS = (
     # not cover.
     flow(INGRESS, Network.SERVICES, SQL, "Service discovery.", Feature.INGRESS),
     flow(INGRESS, Network.API_SERVER, HTTPS, "Learns of new services.", Feature.INGRESS),
+    # MySQL clients
+    flow(Network.PUBLIC_CLIENTS, INGRESS, tcp(MYSQL_TLS_PORT), "MySQL clients, TLS only.", *Q),
+    flow(Network.PRIVATE_CLIENTS, INGRESS, tcp(MYSQL_TLS_PORT), "MySQL clients, TLS only.", *Q),
+    flow(INGRESS, SERVERS, tcp(MYSQL_PORT), "MySQL clients, routed by host or user name.", *Q),
+    flow(INGRESS, Network.SERVICES, tcp(MYSQL_PORT), "Service discovery for MySQL clients.", *Q),
+    flow(ACTIVATOR, SERVERS, tcp(MYSQL_PORT), "MySQL clients of a service that woke.", *Q),
     # Metrics
     flow(PROMETHEUS, Network.API_SERVER, HTTPS, "Discovers pods and nodes.", M),
     flow(PROMETHEUS, Network.NODES, KUBELET, "CPU and memory of containers.", M),

@@ -38,6 +38,8 @@ class Feature(StrEnum):
     """Optional parts. Connections to parts that are not installed are denied."""
 
     INGRESS = "ingress"
+    MYSQL = "mysql"
+    """The ingress has a port for MySQL clients."""
     MONITORING = "monitoring"
     THANOS = "thanos"
     METRICS_ENDPOINT = "metrics-endpoint"

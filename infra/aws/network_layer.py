@@ -12,8 +12,9 @@ from clickhouse_byoc.components.aws.hub import HubTarget
 from clickhouse_byoc.components.aws.key_policies import KeyPurpose
 from clickhouse_byoc.components.aws.network import Network, NetworkArgs
 from clickhouse_byoc.components.aws.own_network import OwnNetwork, OwnNetworkArgs
-from clickhouse_byoc.components.aws.peering import PeerSide, PeerVpc
+from clickhouse_byoc.components.aws.peering import SERVICE_PORTS, PeerSide, PeerVpc
 from clickhouse_byoc.contract.destinations import PortRange
+from clickhouse_byoc.contract.ports import MYSQL_TLS_PORT
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.aws.clients import SESSION_NAME
 from clickhouse_byoc.infra.config.aws.egress import Egress, HubSubnets, needs_public_subnets
@@ -52,6 +53,7 @@ def create_network(
             interface_endpoints=tuple(e.value for e in network.interface_endpoints),
             flow_logs=flow_logs,
             peers=tuple(peer(config, peering, opts) for peering in config.peering),
+            service_ports=(*SERVICE_PORTS, *([MYSQL_TLS_PORT] if config.endpoints.mysql else [])),
         ),
         opts,
     )

@@ -134,6 +134,11 @@ class SharedEndpointsConfig(Section):
     private_source_ranges: tuple[Cidr, ...] = Field(
         (), description="Additional networks that may connect to the private load balancer"
     )
+    mysql: bool = Field(
+        False,
+        description="Add port 3306 to the load balancers, so that services can turn on the MySQL"
+        " interface",
+    )
 
 
 class EndpointsConfig(SharedEndpointsConfig):

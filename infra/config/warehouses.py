@@ -163,6 +163,7 @@ class ServiceConfig(Section):
     server_config: OwnServerConfig | None = Field(
         None, description="Your own server configuration, added to that of the warehouse"
     )
+    mysql: bool = Field(False, description="Accept MySQL clients; needs endpoints.mysql")
 
 
 class KeeperConfig(Section):
@@ -269,6 +270,13 @@ def check_warehouses(config: "AnyConfig") -> Iterator[Finding]:
             service_names.add(service.name)
             yield from _check_service(service, service_path)
             yield from check_server_config(service.server_config, service_path, shared)
+            if service.mysql and not config.endpoints.mysql:
+                yield Finding(
+                    (*service_path, "mysql"),
+                    "needs a port on the load balancers",
+                    "Set endpoints.mysql to true, or remove this key",
+                    also=(("endpoints", "mysql"),),
+                )
     yield from _check_tls_names(config)
 
 

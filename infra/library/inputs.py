@@ -90,6 +90,7 @@ class ServiceSettings(TypedDict, total=False):
     allowed_cidrs: Sequence[str | IPv4Network]
     tls: ServiceTlsArgsDict | None
     server_config: OwnServerArgsDict | None
+    mysql: bool
 
 
 class ServiceArgsDict(ServiceSettings, total=False):

@@ -19,9 +19,9 @@ RULE = Rule(
     name="byoc-load-balancer-ports",
     severity=Severity.HIGH,
     summary="Load balancers expose only the TLS ports of ClickHouse.",
-    remedy="Keep only the ports 443, 8443 and 9440; 8123 and 9000 are not encrypted.",
+    remedy="Keep only the ports 443, 3306, 8443 and 9440; 8123, 9000 and 9004 are not encrypted.",
     resource_types=("kubernetes:core/v1:Service",),
     frameworks=(*IN_TRANSIT,),
-    parameters={"ports": [443, 8443, 9440]},
+    parameters={"ports": [443, 3306, 8443, 9440]},
     check=check,
 )

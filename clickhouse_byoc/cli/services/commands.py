@@ -11,6 +11,7 @@ from clickhouse_byoc.cli.services import health as service_health
 from clickhouse_byoc.cli.services import lifecycle as service_writing
 from clickhouse_byoc.cli.services import list_show as service_reading
 from clickhouse_byoc.cli.services import logs_events as service_watching
+from clickhouse_byoc.cli.services import mysql as service_mysql
 from clickhouse_byoc.cli.services import queries as service_queries
 from clickhouse_byoc.cli.services import sleep as service_rest
 from clickhouse_byoc.cli.services import tls as service_tls
@@ -39,6 +40,7 @@ app.command()(service_writing.restart)
 app.command()(service_writing.rename)
 app.command()(service_tls.tls)
 app.command()(config_command("service"))
+app.command()(service_mysql.mysql)
 app.command()(service_writing.delete)
 app.command()(service_watching.logs)
 app.command()(service_watching.events)

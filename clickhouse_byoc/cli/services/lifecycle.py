@@ -72,6 +72,7 @@ def create(
         list[str] | None,
         typer.Option(metavar="NAME", help="Host name that TLS clients connect to; repeatable."),
     ] = None,
+    mysql: Annotated[bool, typer.Option("--mysql", help="Accept MySQL clients.")] = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
@@ -95,6 +96,7 @@ def create(
         idle_minutes=idle_after,
         allow=allow or (),
         tls=tls_of(tls_secret, tls_host or ()),
+        mysql=mysql,
     )
     services = services_of(stack, namespace)
     if dry_run:

@@ -189,6 +189,10 @@ SPEC = record(
         "allowlist": ALLOWLIST,
         "privateEndpoints": PRIVATE_ENDPOINTS,
         "tls": TLS,
+        "mysql": switch(
+            "Accept MySQL clients on port 3306 of the ingress; off if absent. The deployment needs"
+            " endpoints.mysql."
+        ),
         "settings": SETTINGS,
         "serverConfig": SERVER_CONFIG,
         "tags": TAGS,

@@ -54,7 +54,7 @@ class ConnectionHandler:
         self.metrics.held.inc()
         try:
             arrival = await self.recognize(PendingConnection(client, entry, peer, self.limits))
-            server = await self.hold(client, entry, arrival)
+            server = await self.hold(client, arrival)
         except RejectedError as turned:
             await self.end(client, entry, turned.outcome)
         except BaseException:
@@ -73,9 +73,7 @@ class ConnectionHandler:
         except TimeoutError:
             raise RejectedError(Outcome.SILENT) from None
 
-    async def hold(
-        self, client: socket.socket, entry: Listener, arrival: IdentifiedConnection
-    ) -> socket.socket:
+    async def hold(self, client: socket.socket, arrival: IdentifiedConnection) -> socket.socket:
         """Wait until a replica accepts the connection. Clients that disconnect in the meantime wake
         nothing."""
         key, begun = arrival.target.key, time.monotonic()
@@ -87,7 +85,7 @@ class ConnectionHandler:
                 raise RejectedError(Outcome.STOPPED)
             admit(target, arrival.client, vouched=arrival.vouched)
             if target.state is State.SERVING:
-                server = await self.dial(target, entry.kind)
+                server = await self.dial(target, arrival.kind)
                 if server is not None:
                     self.metrics.hold_seconds.observe(time.monotonic() - begun)
                     return server

@@ -8,6 +8,7 @@ METHODS = (b"GET", b"POST", b"PUT", b"HEAD", b"OPTIONS", b"DELETE", b"PATCH")
 MAX_METHOD_BYTES, MAX_PATH_BYTES = 8, 256
 NATIVE_HELLO = 0
 MAX_CLIENT_NAME_BYTES = 100
+MYSQL_HEADER_BYTES, MYSQL_LOGIN_BYTES = 4, range(33, 4097)
 PRINTABLE = re.compile(rb"[ -~]*")
 
 
@@ -47,3 +48,14 @@ def classify_native(data: bytes) -> TrafficKind:
     if not 0 < length <= MAX_CLIENT_NAME_BYTES or not PRINTABLE.fullmatch(name[:length]):
         return TrafficKind.NONSENSE
     return TrafficKind.CLIENT if len(name) >= length else TrafficKind.NOT_ALL_YET
+
+
+def classify_mysql(data: bytes) -> TrafficKind:
+    """The ingress sends the client's login without waiting for a greeting. It starts with its
+    length in three bytes, and the sequence number 1. A hello of the native protocol never has a
+    zero as its third byte."""
+    if len(data) < MYSQL_HEADER_BYTES:
+        return TrafficKind.NOT_ALL_YET if data[2:] in (b"", b"\0") else TrafficKind.NONSENSE
+    length, sequence = int.from_bytes(data[:3], "little"), data[3]
+    is_login = length in MYSQL_LOGIN_BYTES and sequence == 1
+    return TrafficKind.CLIENT if is_login else TrafficKind.NONSENSE

@@ -9,7 +9,11 @@ from clickhouse_byoc.controller.activator.client_hello import HelloStatus, read_
 from clickhouse_byoc.controller.activator.directory import Directory
 from clickhouse_byoc.controller.activator.first_bytes import TrafficKind
 from clickhouse_byoc.controller.activator.limits import Limits
-from clickhouse_byoc.controller.activator.listening_ports import Listener, classify_plaintext
+from clickhouse_byoc.controller.activator.listening_ports import (
+    Listener,
+    PortKind,
+    classify_plaintext,
+)
 from clickhouse_byoc.controller.activator.metrics import Outcome
 from clickhouse_byoc.controller.activator.proxy_header import BadProxyHeaderError, read_proxy_header
 from clickhouse_byoc.controller.activator.target import Network, Target
@@ -29,6 +33,7 @@ class RejectedError(Exception):
 @dataclass(frozen=True, kw_only=True)
 class IdentifiedConnection:
     target: Target
+    kind: PortKind
     client: str
     """Address to check against the allow-list."""
     vouched: bool
@@ -73,12 +78,15 @@ async def identify(
     if entry.service_port is not None:
         target = require_target(directory.by_port(entry.service_port))
         admit(target, pending.peer, vouched=vouched)
-        await wait_for_client(pending)
+        shared = entry.kind is PortKind.NATIVE and target.mysql
+        kinds = (entry.kind, PortKind.MYSQL) if shared else (entry.kind,)
+        kind = await wait_for_client(pending, kinds)
     else:
         target = require_target(directory.by_host(await read_host_name(pending)))
         admit(target, pending.peer, vouched=vouched)
+        kind = entry.kind
     return IdentifiedConnection(
-        target=target, client=pending.peer, vouched=vouched, head=pending.data
+        target=target, kind=kind, client=pending.peer, vouched=vouched, head=pending.data
     )
 
 
@@ -125,14 +133,15 @@ async def consume_proxy_header(pending: PendingConnection) -> None:
         return
 
 
-async def wait_for_client(pending: PendingConnection) -> None:
+async def wait_for_client(pending: PendingConnection, kinds: tuple[PortKind, ...]) -> PortKind:
+    """Returns which of these protocols the client speaks."""
     while True:
         if pending.data:
-            words = classify_plaintext(pending.entry.kind, pending.data)
-            if words is TrafficKind.CLIENT:
-                return
-            if words is not TrafficKind.NOT_ALL_YET:
-                is_probe = words is TrafficKind.PROBE
+            found = {classify_plaintext(kind, pending.data): kind for kind in kinds}
+            if TrafficKind.CLIENT in found:
+                return found[TrafficKind.CLIENT]
+            if TrafficKind.NOT_ALL_YET not in found:
+                is_probe = TrafficKind.PROBE in found
                 raise RejectedError(Outcome.PROBE if is_probe else Outcome.NONSENSE)
         await pending.read_more()
 

@@ -3,10 +3,17 @@
 from dataclasses import dataclass
 from enum import StrEnum
 
-from clickhouse_byoc.contract.ports import HTTP_PORT, HTTPS_PORT, NATIVE_TLS_PORT, TCP_PORT
+from clickhouse_byoc.contract.ports import (
+    HTTP_PORT,
+    HTTPS_PORT,
+    MYSQL_PORT,
+    NATIVE_TLS_PORT,
+    TCP_PORT,
+)
 from clickhouse_byoc.controller.activator.first_bytes import (
     TrafficKind,
     classify_http,
+    classify_mysql,
     classify_native,
 )
 from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_OFFSETS
@@ -15,6 +22,8 @@ from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_OFFSETS
 class PortKind(StrEnum):
     HTTP = "http"
     NATIVE = "native"
+    MYSQL = "mysql"
+    """On the port of the native protocol."""
     HTTPS = "https"
     NATIVE_TLS = "native over TLS"
 
@@ -29,6 +38,7 @@ class Listener:
 REPLICA_PORTS = {
     PortKind.HTTP: HTTP_PORT,
     PortKind.NATIVE: TCP_PORT,
+    PortKind.MYSQL: MYSQL_PORT,
     PortKind.HTTPS: HTTPS_PORT,
     PortKind.NATIVE_TLS: NATIVE_TLS_PORT,
 }
@@ -48,5 +58,12 @@ def listeners_by_port(service_ports: set[int]) -> dict[int, Listener]:
     return TLS_ENTRIES | plain
 
 
+CLASSIFIERS = {
+    PortKind.HTTP: classify_http,
+    PortKind.NATIVE: classify_native,
+    PortKind.MYSQL: classify_mysql,
+}
+
+
 def classify_plaintext(kind: PortKind, data: bytes) -> TrafficKind:
-    return classify_http(data) if kind is PortKind.HTTP else classify_native(data)
+    return CLASSIFIERS[kind](data)

@@ -30,6 +30,7 @@ class Target:
     """ID of the current sleep, included in wake requests."""
     port: int | None = None
     hosts: frozenset[str] = frozenset()
+    mysql: bool = False
     allowlist: tuple[Network, ...] = ()
     addresses: tuple[str, ...] = ()
     """Addresses of serving replicas."""
@@ -58,6 +59,7 @@ def target_from(document: Mapping[str, Any]) -> Target:
         sleep=idle.get("sleep", ""),
         port=service.activator_port,
         hosts=frozenset(tls_names(service, status)),
+        mysql=service.mysql,
         allowlist=tuple(ipaddress.ip_network(cidr, strict=False) for cidr in service.allowed_cidrs),
         addresses=addresses,
     )

@@ -14,6 +14,7 @@ from clickhouse_byoc.contract.names import (
     WAREHOUSE_LABEL,
 )
 from clickhouse_byoc.contract.outline import warehouse_name_of
+from clickhouse_byoc.contract.stored_spec import stored_fields, stored_spec
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.client import (
     ACCESS_POLICY,
@@ -160,4 +161,5 @@ def shared_fields(document: ReadOnlyDocument) -> object:
         status.get("readyReplicas"),
         (status.get("restore") or {}).get("phase"),
         (status.get("restore") or {}).get("activationSeen"),
+        stored_fields(stored_spec(document), ["mysql"]),  # its user is among the passwords
     )

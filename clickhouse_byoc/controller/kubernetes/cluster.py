@@ -92,7 +92,7 @@ class KubernetesCluster:
         self.parse_deployment = ParsedObjects(self.deployment_in)
         self.keeper_manifests = LastResults(keeper_manifests)
         self.awaited_nodes = AwaitedNodes(kube, clock)
-        self.passwords = ServerPasswords(kube=kube, clock=clock)
+        self.passwords = ServerPasswords(kube=kube, clock=clock, services_of=self.services_of)
         self.own_configs = KubeOwnConfigs(kube, self.passwords)
         self.seeds = KubeSeeds(kube, clock)
         self.settings = ReplicaSettings(kube=kube, clock=clock)

@@ -1,6 +1,6 @@
-"""Writes changed query settings into the configuration of running replicas.
+"""Writes changed query settings and the MySQL port into the configuration of running replicas.
 
-The servers read users.xml again when it changes, so no replica is replaced.
+The servers read their files again when these change, so no replica is replaced.
 """
 
 from __future__ import annotations

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
 from clickhouse_byoc.common.cluster_error import ClusterError
-from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.credentials import PASSWORD_KEYS
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.mysql import mysql_user
 from clickhouse_byoc.contract.names import APP_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.controller.kubernetes.earlier_replicas import outdate_fixed_passwords
 from clickhouse_byoc.controller.kubernetes.mounted_files import update_mounted_files
@@ -30,6 +33,7 @@ from clickhouse_byoc.warehouses.server.passwords import (
 class ServerPasswords:
     kube: KubeClient
     clock: Callable[[], datetime]
+    services_of: Callable[[Key], Sequence[Service]]
 
     def differ(self, warehouse: Warehouse) -> bool:
         wanted = self.desired_secret(warehouse)
@@ -40,7 +44,9 @@ class ServerPasswords:
         if wanted is None:
             return
         before, after = read_accepted(self.data(warehouse)), read_accepted(wanted["data"])
-        if any(before[user].current != after[user].current for user in before):
+        if any(
+            before[user].current != after[user].current for user in before.keys() & PASSWORD_KEYS
+        ):
             outdate_fixed_passwords(self.kube, warehouse)
         self.kube.apply(wanted)
         pods = {WAREHOUSE_LABEL: warehouse.name, APP_LABEL: SERVER_APP}
@@ -54,8 +60,10 @@ class ServerPasswords:
         credentials = {key: decode_base64(value) for key, value in found["data"].items()}
         overlap = overlap_from(found["metadata"].get("annotations") or {})
         data = self.data(warehouse)
+        services = self.services_of(Key(warehouse.namespace, warehouse.name))
+        users = [mysql_user(service.name) for service in services if service.mysql]
         try:
-            accepted = accepted_now(read_accepted(data), credentials, overlap, self.clock())
+            accepted = accepted_now(read_accepted(data), credentials, overlap, self.clock(), users)
         except CredentialsError as error:
             name = f"{warehouse.namespace}/{warehouse.secret_name}"
             raise ClusterError(f"Secret {name}: {error}") from error

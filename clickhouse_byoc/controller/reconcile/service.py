@@ -261,7 +261,12 @@ def with_deployment_addresses(service: Service, deployment: Deployment) -> Servi
     general = host_name(deployment.host_pattern, service.name)
     own = deployment.hosts.get(f"{service.namespace}/{service.full_name}")
     all_pods = includes_all_pods(service.allowed_cidrs, deployment.unmatched_pod_cidr)
-    return replace(service, outer_host=own or general, admits_all_pods=all_pods)
+    return replace(
+        service,
+        outer_host=own or general,
+        has_mysql_port=deployment.has_mysql_port,
+        admits_all_pods=all_pods,
+    )
 
 
 def with_client_route(

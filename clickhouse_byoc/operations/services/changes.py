@@ -59,6 +59,7 @@ class NewService:
     allow: Sequence[str] = ()
     """If empty, every client of the load balancers may connect."""
     tls: Document | None = None
+    mysql: bool = False
 
 
 def service_document(new: NewService, role: str, namespace: str) -> Document:
@@ -69,6 +70,8 @@ def service_document(new: NewService, role: str, namespace: str) -> Document:
         spec["allowlist"] = allowlist(Network(source=each) for each in new.allow)
     if new.tls is not None:
         spec["tls"] = new.tls
+    if new.mysql:
+        spec["mysql"] = True
     return object_document("Service", new.name, namespace, spec)
 
 

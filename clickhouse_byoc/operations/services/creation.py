@@ -58,6 +58,7 @@ class ServiceRequest:
     warehouse: str | None = None
     """Name of an existing one. None creates one."""
     read_only: bool = False
+    mysql: bool = False
     warehouse_spec: Mapping[str, Any] = field(default_factory=dict)
     """Applies only to a new warehouse."""
 
@@ -169,6 +170,8 @@ def service_spec(asked: ServiceRequest, warehouse: str) -> Document:
         low, high = scaling.range or (API_REPLICAS, API_REPLICAS)
         scaling = replace(scaling, present_replicas=clamp(API_REPLICAS, low, high))
     spec = new_spec(warehouse, role, scaling, read_only=asked.read_only)
+    if asked.mysql:
+        spec["mysql"] = True
     if asked.tags:
         spec["tags"] = [{"key": key, "value": value} for key, value in asked.tags.items()]
     return spec | {"displayName": asked.display_name, "allowlist": allowlist(asked.admits)}

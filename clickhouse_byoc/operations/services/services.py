@@ -42,6 +42,7 @@ from clickhouse_byoc.operations.services.changes import (
     service_document,
 )
 from clickhouse_byoc.operations.services.copy_progress import active_copies
+from clickhouse_byoc.operations.services.mysql import check_mysql
 from clickhouse_byoc.operations.services.scaling import Scaling, scaling_patch
 from clickhouse_byoc.operations.services.view import ServiceView, service_view
 from clickhouse_byoc.operations.waiting import PROGRESS_TIMEOUT, Progress, no_progress, wait_until
@@ -99,6 +100,7 @@ class Services:
         from clickhouse_byoc.operations.services.rules import check_creation
 
         check_creation(service, warehouse, self.documents())
+        check_mysql(self.cluster, None, service)
         return self.cluster.create(SERVICE, service)
 
     def scale(self, name: str, replicas: int | None, memory: Memory) -> None:
@@ -129,6 +131,9 @@ class Services:
     def rename(self, name: str, display_name: str) -> None:
         """Objects and host names keep the service's name."""
         self.change(name, {"spec": {"displayName": display_name}})
+
+    def switch_mysql(self, name: str, *, on: bool) -> None:
+        self.change(name, {"spec": {"mysql": on or None}})
 
     def wake(self, name: str) -> None:
         def patch_for(service: Document) -> Document:
@@ -172,6 +177,7 @@ class Services:
                 check_stop(wanted, services())
             if wanted == found:
                 return found
+            check_mysql(self.cluster, found, wanted)
             if self.check_spec is not None:
                 self.check_spec(stored_spec(found), stored_spec(wanted))
             version = {"resourceVersion": found["metadata"]["resourceVersion"]}

@@ -30,6 +30,12 @@ def is_stopped(view: ServiceView | None) -> bool:
     return view is not None and view.current and view.phase == "Stopped"
 
 
+def is_settled(view: ServiceView | None) -> bool:
+    """For a change that neither starts nor wakes the service."""
+    at_rest = view is not None and view.current and view.phase in ("Idle", "Stopped")
+    return at_rest or is_running(view)
+
+
 def is_idle(view: ServiceView | None) -> bool:
     return view is not None and view.phase == "Idle"
 

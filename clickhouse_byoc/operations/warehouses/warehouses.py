@@ -8,6 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
+from clickhouse_byoc.contract.credentials import DOUBLE_SHA1_KEY
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import KEEPER_MEMBERS, NEW_SYSTEM_TABLES
 from clickhouse_byoc.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMESPACE
@@ -108,21 +109,35 @@ class Warehouses:
         hashed = hashlib.sha256(password.encode()).hexdigest()
         return self.change_credentials(name, password, hashed, old_valid_for)
 
-    def change_password_hash(self, name: str, sha256_hex: str, old_valid_for: timedelta) -> str:
-        """Like `change_password`, for callers that keep the password to themselves."""
+    def change_password_hash(
+        self, name: str, sha256_hex: str, old_valid_for: timedelta, double_sha1_hex: str = ""
+    ) -> str:
+        """Like `change_password`, for callers that keep the password to themselves. Without the
+        second hash, the users for MySQL clients do not exist."""
         if not re.fullmatch("[0-9a-f]{64}", sha256_hex):
             raise InvalidRequestError("The password hash is not a SHA-256 hash.")
-        return self.change_credentials(name, "", sha256_hex, old_valid_for)
+        if not re.fullmatch("([0-9a-f]{40})?", double_sha1_hex):
+            raise InvalidRequestError("The password hash for MySQL is not a double SHA-1 hash.")
+        return self.change_credentials(name, "", sha256_hex, old_valid_for, double_sha1_hex)
 
     def change_credentials(
-        self, name: str, password: str, sha256_hex: str, old_valid_for: timedelta
+        self,
+        name: str,
+        password: str,
+        sha256_hex: str,
+        old_valid_for: timedelta,
+        double_sha1_hex: str = "",
     ) -> str:
-        """The hash is used only while the password is empty."""
+        """The hashes are used only while the password is empty."""
         secret = self.get(name).credentials_secret
         minutes = int(old_valid_for.total_seconds() // 60)
         change = {
             "metadata": {"annotations": {OVERLAP_MINUTES: str(minutes)}},
-            "stringData": {"default_password": password, "default_password_sha256": sha256_hex},
+            "stringData": {
+                "default_password": password,
+                "default_password_sha256": sha256_hex,
+                DOUBLE_SHA1_KEY: f"{sha256_hex}:{double_sha1_hex}" if double_sha1_hex else "",
+            },
         }
         self.cluster.patch(SECRET, secret, self.namespace, change)
         noted = {"metadata": {"annotations": {PASSWORD_ROTATED_AT: datetime.now(UTC).isoformat()}}}

@@ -17,6 +17,8 @@ def examples(endpoints: Sequence[Endpoint]) -> list[tuple[str, str]]:
     if https := by_protocol.get("https"):
         found += [("curl", curl(https)), ("Python", python(https)), ("Go", go(https)),
                   ("Java", java(https)), ("Node.js", node(https))]  # fmt: skip
+    if mysql := by_protocol.get("mysql"):
+        found.append(("mysql", mysql_client(mysql)))
     return found
 
 
@@ -24,6 +26,13 @@ def client(at: Endpoint) -> str:
     return (
         f"clickhouse-client --host {at['host']} --port {at['port']} --secure"
         f" --user {user(at)} --password"
+    )
+
+
+def mysql_client(at: Endpoint) -> str:
+    return (
+        f"mysql --host {at['host']} --port {at['port']} --user {user(at)} --password \\\n"
+        "  --ssl-mode VERIFY_IDENTITY --ssl-ca /etc/ssl/certs/ca-certificates.crt"
     )
 
 

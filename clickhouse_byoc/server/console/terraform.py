@@ -29,6 +29,8 @@ def service_resource(service: Mapping[str, Any]) -> str:
     if service.get("isPrimary"):
         shown.pop("dataWarehouseId", None)  # the first service makes its warehouse
     rows = [(name, shown[field]) for name, field in FIELDS if shown.get(field) is not None]
+    if service.get("mysqlEnabled"):
+        rows.append(("endpoints", {"mysql": {"enabled": True}}))
     width = max(len(name) for name, _ in rows)
     lines = [f"  {name:<{width}} = {literal(value)}" for name, value in rows]
     label = re.sub(r"\W+", "_", service["name"].lower()).strip("_") or "service"
@@ -37,9 +39,7 @@ def service_resource(service: Mapping[str, Any]) -> str:
 
 def literal(value: Any) -> str:
     if isinstance(value, list):
-        rows = [
-            "{ " + ", ".join(f"{name} = {literal(each)}" for name, each in row.items()) + " }"
-            for row in value
-        ]
-        return f"[{', '.join(rows)}]"
+        return f"[{', '.join(map(literal, value))}]"
+    if isinstance(value, dict):
+        return "{ " + ", ".join(f"{name} = {literal(each)}" for name, each in value.items()) + " }"
     return json.dumps(value, ensure_ascii=False).replace("${", "$${")

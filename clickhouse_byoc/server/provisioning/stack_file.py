@@ -42,7 +42,7 @@ def new_stack_file(configuration: Document, defaults: Document, form: StackForm)
 
 def changed_stack_file(text: str, changes: Changes, defaults: Document, form: StackForm) -> str:
     """The same text if nothing differs. Images follow the defaults, because each release of the
-    control plane needs its own."""
+    control plane needs its own. So does the port for MySQL clients, once the defaults have it."""
     document = yaml.safe_load(text)
     config = document["config"]
     before = copy.deepcopy(config)
@@ -65,6 +65,8 @@ def changed_stack_file(text: str, changes: Changes, defaults: Document, form: St
     own = fill_placeholders(form.own_clients, values)
     usual = defaults.get("endpoints") or {}
     endpoints |= switch_settings(changes, endpoints, usual)
+    if usual.get("mysql") and endpoints.get("domain") and changes != Changes():
+        endpoints["mysql"] = True
     if changes.private_link is False:
         endpoints.pop(form.private_link, None)
     elif changes.private_link and not endpoints.get(form.private_link):

@@ -6,7 +6,10 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.mysql import MYSQL_ENDPOINT, mysql_user
 from clickhouse_byoc.contract.objects import requested_warehouse, service_from
+from clickhouse_byoc.contract.ports import MYSQL_TLS_PORT
 from clickhouse_byoc.operations.services.allowlist import shown_networks
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.operations.warehouses.bucket_role import Place, server_role
@@ -49,7 +52,8 @@ def service_document(
         "progress": progress_document(spec, service_view(service), state),
         "restore": restore_document(warehouse) if warehouse and shared.restore_from else None,
         "clickhouseVersion": status.get("version"),
-        "endpoints": list(endpoints(status)),
+        "endpoints": [*endpoints(status), *mysql_endpoint(spec, status)],
+        "mysqlEnabled": spec.mysql,  # not in the cloud's API: known before there are endpoints
         "createdAt": service["metadata"]["creationTimestamp"],
         "isPrimary": spec.is_primary,
         "isReadonly": spec.read_only,
@@ -83,3 +87,13 @@ def endpoints(status: Mapping[str, Any]) -> Iterator[Document]:
                 "port": found[name]["port"],
                 "username": "default",
             }
+
+
+def mysql_endpoint(service: Service, status: Mapping[str, Any]) -> Iterator[Document]:
+    """It follows a change at once: the Terraform provider reads it back to see the switch."""
+    hosts = {each["name"]: each["host"] for each in status.get("endpoints") or ()}
+    is_current = status.get("observedGeneration", 0) >= service.generation
+    host = hosts.get(MYSQL_ENDPOINT if is_current else "ingress-https")
+    if service.mysql and host:
+        user = mysql_user(service.name)
+        yield {"protocol": "mysql", "host": host, "port": MYSQL_TLS_PORT, "username": user}

@@ -139,10 +139,9 @@ def config_map(
 
 
 def settings_digest(service: Service) -> str:
-    """Empty without settings, as on replicas of earlier releases."""
-    if not service.settings:
-        return ""
-    return hashlib.sha256(json.dumps(service.settings).encode()).hexdigest()[:10]
+    """Of what changes in running replicas. Empty without any, as on those of earlier releases."""
+    chosen = [*service.settings, *(["mysql"] if service.mysql else [])]
+    return hashlib.sha256(json.dumps(chosen).encode()).hexdigest()[:10] if chosen else ""
 
 
 def config_files(
@@ -170,7 +169,8 @@ def spec_hash(deployment: Deployment, warehouse: Warehouse, service: Service) ->
     the request differs too, otherwise in the maintenance window.
 
     The image that decrypts data keys and the labels that limit the spread are not included, because
-    a new release of ours is no reason to move data. Query settings change in running replicas.
+    a new release of ours is no reason to move data. Query settings and the MySQL port change in
+    running replicas.
     """
     text = json.dumps(definition(deployment, warehouse, service), sort_keys=True)
     return hashlib.sha256(text.encode()).hexdigest()[:10]
@@ -184,7 +184,7 @@ def full_request(digest: str, settings: str) -> str:
 def definition(deployment: Deployment, warehouse: Warehouse, service: Service) -> Manifest:
     """The replicas of a service that is being deleted keep whichever configuration they have."""
     own = ReplicaConfig() if service.deleting else service.replica_config
-    service = replace(service, settings=(), replica_config=own)
+    service = replace(service, settings=(), mysql=False, replica_config=own)
     pod = pod_spec(replace(deployment, image_control=""), warehouse, service, "rid")
     return {
         "files": config_files(deployment, warehouse, service, "rid"),

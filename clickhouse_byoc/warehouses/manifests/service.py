@@ -2,12 +2,15 @@
 
 from clickhouse_byoc.contract.ingress import MIGRATIONS
 from clickhouse_byoc.contract.model import Front, Service
+from clickhouse_byoc.contract.mysql import MYSQL_ENDPOINT
 from clickhouse_byoc.contract.names import APP_LABEL, SERVING_LABEL
 from clickhouse_byoc.contract.ports import (
     HTTP_PORT,
     HTTPS_PORT,
     INTERSERVER_PORT,
     METRICS_PORT,
+    MYSQL_PORT,
+    MYSQL_TLS_PORT,
     NATIVE_TLS_PORT,
     TCP_PORT,
 )
@@ -81,6 +84,11 @@ def clients(service: Service) -> Manifest:
                 for port, offset in zip(spec["ports"], ACTIVATOR_OFFSETS, strict=True)
             ],
         }
+    if service.mysql:
+        # By number, because running replicas get the port without a change of their pods.
+        _, native = spec["ports"]
+        target = native["targetPort"] if spec["selector"] == ACTIVATOR_SELECTOR else MYSQL_PORT
+        spec["ports"].append(native | {"name": "mysql", "port": MYSQL_PORT, "targetPort": target})
     if service.tls is not None:
         asleep = service.front is Front.ACTIVATOR
         spec["ports"] += [
@@ -126,6 +134,11 @@ def endpoints(service: Service) -> list[Manifest]:
             for name, port in (TLS_PORTS.items() if service.outer_host else ())
         ),
         *([migrations_endpoint(service.outer_host)] if service.outer_host else []),
+        *(
+            [{"name": MYSQL_ENDPOINT, "host": service.outer_host, "port": MYSQL_TLS_PORT}]
+            if service.outer_host and service.mysql and service.has_mysql_port
+            else []
+        ),
     ]
 
 

@@ -10,6 +10,7 @@ from clickhouse_byoc.contract.ports import (
     INTERSERVER_PORT,
     KEEPER_PORT,
     METRICS_PORT,
+    MYSQL_PORT,
     NATIVE_TLS_PORT,
     TCP_PORT,
 )
@@ -89,6 +90,7 @@ def listeners(service: Service, rid: str) -> Mapping[str, Node]:
         "listen_host": FromEnv(LISTEN_ADDRESS),
         "http_port": HTTP_PORT,
         "tcp_port": TCP_PORT,
+        **({"mysql_port": MYSQL_PORT} if service.mysql else {}),
         "interserver_http_port": INTERSERVER_PORT,
         "interserver_http_host": service.host(rid),
         "interserver_http_credentials": {

@@ -9,19 +9,24 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
-from collections.abc import Mapping
+import re
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.credentials import (
+    DEFAULT_USER,
+    DOUBLE_SHA1_KEY,
     PASSWORD_KEYS,
     password_in,
 )
 from clickhouse_byoc.contract.image_names import release_of
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.moments import moment_from, moment_text
+from clickhouse_byoc.contract.mysql import MYSQL_PROFILE, MYSQL_USER_PREFIX
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.warehouses.manifests.parts import Manifest, metadata, warehouse_labels
+from clickhouse_byoc.warehouses.server.users import administrator
 from clickhouse_byoc.warehouses.server.xml_document import Node, xml_document
 
 HASH_ENDING = "_sha256"
@@ -62,15 +67,30 @@ def hash_in(credentials: Mapping[str, str], key: str) -> str:
     return found
 
 
+def double_sha1_in(credentials: Mapping[str, str]) -> str:
+    """The hash of the password of `default` that the MySQL protocol needs; empty if unknown."""
+    key = PASSWORD_KEYS[DEFAULT_USER]
+    if password := password_in(credentials, key):
+        once = hashlib.sha1(password.encode()).digest()  # noqa: S324 - the protocol's choice
+        return hashlib.sha1(once).hexdigest()  # noqa: S324 - the same
+    belongs_to, _, found = password_in(credentials, DOUBLE_SHA1_KEY).lower().partition(":")
+    is_usable = belongs_to == hash_in(credentials, key) and re.fullmatch("[0-9a-f]{40}", found)
+    return found if is_usable else ""
+
+
 def accepted_now(
     before: Mapping[str, Accepted],
     credentials: Mapping[str, str],
     overlap: timedelta,
     now: datetime,
+    mysql_users: Sequence[str] = (),
 ) -> dict[str, Accepted]:
+    hashes = {user: hash_in(credentials, key) for user, key in PASSWORD_KEYS.items()}
+    if mysql_users and (double_sha1 := double_sha1_in(credentials)):
+        hashes |= dict.fromkeys(sorted(mysql_users), double_sha1)
     return {
-        user: next_accepted(before.get(user), hash_in(credentials, key), overlap, now)
-        for user, key in PASSWORD_KEYS.items()
+        user: next_accepted(before.get(user), wanted, overlap, now)
+        for user, wanted in hashes.items()
     }
 
 
@@ -129,15 +149,21 @@ def read_accepted(data: Mapping[str, str]) -> dict[str, Accepted]:
 
 
 def users_file(accepted: Mapping[str, Accepted], *, several: bool) -> str:
-    """Merged into users.xml, which contains all other settings of these users."""
+    """Merged into users.xml, which contains all other settings of our two users. Those for MySQL
+    clients are here as a whole, because they come and go while the servers run."""
     users: dict[str, Node] = {}
+    profiles: dict[str, Node] = {}
     for user, one in accepted.items():
+        for_mysql = user.startswith(MYSQL_USER_PREFIX)
+        kind = "password_double_sha1_hex" if for_mysql else "password_sha256_hex"
         hashes = {"current": one.current} | ({"previous": one.previous} if one.previous else {})
-        methods: dict[str, Node] = {
-            name: {"password_sha256_hex": found} for name, found in hashes.items()
-        }
-        users[user] = {"auth_methods": methods} if several else {"password_sha256_hex": one.current}
-    return xml_document("clickhouse", {"users": users})
+        methods: dict[str, Node] = {name: {kind: found} for name, found in hashes.items()}
+        entry: dict[str, Node] = {"auth_methods": methods} if several else {kind: one.current}
+        if for_mysql:
+            entry |= administrator(MYSQL_PROFILE)
+            profiles = {"profiles": {MYSQL_PROFILE: {}}}
+        users[user] = entry
+    return xml_document("clickhouse", {"users": users, **profiles})
 
 
 def file_for(image: str) -> str:

@@ -119,7 +119,7 @@ def sample_configs() -> Iterator[str]:
     warehouse = Warehouse(name="sample", namespace="", uid="", encryption=Encryption())
     memory = {"minGib": 8, "maxGib": 8}
     plain = draft_service({"warehouse": "", "role": "secondary", "replicas": 1, "memory": memory})
-    service = replace(plain, tls=Tls(secret=warehouse.name))
+    service = replace(plain, tls=Tls(secret=warehouse.name), mysql=True)
     for profile, access in product(PROFILES, Access):
         yield server_config(
             deployment, replace(warehouse, profile=profile), replace(service, access=access), "rid"

@@ -33,6 +33,12 @@ QUERY_SETTINGS = {
     "network_compression_method": Setting("LZ4"),
 }
 
+MYSQL_SETTINGS = {
+    # Programs written for MySQL send the same INSERT twice, and expect both rows.
+    "insert_deduplicate": Setting(0),
+    "deduplicate_insert": Setting("disable", since=(26, 2)),
+}
+
 PINNED_SETTINGS = {
     # The server's cloud identity can read the data and backups of every warehouse. The explicit
     # value also keeps `compatibility` from bringing back the old default.

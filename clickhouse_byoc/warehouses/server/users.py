@@ -7,11 +7,13 @@ from collections.abc import Mapping
 
 from clickhouse_byoc.contract.credentials import DEFAULT_USER, OPERATOR_USER
 from clickhouse_byoc.contract.model import Service, Size
+from clickhouse_byoc.contract.mysql import MYSQL_PROFILE
 from clickhouse_byoc.contract.query_settings import own_defaults
 from clickhouse_byoc.sql.refusals import DISTRIBUTED_PROFILE
 from clickhouse_byoc.warehouses.server.query_limits import query_limits
 from clickhouse_byoc.warehouses.server.shared_database import (
     DATABASE_SETTINGS,
+    MYSQL_SETTINGS,
     PINNED_SETTINGS,
     QUERY_SETTINGS,
     supported_settings,
@@ -35,17 +37,22 @@ def users_config(profile: str, service: Service, image: str) -> str:
     return xml_document(
         "clickhouse",
         {
-            "profiles": profiles(profile, service, image) | distributed_profile(image),
+            "profiles": profiles(profile, service, image)
+            | distributed_profile(image)
+            | mysql_profile(service, image),
             "quotas": {"default": {}},
             "users": {
-                DEFAULT_USER: user("default")
-                | {"networks": {"ip": "::/0"}, "named_collection_control": True},
+                DEFAULT_USER: administrator("default"),
                 # It restores users, and can only grant what it holds itself.
                 OPERATOR_USER: user("internal")
                 | {"networks": {"ip": list(PRIVATE_NETWORKS)}, "named_collection_control": True},
             },
         },
     )
+
+
+def administrator(profile: str) -> dict[str, Node]:
+    return user(profile) | {"networks": {"ip": "::/0"}, "named_collection_control": True}
 
 
 def user(profile: str) -> dict[str, Node]:
@@ -85,6 +92,12 @@ def distributed_profile(image: str) -> dict[str, Node]:
     """The server counts Distributed among the unreplicated engines. Users may create such tables
     where it writes their rows once."""
     return {DISTRIBUTED_PROFILE: ANY_ENGINE} if supported_settings(image, DATABASE_SETTINGS) else {}
+
+
+def mysql_profile(service: Service, image: str) -> dict[str, Node]:
+    """The file with the passwords has its users, and the profile without settings: either file may
+    change first."""
+    return {MYSQL_PROFILE: supported_settings(image, MYSQL_SETTINGS)} if service.mysql else {}
 
 
 def query_settings(profile: str, size: Size) -> Mapping[str, Node]:

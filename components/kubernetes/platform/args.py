@@ -96,6 +96,8 @@ class IngressArgs:
     """Secret in byoc-ingress with tls.crt and tls.key; created if `certificates` is set."""
     metrics: MetricsEndpointArgs | None = None
     """Requires the monitoring layer."""
+    mysql: bool = False
+    """Adds port 3306, for services that have the MySQL interface."""
     replicas: int = 2
     load_balancers: LoadBalancers | None = None
     """Replaces the annotations of the deployment's cloud."""

@@ -42,6 +42,7 @@ from clickhouse_byoc.components.kubernetes.workloads import (
     create_service_account,
 )
 from clickhouse_byoc.contract.destinations import FACT, destinations_fact
+from clickhouse_byoc.contract.mysql import MYSQL_FACT
 
 LEASE_RIGHTS = (
     Right(
@@ -198,6 +199,7 @@ def shown_hosts(ingress: IngressArgs | None) -> dict[str, str]:
     return {
         "host_pattern": next(iter(ingress.host_patterns), ""),
         "service_hosts": json.dumps(single),
+        **({MYSQL_FACT: "true"} if ingress.mysql else {}),
     }
 
 

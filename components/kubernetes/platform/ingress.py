@@ -58,6 +58,7 @@ from clickhouse_byoc.contract.ports import (
     INGRESS_HEALTH_PORT,
     INGRESS_METRICS_PORT,
     METRICS_ENDPOINT_PORT,
+    MYSQL_TLS_PORT,
     TRANSLATOR_HEALTH_PORT,
 )
 
@@ -108,7 +109,7 @@ def create_ingress(
     files = config_files(deployment, args)
     if args.metrics is not None:
         address = create_metrics_endpoint(children, deployment, args.metrics, awaited=awaited)
-        files |= proxy_file(deployment, args.metrics, address)
+        files |= proxy_file(proxy_config(deployment, args), args.metrics, address)
     config_map = k8s.core.v1.ConfigMap(
         f"{children.prefix}-{CONFIG}",
         metadata=metadata(deployment, CONFIG, APP, namespace=Namespace.INGRESS),
@@ -127,6 +128,7 @@ def create_ingress(
             balancer,
             exposure=exposure,
             app=APP,
+            ports=client_ports(args),
             awaited=awaited,
         )
         for exposure, balancer in balancers.items()
@@ -134,9 +136,18 @@ def create_ingress(
     }
 
 
+def client_ports(args: IngressArgs) -> dict[str, int]:
+    mysql = {"mysql": MYSQL_TLS_PORT} if args.mysql else {}
+    return {entrance.name: entrance.port for entrance in ENTRANCES} | mysql
+
+
+def proxy_config(deployment: Deployment, args: IngressArgs) -> ProxyConfig:
+    networks = deployment.cloud.load_balancers.proxy_protocol_from
+    return ProxyConfig(files=FILES, proxy_protocol_from=networks, mysql=args.mysql)
+
+
 def config_files(deployment: Deployment, args: IngressArgs) -> dict[str, pulumi.Input[str]]:
-    balancers = deployment.cloud.load_balancers
-    proxy = ProxyConfig(files=FILES, proxy_protocol_from=balancers.proxy_protocol_from)
+    proxy = proxy_config(deployment, args)
     names = {
         "patterns": args.host_patterns,
         "fixed": {host: route.service for route in args.routes for host in route.hosts},
@@ -146,12 +157,9 @@ def config_files(deployment: Deployment, args: IngressArgs) -> dict[str, pulumi.
 
 
 def proxy_file(
-    deployment: Deployment, endpoint: MetricsEndpointArgs, address: pulumi.Output[str]
+    proxy: ProxyConfig, endpoint: MetricsEndpointArgs, address: pulumi.Output[str]
 ) -> dict[str, pulumi.Input[str]]:
     """The configuration with a route to the metrics endpoint."""
-    proxy = ProxyConfig(
-        files=FILES, proxy_protocol_from=deployment.cloud.load_balancers.proxy_protocol_from
-    )
 
     def render(ip: str) -> str:
         route = FixedRoute(host=endpoint.host, address=ip, port=METRICS_ENDPOINT_PORT)
@@ -175,8 +183,9 @@ def ingress_workload(
         service_account=ServiceAccount.INGRESS,
         uid=CONTROL_UID,
         priority=Priority.CONTROL,
+        init_containers=(placeholder_container(deployment),) if args.mysql else (),
         containers=(
-            proxy_container(deployment),
+            proxy_container(deployment, args),
             updater_container(deployment),
             translator_container(deployment),
         ),
@@ -195,7 +204,18 @@ def ingress_workload(
     )
 
 
-def proxy_container(deployment: Deployment) -> Container:
+def placeholder_container(deployment: Deployment) -> Container:
+    """The port for MySQL clients needs a certificate before the updater can give it one."""
+    return Container(
+        name="placeholder",
+        image=image(deployment, ImageName.CONTROL),
+        command=("python", "-m", "control.ingress.placeholder"),
+        compute=Compute(cpu="50m", cpu_limit="1", memory="64Mi"),
+        mounts=(Mount(volume="run", path=FILES.run, read_only=False),),
+    )
+
+
+def proxy_container(deployment: Deployment, args: IngressArgs) -> Container:
     """Ready once it knows all services. Its image is stopped with SIGUSR1, which lets running
     queries finish."""
     return Container(
@@ -203,8 +223,7 @@ def proxy_container(deployment: Deployment) -> Container:
         image=image(deployment, ImageName.HAPROXY),
         command=("haproxy", "-db", "-f", FILES.proxy_config),
         compute=Compute(cpu="250m", cpu_limit="2", memory="512Mi"),
-        ports={entrance.name: entrance.port for entrance in ENTRANCES}
-        | {"health": INGRESS_HEALTH_PORT},
+        ports=client_ports(args) | {"health": INGRESS_HEALTH_PORT},
         mounts=(
             Mount(volume="config", path=FILES.config),
             Mount(volume="run", path=FILES.run, read_only=False),

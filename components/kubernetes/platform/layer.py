@@ -99,6 +99,7 @@ def create_policies(children: Children, args: PlatformArgs) -> None:
 def features(args: PlatformArgs) -> frozenset[Feature]:
     here = {
         Feature.INGRESS: args.ingress is not None,
+        Feature.MYSQL: args.ingress is not None and args.ingress.mysql,
         Feature.METRICS_ENDPOINT: args.ingress is not None and args.ingress.metrics is not None,
         Feature.CLUSTER_AUTOSCALER: args.cluster_autoscaler is not None,
     }

@@ -1,5 +1,6 @@
 """Load balancers of the ingress, the only access to the cluster from outside."""
 
+from collections.abc import Mapping
 from enum import StrEnum
 
 import pulumi
@@ -10,7 +11,6 @@ from clickhouse_byoc.components.kubernetes.deployment import Deployment
 from clickhouse_byoc.components.kubernetes.labels import metadata, selector
 from clickhouse_byoc.components.kubernetes.names import Namespace
 from clickhouse_byoc.components.kubernetes.platform.args import LoadBalancerArgs
-from clickhouse_byoc.components.kubernetes.platform.proxy_config import ENTRANCES
 from clickhouse_byoc.components.kubernetes.workload import Children
 
 HOSTS_ANNOTATIONS = (
@@ -32,6 +32,7 @@ def create_load_balancer(
     *,
     exposure: Exposure,
     app: str,
+    ports: Mapping[str, int],
     awaited: bool,
 ) -> pulumi.Output[str]:
     """Creates a load balancer; returns its host name, or an empty string until it has one."""
@@ -53,13 +54,8 @@ def create_load_balancer(
             # Preserves client addresses, which source ranges and allow-lists need.
             "external_traffic_policy": "Local",
             "ports": [
-                {
-                    "name": port.name,
-                    "port": port.port,
-                    "target_port": port.name,
-                    "protocol": "TCP",
-                }
-                for port in ENTRANCES
+                {"name": name, "port": port, "target_port": name, "protocol": "TCP"}
+                for name, port in ports.items()
             ],
         },
         opts=children.options(),

@@ -5,7 +5,9 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from pathlib import Path
 
+from clickhouse_byoc.components.kubernetes.platform.proxy_mysql import mysql_sections
 from clickhouse_byoc.components.kubernetes.platform.proxy_routing import (
+    admission,
     choose_replica,
     destination,
     http_rules,
@@ -78,23 +80,39 @@ class ProxyConfig:
     proxy_protocol_from: tuple[str, ...] = ()
     """Networks of load balancers that send client addresses in a PROXY protocol header."""
     metrics: FixedRoute | None = None
+    mysql: bool = False
 
     def render(self) -> str:
         parts = (
-            global_part(self.files),
+            global_part(self.files, self.scripts),
             DEFAULTS,
             *(self.frontend(entrance) for entrance in ENTRANCES),
             backends(self.files),
+            *([mysql_sections(self.files, self.proxy_header)] if self.mysql else []),
             *(() if self.metrics is None else (metrics_backend(self.metrics),)),
             own_pages(self.files),
         )
         return "\n".join(parts)
 
+    @property
+    def scripts(self) -> list[str]:
+        return [self.files.progress_filter, *([self.files.mysql_router] if self.mysql else [])]
+
+    @property
+    def proxy_header(self) -> str:
+        """Follows a line `bind`."""
+        if not self.proxy_protocol_from:
+            return ""
+        networks = " ".join(self.proxy_protocol_from)
+        return f"\n    tcp-request connection expect-proxy layer4 if {{ src {networks} }}"
+
     def files_by_path(self) -> dict[str, str]:
         """The tables and the list of certificates are empty: the proxy only needs their names."""
         return {
             self.files.proxy_config: self.render(),
-            self.files.progress_filter: Path(__file__).with_name("progress.lua").read_text(),
+            **{
+                path: Path(__file__).with_name(Path(path).name).read_text() for path in self.scripts
+            },
             self.files.certificate_list: "",
             **{self.files.table(table): "" for table in Table},
         }
@@ -102,10 +120,6 @@ class ProxyConfig:
     def frontend(self, entrance: Entrance) -> str:
         """A service's own name wins over a name with a suffix."""
         files, hosts = self.files, self.files.table(Table.HOSTS)
-        header = ""
-        if self.proxy_protocol_from:
-            networks = " ".join(self.proxy_protocol_from)
-            header = f"\n    tcp-request connection expect-proxy layer4 if {{ src {networks} }}"
         with_suffix = "".join(
             f"""\
     tcp-request session set-var(sess.suffix) str({suffix}) \
@@ -118,16 +132,14 @@ if !known {{ ssl_fc_sni -i -m reg ^[^.]+{suffix}[.] }}
         return f"""\
 frontend {entrance.name}
     bind "${{LISTEN_ADDRESS}}:{entrance.port}" ssl crt-list {files.certificate_list} \
-strict-sni{entrance.options}{header}
+strict-sni{entrance.options}{self.proxy_header}
     acl known var(sess.service) -m found
-    acl admitted var(sess.client),map_beg({files.table(Table.CLIENTS)}) -m found
     acl for_migrations var(sess.suffix) -m str -- {MIGRATIONS}
     acl direct var(sess.suffix) -m str -- {DIRECT}
     acl placed var(txn.address) -m found
     tcp-request session set-var(sess.service) ssl_fc_sni,lower,map_str({hosts})
 {with_suffix}\
-    tcp-request session set-var-fmt(sess.client) \
-"%[var(sess.service)]/%[src,hex,length]/%[src,hex]"
+{admission(files, "tcp-request session")}\
     tcp-request session set-var(sess.port) int({entrance.target})
 {self.https_rules() if entrance.target == HTTP_PORT else native_rules(files)}\
     default_backend services
@@ -174,9 +186,10 @@ backend metrics-endpoint
 """
 
 
-def global_part(files: IngressFiles) -> str:
+def global_part(files: IngressFiles, scripts: list[str]) -> str:
     """Without `hard-stop-after`, one idle connection would keep a stopped proxy alive forever."""
     spellings = "".join(f"    h1-case-adjust {name.lower()} {name}\n" for name in RESPONSE_HEADERS)
+    loading = "".join(f"    lua-load-per-thread {script}\n" for script in scripts)
     return f"""\
 global
     log stdout format raw local0 info
@@ -196,7 +209,7 @@ global
     .if version_atleast(3.1)
     tune.lua.bool-sample-conversion normal
     .endif
-    lua-load-per-thread {files.progress_filter}
+{loading}\
 {spellings}\
     ssl-default-bind-options ssl-min-ver TLSv1.2
     grace {DEREGISTRATION_DELAY.seconds}s

@@ -12,6 +12,14 @@ STATEMENT_START_BYTES = 65_536
 """A statement is recognized if its first word is within this many bytes of the body."""
 
 
+def admission(files: IngressFiles, phase: str) -> str:
+    """Defines `admitted`: the allow-list of sess.service contains the client."""
+    return f"""\
+    acl admitted var(sess.client),map_beg({files.table(Table.CLIENTS)}) -m found
+    {phase} set-var-fmt(sess.client) "%[var(sess.service)]/%[src,hex,length]/%[src,hex]"
+"""
+
+
 def choose_replica(files: IngressFiles, phase: str, condition: str) -> str:
     """Sets txn.replica from the number txn.draw. It stays unset if no replica serves."""
     table = files.table(Table.REPLICAS)

@@ -48,6 +48,7 @@ DEPLOYMENT = Deployment(
     features=frozenset(
         {
             Feature.INGRESS,
+            Feature.MYSQL,
             Feature.MONITORING,
             Feature.THANOS,
             Feature.METRICS_ENDPOINT,
@@ -58,6 +59,7 @@ DEPLOYMENT = Deployment(
 )
 
 INGRESS = IngressArgs(
+    mysql=True,
     metrics=MetricsEndpointArgs(host="metrics.shop.example.com", tokens=SCRAPE_TOKEN),
     public=LoadBalancerArgs(source_ranges=("203.0.113.0/24",)),
     private=LoadBalancerArgs(source_ranges=("10.20.0.0/16", "10.30.0.0/16")),

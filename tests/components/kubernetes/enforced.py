@@ -23,7 +23,7 @@ from tests.components.kubernetes.baseline import everything, objects, workloads
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 
 ACTIVATOR_PORT = 23_456
-AWAKE = replace(MAIN, activator_port=ACTIVATOR_PORT)
+AWAKE = replace(MAIN, activator_port=ACTIVATOR_PORT, mysql=True)
 ASLEEP = replace(AWAKE, front=Front.ACTIVATOR)
 NAME_SERVICE_ADDRESS = "172.20.0.10"
 

@@ -80,7 +80,7 @@ def test_a_declared_flow_gets_through_by_pod_and_by_service(flow: Flow) -> None:
 @pytest.mark.parametrize(
     ("service", "answering"), [(AWAKE, SERVERS), (ASLEEP, ACTIVATOR)], ids=["awake", "asleep"]
 )
-@pytest.mark.parametrize("port", [8123, 9000])
+@pytest.mark.parametrize("port", [8123, 9000, 9004])
 def test_clients_of_the_ingress_reach_a_service(service, answering, port) -> None:
     seen = cluster(service)
     [front] = [each for each in seen.services if each["metadata"]["name"] == service.full_name]

@@ -91,7 +91,20 @@ def test_source_ranges_and_the_client_address_are_kept():
 
 def test_only_tls_ports_are_open():
     for service in balancers().values():
-        assert [port["port"] for port in service["spec"]["ports"]] == [8443, 9440]
+        assert [port["port"] for port in service["spec"]["ports"]] == [8443, 9440, 3306]
+
+
+def test_nothing_listens_for_mysql_clients_unless_that_is_asked_for():
+    text = json.dumps(
+        [
+            one
+            for one in objects(platform(with_ingress(mysql=False)))
+            if one["kind"] != "CustomResourceDefinition"
+        ]
+    )
+    assert [
+        word for word in ("3306", "9004", '"mysql"', "mysql.lua", "placeholder") if word in text
+    ] == []
 
 
 @pytest.mark.parametrize(

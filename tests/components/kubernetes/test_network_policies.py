@@ -107,7 +107,7 @@ def test_only_the_ingress_is_reached_from_outside():
         )
         if allowed(seen, source, end(pods), port)
     }
-    assert reached == {("ingress", 8443), ("ingress", 9440), ("ingress", 8080)}
+    assert reached == {("ingress", 8443), ("ingress", 9440), ("ingress", 3306), ("ingress", 8080)}
 
 
 @pytest.mark.parametrize("port", [8443, 9440])

@@ -23,6 +23,7 @@ from clickhouse_byoc.contract.ingress import IngressFiles
 from clickhouse_byoc.contract.ports import HTTP_PORT, INGRESS_HEALTH_PORT, TCP_PORT
 from clickhouse_byoc.ingress.host_names import HostNames
 from clickhouse_byoc.ingress.metrics import Metrics
+from clickhouse_byoc.ingress.placeholder import write_placeholder
 from clickhouse_byoc.ingress.routes import RoutedService, address_prefixes
 from clickhouse_byoc.ingress.runtime_api import RuntimeApi
 from clickhouse_byoc.ingress.services import Services
@@ -107,13 +108,21 @@ def read_all(client: socket.socket) -> str:
 
 @contextmanager
 def running_proxy(
-    folder: Path, proxy_protocol_from: tuple[str, ...] = (), metrics: FixedRoute | None = None
+    folder: Path,
+    proxy_protocol_from: tuple[str, ...] = (),
+    metrics: FixedRoute | None = None,
+    *,
+    mysql: bool = False,
 ) -> Iterator[Proxy]:
     """Started and without services: its first answer comes after `give`."""
     files = IngressFiles(config=str(folder), run=str(folder), translator=str(folder))
-    config = ProxyConfig(files=files, proxy_protocol_from=proxy_protocol_from, metrics=metrics)
+    config = ProxyConfig(
+        files=files, proxy_protocol_from=proxy_protocol_from, metrics=metrics, mysql=mysql
+    )
     for path, text in config.files_by_path().items():
         Path(path).write_text(text)
+    if mysql:
+        write_placeholder(files)
     address = free_address()
     haproxy = program("haproxy")
     env = {**os.environ, **libraries_beside(haproxy), "LISTEN_ADDRESS": address}
@@ -163,9 +172,11 @@ def wait_for(socket_file: Path, process: subprocess.Popen[bytes], log: Path) -> 
         time.sleep(0.02)
 
 
-def service(name: str, *allowlist: str) -> RoutedService:
+def service(name: str, *allowlist: str, mysql: bool = False) -> RoutedService:
     admitted = tuple(begin for cidr in allowlist for begin in address_prefixes(cidr))
-    return RoutedService(name=name, client_service=f"lake-{name}", admitted=admitted or ("",))
+    return RoutedService(
+        name=name, client_service=f"lake-{name}", admitted=admitted or ("",), mysql=mysql
+    )
 
 
 class Replica:

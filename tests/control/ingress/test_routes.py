@@ -18,6 +18,7 @@ from clickhouse_byoc.ingress.routes import (
     running_replica,
     tables,
 )
+from clickhouse_byoc.ingress.services import trim_own_service
 
 NAMES = HostNames(
     patterns=("{service}-private.db.example.com", "{service}.db.example.com"),
@@ -74,7 +75,14 @@ def test_every_name_of_a_service_leads_to_its_address() -> None:
         },
         Table.ADDRESSES: {"lake-main": "10.96.0.1"},
         Table.CLIENTS: {"lake-main/8/0A": "1"},
+        Table.MYSQL: {},
     }
+
+
+def test_the_mysql_interface_is_read_from_the_cached_object() -> None:
+    routed = routed_service(trim_own_service(service(mysql=True)))
+    found = tables([routed], ADDRESSES, NAMES)[Table.MYSQL]
+    assert found == {"mysql4main": "lake-main", "on/lake-main": "1"}
 
 
 def test_a_service_without_an_address_has_no_route_yet() -> None:

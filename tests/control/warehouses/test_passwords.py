@@ -4,6 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from clickhouse_byoc.contract.credentials import DOUBLE_SHA1_KEY
 from clickhouse_byoc.warehouses.server.passwords import (
     ONE_PASSWORD,
     SEVERAL_PASSWORDS,
@@ -109,3 +110,23 @@ def test_the_key_of_named_collections_outlives_its_secret_and_a_new_cluster_secr
     assert collections_key(data, {"cluster_secret": "second"}) == key
     assert collections_key({}, {"cluster_secret": "first"}) == key
     assert collections_key({}, {"cluster_secret": "second"}) != key
+
+
+OLD_FOR_MYSQL = hashlib.sha1(hashlib.sha1(b"old").digest()).hexdigest()
+ONLY_HASH = {"default_password_sha256": OLD, "operator_password": "operator"}
+FOR_MYSQL = {
+    "the password": ({"default_password": "old"}, OLD_FOR_MYSQL),
+    "both hashes": ({DOUBLE_SHA1_KEY: f"{OLD}:{OLD_FOR_MYSQL}"}, OLD_FOR_MYSQL),
+    "one hash": ({}, None),
+    "the hash of an earlier password": ({DOUBLE_SHA1_KEY: f"{NEW}:{OLD_FOR_MYSQL}"}, None),
+    "a hash with which no server would start": ({DOUBLE_SHA1_KEY: f"{OLD}:xyz"}, None),
+}
+
+
+@pytest.mark.parametrize(("more", "expected"), FOR_MYSQL.values(), ids=FOR_MYSQL)
+def test_the_user_for_mysql_has_the_password_of_default_or_does_not_exist(more, expected) -> None:
+    before = {"mysql4main": Accepted(current="0" * 40)}
+    accepted = accepted_now(before, ONLY_HASH | more, HOUR, NOW, ["mysql4main"])
+    file = ElementTree.fromstring(users_file(accepted, several=False))
+    assert file.findtext("users/mysql4main/password_double_sha1_hex") == expected
+    assert (file.find("users/mysql4main") is None) == (expected is None)

@@ -24,13 +24,20 @@ PASSWORDS = {
     "default": Accepted(current=SECRETS["DEFAULT_PASSWORD_SHA256"]),
     "byoc_operator": Accepted(current=SECRETS["OPERATOR_PASSWORD_SHA256"]),
 }
+PASSWORD_FILE = users_file(PASSWORDS, several=False)
 
 
 def product_server(
-    engine: Engine, folder: Path, address: str, keeper: str, service: Service, rid: str
+    engine: Engine,
+    folder: Path,
+    address: str,
+    keeper: str,
+    service: Service,
+    rid: str,
+    passwords: str = PASSWORD_FILE,
 ) -> Server:
     (folder / "users.d").mkdir(parents=True)
-    (folder / "users.d" / "passwords.xml").write_text(users_file(PASSWORDS, several=False))
+    (folder / "users.d" / "passwords.xml").write_text(passwords)
     for name, text in config_files(DEPLOYMENT, LAKE, service, rid).items():
         text = text.replace("/var/lib/clickhouse/", f"{folder}/data/")
         text = text.replace(service.host(rid), address)
@@ -46,7 +53,11 @@ def product_server(
 
 @contextlib.contextmanager
 def product_warehouse(
-    engine: Engine, network: str, folder: Path, services: Mapping[str, Service] = SERVICES
+    engine: Engine,
+    network: str,
+    folder: Path,
+    services: Mapping[str, Service] = SERVICES,
+    passwords: str = PASSWORD_FILE,
 ) -> Iterator[dict[str, Server]]:
     """One Keeper, and a replica for each id. All have joined the database `default`."""
     host = f"{network}.160"
@@ -57,7 +68,9 @@ def product_warehouse(
         env={"KEEPER_SERVER_ID": "1"},
     )
     servers = {
-        rid: product_server(engine, folder / rid, f"{network}.{number}", host, service, rid)
+        rid: product_server(
+            engine, folder / rid, f"{network}.{number}", host, service, rid, passwords
+        )
         for number, (rid, service) in enumerate(services.items(), 161)
     }
     with ended_afterwards(keeper, *servers.values()):

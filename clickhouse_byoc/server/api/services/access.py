@@ -49,7 +49,8 @@ def change_password(
         result["password"] = random_password()
         warehouses.change_password(name, result["password"], NO_GRACE_PERIOD)
     else:
-        warehouses.change_password_hash(name, in_hex(asked.new_password_hash), NO_GRACE_PERIOD)
+        hashed, for_mysql = in_hex(asked.new_password_hash), asked.new_double_sha1_hash or ""
+        warehouses.change_password_hash(name, hashed, NO_GRACE_PERIOD, for_mysql.lower())
     access.record("service_update_password", service_id=access.service_id)
     return success(access.request, result)
 

@@ -159,7 +159,7 @@ class PasswordBody(Body):
     new_password_hash: str | None = None
     """The raw SHA-256 hash in base64."""
     new_double_sha1_hash: str | None = Field(default=None, pattern="^[0-9a-fA-F]{40}$")
-    """For the MySQL protocol, which services do not offer."""
+    """For the MySQL protocol. Ignored without the other hash."""
 
 
 class EntryBody(ScalingBody):

@@ -40,7 +40,6 @@ from clickhouse_byoc.server.api.access import (
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.bodies import (
-    EndpointBody,
     NewServiceBody,
     ServiceChange,
     StateBody,
@@ -78,6 +77,7 @@ ACTIVITIES = {
     "service_update_ip_access_list": ("allowlist",),
     "service_update_tags": ("tags",),
     "service_update_private_endpoints": ("privateEndpoints",),
+    "service_update_mysql_interface": ("mysql",),
     "service_update_autoscaling_memory": ("memory",),
     "service_update_autoscaling_replicas": ("replicas", "scaling"),
     "service_update_autoscaling_idling": ("idle",),
@@ -108,7 +108,6 @@ def create_service(
     ],
     asked: NewServiceBody,
 ) -> Response:
-    refuse_mysql(asked.endpoints)
     infrastructure = chosen_infrastructure(access, asked)
     cluster = access.plane.clusters.cluster(infrastructure)
     request = request_for(access, infrastructure, asked)
@@ -188,6 +187,7 @@ def request_for(
         tags=asked.tag_values(),
         warehouse=warehouse["metadata"]["name"] if warehouse else None,
         read_only=bool(asked.is_readonly),
+        mysql=bool(asked.endpoints) and asked.endpoints[-1].enabled,
         warehouse_spec=spec | fixed,
     )
 
@@ -196,7 +196,6 @@ def request_for(
 def change_service(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)], asked: ServiceChange
 ) -> Response:
-    refuse_mysql(asked.endpoints)
     if asked.transparent_data_encryption_key_id is not None:
         raise ApiError(
             Problem.FORBIDDEN, "Data keys of the deployment are changed in its settings."
@@ -240,6 +239,8 @@ def changed_fields(spec: Document, asked: ServiceChange) -> Document:
     if ids := asked.private_endpoint_ids:
         entries = [{"id": each} for each in ids.add]
         found["privateEndpoints"] = private_endpoints_after(spec, entries, ids.remove)
+    if asked.endpoints:
+        found["mysql"] = asked.endpoints[-1].enabled or None
     return differing_fields(spec, found)
 
 
@@ -307,11 +308,6 @@ def delete_service(
         session.execute(delete(QueryEndpoint).where(QueryEndpoint.service_id == access.service_id))
         session.add(access.activity("service_delete", service_id=access.service_id))
     return success(access.request)
-
-
-def refuse_mysql(endpoints: tuple[EndpointBody, ...]) -> None:
-    if any(each.enabled for each in endpoints):
-        raise ApiError(Problem.FORBIDDEN, "MySQL endpoints are not available in this organization.")
 
 
 def services_of(access: ServiceAccess) -> Services:

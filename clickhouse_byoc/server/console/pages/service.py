@@ -188,6 +188,7 @@ async def show_network(shown: ServicePage, **values: Any) -> Response:
     private = await shown.page.find(f"{shown.path}/privateEndpointConfig")
     service = await shown.page.get(shown.path)
     found = {"values": allowlist_fields(service["ipAccessList"])} | values
+    found["path"] = f"{shown.api_path}/network"
     own = await shown.page.api.own_address()
     return await shown.render("network.html", private=private, own_address=own, **found)
 
@@ -200,6 +201,16 @@ async def change_network(shown: Shown, form: Sent) -> Response:
             await shown.page.api.patch(shown.api_path, {"ipAccessList": change})
     except RefusedError as refused:
         return await show_network(shown, error=refused.text, status=refused.status, values=form)
+    return shown.page.redirect(f"{shown.path}/network", "saved")
+
+
+@router.post("/network/mysql")
+async def switch_mysql(shown: Shown, form: Sent) -> Response:
+    endpoint = {"protocol": "mysql", "enabled": form.get("mysql") == "on"}
+    try:
+        await shown.page.api.patch(shown.api_path, {"endpoints": [endpoint]})
+    except RefusedError as refused:
+        return await show_network(shown, error=refused.text, status=refused.status)
     return shown.page.redirect(f"{shown.path}/network", "saved")
 
 

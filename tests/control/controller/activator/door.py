@@ -70,6 +70,7 @@ def document(name: str = "main", *, port: int | None = PORT, **fields: Any) -> d
             **PRIMARY["spec"],
             "desired": fields.get("desired", "Running"),
             "allowlist": [{"cidr": cidr} for cidr in fields.get("allow", ())],
+            "mysql": fields.get("mysql", False),
             "tls": {"secret": "certificate", "hosts": list(fields.get("hosts", ()))},
         },
         "status": {

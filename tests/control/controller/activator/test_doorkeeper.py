@@ -13,6 +13,7 @@ from datetime import timedelta
 import pytest
 
 from clickhouse_byoc.controller.activator import identification
+from clickhouse_byoc.controller.activator.listening_ports import REPLICA_PORTS, PortKind
 from clickhouse_byoc.controller.activator.proxy_header import SIGNATURE
 from tests.control.controller.activator.door import (
     HOST,
@@ -27,6 +28,8 @@ from tests.control.controller.activator.door import (
 )
 
 NATIVE_PORT = PORT + 1
+MYSQL_LOGIN = b"\x00\x01\x00\x01" + bytes(256)
+"""With this length, it starts like a hello of the native protocol."""
 
 
 async def until(door: Door, outcome: str, count: int = 1) -> None:
@@ -40,6 +43,27 @@ def test_a_client_wakes_the_service_and_gets_its_answer() -> None:
             assert await door.say(QUERY) == QUERY
             assert await door.say(NATIVE, NATIVE_PORT) == NATIVE
             assert door.cluster.calls == [("main", "abc")]
+
+    run(scenario)
+
+
+@pytest.mark.parametrize(
+    ("data", "kind"), [(MYSQL_LOGIN, PortKind.MYSQL), (NATIVE, PortKind.NATIVE)]
+)
+def test_mysql_and_native_clients_share_a_port(
+    data: bytes, kind: PortKind, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def scenario() -> None:
+        async with open_door() as door:
+            for other in set(REPLICA_PORTS) - {kind}:
+                monkeypatch.delitem(REPLICA_PORTS, other)
+            door.cluster.show(mysql=True)
+            reader, writer = await door.connect(NATIVE_PORT)
+            for byte in data:
+                writer.write(bytes([byte]))
+                await asyncio.sleep(0)
+            assert await reader.readexactly(len(data)) == data
+            writer.close()
 
     run(scenario)
 
@@ -109,6 +133,7 @@ NOBODY = {
     "replicas status": (b"GET /replicas_status HTTP/1.1\r\n\r\n", PORT, "probe"),
     "garbage": (b"\x03\x00\x00\x13\x0e\xe0", PORT, "nonsense"),
     "http at the native port": (QUERY, NATIVE_PORT, "nonsense"),
+    "a MySQL client, without the interface": (MYSQL_LOGIN, NATIVE_PORT, "nonsense"),
     "an unknown name": (client_hello("lake-other.clickhouse.svc"), 8443, "unknown_name"),
     "no name": (client_hello(None), 9440, "unknown_name"),
     "http at a TLS port": (QUERY, 8443, "nonsense"),

@@ -14,6 +14,7 @@ from clickhouse_byoc.server.database.tables.organization import Activity, Assign
 from tests.control.cli.conftest import Byoc, byoc, folder  # noqa: F401 - fixtures
 from tests.control.server.console.fake_browser import FakeBrowser
 from tests.control.server.console.ways import SHOP, SIDE, WAYS, Request, Ways, between, memory
+from tests.control.server.mysql_port import mysql_port
 from tests.kube_api import KubeApi
 from tests.waiting import wait_for
 
@@ -356,3 +357,24 @@ def test_a_stopped_service_is_started_from_the_sql_page(ways: Ways) -> None:
     ways.browser.open(ways.fill("/services/{shop}/header?tab=/sql"))
     assert "The service is starting." in ways.browser.press("Start").text
     assert ways.browser.response.url.path.endswith("/sql")
+
+
+def mysql(word: str, **more: Any) -> Request:
+    return Request(
+        command=f"mysql shop {word} --no-wait",
+        api=("PATCH", "/{shop}", {"endpoints": [{"protocol": "mysql", "enabled": word == "on"}]}),
+        console=("/{shop}/network", f"Turn {word}", {}),
+        **more,
+    )
+
+
+def test_the_mysql_interface_needs_a_port_only_to_be_turned_on(ways: Ways) -> None:
+    turn_on, turn_off = mysql("on"), mysql("off", before={"shop": SHOP | {"mysql": True}})
+    for way in WAYS:
+        ways.prepare(turn_on)
+        assert "byoc:endpoints.mysql: true" in ways.send(way, turn_on), way
+        assert "mysql" not in ways.specs()["shop"]
+        with mysql_port(ways.cluster):
+            assert (ways.send(way, turn_on), ways.specs()["shop"]["mysql"]) == ("", True), way
+        ways.prepare(turn_off)
+        assert (ways.send(way, turn_off), ways.specs()["shop"].get("mysql")) == ("", None), way

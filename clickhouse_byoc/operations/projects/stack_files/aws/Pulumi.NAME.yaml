@@ -39,6 +39,7 @@ config:
   #   domain: clickhouse.example.com
   #   hostedZoneId: Z0123456789ABCDEFGHIJ # a public Route 53 zone with exactly this name
   #   certificateEmail: platform@example.com
+  #   mysql: true # port 3306, for services that turn on the MySQL interface
   #   publicSourceRanges: [198.51.100.0/24] # none: only the VPC and its peers
 
   # guarded: buckets with data survive `byoc destroy`. disposable: they go with the deployment.

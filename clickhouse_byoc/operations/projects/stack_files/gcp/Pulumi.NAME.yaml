@@ -32,6 +32,7 @@ config:
   #   domain: clickhouse.example.com
   #   dnsZone: clickhouse-example-com # the zone of the domain in Cloud DNS
   #   certificateEmail: platform@example.com
+  #   mysql: true # port 3306, for services that turn on the MySQL interface
   #   publicSourceRanges: [198.51.100.0/24] # none: only the network and its peers
 
   # guarded: buckets with data survive `byoc destroy`. disposable: they go with the deployment.
