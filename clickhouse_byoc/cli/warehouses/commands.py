@@ -11,6 +11,7 @@ from clickhouse_byoc.cli.output import age, heading, print_facts, print_json, pr
 from clickhouse_byoc.cli.server_config import config_command
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.cli.warehouses import bucket_role, create_delete
+from clickhouse_byoc.cli.warehouses import importing as warehouse_importing
 from clickhouse_byoc.cli.warehouses import keys as warehouse_keys
 from clickhouse_byoc.cli.warehouses import members as warehouse_members
 from clickhouse_byoc.cli.warehouses import password as warehouse_password
@@ -140,6 +141,7 @@ def is_about(event: Document, warehouse: str) -> bool:
 
 
 app.command()(create_delete.create)
+app.command("import")(warehouse_importing.import_database)
 app.command()(warehouse_upgrading.upgrade)
 app.command("scale-keeper")(warehouse_members.scale_keeper)
 app.command("recover-keeper")(warehouse_recovery.recover_keeper)

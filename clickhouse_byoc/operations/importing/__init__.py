@@ -1,0 +1,1 @@
+"""Copies an existing ClickHouse into a warehouse. docs/import.md describes the behaviour."""

@@ -1,0 +1,285 @@
+"""Decides what an import creates and copies, and names what it leaves out."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass
+
+from clickhouse_byoc.operations.importing import access, refusals
+from clickhouse_byoc.operations.importing.access import Entity
+from clickhouse_byoc.operations.importing.catalog import ORDINARY_DATABASES, Key, Partitions, Table
+from clickhouse_byoc.operations.importing.checksums import uncompared_columns
+from clickhouse_byoc.operations.importing.conversion import convert, difference
+from clickhouse_byoc.operations.importing.partitions import State, decide, digest
+from clickhouse_byoc.operations.importing.source import COLLECTION_PREFIX
+from clickhouse_byoc.operations.importing.survey import Scope, Survey
+from clickhouse_byoc.operations.importing.workspace import records_in
+from clickhouse_byoc.warehouses.backups.definition import Definition
+from clickhouse_byoc.warehouses.backups.inactive_objects import MARK
+from clickhouse_byoc.warehouses.backups.isolation import Isolated, isolate
+
+INTERNAL = (".inner", ".tmp")
+HIDDEN = "[HIDDEN]"
+REFUSED_ENGINES = ("Join", "Set", "File", "EmbeddedRocksDB")
+WITHOUT_ROWS = ("Memory", "Buffer", "KeeperMap", "TimeSeries")
+STARTED = "started"
+"""The record of a user or a role that is being created."""
+
+
+@dataclass(frozen=True)
+class Note:
+    subject: str
+    text: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class TablePlan:
+    key: Key
+    origins: Mapping[int, Table]
+    """By the number of the shard."""
+    partitions: Partitions
+    states: Mapping[str, State]
+    """Also of partitions that only the warehouse has."""
+    conflict: str = ""
+    """Why the rows do not fit the table of this name in the warehouse."""
+
+    @property
+    def name(self) -> str:
+        return ".".join(self.key)
+
+    @property
+    def table(self) -> Table:
+        return next(iter(self.origins.values()))
+
+    @property
+    def wanted(self) -> Partitions:
+        copied = () if self.conflict else (State.MISSING, State.OUTDATED)
+        return {name: own for name, own in self.partitions.items() if self.states[name] in copied}
+
+    @property
+    def replaced(self) -> list[str]:
+        return [name for name in self.wanted if self.states[name] is State.OUTDATED]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Plan:
+    survey: Survey
+    databases: list[str]
+    functions: dict[str, str]
+    definitions: list[Definition]
+    """Like the databases, functions and entities, only those that the warehouse lacks."""
+    originals: Mapping[Key, Table]
+    isolated: list[Isolated]
+    """Queues, external tables and refreshable views that are not active yet."""
+    entities: list[Entity]
+    tables: list[TablePlan]
+    left_out: list[Note]
+    notes: list[Note]
+
+
+def make_plan(survey: Survey, scope: Scope) -> Plan:
+    """Raises InvalidRequestError if the import must not begin."""
+    refusals.check_servers(survey)
+    everything: dict[Key, Table] = {}
+    for side in reversed(survey.shards):
+        everything |= {
+            k: v for k, v in side.catalog.tables.items() if not k[1].startswith(INTERNAL)
+        }
+    refusals.check_patterns(scope, everything)
+    chosen = {key: everything[key] for key in sorted(everything) if scope.has(key)}
+    obstacles = {key: obstacle(table, everything) for key, table in chosen.items()}
+    converted = {
+        key: convert(table.definition, survey.time_zone)
+        for key, table in chosen.items()
+        if not obstacles[key]
+    }
+    tables = [found for key in converted if scope.rows and (found := plan_table(survey, key))]
+    copied = {each.key for each in tables}
+    refusals.check_shards(survey, everything, copied)
+    for side in survey.shards:
+        refusals.check_row_policies(survey.user, side, copied)
+    ours = survey.warehouse
+    present = [
+        each.definition for each in ours.catalog.tables.values() if each.key not in converted
+    ]
+    isolated = isolate([*converted.values(), *present])
+    entities = source_entities(survey) if scope.users else []
+    return Plan(
+        survey=survey,
+        databases=sorted(wanted_databases(survey, scope, converted) - set(ours.catalog.databases)),
+        functions={n: q for n, q in survey.shards[0].functions.items() if n not in ours.functions},
+        definitions=[each for key, each in converted.items() if key not in ours.catalog.tables],
+        originals=chosen,
+        isolated=[e for e in isolated if e.definition.key in converted and is_inactive(survey, e)],
+        entities=[each for each in entities if is_to_create(survey, each)],
+        tables=tables,
+        left_out=[
+            *(
+                Note(".".join(key), why)
+                for key, why in obstacles.items()
+                if why and key not in ours.catalog.tables
+            ),
+            *left_out(survey, scope, chosen),
+        ],
+        notes=[*schema_notes(survey, chosen, tables), *access_notes(survey, entities)],
+    )
+
+
+def is_inactive(survey: Survey, each: Isolated) -> bool:
+    present = survey.warehouse.catalog.tables.get(each.definition.key)
+    return present is None or MARK in present.definition.text
+
+
+def obstacle(table: Table, everything: Collection[Key]) -> str:
+    if HIDDEN in table.definition.text:
+        return "the source hides a secret in its definition; create it yourself"
+    if table.engine in REFUSED_ENGINES:
+        return f"the engine {table.engine} would keep its rows on one replica"
+    if not table.definition.kind:
+        return "its definition is not understood"
+    if table.engine == "Distributed" and refusals.distributed_to(table) not in everything:
+        return "the table behind it is on other servers"
+    return ""
+
+
+def wanted_databases(survey: Survey, scope: Scope, tables: Collection[Key]) -> set[str]:
+    engines = survey.shards[0].catalog.databases
+    ordinary = [name for name, engine in engines.items() if engine in ORDINARY_DATABASES]
+    return {name for name, _ in tables} | {name for name in ordinary if scope.has((name, ""))}
+
+
+def plan_table(survey: Survey, key: Key) -> TablePlan | None:
+    origins = distinct_origins(survey, key)
+    if not origins:
+        return None
+    table = next(iter(origins.values()))
+    theirs: Partitions = {}
+    for number, origin in origins.items():
+        for name, parts in survey.shards[number].parts[origin.key].items():
+            theirs.setdefault(name, []).extend(parts)
+    catalog = survey.warehouse.catalog
+    target = catalog.storage_of(key)
+    if target is None:
+        other = catalog.tables.get(key)
+        conflict = f"it is a {other.engine} in the warehouse" if other else ""
+        states = dict.fromkeys(theirs, State.MISSING)
+    else:
+        conflict = difference(table, target, survey.time_zone)
+        ours = survey.warehouse.parts[target.key]
+        records = records_in(survey.records, target, ours)
+        states = {
+            n: decide(table, survey.source, theirs.get(n, []), ours.get(n, []), records.get(n))
+            for n in sorted(theirs | ours)
+        }
+        # Whose rows these are after an interrupted replacement is settled before they are copied.
+        states |= {name: State.OUTDATED for name, each in records.items() if each.staging}
+    return TablePlan(key=key, origins=origins, partitions=theirs, states=states, conflict=conflict)
+
+
+def distinct_origins(survey: Survey, key: Key) -> dict[int, Table]:
+    """A table that is replicated across shards is read from the first."""
+    found: dict[int, Table] = {}
+    seen: set[tuple[str, str]] = set()
+    for number, side in enumerate(survey.shards):
+        if (table := side.catalog.storage_of(key)) is None:
+            continue
+        if row := side.replicas.get(table.key):
+            if (row["zookeeper_path"], row["replica_name"]) in seen:
+                continue
+            others = set(row["replicas"]) - {row["replica_name"]}
+            seen |= {(row["zookeeper_path"], name) for name in others}
+        found[number] = table
+    return found
+
+
+def source_entities(survey: Survey) -> list[Entity]:
+    """None unless all can be read, since a user without its row policies would see too much."""
+    tables = {name: rows for name, rows in survey.shards[0].access.items() if rows is not None}
+    complete = len(tables) == len(survey.shards[0].access)
+    return access.entities(tables, survey.settings) if complete else []
+
+
+def is_to_create(survey: Survey, entity: Entity) -> bool:
+    [table] = [table for table, kind in access.KINDS.items() if kind == entity.kind]
+    exists = any(row["name"] == entity.name for row in survey.warehouse.access[table] or ())
+    return not exists or survey.records.get(str(entity)) == STARTED
+
+
+def definition_record(table: Table) -> tuple[str, str]:
+    """Key and value."""
+    body = table.definition.source_of(table.definition.body)
+    return f"definition {table.quoted}", digest(body)
+
+
+def left_out(survey: Survey, scope: Scope, chosen: Mapping[Key, Table]) -> Iterator[Note]:
+    source, ours = survey.shards[0], survey.warehouse
+    for name, engine in source.catalog.databases.items():
+        wanted = scope.has((name, "")) and name not in ours.catalog.databases
+        if wanted and engine not in ORDINARY_DATABASES:
+            yield Note(
+                f"database {name}", f"it shows another system ({engine}); create it yourself"
+            )
+    for table in chosen.values():
+        if table.engine in WITHOUT_ROWS:
+            yield Note(f"rows of {table.definition.name}", f"its engine is {table.engine}")
+    for name in source.configured:
+        if name not in ours.configured and COLLECTION_PREFIX not in name:
+            yield Note(name, "the source does not show its definition; create it yourself")
+    if scope.users and None in source.access.values():
+        yield Note("users and roles", f"user {survey.user} of the source lacks SHOW ACCESS")
+    unknown = {
+        row["setting_name"]
+        for row in source.access.get("settings_profile_elements") or ()
+        if row["profile_name"] != "default"
+        and not access.is_known(row["setting_name"], survey.settings)
+    }
+    for name in sorted(unknown):
+        yield Note(f"setting {name}", "the warehouse does not know it")
+
+
+def schema_notes(
+    survey: Survey, chosen: Mapping[Key, Table], tables: list[TablePlan]
+) -> Iterator[Note]:
+    if zone := survey.time_zone:
+        yield Note(
+            "time zone",
+            f"DateTime columns get the source's zone, {zone}. now() and today() use"
+            f" {survey.warehouse.server.time_zone}",
+        )
+    if survey.shards[0].access["row_policies"] is None:
+        yield Note(
+            "row policies", f"unknown; rows that they hide from {survey.user} are not copied"
+        )
+    for table in chosen.values():
+        key, value = definition_record(table)
+        if table.key in survey.warehouse.catalog.tables and survey.records.get(key, value) != value:
+            yield Note(table.definition.name, "its definition has changed in the source, not here")
+        if table.key not in survey.warehouse.catalog.tables and lacks_login(table):
+            yield Note(
+                table.definition.name,
+                "it reads without a password, so it cannot load; create it with USER and PASSWORD",
+            )
+    for each in tables:
+        if own := Counter(each.states[name] for name in each.partitions)[State.FOREIGN]:
+            yield Note(each.name, f"partitions with rows of their own stay as they are: {own}")
+        if each.table.merges_rows and len(each.origins) > 1:
+            yield Note(each.name, "rows of different shards are merged, so only keys are compared")
+        elif columns := uncompared_columns(each.table):
+            yield Note(each.name, f"not compared, since merges change them: {', '.join(columns)}")
+
+
+def lacks_login(table: Table) -> bool:
+    """A dictionary over a local table signs in like a client."""
+    sources = [item.text for item in table.definition.body if item.text.startswith("(CLICKHOUSE(")]
+    return any(not re.search(r"[( ](PASSWORD|NAME|HOST) ", each) for each in sources)
+
+
+def access_notes(survey: Survey, entities: list[Entity]) -> Iterator[Note]:
+    for each in entities:
+        record = survey.records.get(str(each))
+        if is_to_create(survey, each) or record == each.digest:
+            continue
+        changed = "it has changed in the source, not here"
+        yield Note(str(each), changed if record else "the warehouse has its own, which stays")
