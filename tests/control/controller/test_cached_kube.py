@@ -1,6 +1,7 @@
 """The memory of the API, against a genuine API server."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
@@ -10,6 +11,7 @@ from lightkube import Client
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.server_config import ServerConfig
 from clickhouse_byoc.controller.__main__ import now
 from clickhouse_byoc.controller.kubernetes.cached_client import MAX_STALENESS, CachedKube, scopes
 from clickhouse_byoc.controller.kubernetes.client import (
@@ -19,10 +21,13 @@ from clickhouse_byoc.controller.kubernetes.client import (
     KubeError,
 )
 from clickhouse_byoc.controller.kubernetes.indexes import of_warehouse
+from clickhouse_byoc.controller.kubernetes.own_configs import KubeOwnConfigs
+from clickhouse_byoc.controller.kubernetes.server_passwords import ServerPasswords
 from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
 from clickhouse_byoc.object_cache.informer import hang_up
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 from tests.control.warehouses.documents import PRIMARY
+from tests.control.warehouses.samples import LAKE
 from tests.waiting import wait_for
 
 pytestmark = pytest.mark.cluster
@@ -201,3 +206,20 @@ def test_without_the_right_to_list_it_says_that_it_knows_nothing(kube_client: Cl
         assert not made.wait_until_synced(timedelta(seconds=1))
     finally:
         made.stop()
+
+
+def test_a_secret_is_read_again_when_the_spec_that_names_it_changes(
+    cached: CachedKube, kube: KubeClient
+) -> None:
+    meta = {"name": "cache-files", "namespace": "clickhouse"}
+    secret = {"apiVersion": "v1", "kind": "Secret", "metadata": meta}
+    configs = KubeOwnConfigs(cached, ServerPasswords(kube=cached, clock=now))
+    owner = replace(LAKE, server_config=ServerConfig(files_secret="cache-files"))
+    try:
+        kube.apply(secret | {"stringData": {"a": "1"}})
+        assert configs.layer(owner).files == {"a": b"1"}
+        kube.apply(secret | {"stringData": {"a": "2"}})
+        assert configs.layer(owner).files == {"a": b"1"}
+        assert configs.layer(replace(owner, generation=2)).files == {"a": b"2"}
+    finally:
+        kube.delete("Secret", "clickhouse", "cache-files")

@@ -8,9 +8,11 @@ import pytest
 from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAKE
 from clickhouse_byoc.warehouses.server.replica_config import secret_files
 from tests.control.controller.memory_kube import condition
-from tests.control.controller.stage import PRIMARY, READER, Stage
+from tests.control.controller.memory_seeds import MemoryBucket
+from tests.control.controller.stage import PRIMARY, READER, WAREHOUSE, Stage
 from tests.control.controller.test_certificates import WRITER, stopped
 from tests.control.controller.test_idling import IDLE, ask, fall_asleep, front
+from tests.control.controller.test_seeding import finish
 
 GOOD = {
     "macros": {"env": "prod"},
@@ -178,3 +180,19 @@ def test_a_wrong_one_does_not_block_the_deletion_of_a_service(lake: Stage) -> No
     lake.delete("Service", "writer")
     lake.run(lambda: "writer" not in lake.names("Service"))
     assert all(found.items() <= old.items() for found in later)
+
+
+def test_with_seeding_a_wrong_one_fails_and_a_good_one_is_seeded() -> None:
+    stage = Stage()
+    stage.kube.present("ConfigMap", "byoc-system", "deployment")["data"]["data_bucket"] = "data"
+    spec = WAREHOUSE | {"disk": "objectStorage", "seeding": True}
+    stage.kube.person_makes("Warehouse", "lake", spec)
+    stage.kube.person_makes("Service", "main", PRIMARY)
+    old = stage.run_until_running("main").serving("main")
+    bucket = MemoryBucket(stage)
+    seeding, strict = stage.kube.unready, with_strict_servers(stage).kube.unready
+    stage.kube.unready = lambda pod: seeding(pod) or strict(pod)
+    configure(stage, WRONG)
+    assert COMPLAINT in until_failed(stage) and stage.serving("main") == old
+    configure(stage, {"mergeTree": None, "macros": {"env": "prod"}})
+    assert finish(bucket) <= bucket.seeded - old
