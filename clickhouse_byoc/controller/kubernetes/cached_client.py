@@ -4,9 +4,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime, timedelta
 
-import httpx
 from lightkube import Client
-from lightkube.config import client_adapter
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import FACTS, SYSTEM_NAMESPACE, WAREHOUSE_LABEL
@@ -21,6 +19,7 @@ from clickhouse_byoc.controller.kubernetes.client import (
     KubeClient,
     KubeConflictError,
     KubeError,
+    connection_for,
     kind_of,
     url_of,
 )
@@ -248,8 +247,3 @@ def with_kind(kind: str, document: Document) -> Document:
     group, version, _ = KINDS[kind]
     api_version = f"{group}/{version}" if group else version
     return {"apiVersion": api_version, "kind": kind.rpartition("/")[2], **document}
-
-
-def connection_for(client: Client) -> httpx.Client:
-    """A separate connection pool for watches, with the same server and credentials."""
-    return client_adapter.Client(client.config, client_adapter.ConnectionParams())

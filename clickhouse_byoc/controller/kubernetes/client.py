@@ -7,6 +7,7 @@ from typing import Any
 
 import httpx
 from lightkube import Client
+from lightkube.config import client_adapter
 from lightkube.core.exceptions import ApiError
 from lightkube.generic_resource import GenericNamespacedResource, create_namespaced_resource
 from lightkube.models.authentication_v1 import TokenRequestSpec
@@ -129,9 +130,11 @@ class KubeClient:
             "tailLines": str(lines),
             "previous": str(previous).lower(),
         }
-        with translate_errors(f"read the log of {namespace}/{pod}"):
-            url = f"{url_of('Pod', namespace)}/{pod}/log"
-            answer = self.client._client._client.get(url, params=params)
+        with (
+            translate_errors(f"read the log of {namespace}/{pod}"),
+            connection_for(self.client) as http,
+        ):
+            answer = http.get(f"{url_of('Pod', namespace)}/{pod}/log", params=params)
             return answer.raise_for_status().text.splitlines()
 
     def refresh_cache(self, kind: str, namespace: str, labels: Mapping[str, str]) -> bool:
@@ -233,6 +236,11 @@ def translate_errors(doing: str) -> Iterator[None]:
         raise kind(f"could not {doing}: {error.status.message}") from error
     except httpx.HTTPError as error:
         raise KubeError(f"could not {doing}: {error or type(error).__name__}") from error
+
+
+def connection_for(client: Client) -> httpx.Client:
+    """A separate connection pool, with the same server and credentials."""
+    return client_adapter.Client(client.config, client_adapter.ConnectionParams())
 
 
 def kind_of(document: Document) -> str:
