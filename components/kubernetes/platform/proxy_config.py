@@ -325,6 +325,8 @@ frontend health
     mode http
     bind "${{LISTEN_ADDRESS}}:{INGRESS_HEALTH_PORT}"
     option dontlog-normal
+    # The updater fills every table, and the proxy knows only those that it refers to.
+    acl unused str(),map_str({files.table(Table.MYSQL)}) -m found
     monitor-uri /ping
     monitor fail if !{{ str({TABLES_LOADED}),map_str({files.table(Table.STATE)}) -m found }}
     monitor fail if {{ stopping }}
