@@ -20,6 +20,7 @@ config:
         maxNodes: 12
   byoc:endpoints:
     domain: clickhouse.example.com
+    mysql: true # port 3306, also through the private endpoints
     dnsZone: clickhouse-example-com
     certificateEmail: platform@example.com
     privateServiceConnect:

@@ -19,7 +19,7 @@ GROUP = "sg-0123456789abcdef0"
 
 
 @functools.cache
-def peered(**accepter: Any) -> Run:
+def peered(*, mysql: bool = False, **accepter: Any) -> Run:
     peering = {
         "name": "apps",
         "vpcId": "vpc-0123456789abcdef0",
@@ -29,7 +29,8 @@ def peered(**accepter: Any) -> Run:
     }
     if accepter:
         peering["accepter"] = {"roleArn": ROLE, **accepter}
-    return network_of({**GOOD, "peering": [peering]})
+    endpoints = {"domain": "db.example.com", "tlsSecret": "own", "mysql": True}
+    return network_of({**GOOD, "peering": [peering], **({"endpoints": endpoints} if mysql else {})})
 
 
 def there(seen: Run) -> list[str]:
@@ -80,6 +81,11 @@ def test_clients_behind_closed_groups_get_to_the_services_and_nowhere_else() -> 
         ("10.20.0.0/16", 9440, 9440, "tcp"),
     ]
     assert {r["securityGroupId"] for r in rules} == {GROUP}
+
+
+def test_they_get_to_the_mysql_port_if_it_exists() -> None:
+    rules = peered(mysql=True, securityGroupIds=(GROUP,)).all(EGRESS_RULE)
+    assert {rule.inputs["fromPort"] for rule in rules} == {3306, 8443, 9440}
 
 
 def test_each_account_resolves_names_on_its_own_side() -> None:

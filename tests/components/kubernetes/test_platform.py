@@ -120,6 +120,7 @@ def test_the_controller_learns_of_its_deployment():
         keeper_service_account="clickhouse-keeper",
         collector_service_account="clickhouse-collector",
         server_cloud=S3,
+        has_mysql_port=True,
     )
     assert found(everything(), "ServiceAccount", "clickhouse-server", "clickhouse")
 

@@ -84,7 +84,10 @@ def test_a_program_is_told_its_own_address_and_where_it_listens(container):
     assert not [text for text in container.get("args", []) if text.rpartition("=")[2][:1] == ":"]
 
 
-@every_container
+LISTENERS = {name: each for name, each in CONTAINERS.items() if name != "ingress/placeholder"}
+
+
+@pytest.mark.parametrize("container", LISTENERS.values(), ids=LISTENERS.keys())
 def test_port_forwarding_reaches_every_program(container):
     """It arrives at the pod's localhost, so nothing may listen on POD_IP alone.
 

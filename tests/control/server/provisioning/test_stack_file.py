@@ -120,3 +120,10 @@ def test_the_documented_settings_leave_nothing_that_up_refuses(tmp_path: Path) -
     assert problem_before_up(file, {}) is None
     google = gcp["provisioning"]["cloudDefaults"]["gcp"]["platform"]["images"]["control"]
     assert f"/control-gcp:{VERSION}" in google
+
+
+def test_the_port_for_mysql_comes_with_the_next_change() -> None:
+    defaults = deep_merge(OPERATOR, {"endpoints": {"mysql": True}})
+    assert changed_stack_file(TEXT, Changes(), defaults, FORM) == TEXT
+    changed = changed_stack_file(TEXT, Changes(tags={"team": "bi"}), defaults, FORM)
+    assert yaml.safe_load(changed)["config"]["byoc:endpoints"]["mysql"] is True
