@@ -49,6 +49,10 @@ from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
 from clickhouse_byoc.controller.operator import Operator, run_operator
 from clickhouse_byoc.controller.parallel_queries import ParallelMap
 from clickhouse_byoc.controller.patch_cleanup import PatchCleanup, keep_cleaning
+from clickhouse_byoc.controller.pipes.drivers import source_drivers
+from clickhouse_byoc.controller.pipes.metrics import PipeMetrics
+from clickhouse_byoc.controller.pipes.objects import KubePipes
+from clickhouse_byoc.controller.pipes.tools import PipeTools
 from clickhouse_byoc.controller.query_durations import QueryDurations, poll_forever
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
 from clickhouse_byoc.controller.reconcile.service import World
@@ -183,6 +187,7 @@ def build_world(
             store=store,
             metrics=BackupMetrics(registry),
         ),
+        pipes=PipeTools(objects=KubePipes(kube), drivers=source_drivers(kube, cluster)),
         access=AccessTools(
             objects=KubeAccess(kube, clock=now, tailnet=tailnet), sql=SqlAccess(sql)
         ),
@@ -200,6 +205,7 @@ def build_controller(
     registry.register(WatchMetrics(kube))
     registry.register(query_durations)
     registry.register(StorageMetrics(kube, namespace))
+    registry.register(PipeMetrics(kube, namespace))
     return Controller(
         operator=Operator(world, may_act=lambda: lease.is_held),
         kube=kube,

@@ -11,7 +11,7 @@ from clickhouse_byoc.controller.kubernetes.change_mapper import (
     WorkKind,
     key_of,
 )
-from clickhouse_byoc.controller.kubernetes.client import SERVICE, WAREHOUSE
+from clickhouse_byoc.controller.kubernetes.client import PIPE, SERVICE, WAREHOUSE
 from clickhouse_byoc.controller.work_queue import Lane
 from clickhouse_byoc.object_cache.object_store import Change
 from clickhouse_byoc.warehouses.lifecycle.phases import Phase
@@ -19,7 +19,7 @@ from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 MIN_ROUTINE_DELAY = timedelta(seconds=10)
 """A pass that wants to look again sooner is waiting for something."""
 SETTLED_PHASES = (Phase.RUNNING, Phase.IDLE, Phase.STOPPED, "Ready")
-WORK_KINDS = {SERVICE: WorkKind.SERVICE, WAREHOUSE: WorkKind.WAREHOUSE}
+WORK_KINDS = {SERVICE: WorkKind.SERVICE, WAREHOUSE: WorkKind.WAREHOUSE, PIPE: WorkKind.PIPE}
 
 
 def lane_after_change(item: WorkItem, change: Change) -> Lane:

@@ -23,6 +23,7 @@ from clickhouse_byoc.controller.lanes import lane_after_change, lane_after_start
 from clickhouse_byoc.controller.parallel_queries import ParallelMap
 from clickhouse_byoc.controller.reconcile.access import reconcile_access
 from clickhouse_byoc.controller.reconcile.backups import reconcile_backups
+from clickhouse_byoc.controller.reconcile.pipe import reconcile_pipe
 from clickhouse_byoc.controller.reconcile.service import World, reconcile_service
 from clickhouse_byoc.controller.reconcile.warehouse import reconcile_warehouse
 from clickhouse_byoc.controller.work_queue import Lane, WorkQueue
@@ -159,6 +160,7 @@ PASSES: dict[WorkKind, Callable[[Any, World], timedelta | None]] = {
     WorkKind.WAREHOUSE: reconcile_warehouse,
     WorkKind.SERVICE: reconcile_service,
     WorkKind.BACKUPS: reconcile_backups,
+    WorkKind.PIPE: reconcile_pipe,
     WorkKind.ACCESS: reconcile_access,
 }
 

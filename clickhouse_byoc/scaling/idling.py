@@ -21,6 +21,7 @@ class Awake(StrEnum):
 
     IDLING_OFF = "IdlingOff"
     PRIMARY_OF_SECONDARIES = "PrimaryOfSecondaries"
+    PIPE_RUNNING = "PipeRunning"
     OPERATION_IN_FLIGHT = "OperationInFlight"
     BACKUP_RUNNING = "BackupRunning"
     HELD_CONNECTIONS = "HeldConnections"
@@ -53,6 +54,7 @@ class Activity:
     last_query_at: datetime | None
     parts: int | None
     merges: int | None
+    pipe_running: bool = False
     asked_to_sleep_at: datetime | None = None
     """A user asked the service to sleep without waiting for the timeout. A later query cancels
     that."""
@@ -70,6 +72,8 @@ def stays_awake(
         return Awake.IDLING_OFF
     if primary_sleeps_alone and seen.is_primary and seen.secondaries:
         return Awake.PRIMARY_OF_SECONDARIES
+    if seen.pipe_running:
+        return Awake.PIPE_RUNNING
     if seen.operation_in_flight:
         return Awake.OPERATION_IN_FLIGHT
     if seen.backup_running:

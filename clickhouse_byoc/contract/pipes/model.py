@@ -200,5 +200,4 @@ class Pipe:
     @property
     def needs_service(self) -> bool:
         """Its service must not sleep."""
-        stopped = self.stop_wanted and self.status.phase is PipePhase.STOPPED
-        return self.deleting or not (stopped or self.has_ended)
+        return self.deleting or not (self.stop_wanted or self.has_ended)

@@ -46,6 +46,7 @@ class Figures:
     lag_seconds: int | None = None
     slot_bytes: int | None = None
     files_loaded: int | None = None
+    files_waiting: int | None = None
     files_failed: int | None = None
 
 
@@ -54,9 +55,10 @@ FIGURES = {
     "rows_per_minute": ("rowsPerMinute", "Rows written in the last minute."),
     "bad_records": ("badRecords", "Records that went to the error table in the last hour."),
     "lag_messages": ("lagMessages", "Messages in the topics that have not been loaded."),
-    "lag_seconds": ("lagSeconds", "Age of the last row or file when it was loaded."),
+    "lag_seconds": ("lagSeconds", "Age of the oldest file or change that is waiting."),
     "slot_bytes": ("slotBytes", "Log that PostgreSQL keeps for the replication slot."),
-    "files_loaded": ("filesLoaded", "Files loaded, unless they are read in the order of names."),
+    "files_loaded": ("filesLoaded", "Files in the bucket that have been loaded or skipped."),
+    "files_waiting": ("filesWaiting", "Files that have not been loaded yet."),
     "files_failed": ("filesFailed", "Files that could not be loaded."),
 }
 """For each attribute, its field in the status and its meaning."""

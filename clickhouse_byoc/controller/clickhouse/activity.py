@@ -33,6 +33,7 @@ class IdleChecker:
     secondaries: int
     reported: Reported
     now: datetime
+    pipe_running: bool = False
 
     def rest(
         self,
@@ -98,6 +99,7 @@ class IdleChecker:
             last_start_took=self.reported.last_start,
             operation_in_flight=is_in_flight(op),
             backup_running=any(probe.backups for probe in probes),
+            pipe_running=self.pipe_running,
             held_connections=int(memory.called(service.requests)),
             running_queries=sum(probe.user_queries + probe.sub_queries for probe in probes),
             last_query_at=None,

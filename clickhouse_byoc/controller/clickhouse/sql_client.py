@@ -40,6 +40,7 @@ class Sql(Protocol):
 @dataclass(frozen=True, kw_only=True)
 class HttpSql:
     port: int = HTTP_PORT
+    query_timeout: timedelta = QUERY_TIMEOUT
 
     def rows(self, login: Login, address: str, statement: str) -> list[Row]:
         """Rows of a statement, whose format is JSONEachRow or not set."""
@@ -47,7 +48,7 @@ class HttpSql:
             "output_format_json_quote_64bit_integers": 0,
             "default_format": "JSONEachRow",
         }
-        text = self.send(login, address, statement, plain, QUERY_TIMEOUT)
+        text = self.send(login, address, statement, plain, self.query_timeout)
         return [json.loads(line) for line in text.splitlines() if line]
 
     def run(

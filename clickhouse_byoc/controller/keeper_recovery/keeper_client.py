@@ -102,9 +102,12 @@ class KeeperSession:
 
     def delete_children(self, path: str) -> None:
         for name in self.children(path):
-            self.delete_children(f"{path}/{name}")
-            self.send(DELETE, text(f"{path}/{name}") + struct.pack(">i", ANY_VERSION))
-            self.answer(path, NO_NODE)
+            self.delete_tree(f"{path}/{name}")
+
+    def delete_tree(self, path: str) -> None:
+        self.delete_children(path)
+        self.send(DELETE, text(path) + struct.pack(">i", ANY_VERSION))
+        self.answer(path, NO_NODE)
 
     def read_trees(self, roots: Sequence[str]) -> dict[str, bytes]:
         """The data of these nodes and all below them, by path."""

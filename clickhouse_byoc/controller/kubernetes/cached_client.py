@@ -14,6 +14,7 @@ from clickhouse_byoc.controller.kubernetes.client import (
     ACCESS_REQUEST,
     BACKUP,
     KINDS,
+    PIPE,
     SERVICE,
     WAREHOUSE,
     KubeClient,
@@ -27,7 +28,7 @@ from clickhouse_byoc.controller.kubernetes.indexes import terms_of
 from clickhouse_byoc.object_cache.informer import READ_TIMEOUT, ChangeListener, Informer, Scope
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore, Term
 
-DATA_KINDS = (WAREHOUSE, SERVICE, BACKUP)
+DATA_KINDS = (WAREHOUSE, SERVICE, BACKUP, PIPE)
 ACCESS_KINDS = (ACCESS_REQUEST, ACCESS_POLICY)
 OWN_KINDS = (*DATA_KINDS, *ACCESS_KINDS)
 CHILD_KINDS = (

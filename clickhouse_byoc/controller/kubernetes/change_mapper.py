@@ -6,6 +6,7 @@ from enum import StrEnum
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.names import (
     ACTIVATE,
+    PIPE_LABEL,
     RECOVER_KEEPER,
     SERVICE_LABEL,
     SLEEP,
@@ -14,12 +15,14 @@ from clickhouse_byoc.contract.names import (
     WAREHOUSE_LABEL,
 )
 from clickhouse_byoc.contract.outline import warehouse_name_of
+from clickhouse_byoc.contract.pipes.objects import service_name_of
 from clickhouse_byoc.contract.stored_spec import stored_fields, stored_spec
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.client import (
     ACCESS_POLICY,
     ACCESS_REQUEST,
     BACKUP,
+    PIPE,
     SERVICE,
     WAREHOUSE,
 )
@@ -34,6 +37,7 @@ class WorkKind(StrEnum):
     SERVICE = "Service"
     BACKUPS = "Backups"
     """Backups of one warehouse. The key is its name, and it may be gone."""
+    PIPE = "Pipe"
     ACCESS = "Access"
     """All requests for access, which are few and share one policy."""
 
@@ -55,6 +59,7 @@ class ChangeMapper:
     """By warehouse, which a service cannot change."""
     warehouses: dict[Key, object] = field(default_factory=dict)
     backups: dict[Key, object] = field(default_factory=dict)
+    pipes: dict[Key, object] = field(default_factory=dict)
 
     def items_for(self, change: Change) -> set[WorkItem]:
         if change.kind == SERVICE:
@@ -63,6 +68,8 @@ class ChangeMapper:
             return self.items_for_warehouse(change.event, change.document)
         if change.kind == BACKUP:
             return self.items_for_backup(change.event, change.document)
+        if change.kind == PIPE:
+            return self.items_for_pipe(change.event, change.document)
         if change.kind in (ACCESS_REQUEST, ACCESS_POLICY):
             return {ALL_ACCESS}
         return items_for_child(change.document) if change.kind in WATCHED_CHILD_KINDS else set()
@@ -104,6 +111,20 @@ class ChangeMapper:
             self.backups[key] = now
         return {WorkItem(WorkKind.BACKUPS, Key(key.namespace, warehouse_name_of(document)))}
 
+    def items_for_pipe(self, event: str | None, document: ReadOnlyDocument) -> set[WorkItem]:
+        """Its service has to know whether it may sleep. A pipe that reads looks at its service
+        every few seconds anyway."""
+        key = key_of(document)
+        now = (user_fields(document), (document.get("status") or {}).get("phase"))
+        if event == "DELETED":
+            self.pipes.pop(key, None)
+        elif self.pipes.get(key) == now:
+            return set()
+        else:
+            self.pipes[key] = now
+        service = Key(key.namespace, service_name_of(document))
+        return {WorkItem(WorkKind.PIPE, key), WorkItem(WorkKind.SERVICE, service)}
+
     def all_items_of(self, namespace: str, warehouse: str) -> set[WorkItem]:
         key = Key(namespace, warehouse)
         services = {WorkItem(WorkKind.SERVICE, each) for each in self.services.get(key, ())}
@@ -111,11 +132,13 @@ class ChangeMapper:
 
 
 def items_for_child(document: ReadOnlyDocument) -> set[WorkItem]:
-    """For a StatefulSet or pod of ours: the service of a replica, or the warehouse of a Keeper
-    member."""
+    """For a StatefulSet or pod of ours: the service of a replica, the warehouse of a Keeper
+    member, or the pipe that it runs."""
     meta = document["metadata"]
     labels = meta.get("labels") or {}
     warehouse, service = labels.get(WAREHOUSE_LABEL), labels.get(SERVICE_LABEL)
+    if pipe := labels.get(PIPE_LABEL):
+        return {WorkItem(WorkKind.PIPE, Key(meta["namespace"], pipe))}
     if service:
         return {WorkItem(WorkKind.SERVICE, Key(meta["namespace"], service))}
     if warehouse:

@@ -7,12 +7,13 @@ from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import API_VERSION, MANAGER
+from clickhouse_byoc.contract.pipes.model import Pipe
 
 MAX_MESSAGE_CHARS = 1000
 
 
 def event_document(
-    subject: Service | Warehouse | Backup,
+    subject: Service | Warehouse | Backup | Pipe,
     reason: str,
     message: str,
     now: datetime,

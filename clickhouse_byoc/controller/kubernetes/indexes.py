@@ -4,12 +4,18 @@ from collections.abc import Iterator
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.outline import warehouse_name_of
+from clickhouse_byoc.contract.pipes.objects import service_name_of
 from clickhouse_byoc.object_cache.object_store import Term
 
 
 def of_warehouse(name: str) -> Term:
     """Services and backups."""
     return ("spec.warehouse", name)
+
+
+def of_service(name: str) -> Term:
+    """Pipes."""
+    return ("spec.service", name)
 
 
 def with_activator_port(port: int) -> Term:
@@ -26,6 +32,8 @@ def terms_of(document: ReadOnlyDocument) -> Iterator[Term]:
     status = document.get("status") or {}
     if warehouse := warehouse_name_of(document):
         yield of_warehouse(warehouse)
+    if service := service_name_of(document):
+        yield of_service(service)
     if (port := (status.get("idle") or {}).get("port")) is not None:
         yield with_activator_port(port)
     if phase := (status.get("restore") or {}).get("phase"):

@@ -43,6 +43,10 @@ class PipeRefusedError(ClusterError):
         self.problem = Problem(reason=reason, message=message)
 
 
+class StepPendingError(ClusterError):
+    """The step has to wait for a moment, which is not worth a report."""
+
+
 class SourceDriver(Protocol):
     """Every method can be repeated, and none waits in a loop. A ClusterError appears in the status
     without the credentials, and the pass is tried again."""

@@ -16,6 +16,7 @@ from clickhouse_byoc.controller.cluster import Cluster, Databases, Key, Login, P
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
 from clickhouse_byoc.controller.last_results import LastResults
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
+from clickhouse_byoc.controller.pipes.tools import PipeTools
 from clickhouse_byoc.controller.reconcile.journal import Journal
 from clickhouse_byoc.controller.reconcile.keeper.reports import HttpKeeperReports, KeeperReports
 from clickhouse_byoc.controller.reconcile.replica_reports import ReplicaReports
@@ -83,6 +84,7 @@ class World:
     keepers: KeeperReports = field(default_factory=HttpKeeperReports)
     recovery: RecoveryTools | None = None
     """None where no Keeper runs."""
+    pipes: PipeTools | None = None
     limits: Limits = field(default_factory=Limits)
     ask: MapFunction = map_sequentially
     wanted_replicas: LastResults[[Deployment, Warehouse | None, Service], WantedReplicas] = field(
@@ -197,6 +199,7 @@ def observe_service(
         service=service,
         warehouse=warehouse,
         secondaries=len(secondaries),
+        pipe_running=bool(world.pipes and world.pipes.objects.keep_awake(service)),
         reported=reported,
         now=now,
     )

@@ -2,13 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+import json
+from collections.abc import Iterator, Mapping
+from contextlib import ExitStack, closing, contextmanager
+from dataclasses import dataclass, field
 from typing import Any
+from urllib.parse import urlencode
 
-from clickhouse_byoc.contract.pipes.model import Column, Pipe
+import httpx
+
+from clickhouse_byoc.contract.credentials import OPERATOR_USER, PASSWORD_KEYS
+from clickhouse_byoc.contract.pipes.model import BucketSource, Column, KafkaSource, Pipe
 from clickhouse_byoc.errors import InvalidRequestError
-from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.cluster import WAREHOUSE, Cluster
+from clickhouse_byoc.operations.services.services import Services
+from clickhouse_byoc.operations.sql.reading import connection_errors
+from clickhouse_byoc.operations.sql.target import Target, client_for, find_target, kept_password
+from clickhouse_byoc.warehouses.pipes import connection, kafka, samples, tables
+from clickhouse_byoc.warehouses.pipes.failures import summary
+
+ATTEMPTS = 3
+"""To read messages. The first may end before the brokers have assigned partitions."""
+NAME_THEM = "Correct the source, or name the columns."
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -18,9 +33,101 @@ class Discovery:
     """The first few, by column, as JSON values."""
 
 
-def discover(cluster: Cluster, draft: Pipe, credentials: Mapping[str, str]) -> Discovery:
-    raise InvalidRequestError("The columns cannot be inferred yet.", "Name them.")
+@dataclass(frozen=True, kw_only=True)
+class Replica:
+    """One replica of the service of a pipe that does not exist yet."""
+
+    client: httpx.Client
+    target: Target
+    external_id: str
+    credentials: Mapping[str, str] = field(repr=False)
+
+    def rows(self, statement: str, settings: tables.Settings | None = None) -> list[dict[str, Any]]:
+        options = {"default_format": "JSONEachRow", "wait_end_of_query": 1, **(settings or {})}
+        answer = self.client.post(
+            f"{self.target.base}?{urlencode(options)}",
+            headers=self.target.headers(),
+            content=statement.encode(),
+        )
+        if not answer.is_success:
+            raise self.refusal(summary(answer.text))
+        return [json.loads(line) for line in answer.text.split("\n") if line]
+
+    def refusal(self, why: str) -> InvalidRequestError:
+        shown = connection.without_credentials(why, self.credentials)
+        return InvalidRequestError(f"The source cannot be read: {shown}", NAME_THEM)
 
 
-def table_columns(cluster: Cluster, namespace: str, draft: Pipe) -> tuple[Column, ...]:
-    return ()
+@contextmanager
+def open_replica(
+    cluster: Cluster, draft: Pipe, credentials: Mapping[str, str]
+) -> Iterator[Replica]:
+    view = Services(cluster=cluster, namespace=draft.namespace).get(draft.service)
+    key = PASSWORD_KEYS[OPERATOR_USER]
+    target = find_target(
+        cluster, view, OPERATOR_USER, lambda: kept_password(cluster, view, key), stay=True
+    )
+    uid = cluster.get(WAREHOUSE, view.warehouse, view.namespace)["metadata"]["uid"]
+    with connection_errors(), closing(client_for(cluster, target)) as client:
+        yield Replica(client=client, target=target, external_id=uid, credentials=credentials)
+
+
+def destination_columns(replica: Replica, draft: Pipe) -> tuple[Column, ...]:
+    """Those of the table if it exists, or else those of the source. A column with a default that
+    the source lacks is left out, so that its default applies."""
+    existing = replica.rows(samples.columns_query(draft))
+    if not existing and not draft.destination.managed:
+        raise InvalidRequestError(f"Table {tables.Names(draft).destination} does not exist.")
+    if not existing:
+        return discover(replica, draft).columns
+    filled = {column for _, column in draft.field_mappings}
+    if any(row["has_default"] and row["name"] not in filled for row in existing):
+        filled |= {each.name for each in discover(replica, draft).columns}
+    chosen = (row for row in existing if not row["has_default"] or row["name"] in filled)
+    return tuple(Column(name=row["name"], type=row["type"]) for row in chosen)
+
+
+def discover(replica: Replica, draft: Pipe) -> Discovery:
+    source, credentials = draft.source, replica.credentials
+    with ExitStack() as afterwards:
+        if isinstance(source, BucketSource):
+            values = connection.bucket_connection(source, credentials, replica.external_id)
+            add_collection(replica, draft, values, afterwards)
+            function, settings = samples.bucket_function(draft), tables.format_settings(source)
+        elif isinstance(source, KafkaSource):
+            sampled = samples.sampled_source(draft, source)
+            values = connection.kafka_connection(draft, sampled, credentials)
+            add_collection(replica, draft, values, afterwards)
+            messages = read_messages(replica, draft, source, afterwards)
+            function = samples.messages_function(source, messages)
+            settings = connection.registry_setting(source, credentials)
+        else:
+            raise InvalidRequestError("A PostgreSQL pipe takes its columns from the source tables.")
+        options = {**samples.INFERENCE, **settings}
+        found = replica.rows(f"DESCRIBE TABLE {function}", options)
+        rows = replica.rows(f"SELECT * FROM {function} LIMIT {samples.MAX_ROWS}", options)  # noqa: S608
+    columns = tuple(Column(name=row["name"], type=" ".join(row["type"].split())) for row in found)
+    return Discovery(columns=columns, rows=tuple(rows))
+
+
+def add_collection(
+    replica: Replica, draft: Pipe, values: Mapping[str, str], afterwards: ExitStack
+) -> None:
+    name = tables.Names(draft).collection()
+    afterwards.callback(replica.rows, connection.drop_collection(name))
+    replica.rows(connection.create_collection(name, values))
+
+
+def read_messages(
+    replica: Replica, draft: Pipe, source: KafkaSource, afterwards: ExitStack
+) -> list[str]:
+    replica.rows(tables.CREATE_DATABASE)
+    afterwards.callback(replica.rows, tables.remove_table(draft, tables.QUEUE))
+    replica.rows(samples.create_sampler(draft))
+    for _ in range(ATTEMPTS):
+        if found := replica.rows(samples.messages_query(draft, source)):
+            return [row["hex"] for row in found]
+        consumers = [kafka.consumer_from(row) for row in replica.rows(kafka.consumers_query(draft))]
+        if trouble := kafka.find_trouble(consumers):
+            raise replica.refusal(trouble.message)
+    raise replica.refusal(f"no message in {', '.join(source.topics)} is valid {source.format}.")

@@ -11,16 +11,21 @@ from datetime import timedelta
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.names import NAMESPACE, PIPE_LABEL
-from clickhouse_byoc.contract.pipes.model import SECRET_PREFIX, Pipe, SourceKind
-from clickhouse_byoc.contract.pipes.objects import pipe_from, source_from
+from clickhouse_byoc.contract.pipes.model import SECRET_PREFIX, BucketSource, Pipe
+from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.contract.pipes.status import PipePhase
 from clickhouse_byoc.contract.stored_spec import stored_spec
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
 from clickhouse_byoc.operations.cluster import PIPE, SECRET, SERVICE, Cluster
 from clickhouse_byoc.operations.existing_objects import existing_object
-from clickhouse_byoc.operations.pipes.discovery import Discovery, discover, table_columns
-from clickhouse_byoc.operations.pipes.rules import check_change, check_new, check_source
+from clickhouse_byoc.operations.pipes.discovery import (
+    Discovery,
+    destination_columns,
+    discover,
+    open_replica,
+)
+from clickhouse_byoc.operations.pipes.rules import check_change, check_new, check_source, check_urls
 from clickhouse_byoc.operations.services.changes import apply_patch, object_document
 from clickhouse_byoc.operations.services.services import new_token
 from clickhouse_byoc.operations.waiting import Progress, no_progress, wait_until
@@ -68,7 +73,7 @@ class Pipes:
         check_new(draft, service)
         check_source(self.cluster, draft.source, new.credentials)
         if not complete:
-            spec = with_columns(spec, self.columns_for(draft, spec, new.credentials))
+            spec = with_columns(spec, self.columns_for(draft, new.credentials))
         document = object_document("Pipe", new.name, self.namespace, spec)
         check_change(None, pipe_from(document))
         document["metadata"]["ownerReferences"] = [owner(service)]
@@ -82,14 +87,13 @@ class Pipes:
 
     def validated(self, name: str, spec: Document) -> Document:
         """As the API server would store it."""
+        check_urls(spec)
         document = object_document("Pipe", name, self.namespace, spec)
         return self.cluster.dry_run().create(PIPE, document)
 
-    def columns_for(
-        self, draft: Pipe, spec: Document, credentials: Mapping[str, str]
-    ) -> list[Document]:
-        found = table_columns(self.cluster, self.namespace, draft)
-        columns = found or self.discover(draft.service, spec["source"], credentials).columns
+    def columns_for(self, draft: Pipe, credentials: Mapping[str, str]) -> list[Document]:
+        with open_replica(self.cluster, draft, credentials) as replica:
+            columns = destination_columns(replica, draft)
         return [{"name": each.name, "type": each.type} for each in columns]
 
     def discover(
@@ -97,19 +101,19 @@ class Pipes:
     ) -> Discovery:
         """Columns and first rows of a bucket or topic, as the service reads them. `source` is as in
         the spec. It creates no pipe, moves no consumer group, and wakes a sleeping service."""
-        if SourceKind.POSTGRES in source:
-            raise InvalidRequestError("A PostgreSQL pipe takes its columns from the source tables.")
         spec = with_columns({"service": service, "source": source}, PLACEHOLDER)
         spec["destination"]["table"] = "unknown"
         draft = pipe_from(self.validated(f"discovery-{secrets.token_hex(4)}", spec))
         check_new(draft, existing_object(self.cluster, SERVICE, service, self.namespace))
-        check_source(self.cluster, source_from(source), credentials or {})
-        return discover(self.cluster, draft, credentials or {})
+        check_source(self.cluster, draft.source, credentials or {})
+        with open_replica(self.cluster, draft, credentials or {}) as replica:
+            return discover(replica, draft)
 
     def update(
         self, name: str, patch: Document, credentials: Mapping[str, str] | None = None
     ) -> Document:
         """`patch` is a merge patch of the spec. Credentials that are not passed stay."""
+        check_urls(patch)
         current = self.document(name)
         before = pipe_from(current)
         after = pipe_from({**current, "spec": apply_patch(stored_spec(current), patch)})
@@ -133,14 +137,15 @@ class Pipes:
         return self.update(name, {"desired": "Stopped"})
 
     def start(self, name: str) -> Document:
-        """Also for a failed pipe."""
+        """Also for a failed pipe. Files that could not be loaded are tried again."""
         pipe = self.get(name)
         if pipe.status.phase is PipePhase.COMPLETED:
             raise InvalidRequestError(
                 f"Pipe {name} has loaded its source, and does not run again.",
                 "Create another pipe for new data.",
             )
-        again = {"restartToken": new_token()} if pipe.status.phase is PipePhase.FAILED else {}
+        failed = pipe.status.phase is PipePhase.FAILED or pipe.status.bad_files
+        again = {"restartToken": new_token()} if failed else {}
         return self.update(name, {"desired": "Running", **again})
 
     def delete(self, name: str) -> None:
@@ -201,6 +206,12 @@ class Pipes:
 def is_settled(pipe: Pipe | None) -> bool:
     """The controller has acted on the last change."""
     return pipe is None or (pipe.is_current and pipe.status.phase not in BUSY_PHASES)
+
+
+def is_done(pipe: Pipe | None) -> bool:
+    """Also, a pipe that loads its files once has ended."""
+    once = pipe and isinstance(pipe.source, BucketSource) and not pipe.source.continuous
+    return is_settled(pipe) and not (pipe and once and pipe.status.phase is PipePhase.RUNNING)
 
 
 def describe(pipe: Pipe) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
@@ -10,6 +11,21 @@ from clickhouse_byoc.contract.pipes.model import Pipe, Source, SourceKind
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.destinations import check_sources
+
+CREDENTIALS_IN_URL = re.compile(r"(?i)://[^/]*@|[?&](X-(Amz|Goog)-)?Signature=")
+
+
+def check_urls(spec: ReadOnlyDocument) -> None:
+    """Before the API server sees them, because its refusal would quote them."""
+    source = spec.get("source") or {}
+    registry = (source.get("kafka") or {}).get("schemaRegistry") or {}
+    for url in ((source.get("bucket") or {}).get("url"), registry.get("url")):
+        if CREDENTIALS_IN_URL.search(url or ""):
+            raise InvalidRequestError(
+                "The URL is signed, or contains a user name or password, which every reader of"
+                " the pipe would see.",
+                "Pass the credentials separately.",
+            )
 
 
 def check_new(pipe: Pipe, service: ReadOnlyDocument) -> None:

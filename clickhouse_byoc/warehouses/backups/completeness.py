@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
+from clickhouse_byoc.contract.pipes.model import COLLECTION_PREFIX, LOCAL_DATABASE
 from clickhouse_byoc.warehouses.backups.statements import among
 from clickhouse_byoc.warehouses.backups.table_statistics import PartName
 from clickhouse_byoc.warehouses.server.config import AUTHENTICATION
@@ -42,10 +43,11 @@ SELECT DISTINCT text FROM (
     FROM system.detached_tables WHERE {among}
     UNION ALL SELECT 'detached parts of ' || database || '.' || table
     FROM system.detached_parts WHERE {among} AND ifNull(reason, '') = ''
-    UNION ALL SELECT 'named collection ' || name FROM system.named_collections WHERE name != {ours}
+    UNION ALL SELECT 'named collection ' || name FROM system.named_collections
+    WHERE name != {ours} AND NOT startsWith(name, '{of_pipes}')
     UNION ALL SELECT 'database ' || name || ' (' || engine || ')' FROM system.databases
     WHERE engine NOT IN ('Replicated', 'Atomic', 'Ordinary', 'Overlay')
-        AND lower(name) != 'information_schema'
+        AND lower(name) NOT IN ('information_schema', '{local}')
     UNION ALL SELECT 'the rows of ' || database || '.' || name || ', which a refresh computes'
     FROM system.tables WHERE {among} AND engine = 'MaterializedView'
         AND (database, name) IN (SELECT database, view FROM system.view_refreshes)
@@ -135,7 +137,12 @@ def unsaved_data(databases: Iterable[str]) -> str:
 
 
 def unsaved_objects(databases: Iterable[str]) -> str:
-    return UNQUERIED.format(among=among(databases), ours=literal(AUTHENTICATION))
+    return UNQUERIED.format(
+        among=among(databases),
+        ours=literal(AUTHENTICATION),
+        of_pipes=COLLECTION_PREFIX,
+        local=LOCAL_DATABASE,
+    )
 
 
 def describe_unapplied(table: str) -> str:

@@ -5,6 +5,7 @@ import re
 from collections.abc import Sequence
 from datetime import datetime
 
+from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE
 from clickhouse_byoc.contract.ports import TCP_PORT
 from clickhouse_byoc.warehouses.server.parts import part_from
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
@@ -45,10 +46,10 @@ JOIN (SELECT database, table, arraySort(groupArray((name, type))) AS columns FRO
 WHERE NOT startsWith(r.database, '{SCRATCH}')
 """
 
-OTHER_TABLES = """
+OTHER_TABLES = f"""
 SELECT database, name, engine, if(engine = 'KeeperMap', create_table_query, '') AS definition
 FROM system.tables
-WHERE database NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA')
+WHERE database NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA', '{LOCAL_DATABASE}')
     AND (engine IN ('KeeperMap', 'S3Queue', 'AzureQueue', 'Memory', 'Buffer')
         OR engine = 'Kafka' AND engine_full LIKE '%kafka_keeper_path%')
 """

@@ -15,7 +15,7 @@ from clickhouse_byoc.warehouses.lifecycle.phases import Phase, running_phase
 from clickhouse_byoc.warehouses.lifecycle.steps import act, halt, wait
 
 AT_ONCE = timedelta(0)
-FOR_GOOD = frozenset({Awake.IDLING_OFF, Awake.PRIMARY_OF_SECONDARIES})
+FOR_GOOD = frozenset({Awake.IDLING_OFF, Awake.PRIMARY_OF_SECONDARIES, Awake.PIPE_RUNNING})
 """Reasons for which a sleeping service wakes without a request."""
 TEMPORARY = frozenset(
     {Awake.OPERATION_IN_FLIGHT, Awake.BACKUP_RUNNING, Awake.QUERIES_RUNNING, Awake.UNKNOWN}

@@ -1,10 +1,11 @@
 """SQL that lists what users have made on one replica."""
 
+from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE
 from clickhouse_byoc.warehouses.server.statements import FOR_BROKEN_TABLES, identifier, literal
 
 DATABASES = f"""
 SELECT name, engine, toString(uuid) AS uuid FROM system.databases
-WHERE name NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA')
+WHERE name NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA', '{LOCAL_DATABASE}')
     AND NOT ({FOR_BROKEN_TABLES})
 FORMAT JSONEachRow
 """  # noqa: S608 - all names are constants
@@ -13,7 +14,8 @@ FORMAT JSONEachRow
 WITH_OWN_TABLES = f"""
 database IN (SELECT name FROM system.databases
     WHERE engine IN ('Replicated', 'Atomic', 'Ordinary', 'Memory', 'Lazy')
-        AND name NOT IN ('information_schema', 'INFORMATION_SCHEMA') AND NOT ({FOR_BROKEN_TABLES}))
+        AND name NOT IN ('information_schema', 'INFORMATION_SCHEMA', '{LOCAL_DATABASE}')
+        AND NOT ({FOR_BROKEN_TABLES}))
 """  # noqa: S608 - all names are constants
 
 # Users can create tables in `system`. The server's own tables with data are its logs.

@@ -4,6 +4,7 @@ import re
 import uuid
 
 from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE
 from clickhouse_byoc.warehouses.server.config import AUTHENTICATION, SHARD
 
 DEFAULT_DATABASE = "default"
@@ -61,7 +62,7 @@ FROM system.tables AS tables
 WHERE database IN (SELECT name FROM system.databases
         WHERE engine IN ('Replicated', 'Atomic', 'Ordinary', 'Memory', 'Lazy')
             AND name NOT IN ('system', 'information_schema', 'INFORMATION_SCHEMA')
-            AND NOT ({FOR_BROKEN_TABLES}))
+            AND name != '{LOCAL_DATABASE}' AND NOT ({FOR_BROKEN_TABLES}))
     AND NOT is_temporary AND NOT startsWith(tables.name, '.')
 """  # noqa: S608 - all names are constants
 LOCAL_OBJECTS = f"{OBJECTS} AND is_local"

@@ -3,10 +3,11 @@
 Every rule names its target. Otherwise it could not fire when the target is gone.
 """
 
+from clickhouse_byoc.components.kubernetes.monitoring.pipe_alerts import PIPE_ALERTS
 from clickhouse_byoc.components.kubernetes.monitoring.platform_alerts import (
     NODE_ALERTS,
     PLATFORM_ALERTS,
 )
 from clickhouse_byoc.components.kubernetes.monitoring.service_alerts import SERVICE_ALERTS
 
-ALERTS = (*SERVICE_ALERTS, *NODE_ALERTS, *PLATFORM_ALERTS)
+ALERTS = (*SERVICE_ALERTS, *PIPE_ALERTS, *NODE_ALERTS, *PLATFORM_ALERTS)

@@ -20,6 +20,7 @@ from clickhouse_byoc.controller.backups.metrics import BackupMetrics
 from clickhouse_byoc.controller.collection.metrics import StorageMetrics
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
 from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
+from clickhouse_byoc.controller.pipes.metrics import PipeMetrics
 from clickhouse_byoc.controller.query_durations import QueryDurations
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics
 from clickhouse_byoc.ingress.metrics import Metrics as IngressMetrics
@@ -130,6 +131,7 @@ def our_series() -> Iterator[str]:
     for metric in (*registry.collect(), *watches.collect()):
         yield metric.name + SUFFIXES.get(metric.type, "")
     yield from (gauge.name for gauge in StorageMetrics(MemoryKube(), "").collect())
+    yield from (gauge.name for gauge in PipeMetrics(MemoryKube(), "").collect())
     for kind in CUSTOM_KINDS:
         for name in ("phase", *(gauge.name for gauge in kind.gauges)):
             yield f"byoc_{kind.kind.lower()}_{name}"

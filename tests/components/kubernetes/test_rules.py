@@ -233,6 +233,22 @@ CASES = {
         firing={},
         watched=("BackupFails",),
     ),
+    "pipes that have failed, wait, lag or reject data": Case(
+        series={
+            'byoc_pipe_phase{pipe="a",phase="Failed"}': "1x99",
+            'byoc_pipe_phase{pipe="b",phase="Degraded"}': "1x99",
+            'byoc_pipe_phase{pipe="c",phase="Running"}': "1x99",
+            'byoc_pipe_lag_seconds{pipe="b"}': "1801x99",
+            'byoc_pipe_lag_messages{pipe="c"}': "31001x99",
+            'byoc_pipe_lag_messages{pipe="d"}': "31000x99",
+            'byoc_pipe_rows_per_minute{pipe="c"}': "1000x99",
+            'byoc_pipe_rows_per_minute{pipe="d"}': "1000x99",
+            'byoc_pipe_bad_records{pipe="c"}': "1x99",
+            'byoc_pipe_files_failed{pipe="b"}': "0x99",
+        },
+        at="16m",
+        firing={"PipeFailed": 1, "PipeNotLoading": 1, "PipeBehind": 2, "PipeRejectsData": 1},
+    ),
     "objects that the bucket has lost": Case(
         series={
             'byoc_warehouse_missing_objects{warehouse="shop"}': "2x60",

@@ -14,7 +14,7 @@ SQL = re.compile(
     r"^\s*(SYSTEM |ALTER [^;]*?)?(DROP|TRUNCATE|DETACH|DELETE|KILL|UNFREEZE|EXCHANGE|CLEAR) "
     r"|\b(OR REPLACE|(REPLACE|MOVE) PARTITION|DAY DELETE)\b"
 )
-CALL = re.compile(r"delete|delete_(objects?|blobs?|children)|erase|rmtree|unlink")
+CALL = re.compile(r"delete|delete_(objects?|blobs?|children|tree)|erase|rmtree|unlink")
 ADVICE = "way_out"
 """The argument for statements that are only shown to users."""
 

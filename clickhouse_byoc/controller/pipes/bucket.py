@@ -1,0 +1,167 @@
+"""Drives a pipe from a bucket. Its position is the list of loaded files in Keeper.
+
+A replica locks the files that it reads, and a killed one leaves its locks behind. So whenever the
+replicas change, all queues stop, the locks are removed, and the queues start again.
+"""
+
+import hashlib
+from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager, suppress
+from dataclasses import dataclass, field, replace
+from datetime import timedelta
+from functools import partial
+from operator import attrgetter
+
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.pipes.model import BucketSource, Pipe
+from clickhouse_byoc.contract.pipes.status import MAX_BAD_FILES, Figures
+from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql
+from clickhouse_byoc.controller.cluster import Peer
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession
+from clickhouse_byoc.controller.pipes.queue_tables import QueueTables
+from clickhouse_byoc.controller.pipes.recent import Recent
+from clickhouse_byoc.controller.pipes.source import PipeRefusedError, Site
+from clickhouse_byoc.warehouses.pipes import files, tables
+from clickhouse_byoc.warehouses.pipes.connection import bucket_connection
+from clickhouse_byoc.warehouses.pipes.decision import FIGURES_INTERVAL
+from clickhouse_byoc.warehouses.pipes.failures import find_failure, is_insert_error, summary
+from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
+
+LISTING_INTERVAL, LISTING_INTERVAL_ONCE = timedelta(seconds=30), timedelta(seconds=1)
+TRACKED = "tracked"
+"""A note: Keeper has had the list of loaded files."""
+FRESH_S = 30
+
+
+@dataclass(frozen=True, kw_only=True)
+class BucketDriver:
+    sql: Sql
+    slow_sql: Sql
+    """Waits for a listing."""
+    keeper: Callable[[Warehouse], AbstractContextManager[KeeperSession]]
+    listed: Recent[files.Files | Problem] = field(default_factory=Recent)
+    written: Recent[int] = field(default_factory=Recent)
+
+    def observe(self, site: Site) -> Reading:
+        queues, pipe = QueueTables(sql=self.sql, site=site), site.pipe
+        readers = queues.current(mark_of(queues)) if any(queues.present.values()) else []
+        if not readers:
+            before = pipe.status.figures
+            kept = Figures(files_loaded=before.files_loaded, files_failed=before.files_failed)
+            return Reading(halted=queues.halted, figures=kept)
+        query = files.errors_query(pipe, site.now)
+        rows = [row for peer in readers for row in queues.logged(peer, query)]
+        errors = sorted(((row["age_s"], row["message"]) for row in rows), reverse=True)
+        failing = [text for age_s, text in errors if age_s <= FRESH_S and is_insert_error(text)]
+        measure = partial(queues.rows_per_minute, tables.FEED, readers)
+        written = self.written.of(pipe.uid, queues.digest, site.now, FIGURES_INTERVAL, measure)
+        reading = Reading(
+            in_place=queues.are_in_place(mark_of(queues)),
+            failure=find_failure([text for _, text in errors]),
+            trouble=Problem(reason="InsertFailing", message=summary(failing[-1]))
+            if failing
+            else None,
+            figures=Figures(replicas=len(readers), rows_per_minute=written),
+            notes={TRACKED: "true"},
+        )
+        interval = LISTING_INTERVAL if source_of(pipe).continuous else LISTING_INTERVAL_ONCE
+        listing = partial(self.list_files, queues, readers)
+        found = self.listed.of(pipe.uid, queues.digest, site.now, interval, listing)
+        if isinstance(found, Problem):
+            return replace(reading, trouble=found)
+        return files.with_files(reading, found, source_of(pipe))
+
+    def list_files(self, queues: QueueTables, readers: Sequence[Peer]) -> files.Files | Problem:
+        pipe, warehouse = queues.site.pipe, queues.site.warehouse
+        assert warehouse is not None  # it has replicas
+        with self.keeper(warehouse) as keeper:
+            progress = read_progress(keeper, pipe)
+        query = files.listing_query(pipe, queues.digest, progress)
+        try:
+            [listing] = self.slow_sql.rows(queues.login, readers[0].address, query)
+        except RejectedError as error:
+            return Problem(reason="SourceUnreachable", message=summary(str(error)))
+        return files.count_files(listing, progress)
+
+    def start(self, site: Site) -> None:
+        queues, pipe = QueueTables(sql=self.sql, site=site), site.pipe
+        assert site.warehouse is not None
+        for peer in queues.present:
+            queues.clear(peer)
+        connection = bucket_connection(source_of(pipe), site.credentials, site.warehouse.uid)
+        queues.prepare(connection, tables.managed_tables(pipe))
+        with self.keeper(site.warehouse) as keeper:
+            require_progress(keeper, pipe)
+            if not queues.silent:
+                release_files(keeper, pipe)
+        keep = queues.names.collection(queues.digest)
+        statements = tables.bucket_tables(pipe, source_of(pipe), queues.digest, mark_of(queues))
+        for peer in site.serving:
+            if peer in queues.present:
+                queues.create(peer, statements)
+        with suppress(RejectedError):  # at the latest with the pipe
+            queues.drop_collections(queues.answering_replica(), keep=keep)
+
+    def halt(self, site: Site) -> None:
+        QueueTables(sql=self.sql, site=site).halt()
+
+    def remove(self, site: Site) -> bool:
+        self.listed.forget(site.pipe.uid)
+        self.written.forget(site.pipe.uid)
+        if not QueueTables(sql=self.sql, site=site).remove_collections():
+            return False
+        if site.warehouse is not None and not site.warehouse.deleting:
+            with self.keeper(site.warehouse) as keeper:
+                keeper.delete_tree(tables.Names(site.pipe).keeper_folder)
+        return True
+
+
+def source_of(pipe: Pipe) -> BucketSource:
+    assert isinstance(pipe.source, BucketSource)
+    return pipe.source
+
+
+def mark_of(queues: QueueTables) -> str:
+    """Changes with the definition, and with the replicas that could hold locks."""
+    serving = sorted(peer.rid for peer in queues.present if peer in queues.site.serving)
+    replicas = hashlib.sha256(repr((serving, sorted(queues.silent))).encode()).hexdigest()
+    return f"{queues.digest} {replicas[:8]}"
+
+
+def read_progress(keeper: KeeperSession, pipe: Pipe) -> files.Progress:
+    root = tables.Names(pipe).keeper_path
+    # The node of a file that will be tried again has a suffix.
+    failed = [name for name in keeper.children(f"{root}/failed") if name.isdigit()]
+    nodes = keeper.get_all([f"{root}/failed/{name}" for name in failed[:MAX_BAD_FILES]])
+    bad = sorted((files.bad_file_from(node.data) for node in nodes if node), key=attrgetter("path"))
+    progress = files.Progress(failed=failed, bad=tuple(bad))
+    if source_of(pipe).ordered:
+        paths = [f"{root}/buckets/{number}/processed" for number in range(tables.NAME_BUCKETS)]
+        keys = [files.key_in(node.data) if node else "" for node in keeper.get_all(paths)]
+        return replace(progress, last_keys=keys)
+    folder = keeper.get(f"{root}/processed")
+    count = folder.children if folder else 0
+    loaded = keeper.children(f"{root}/processed") if count <= files.MAX_COMPARED_FILES else ()
+    return replace(progress, loaded=loaded, loaded_count=count)
+
+
+def require_progress(keeper: KeeperSession, pipe: Pipe) -> None:
+    if TRACKED in pipe.status.notes and keeper.get(tables.Names(pipe).keeper_path) is None:
+        raise PipeRefusedError(
+            "ProgressLost",
+            "Keeper no longer has the list of loaded files, so every file would be loaded again."
+            " Replace this pipe with one whose URL or startAfter covers only new files",
+        )
+
+
+def release_files(keeper: KeeperSession, pipe: Pipe) -> None:
+    """No queue may run. Bad files are tried again once for each request of a user."""
+    names = tables.Names(pipe)
+    keeper.delete_children(f"{names.keeper_path}/processing")
+    for bucket in keeper.children(f"{names.keeper_path}/buckets"):
+        keeper.delete_tree(f"{names.keeper_path}/buckets/{bucket}/lock")
+    restarted, token = f"{names.keeper_folder}/restarted", pipe.restart_token.encode()
+    last = keeper.get(restarted)
+    if last is None or last.data != token:
+        keeper.delete_children(f"{names.keeper_path}/failed")
+        keeper.put(restarted, token)

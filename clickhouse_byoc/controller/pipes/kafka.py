@@ -1,0 +1,84 @@
+"""Drives a pipe from Kafka. Its position is the offsets of its consumer group."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
+
+from clickhouse_byoc.contract.destinations import DestinationError, Resolver, check_advertised
+from clickhouse_byoc.contract.pipes.model import KafkaSource
+from clickhouse_byoc.contract.pipes.status import Figures
+from clickhouse_byoc.controller.clickhouse.sql_client import Sql
+from clickhouse_byoc.controller.cluster import Peer
+from clickhouse_byoc.controller.pipes.queue_tables import QueueTables
+from clickhouse_byoc.controller.pipes.recent import Recent
+from clickhouse_byoc.controller.pipes.source import Site
+from clickhouse_byoc.warehouses.pipes import kafka, tables
+from clickhouse_byoc.warehouses.pipes.connection import kafka_connection
+from clickhouse_byoc.warehouses.pipes.decision import FIGURES_INTERVAL
+from clickhouse_byoc.warehouses.pipes.failures import find_failure
+from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
+
+
+@dataclass(frozen=True, kw_only=True)
+class KafkaDriver:
+    sql: Sql
+    resolve: Resolver
+    written: Recent[Figures] = field(default_factory=Recent)
+
+    def observe(self, site: Site) -> Reading:
+        queues, pipe = QueueTables(sql=self.sql, site=site), site.pipe
+        readers = queues.current(queues.digest) if any(queues.present.values()) else []
+        if not readers:
+            return Reading(halted=queues.halted)
+        query = kafka.consumers_query(pipe)
+        consumers = [kafka.consumer_from(row) for r in readers for row in queues.rows(r, query)]
+        measure = partial(written_figures, queues, readers)
+        written = self.written.of(pipe.uid, queues.digest, site.now, FIGURES_INTERVAL, measure)
+        return Reading(
+            in_place=queues.are_in_place(queues.digest),
+            starting=None if any(each.partitions for each in consumers) else kafka.JOINING,
+            trouble=self.find_trouble(site, consumers),
+            failure=find_failure([text for _, text in kafka.errors_of(consumers)]),
+            figures=replace(
+                written, replicas=len(readers), lag_messages=kafka.total_lag(consumers)
+            ),
+        )
+
+    def find_trouble(self, site: Site, consumers: Sequence[kafka.Consumer]) -> Problem | None:
+        errors = "\n".join(text for _, text in kafka.errors_of(consumers))
+        try:
+            check_advertised(site.deployment.destinations, errors, self.resolve)
+        except DestinationError as error:
+            return Problem(reason="DestinationRefused", message=f"{error.problem} {error.remedy}")
+        return kafka.find_trouble(consumers)
+
+    def start(self, site: Site) -> None:
+        queues, pipe = QueueTables(sql=self.sql, site=site), site.pipe
+        assert isinstance(pipe.source, KafkaSource)
+        current = queues.current(queues.digest)
+        others = [peer for peer in queues.present if peer not in current]
+        for peer in others:
+            queues.clear(peer)
+        shared = tables.managed_tables(pipe)
+        shared[pipe.destination.error_table] = tables.create_error_table(pipe)
+        queues.prepare(kafka_connection(pipe, pipe.source, site.credentials), shared)
+        keep = queues.names.collection(queues.digest)
+        queues.drop_collections(queues.answering_replica(), keep=keep)
+        for peer in others:
+            if peer in site.serving:
+                queues.create(peer, tables.kafka_tables(pipe, queues.digest))
+
+    def halt(self, site: Site) -> None:
+        QueueTables(sql=self.sql, site=site).halt()
+
+    def remove(self, site: Site) -> bool:
+        self.written.forget(site.pipe.uid)
+        return QueueTables(sql=self.sql, site=site).remove_collections()
+
+
+def written_figures(queues: QueueTables, readers: Sequence[Peer]) -> Figures:
+    bad = queues.logged(readers[0], kafka.bad_records_query(queues.site.pipe))
+    return Figures(
+        rows_per_minute=queues.rows_per_minute(tables.ROWS, readers),
+        bad_records=bad[0]["records"] if bad else None,
+    )

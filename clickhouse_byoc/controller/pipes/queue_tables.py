@@ -1,0 +1,161 @@
+"""Creates and removes the tables of a bucket or Kafka pipe on the replicas of its service."""
+
+import hashlib
+import hmac
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.controller.pipes.source import PipeRefusedError, Site, StepPendingError
+from clickhouse_byoc.warehouses.pipes import surveys, tables
+from clickhouse_byoc.warehouses.pipes.connection import create_collection, drop_collection
+from clickhouse_byoc.warehouses.pipes.failures import is_passing, summary
+
+Present = Mapping[str, str]
+"""The parts that a replica has, with their comments."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class QueueTables:
+    """For one pass."""
+
+    sql: Sql
+    site: Site
+    silent: dict[str, SqlError] = field(default_factory=dict)
+    """By replica: why it is not known what it has."""
+
+    @property
+    def names(self) -> tables.Names:
+        return tables.Names(self.site.pipe)
+
+    @property
+    def login(self) -> Login:
+        if self.site.login is None:
+            raise ClusterError("the password of the warehouse is not known yet")
+        return self.site.login
+
+    @cached_property
+    def digest(self) -> str:
+        """Of all that defines the tables. Users can read it, so it must not help to guess."""
+        pipe = self.site.pipe
+        parts = (pipe.source, pipe.destination.columns, pipe.field_mappings, pipe.settings)
+        text = repr((parts, pipe.restart_token, sorted(self.site.credentials.items())))
+        key = self.login.password.encode()
+        return hmac.new(key, text.encode(), hashlib.sha256).hexdigest()[:10]
+
+    @cached_property
+    def present(self) -> dict[Peer, Present]:
+        """Of the replicas that answer."""
+        found: dict[Peer, Present] = {}
+        for peer in (*self.site.serving, *self.site.standing_by):
+            try:
+                rows = self.rows(peer, surveys.parts_query(self.site.pipe))
+            except SqlError as error:
+                # A server that does not run has lost its tables.
+                if not isinstance(error.__cause__, ConnectionRefusedError):
+                    self.silent[peer.rid] = error
+            else:
+                found[peer] = {row["part"]: row["comment"] for row in rows}
+        return found
+
+    @property
+    def halted(self) -> bool:
+        return not any(self.present.values()) and not self.silent
+
+    def current(self, mark: str) -> list[Peer]:
+        """Serving replicas that read with the queue of this mark."""
+        return [
+            peer
+            for peer, parts in self.present.items()
+            if peer in self.site.serving
+            and tables.FEED in parts
+            and parts.get(tables.QUEUE) == mark
+        ]
+
+    def are_in_place(self, mark: str) -> bool:
+        current = self.current(mark)
+        wanted = [
+            peer for peer, parts in self.present.items() if parts or peer in self.site.serving
+        ]
+        return bool(current) and wanted == current
+
+    def prepare(self, connection: Mapping[str, str], shared: Mapping[str, str]) -> None:
+        """Creates the collection, and those tables of `shared` that the warehouse lacks."""
+        pipe, first = self.site.pipe, self.answering_replica()
+        existing = {row["name"] for row in self.rows(first, surveys.destination_query(pipe))}
+        for name, statement in shared.items():
+            if name not in existing:
+                self.define(first, statement)
+        if pipe.destination.table not in {*existing, *shared}:
+            raise PipeRefusedError("NoTable", f"table {self.names.destination} does not exist")
+        name = self.names.collection(self.digest)
+        if name not in self.collections(first):
+            self.define(first, create_collection(name, connection))
+
+    def answering_replica(self) -> Peer:
+        found = next((peer for peer in self.site.serving if peer in self.present), None)
+        if found is None:
+            raise ClusterError(f"no replica of {self.site.pipe.service} answers")
+        return found
+
+    def create(self, peer: Peer, statements: Sequence[str]) -> None:
+        self.sql.run(self.login, peer.address, surveys.sync_destination(self.site.pipe))
+        if self.names.collection(self.digest) not in self.collections(peer):
+            raise StepPendingError(f"replica {peer.rid} has not received the credentials yet")
+        for statement in (tables.CREATE_DATABASE, *statements):
+            self.define(peer, statement)
+
+    def clear(self, peer: Peer) -> None:
+        for part in tables.PARTS:
+            if part in self.present[peer]:
+                self.sql.run(self.login, peer.address, tables.remove_table(self.site.pipe, part))
+        self.present[peer] = {}
+
+    def halt(self) -> None:
+        """Raises SqlError unless it is certain that no replica reads."""
+        for peer in self.present:
+            self.clear(peer)
+        for error in self.silent.values():
+            raise error
+
+    def drop_collections(self, peer: Peer, *, keep: str = "") -> None:
+        for name in self.collections(peer) - {keep}:
+            self.sql.run(self.login, peer.address, drop_collection(name))
+
+    def remove_collections(self) -> bool:
+        """False if the warehouse stays, and has no replica to do it."""
+        if self.site.warehouse is None or self.site.warehouse.deleting:
+            return True
+        for peer in self.site.writers[:1]:
+            self.drop_collections(peer)
+        return bool(self.site.writers)
+
+    def collections(self, peer: Peer) -> set[str]:
+        return {row["name"] for row in self.rows(peer, surveys.collections_query(self.site.pipe))}
+
+    def rows_per_minute(self, view: str, peers: Sequence[Peer]) -> int:
+        query = surveys.rows_query(self.site.pipe, view)
+        return sum(row["rows"] for peer in peers for row in self.logged(peer, query))
+
+    def logged(self, peer: Peer, query: str) -> list[Row]:
+        """A server creates the table of a log with its first entry."""
+        try:
+            return self.rows(peer, query)
+        except RejectedError as error:
+            if "UNKNOWN_TABLE" not in str(error):
+                raise
+            return []
+
+    def rows(self, peer: Peer, query: str) -> list[Row]:
+        return self.sql.rows(self.login, peer.address, query)
+
+    def define(self, peer: Peer, statement: str) -> None:
+        try:
+            self.sql.run(self.login, peer.address, statement)
+        except RejectedError as error:
+            if is_passing(str(error)):
+                raise
+            raise PipeRefusedError("DefinitionRefused", summary(str(error))) from error

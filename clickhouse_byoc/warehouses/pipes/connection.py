@@ -1,0 +1,105 @@
+"""How servers connect to a bucket or a broker: a named collection, which Keeper holds encrypted.
+
+Tables name only the collection, so no definition contains a credential.
+"""
+
+from collections.abc import Mapping
+from urllib.parse import quote
+
+from clickhouse_byoc.common.redaction import HIDDEN
+from clickhouse_byoc.contract.pipes.model import (
+    BucketAuthentication,
+    BucketSource,
+    Credential,
+    KafkaAuthentication,
+    KafkaSource,
+    Pipe,
+)
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
+
+STATISTICS_INTERVAL_MS = 3000
+SESSION_TIMEOUT_MS = 20_000
+"""The partitions of a killed replica wait this long for another one."""
+MIN_HIDDEN_CHARS = 4
+NAMES = (Credential.USERNAME, Credential.REGISTRY_USERNAME)
+"""Not secret, and often equal to a word that a message needs, such as the name of a database."""
+
+
+def bucket_connection(
+    source: BucketSource, credentials: Mapping[str, str], external_id: str
+) -> dict[str, str]:
+    """Never leaves the identity open: the server's own can read every warehouse."""
+    identities = {
+        BucketAuthentication.NONE: {"no_sign_request": "1"},
+        BucketAuthentication.KEYS: {key.value: credentials[key] for key in source.credentials},
+        BucketAuthentication.ROLE: {"role_arn": source.role_arn, "external_id": external_id},
+    }
+    files = {"url": source.url, "format": source.format, "compression_method": source.compression}
+    return files | identities[source.authentication]
+
+
+def kafka_connection(
+    pipe: Pipe, source: KafkaSource, credentials: Mapping[str, str]
+) -> dict[str, str]:
+    protocol = "ssl" if source.tls else "plaintext"
+    committed = dict(pipe.settings).get("kafka_read_committed", True)
+    client = {
+        "security_protocol": f"sasl_{protocol}" if source.uses_sasl else protocol,
+        "auto_offset_reset": "earliest" if source.from_beginning else "latest",
+        "isolation_level": "read_committed" if committed else "read_uncommitted",
+        "statistics_interval_ms": str(STATISTICS_INTERVAL_MS),
+        "session_timeout_ms": str(SESSION_TIMEOUT_MS),
+    }
+    if source.ca_certificate:
+        client["ssl_ca_pem"] = source.ca_certificate
+    if source.uses_sasl:
+        client["sasl_mechanism"] = source.authentication.value
+        client["sasl_username"] = credentials[Credential.USERNAME]
+        client["sasl_password"] = credentials[Credential.PASSWORD]
+    if source.authentication is KafkaAuthentication.MUTUAL_TLS:
+        client["ssl_certificate_pem"] = credentials[Credential.CERTIFICATE]
+        client["ssl_key_pem"] = credentials[Credential.PRIVATE_KEY]
+    return {
+        "kafka_broker_list": ",".join(source.brokers),
+        "kafka_topic_list": ",".join(source.topics),
+        "kafka_group_name": source.consumer_group or f"clickpipes-{pipe.uid}",
+        "kafka_format": source.format,
+        **registry_setting(source, credentials),
+        **{f"kafka.{name}": value for name, value in client.items()},
+    }
+
+
+def registry_setting(source: KafkaSource, credentials: Mapping[str, str]) -> dict[str, str]:
+    url = source.registry_url
+    if source.registry_login:
+        keys = (Credential.REGISTRY_USERNAME, Credential.REGISTRY_PASSWORD)
+        login = ":".join(quote(credentials[key], safe="") for key in keys)
+        url = url.replace("://", f"://{login}@", 1)
+    return {"format_avro_schema_registry_url": url} if url else {}
+
+
+def create_collection(name: str, values: Mapping[str, str]) -> str:
+    """A query cannot send the credentials to another address. A listing has its own format."""
+    pairs = (
+        f"{identifier(key)} = {literal(text)} {'' if key == 'format' else 'NOT '}OVERRIDABLE"
+        for key, text in values.items()
+    )
+    return f"CREATE NAMED COLLECTION IF NOT EXISTS {identifier(name)} AS {', '.join(pairs)}"
+
+
+def drop_collection(name: str) -> str:
+    return f"DROP NAMED COLLECTION IF EXISTS {identifier(name)}"
+
+
+def without_credentials(text: str, credentials: Mapping[str, str]) -> str:
+    """Servers and brokers quote what they were sent."""
+    values = [value for key, value in credentials.items() if key not in NAMES]
+    forms = {
+        form
+        for value in values
+        for form in (literal(value)[1:-1], quote(value, safe=""), *value.splitlines())
+        if len(form) >= MIN_HIDDEN_CHARS
+    }
+    for form in sorted(forms, key=len, reverse=True):
+        text = text.replace(form, HIDDEN)
+    return text

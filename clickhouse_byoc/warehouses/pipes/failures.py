@@ -1,0 +1,74 @@
+"""Tell errors that pass from those that must stop a pipe.
+
+An insert is not atomic across views. If one fails, the destination may keep the rows, while the
+source delivers them again. That repeats for as long as the view fails.
+"""
+
+import re
+from collections.abc import Sequence
+
+from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE
+from clickhouse_byoc.warehouses.pipes.reading import Problem
+
+MAX_FAILED_INSERTS = 2
+"""The next one stops the pipe."""
+MAX_ERROR_CHARS = 600
+VIEW = re.compile(r"while pushing to view (\S+?)[:.]?(?:\s|$)")
+CODE = re.compile(r"\(([A-Z][A-Z0-9_]{3,})\)")
+INTERRUPTIONS = frozenset(
+    {
+        *("KEEPER_EXCEPTION", "NO_ZOOKEEPER", "TABLE_IS_READ_ONLY", "UNKNOWN_STATUS_OF_INSERT"),
+        *("QUERY_WAS_CANCELLED", "ABORTED", "TABLE_IS_BEING_RESTARTED", "DEADLOCK_AVOIDED"),
+    }
+)
+"""They hit all tables of a replica alike, so no table keeps the rows."""
+PRESSURE = frozenset(
+    {
+        *("TOO_MANY_PARTS", "MEMORY_LIMIT_EXCEEDED", "NOT_ENOUGH_SPACE", "S3_ERROR"),
+        *("TIMEOUT_EXCEEDED", "SOCKET_TIMEOUT", "NETWORK_ERROR", "POCO_EXCEPTION"),
+        *("TOO_MANY_SIMULTANEOUS_QUERIES", "CANNOT_SCHEDULE_TASK", "UNFINISHED"),
+    }
+)
+"""They pass. In a user's view they still multiply rows."""
+
+
+def find_failure(errors: Sequence[str]) -> Problem | None:
+    """`errors` are the recent ones of all replicas, one for each attempt, the newest last."""
+    lasting = [error for error in errors if is_lasting_insert_error(error)]
+    if len(lasting) <= MAX_FAILED_INSERTS:
+        return None
+    if view := users_view(lasting[-1]):
+        advice = f"view {view} fails, and every further attempt could repeat rows"
+        return Problem(reason="ViewFailed", message=f"{advice}: {summary(lasting[-1])}")
+    return Problem(reason="InsertFailed", message=summary(lasting[-1]))
+
+
+def is_lasting_insert_error(error: str) -> bool:
+    if not is_insert_error(error):
+        return False
+    passing = INTERRUPTIONS if users_view(error) else INTERRUPTIONS | PRESSURE
+    return code_of(error) not in passing
+
+
+def is_insert_error(error: str) -> bool:
+    return bool(VIEW.search(error)) or code_of(error) in ("UNKNOWN_TABLE", "UNKNOWN_DATABASE")
+
+
+def is_passing(error: str) -> bool:
+    """For an error of a statement."""
+    return code_of(error) in INTERRUPTIONS | PRESSURE | {"", "AUTHENTICATION_FAILED"}
+
+
+def users_view(error: str) -> str:
+    return next((name for name in VIEW.findall(error) if LOCAL_DATABASE not in name), "")
+
+
+def code_of(error: str) -> str:
+    found = CODE.findall(error.partition("Stack trace")[0])
+    return str(found[-1]) if found else ""
+
+
+def summary(error: str) -> str:
+    """Without the stack trace and the server's framing."""
+    text = re.split(r",? Stack trace| \(version ", error)[0].rpartition("DB::Exception: ")[2]
+    return " ".join(text.split())[:MAX_ERROR_CHARS]

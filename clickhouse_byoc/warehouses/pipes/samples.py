@@ -1,0 +1,66 @@
+"""SQL that infers the columns of a source, and reads its first rows."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from clickhouse_byoc.contract.pipes.model import KafkaSource, Pipe
+from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names, Settings
+from clickhouse_byoc.warehouses.server.statements import identifier, literal
+
+MAX_MESSAGES, MAX_ROWS = 100, 10
+MAX_SAMPLE_BYTES = 100_000
+"""In hexadecimal, they have to fit into one statement."""
+SAMPLE_WAIT_MS = 5000
+INFERENCE: Settings = {
+    "schema_inference_make_columns_nullable": "auto",
+    "schema_inference_use_cache_for_s3": 0,
+    "max_execution_time": 60,
+    "s3_retry_attempts": 2,
+}
+
+
+def bucket_function(pipe: Pipe) -> str:
+    return f"s3({identifier(Names(pipe).collection())})"
+
+
+def sampled_source(pipe: Pipe, source: KafkaSource) -> KafkaSource:
+    """Whole messages, in a consumer group of its own."""
+    group = f"{source.consumer_group or 'clickpipes'}-sample-{pipe.uid[:8]}"
+    return replace(source, format="RawBLOB", consumer_group=group, from_beginning=True)
+
+
+def create_sampler(pipe: Pipe) -> str:
+    return (
+        f"CREATE TABLE {Names(pipe).full(QUEUE)} (message String)"
+        f" ENGINE = Kafka({identifier(Names(pipe).collection())})"
+        f" SETTINGS kafka_max_block_size = {MAX_MESSAGES}, kafka_commit_on_select = 0,"
+        f" kafka_flush_interval_ms = {SAMPLE_WAIT_MS}"
+    )
+
+
+def messages_query(pipe: Pipe, source: KafkaSource) -> str:
+    valid = "isValidJSON(message)" if source.format == "JSONEachRow" else "notEmpty(message)"
+    return (
+        f"SELECT hex(message) AS hex FROM {Names(pipe).full(QUEUE)} WHERE {valid}"  # noqa: S608
+        f" AND length(message) < {MAX_SAMPLE_BYTES}"
+        " SETTINGS stream_like_engine_allow_direct_select = 1"
+    )
+
+
+def messages_function(source: KafkaSource, messages: Sequence[str]) -> str:
+    """Each Avro message has the whole schema, or refers to it."""
+    chosen: list[str] = []
+    for message in messages[: MAX_MESSAGES if source.format == "JSONEachRow" else 1]:
+        if sum(map(len, chosen)) + len(message) <= 2 * MAX_SAMPLE_BYTES:
+            chosen.append(message)
+    return f"format({source.format}, unhex('{'0A'.join(chosen)}'))"
+
+
+def columns_query(pipe: Pipe) -> str:
+    """Those of an existing destination that an insert can fill."""
+    place = pipe.destination
+    return (
+        "SELECT name, type, default_kind != '' AS has_default FROM system.columns"  # noqa: S608
+        f" WHERE database = {literal(place.database)} AND table = {literal(place.table)}"
+        " AND default_kind NOT IN ('MATERIALIZED', 'ALIAS') ORDER BY position"
+    )

@@ -1,0 +1,163 @@
+"""Pipes from an emulated bucket into genuine servers."""
+
+from __future__ import annotations
+
+import gzip
+
+import pytest
+
+from clickhouse_byoc.contract.pipes.objects import pipe_from
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.operations.pipes.discovery import destination_columns
+from clickhouse_byoc.warehouses.pipes.tables import KEEPER_ROOT, Names
+from tests.ingestion.pipes.files import KEYS, Folder
+from tests.ingestion.pipes.lab import Lab
+
+NO_DEDUPLICATION = (
+    "replicated_deduplication_window = 0, replicated_deduplication_window_for_async_inserts = 0"
+)
+
+
+def plain_table(lab: Lab, name: str) -> None:
+    """Shows every file that is read twice."""
+    columns = "(id UInt64, text String) ORDER BY id"
+    lab["a"].query(f"CREATE TABLE {name} {columns} SETTINGS {NO_DEDUPLICATION}")
+
+
+def test_a_bad_file_is_named_and_can_be_loaded_after_its_repair(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="once")
+    folder.add(*(f"{number}.json" for number in range(12)))
+    folder.put("bad.json", '{"id": "seven"}\n')
+    folder.put("empty.json", "")
+    folder.put("empty.json.gz", gzip.compress(b""))
+    plain_table(lab, "once")
+    lab.create("once", folder.source(), KEYS)
+
+    status = lab.reach("once", "Failed", files_loaded=13, files_failed=1)
+    assert (status.reason, [each.path for each in status.bad_files]) == (
+        "BadFiles",
+        ["once/bad.json"],
+    )
+    assert "seven" in status.bad_files[0].error
+    folder.add("bad.json")
+    lab.start("once")
+    assert lab.reach("once", "Completed", files_loaded=14, files_failed=0).bad_files == ()
+    assert lab.counts("once") == (folder.rows, folder.rows)
+    assert "sesame" not in lab.everything_readable()
+
+    uid = lab.pipe("once").uid
+    lab.delete("once")
+    with keeper_session(lab.warehouse.keeper.address) as keeper:
+        assert uid not in keeper.children(KEEPER_ROOT)
+    assert "_byoc_pipe" not in lab["a"].query("SELECT name FROM system.named_collections")
+
+
+@pytest.mark.parametrize("any_order", [False, True], ids=["in order", "in any order"])
+def test_a_continuous_pipe_keeps_its_position(lab: Lab, any_order: bool) -> None:
+    name = f"going{int(any_order)}"
+    folder = Folder(lab=lab, name=name)
+    folder.add("1.json", "2.json")
+    plain_table(lab, name)
+    lab.create(name, folder.source(isContinuous=True, anyOrder=any_order), KEYS)
+    lab.await_ids(name, 20)
+    lab.edit(name, desired="Stopped")
+    lab.reach(name, "Stopped")
+    folder.add("0.json" if any_order else "3.json", "4.json")
+    lab.put_secret(f"pipe-{name}", KEYS | {"secret_access_key": "another-sesame"})
+    lab.start(name)
+    lab.reach(name, "Running", files_loaded=4, files_waiting=0)
+    folder.add("5.json")
+
+    assert lab.await_ids(name, 50) == 50
+    assert lab.local_tables("c") == []
+
+
+@pytest.mark.parametrize("continuous", [False, True], ids=["file locks", "locks of name ranges"])
+def test_files_of_a_killed_replica_arrive_once(lab: Lab, continuous: bool) -> None:
+    name = f"held{int(continuous)}"
+    folder = Folder(lab=lab, name=name)
+    folder.add(*(f"{number:02}.json" for number in range(12)))
+    lab["a"].query(f"CREATE TABLE {name} (id UInt64, text String) ORDER BY id")
+    slow = f"SELECT sleep(if(getMacro('replica') = 'b', 3, 0)) AS n FROM {name}"
+    lab["a"].query(f"CREATE MATERIALIZED VIEW {name}_slow ENGINE = Null AS {slow}")
+    lab.set_pod("a", serving=False)
+    lab.create(name, folder.source(isContinuous=continuous), KEYS)
+    locks = f"{Names(lab.pipe(name)).keeper_path}/processing"
+    with keeper_session(lab.warehouse.keeper.address) as keeper:
+        lab.until(lambda: keeper.children(locks), "b holds files")
+        lab.kill("b")
+        assert keeper.children(locks)
+    lab.set_pod("a")
+    lab["b"].start()  # with the rows that only it has
+    assert lab.await_ids(name, folder.rows) == folder.rows
+
+
+def test_a_failing_view_stops_the_pipe_and_repeats_no_row(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="shown")
+    folder.add("1.json", "2.json")
+    lab["a"].query("CREATE TABLE shown (id UInt64, text String) ORDER BY id")
+    lab["a"].query("CREATE MATERIALIZED VIEW bad ORDER BY n AS SELECT throwIf(id) AS n FROM shown")
+    lab.create("shown", folder.source(), KEYS)
+    status = lab.reach("shown", "Failed")
+    assert "default.bad" in status.message
+    lab["a"].query("DROP TABLE bad")
+    lab.start("shown")
+    lab.reach("shown", "Completed")
+    assert lab.counts("shown") == (20, 20)
+
+
+def test_files_are_not_loaded_again_when_keeper_has_lost_their_list(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="lost")
+    folder.put("0.json", '{"id": 99}\n')
+    folder.add("1.json")
+    lab.create("lost", folder.source(isContinuous=True, startAfter="lost/0.json"), KEYS)
+    lab.reach("lost", "Running")
+    lab.await_ids("lost", 10)
+    lab.edit("lost", desired="Stopped")
+    lab.reach("lost", "Stopped")
+    with keeper_session(lab.warehouse.keeper.address) as keeper:
+        keeper.delete_tree(Names(lab.pipe("lost")).keeper_folder)
+    lab.start("lost")
+    assert lab.reach("lost", "Failed").reason == "ProgressLost"
+
+
+def test_a_source_without_files_says_so(lab: Lab) -> None:
+    source = Folder(lab=lab, name="nothing").source()
+    lab.create("nothing", source, KEYS)
+    elsewhere = source["bucket"]["url"].replace("/data-", "/absent-")
+    lab.create("nowhere", {"bucket": source["bucket"] | {"url": elsewhere}}, KEYS)
+    assert lab.reach("nothing", "Failed").reason == "NoFiles"
+    assert "bucket does not exist" in lab.reach("nowhere", "Degraded").message
+
+
+def test_columns_come_from_the_table_or_the_files(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="typed")
+    source = folder.source(format="CSVWithNames", delimiter=";")
+    spec = {"service": "main", "source": source, "destination": {"table": "typed"}}
+    draft = pipe_from({"metadata": {"name": "draft", "uid": "2"}, "spec": spec})
+
+    def columns() -> dict[str, str]:
+        with lab.replica(KEYS) as replica:
+            return {each.name: each.type for each in destination_columns(replica, draft)}
+
+    with pytest.raises(InvalidRequestError, match="cannot be read"):
+        columns()
+    folder.put("1.csv.gz", gzip.compress(b"id;day;text\n1;2026-01-05;a,b\n"))
+    assert columns() == {"id": "Int64", "day": "Date", "text": "String"}
+    lab["a"].query(
+        "CREATE TABLE typed (id UInt8, text String DEFAULT 'x', file String, n UInt8 DEFAULT 7,"
+        " twice UInt8 MATERIALIZED 2 * id) ORDER BY id"
+    )
+    assert columns() == {"id": "UInt8", "text": "String", "file": "String"}
+
+    lab.create(
+        "typed",
+        source,
+        KEYS,
+        destination={"columns": [{"name": n, "type": t} for n, t in columns().items()]},
+        fieldMappings=[{"sourceField": "_file", "destinationField": "file"}],
+    )
+    lab.reach("typed", "Completed")
+    lab.counts("typed")
+    assert lab["a"].query("SELECT *, twice FROM typed") == "1\ta,b\t1.csv.gz\t7\t2"
