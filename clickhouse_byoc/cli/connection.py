@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.operations.access.requests import AccessRequests
     from clickhouse_byoc.operations.backups.backups import Backups
     from clickhouse_byoc.operations.cluster import Cluster
+    from clickhouse_byoc.operations.pipes.pipes import Pipes
     from clickhouse_byoc.operations.services.services import Services
     from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 
@@ -38,6 +39,12 @@ def backups_of(stack: str | None, namespace: str) -> Backups:
     from clickhouse_byoc.operations.backups.backups import Backups
 
     return Backups(cluster=connect(stack), namespace=namespace)
+
+
+def pipes_of(stack: str | None, namespace: str) -> Pipes:
+    from clickhouse_byoc.operations.pipes.pipes import Pipes
+
+    return Pipes(cluster=connect(stack), namespace=namespace)
 
 
 def access_requests_of(stack: str | None) -> AccessRequests:

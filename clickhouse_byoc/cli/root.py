@@ -106,6 +106,12 @@ COMMANDS = (
         help="Run SQL on a service.",
     ),
     Command(
+        name="pipe",
+        place="clickhouse_byoc.cli.pipes.commands:app",
+        help="Load data from buckets, Kafka and PostgreSQL: create, list, show, stop, start,"
+        " delete.",
+    ),
+    Command(
         name="backup",
         place="clickhouse_byoc.cli.backups.commands:app",
         help="Manage backups: create, list, show, delete, restore, activate, drill.",

@@ -26,6 +26,7 @@ ROUNDS: dict[str, dict[Fault, set[str]]] = {
         faults.overlapping_blocks: {"CompactorHalted"},
         faults.unknown_storage_class: {"VolumeClaimPending"},
         faults.refused_backup: {"BackupFails"},
+        faults.broken_pipes: {"PipeBehind", "PipeFailed", "PipeNotLoading", "PipeRejectsData"},
         faults.starved_replica: {
             "OutOfMemoryKill",
             "PodCrashLooping",
@@ -58,6 +59,7 @@ ROUNDS: dict[str, dict[Fault, set[str]]] = {
 """The faults of a round happen together."""
 BY_CONFIGURATION = {"NotificationsFail", "RuleFailures", "Watchdog"}
 SOONER = {
+    "PipeBehind": ("> 1800", ">= 0"),
     "ReplicationLag": ("> 300", "> 10"),
     "PodCrashLooping": ("> 3", "> 1.5"),
     "ManyParts": ("> 1000", "> 100"),

@@ -1,0 +1,151 @@
+"""Rows a second through a pipe, beside the same load by hand-written SQL; and the time from a
+produced message to a query that sees it.
+
+One server, Keeper, a Kafka broker and an emulated bucket run on this machine. Each time is from the
+request, a Pipe object or the first statement, until the table has all rows.
+"""
+
+from __future__ import annotations
+
+import argparse
+import itertools
+import os
+import random
+import statistics
+import time
+from collections.abc import Callable, Mapping
+from functools import partial
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from clickhouse_byoc.local.clickhouse.engine import ClickHouse, provision
+from tests.control.warehouses.samples import MAIN
+from tests.ingestion.pipes.broker import running_broker
+from tests.ingestion.pipes.files import KEYS, Folder
+from tests.ingestion.pipes.lab import Lab, running_lab
+from tests.ingestion.pipes.topics import Topic
+
+NETWORK = "127.204.69"
+COLUMNS = "(id UInt64, text String)"
+FILES, MESSAGES_PER_INSERT = 20, 500_000
+GOAL = 0.9
+NUMBERS = itertools.count()
+Load = Callable[[str], None]
+"""Starts to fill the table of this name."""
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--messages", type=int, default=3_000_000)
+    parser.add_argument("--rows", type=int, default=40_000_000, help="in the bucket")
+    parser.add_argument("--runs", type=int, default=3)
+    given = parser.parse_args()
+    engine = provision(os.environ, print, ClickHouse(os.environ.get("BYOC_CLICKHOUSE", "auto")))
+    with TemporaryDirectory() as name, running_lab(engine, NETWORK, Path(name), {"a": MAIN}) as lab:
+        compare_bucket(lab, given.rows, given.runs)
+        with running_broker(f"{NETWORK}.200", Path(name)) as broker:
+            topic = Topic(name="load", broker=broker, server=lab["a"])
+            compare_kafka(lab, topic, given.messages, given.runs)
+            measure_delay(lab, Topic(name="single", broker=broker, server=lab["a"]))
+
+
+def compare_bucket(lab: Lab, rows: int, runs: int) -> None:
+    source, each = Folder(lab=lab, name="load").source(), rows // FILES
+    url, login = source["bucket"]["url"], ", ".join(f"'{key}'" for key in KEYS.values())
+    for number in range(FILES):
+        lab["a"].query(
+            f"INSERT INTO FUNCTION s3('{url.replace('*', f'{number}.json.zst')}', {login},"
+            f" 'JSONEachRow') SELECT number AS id, concat('row ', number) AS text"
+            f" FROM numbers({number * each}, {each})"
+        )
+    files = f"('{url}', {login}, 'JSONEachRow')"
+
+    def select(table: str) -> None:
+        lab["a"].query(f"INSERT INTO {table} SELECT * FROM s3{files}")
+
+    engine = f"S3Queue{files} SETTINGS mode = 'unordered'"
+    loads = {
+        "bucket pipe": lambda table: lab.create(table, source, KEYS),
+        "S3Queue and a view": partial(queue_by_hand, lab, engine),
+        "INSERT SELECT FROM s3()": select,
+    }
+    compare(lab, loads, FILES * each, runs)
+
+
+def compare_kafka(lab: Lab, topic: Topic, messages: int, runs: int) -> None:
+    while topic.sent < messages:
+        topic.send(min(MESSAGES_PER_INSERT, messages - topic.sent))
+
+    def by_hand(table: str) -> None:
+        """With the default interval, the last batch would wait for 7.5 seconds."""
+        engine = f"Kafka('{topic.broker.address()}', '{topic.name}', '{table}', 'JSONEachRow')"
+        queue_by_hand(lab, f"{engine} SETTINGS kafka_flush_interval_ms = 1000", table)
+
+    loads = {
+        "Kafka pipe": lambda table: lab.create(table, topic.source()),
+        "Kafka table and a view": by_hand,
+    }
+    compare(lab, loads, messages, runs)
+
+
+def queue_by_hand(lab: Lab, engine: str, table: str) -> None:
+    lab["a"].query(f"CREATE TABLE {table}_queue {COLUMNS} ENGINE = {engine}")
+    lab["a"].query(
+        f"CREATE MATERIALIZED VIEW {table}_view TO {table} AS FROM {table}_queue SELECT *"
+    )
+
+
+def compare(lab: Lab, loads: Mapping[str, Load], rows: int, runs: int) -> None:
+    """The first is the subject."""
+    rates: dict[str, list[float]] = {name: [] for name in loads}
+    for _, (name, load) in itertools.product(range(runs), loads.items()):
+        rates[name].append(rows / time_load(lab, load, rows))
+    subject = statistics.median(next(iter(rates.values())))
+    for name, values in rates.items():
+        median = statistics.median(values)
+        print(
+            f"{name:<26} min {min(values):11,.0f}  median {median:11,.0f}  max {max(values):11,.0f}"
+            f" rows/s; the pipe has {subject / median:.2f} of that (goal: {GOAL})"
+        )
+
+
+def time_load(lab: Lab, load: Load, rows: int) -> float:
+    table = f"load{next(NUMBERS)}"
+    lab["a"].query(f"CREATE TABLE {table} {COLUMNS} ORDER BY id")
+    started_s = time.perf_counter()
+    load(table)
+    await_rows(lab, table, rows, pause_s=0.1)
+    spent_s = time.perf_counter() - started_s
+    for name in lab.pipes():
+        lab.delete(name)
+    for suffix in ("_queue", "_view", ""):
+        lab["a"].query(f"DROP TABLE IF EXISTS {table}{suffix} SYNC")
+    return spent_s
+
+
+def measure_delay(lab: Lab, topic: Topic, messages: int = 30) -> None:
+    topic.send(1)
+    lab.create("single", topic.source())
+    lab.reach("single", "Running")
+    await_rows(lab, "single", 1, pause_s=0.1)
+    delays_s = []
+    for _ in range(messages):
+        time.sleep(random.uniform(0, 2))
+        started_s = time.perf_counter()
+        topic.send(1)
+        await_rows(lab, "single", topic.sent, pause_s=0.02)
+        delays_s.append(time.perf_counter() - started_s)
+    median_s, most_s = statistics.median(delays_s), max(delays_s)
+    print(f"from producing a message to a query: median {median_s:.2f} s, max {most_s:.2f} s")
+
+
+def await_rows(lab: Lab, table: str, rows: int, *, pause_s: float) -> None:
+    deadline_s = time.monotonic() + 600
+    while (found := int(lab["a"].query(f"SELECT count() FROM {table}"))) < rows:
+        assert time.monotonic() < deadline_s, f"{table} has {found} of {rows} rows"
+        time.sleep(pause_s)
+    assert found == rows, f"{table} has {found} rows instead of {rows}"
+
+
+if __name__ == "__main__":
+    main()

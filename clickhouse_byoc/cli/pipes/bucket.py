@@ -1,0 +1,95 @@
+"""`byoc pipe create bucket`."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import typer
+
+from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.cli.options import (
+    TIMEOUT_MINUTES,
+    JsonOption,
+    NamespaceOption,
+    TimeoutOption,
+    WaitOption,
+)
+from clickhouse_byoc.cli.pipes import creation, options
+from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.names import NAMESPACE
+
+
+def bucket(
+    name: options.PipeArgument,
+    service: options.ServiceOption,
+    url: Annotated[
+        str,
+        typer.Option("--url", metavar="URL", help="Files to load, such as s3://logs/2026/*.gz."),
+    ],
+    table: options.TableOption,
+    file_format: Annotated[
+        str,
+        typer.Option("--format", metavar="NAME", help="JSONEachRow, CSVWithNames, Parquet, ..."),
+    ] = "JSONEachRow",
+    delimiter: Annotated[
+        str | None, typer.Option(metavar="CHARACTER", help="Between the fields of CSV.")
+    ] = None,
+    continuous: Annotated[
+        bool, typer.Option("--continuous", help="Keep loading new files, in the order of names.")
+    ] = False,
+    any_order: Annotated[
+        bool, typer.Option("--any-order", help="Also load new files whose names sort earlier.")
+    ] = False,
+    start_after: Annotated[
+        str | None,
+        typer.Option(metavar="KEY", help="With --continuous: skip files up to this one."),
+    ] = None,
+    access_key_id: Annotated[
+        str | None,
+        typer.Option(metavar="ID", help="Its secret comes from BYOC_PIPE_SECRET_ACCESS_KEY."),
+    ] = None,
+    role: Annotated[
+        str | None, typer.Option(metavar="ARN", help="IAM role to assume, instead of a key.")
+    ] = None,
+    database: options.DatabaseOption = "default",
+    columns: options.ColumnsOption = None,
+    mappings: options.MappingsOption = None,
+    order_by: options.OrderByOption = None,
+    stopped: options.StoppedOption = False,
+    dry_run: options.PreviewOption = False,
+    stack: StackOption = None,
+    namespace: NamespaceOption = NAMESPACE,
+    wait: WaitOption = True,
+    timeout: TimeoutOption = TIMEOUT_MINUTES,
+    as_json: JsonOption = False,
+) -> None:
+    """Load files from S3 or Cloud Storage, once or continuously."""
+    from clickhouse_byoc.cli.connection import pipes_of
+
+    if access_key_id and role:
+        raise UsageError("--access-key-id and --role exclude each other.", "Use one of them.")
+    fields = {
+        "url": url,
+        "format": file_format,
+        "delimiter": delimiter,
+        "isContinuous": continuous,
+        "anyOrder": any_order,
+        "startAfter": start_after,
+        "authentication": "IAM_ROLE" if role else "IAM_USER" if access_key_id else "NONE",
+        "iamRole": role,
+    }
+    spec: Document = {
+        "service": service,
+        "desired": "Stopped" if stopped else "Running",
+        "source": {"bucket": creation.without_empty(fields)},
+        **creation.table_spec(database, table, columns, mappings, order_by),
+    }
+    credentials = creation.credentials_for(spec["source"], {"access_key_id": access_key_id})
+    pipes, minutes = pipes_of(stack, namespace), timeout if wait else None
+    if dry_run:
+        creation.preview(pipes, spec, credentials, as_json=as_json)
+    else:
+        creation.create_pipe(
+            pipes, name, spec, credentials, timeout_minutes=minutes, as_json=as_json
+        )
