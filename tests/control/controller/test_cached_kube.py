@@ -11,6 +11,7 @@ from lightkube import Client
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.contract.server_config import ServerConfig
 from clickhouse_byoc.controller.__main__ import now
 from clickhouse_byoc.controller.kubernetes.cached_client import MAX_STALENESS, CachedKube, scopes
@@ -20,9 +21,8 @@ from clickhouse_byoc.controller.kubernetes.client import (
     KubeConflictError,
     KubeError,
 )
+from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.kubernetes.indexes import of_warehouse
-from clickhouse_byoc.controller.kubernetes.own_configs import KubeOwnConfigs
-from clickhouse_byoc.controller.kubernetes.server_passwords import ServerPasswords
 from clickhouse_byoc.controller.kubernetes.watch_metrics import WatchMetrics
 from clickhouse_byoc.object_cache.informer import hang_up
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
@@ -213,7 +213,7 @@ def test_a_secret_is_read_again_when_the_spec_that_names_it_changes(
 ) -> None:
     meta = {"name": "cache-files", "namespace": "clickhouse"}
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": meta}
-    configs = KubeOwnConfigs(cached, ServerPasswords(kube=cached, clock=now))
+    configs = KubernetesCluster(cached, clock=now, server_cloud=lambda _: ServerCloud()).own_configs
     owner = replace(LAKE, server_config=ServerConfig(files_secret="cache-files"))
     try:
         kube.apply(secret | {"stringData": {"a": "1"}})
