@@ -45,6 +45,7 @@ ERROR = {
 
 OWN_FIELDS = (
     *("link", "limit", "nextCursor", "before", "after", "objectName", "lastSeenAt"),
+    "mysqlEnabled",
     *("keepsData", "progress", "restore", "infrastructureId", "serviceName", "duration"),
 )
 """Answers have these in more places than the document: links of invitations, pages of lists,
