@@ -89,12 +89,16 @@ def is_known(name: str | None, known_settings: Collection[str]) -> bool:
 def setting(row: Row) -> str:
     if row["setting_name"] is None:
         return f"PROFILE {literal(row['inherit_profile'])}"
-    # Custom settings are shown as literals, the others as plain text.
-    show = str if row["setting_name"].startswith("SQL_") else literal
+    show = custom_value if row["setting_name"].startswith("SQL_") else literal
     bounds = (("=", row["value"]), ("MIN", row["min"]), ("MAX", row["max"]))
     words = [f"{word} {show(value)}" for word, value in bounds if value is not None]
     writability = row.get("writability") or ("READONLY" if row.get("readonly") else "")
     return " ".join(filter(None, [identifier(row["setting_name"]), *words, writability]))
+
+
+def custom_value(shown: str) -> str:
+    """A custom setting is shown as 'text', or with its type, as in UInt64_1."""
+    return re.sub(r"^(U?Int\d+|Float64|Bool)_", "", shown)
 
 
 def profile(row: Row, settings: str) -> Entity:

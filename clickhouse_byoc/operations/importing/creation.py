@@ -18,7 +18,6 @@ from clickhouse_byoc.warehouses.backups.inactive_objects import (
     create_rewritten,
     without_secrets,
 )
-from clickhouse_byoc.warehouses.backups.isolation import Treatment
 from clickhouse_byoc.warehouses.server.statements import identifier
 
 Step = Callable[[], object]
@@ -50,12 +49,11 @@ class Creator:
             }
         )
         self.create_entities()
-        treatments = {each.definition.key: each.treatment for each in plan.isolated}
+        paused = {each.definition.key for each in plan.isolated}
         steps: dict[str, Step] = {}
         for each in sorted(plan.definitions, key=lambda each: each.kind != "TABLE"):
-            if (treatment := treatments.get(each.key)) is not Treatment.WITHHELD:
-                text = create_rewritten(each) if treatment else create(each)
-                steps[each.name] = partial(self.define, each, [text])
+            text = create_rewritten(each) if each.key in paused else create(each)
+            steps[each.name] = partial(self.define, each, [text])
         self.run_all(steps)
 
     def run_all(self, steps: Mapping[str, Step]) -> set[str]:
@@ -89,17 +87,12 @@ class Creator:
         failed = self.run_all(
             {name: partial(self.session.run, each.creation()) for name, each in entities.items()}
         )
-        failed |= self.run_all(
-            {
-                name: partial(self.run_each, each.restrictions)
-                for name, each in entities.items()
-                if name not in failed
-            }
-        )
-        if failed:
+        made = {name: each for name, each in entities.items() if name not in failed}
+        restrictions = {n: partial(self.run_each, each.restrictions) for n, each in made.items()}
+        if self.run_all(restrictions) or any(entities[name].kind != "user" for name in failed):
             self.failures.append(Note("grants", "none were given, since a restriction is missing"))
-            return
-        self.run_all({name: partial(self.grant, each) for name, each in entities.items()})
+        else:
+            self.run_all({name: partial(self.grant, each) for name, each in made.items()})
 
     def run_each(self, statements: Sequence[str]) -> None:
         for text in statements:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 
@@ -18,7 +17,7 @@ from clickhouse_byoc.operations.importing.survey import Scope, Survey
 from clickhouse_byoc.operations.importing.workspace import records_in
 from clickhouse_byoc.warehouses.backups.definition import Definition
 from clickhouse_byoc.warehouses.backups.inactive_objects import MARK
-from clickhouse_byoc.warehouses.backups.isolation import Isolated, isolate
+from clickhouse_byoc.warehouses.backups.isolation import Isolated, Treatment, isolate
 
 INTERNAL = (".inner", ".tmp")
 HIDDEN = "[HIDDEN]"
@@ -105,12 +104,14 @@ def make_plan(survey: Survey, scope: Scope) -> Plan:
         each.definition for each in ours.catalog.tables.values() if each.key not in converted
     ]
     isolated = isolate([*converted.values(), *present])
+    withheld = {each.definition.key for each in isolated if each.treatment is Treatment.WITHHELD}
+    not_created = withheld | ours.catalog.tables.keys()
     entities = source_entities(survey) if scope.users else []
     return Plan(
         survey=survey,
         databases=sorted(wanted_databases(survey, scope, converted) - set(ours.catalog.databases)),
         functions={n: q for n, q in survey.shards[0].functions.items() if n not in ours.functions},
-        definitions=[each for key, each in converted.items() if key not in ours.catalog.tables],
+        definitions=[each for key, each in converted.items() if key not in not_created],
         originals=chosen,
         isolated=[e for e in isolated if e.definition.key in converted and is_inactive(survey, e)],
         entities=[each for each in entities if is_to_create(survey, each)],
@@ -262,8 +263,9 @@ def schema_notes(
                 "it reads without a password, so it cannot load; create it with USER and PASSWORD",
             )
     for each in tables:
-        if own := Counter(each.states[name] for name in each.partitions)[State.FOREIGN]:
-            yield Note(each.name, f"partitions with rows of their own stay as they are: {own}")
+        if own := sum(each.states[name] is State.FOREIGN for name in each.partitions):
+            share = f"{own} of {len(each.partitions)} partitions"
+            yield Note(each.name, f"the warehouse has rows of its own in {share}, which stay")
         if each.table.merges_rows and len(each.origins) > 1:
             yield Note(each.name, "rows of different shards are merged, so only keys are compared")
         elif columns := uncompared_columns(each.table):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
@@ -238,9 +239,14 @@ def check_connection(shard: Shard, destinations: Sequence[Destination]) -> None:
             "add --no-tls if it has no TLS" if shard.source.tls else "it must be one without TLS"
         )
         raise OperationError(
-            f"The warehouse cannot connect to {shard.address}: {error.problem}",
+            f"The warehouse cannot connect to {shard.address}: {innermost_cause(error)}",
             f"Use the port of the native protocol; {other}. Check routes and firewalls.",
         ) from None
+
+
+def innermost_cause(error: StatementError) -> str:
+    causes = re.findall(r"DB::\w*Exception: ([^\n]*?)(?: \([A-Z_]+\)|$)", error.text, re.MULTILINE)
+    return str(causes[-1]) if causes else error.problem
 
 
 def resolved_addresses(session: Session, host: str) -> list[IPv4Address] | None:

@@ -25,7 +25,8 @@ from clickhouse_byoc.warehouses.server.statements import sync_database
 MIN_VERSION = (22, 8)
 SERVER = """
 SELECT version() AS version, timezone() AS time_zone, toString(serverUUID()) AS id,
-    toUInt8(getSetting('readonly')) AS readonly"""
+    toUInt8(getSetting('readonly')) AS readonly,
+    arrayMap(week -> timezoneOffset(toDateTime(week * 604800)), range(1, 2900)) AS offsets"""
 REPLICAS = """
 SELECT database, table, zookeeper_path, replica_name, mapKeys(replica_is_active) AS replicas
 FROM system.replicas"""
@@ -62,6 +63,8 @@ def matches(key: Key, patterns: Collection[str]) -> bool:
 class Server:
     version: str
     time_zone: str
+    offsets: list[int]
+    """From UTC, in each week up to 2025. A zone can have several names."""
     id: str
     readonly: int
 
@@ -98,8 +101,8 @@ class Survey:
     @property
     def time_zone(self) -> str:
         """Of the source; empty if the warehouse has the same."""
-        zones = [side.server.time_zone for side in (self.shards[0], self.warehouse)]
-        return "" if len({zone.removeprefix("Etc/") for zone in zones}) == 1 else zones[0]
+        theirs = self.shards[0].server
+        return "" if theirs.offsets == self.warehouse.server.offsets else theirs.time_zone
 
 
 def take_survey(shards: Sequence[Shard], workspace: Workspace, scope: Scope) -> Survey:

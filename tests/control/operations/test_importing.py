@@ -161,6 +161,12 @@ def test_a_constraint_of_an_older_server_is_kept() -> None:
     assert setting(row) == "`readonly` = '1' READONLY"
 
 
+@pytest.mark.parametrize(("shown", "written"), [("'a_b'", "'a_b'"), ("UInt64_7", "7")])
+def test_a_custom_setting_keeps_its_type(shown: str, written: str) -> None:
+    row = {"setting_name": "SQL_tenant", "value": shown, "min": None, "max": None}
+    assert setting(row) == f"`SQL_tenant` = {written}"
+
+
 @pytest.mark.parametrize("host", ["a{1..3}", "a|b"])
 def test_an_address_names_one_server(host: str) -> None:
     with pytest.raises(InvalidRequestError, match="not a host name"):

@@ -5,12 +5,13 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
+from ipaddress import IPv4Network
 from pathlib import Path
 from typing import Any
 
 import httpx
 
-from clickhouse_byoc.contract.destinations import Address
+from clickhouse_byoc.contract.destinations import Address, Destination, PortRange
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.operations.importing.partitions import BATCH_BYTES
 from clickhouse_byoc.operations.importing.run import Import, Result, open_import
@@ -30,6 +31,9 @@ from tests.local.clickhouse.processes import (
 from tests.local.clickhouse.product_warehouse import product_warehouse
 
 USER, PASSWORD = "importer", "s3cret-of'the\\source"
+LOOPBACK = Destination(
+    name="sources", networks=(IPv4Network("127.0.0.0/8"),), ports=(PortRange(TCP_PORT, TCP_PORT),)
+)
 Hook = Callable[[str], None]
 
 
@@ -78,7 +82,9 @@ class Site:
             client = httpx.Client(transport=WatchedTransport(before, after), trust_env=False)
             return client, Target(base=base, user="default", password=DEFAULT_PASSWORD)
 
-        return open_import(connect, source or self.source_at(), scope, (), batch_bytes=batch_bytes)
+        return open_import(
+            connect, source or self.source_at(), scope, [LOOPBACK], batch_bytes=batch_bytes
+        )
 
     def run(
         self, database: str, source: Source | None = None, *, activate: bool = False, **watch: Any
@@ -108,9 +114,12 @@ def import_site(engine: Engine, network: str, folder: Path) -> Iterator[Site]:
             + cluster
             + f"<timezone>{time_zone}</timezone>"
         )
+        file, users = write_server(folder / name, more=config), folder / name / "users.xml"
+        every_right = "<show_named_collections_secrets>1</show_named_collections_secrets><access_m"
+        users.write_text(users.read_text().replace("<access_m", every_right))
         return Server(
             program=engine.server,
-            config_file=write_server(folder / name, more=config),
+            config_file=file,
             address=f"{network}.{number}",
             env=SECRETS | {"TZ": time_zone},  # the embedded engine ignores the setting
             rid=name,
@@ -121,7 +130,7 @@ def import_site(engine: Engine, network: str, folder: Path) -> Iterator[Site]:
     )
     shards = "".join(f"<shard>{each}</shard>" for each in hosts)
     cluster = f"<remote_servers><both>{shards}</both></remote_servers>"
-    sources = [shard("first", 7, "UTC"), shard("second", 8, "Asia/Tokyo")]
+    sources = [shard("first", 7, "Zulu"), shard("second", 8, "Asia/Tokyo")]
     with (
         product_warehouse(engine, network, folder, {"a": MAIN, "b": MAIN}) as replicas,
         ended_afterwards(*sources),

@@ -21,6 +21,7 @@ from tests.waiting import wait_for
 
 EVENTS = "CREATE TABLE t (p UInt8, n UInt64) PARTITION BY p ORDER BY n"
 COPY = "INSERT INTO `byoc_import`.`staging_"
+PINNED = "s3_allow_server_credentials_in_user_queries"
 REPLACE = "REPLACE PARTITION"
 
 
@@ -120,6 +121,7 @@ def test_every_kind_of_table_arrives_and_no_view_fires(site: Site) -> None:
     assert_same(site, "SELECT * FROM shop.a_totals")
     assert_same(site, "SELECT uniqMerge(ids) FROM shop.states")
     assert_same(site, "SELECT * FROM shop.names")
+    assert_same(site, "SELECT toTypeName(at) FROM shop.expiring LIMIT 1")
     site.query("OPTIMIZE TABLE shop.expiring FINAL")
     assert site.query("SELECT count() FROM shop.expiring") == "8"
     other = site.replicas[1]
@@ -258,6 +260,17 @@ def test_rows_of_the_warehouse_are_never_replaced(site: Site) -> None:
     assert counts.split() == ["1", "9", "11", "20"]
 
 
+def test_without_its_records_an_import_takes_over_only_equal_partitions(site: Site) -> None:
+    site.fill("forgot", EVENTS, "INSERT INTO t VALUES (0, 1), (1, 1)")
+    site.run("forgot")
+    site.query("TRUNCATE TABLE byoc_import.records")
+    site.fill("forgot", "INSERT INTO t VALUES (1, 2)")
+    assert verdicts(site.run("forgot")) == {"t/1": Verdict.OWN_ROWS}
+    site.fill("forgot", "INSERT INTO t VALUES (0, 2)")
+    assert verdicts(site.run("forgot")) == {"t/1": Verdict.OWN_ROWS}
+    assert site.query("SELECT count() FROM forgot.t WHERE p = 0") == "2"
+
+
 def test_a_wrong_value_is_found_and_copied_again(site: Site) -> None:
     site.fill("wrong", EVENTS, "INSERT INTO t VALUES (0, 1), (1, 2)")
     staging: list[str] = []
@@ -376,13 +389,23 @@ def test_users_keep_their_rights_and_their_limits(site: Site) -> None:
         "ALTER USER `ann lee` DEFAULT ROLE analyst",
         "GRANT INSERT ON guarded.logs* TO bob WITH GRANT OPTION",
         "GRANT TABLE ENGINE ON Memory TO bob",
+        "GRANT ALL ON *.* TO unused",
+        "REVOKE DROP ON guarded.* FROM unused",
         f"CREATE ROW POLICY few ON guarded.t USING n = 1 TO ALL EXCEPT {USER}",
         "CREATE QUOTA hourly KEYED BY user_name FOR INTERVAL 1 HOUR MAX queries = 500,"
         " execution_time = 900.5 TO analyst",
     )
     hashes = password_clauses(b"CREATE USER `ann lee` IDENTIFIED WITH sha256_password BY 'hers'")
+    site.source.query(f"CREATE SETTINGS PROFILE odd SETTINGS {PINNED} = 1 TO bob")
+    with site.open(Scope(only=("guarded",))) as job:
+        assert [each.subject for each in job.run(job.plan()).failures] == ["profile odd", "grants"]
+    assert site.query("SHOW GRANTS FOR `ann lee`, bob, analyst") == ""
+
+    site.source.query("ALTER SETTINGS PROFILE odd SETTINGS max_threads = 3")
     with site.open(Scope(only=("guarded",))) as job:
         result = job.run(job.plan(), passwords=hashes)
+    assert [each.subject for each in result.notes] == ["role unused"]
+    assert "ON guarded.* FROM unused" in site.query("SHOW GRANTS FOR unused")
     assert (verdicts(result), result.without_password) == ({}, ["bob", USER])
     for kind in (
         "GRANTS FOR `ann lee`, bob, analyst",
@@ -390,7 +413,7 @@ def test_users_keep_their_rights_and_their_limits(site: Site) -> None:
         "CREATE ROLE analyst",
     ):
         assert_same(site, f"SHOW {kind}")
-    assert_same(site, "SHOW CREATE SETTINGS PROFILE base, analysts")
+    assert_same(site, "SHOW CREATE SETTINGS PROFILE base, analysts, odd")
     assert_same(site, "SHOW CREATE USER `ann lee`")
     assert site.query("SELECT n FROM t", user="ann lee", password="hers") == "1"
     with pytest.raises(QueryError, match=r"AUTHENTICATION_FAILED|REQUIRED_PASSWORD"):
@@ -412,6 +435,9 @@ def test_a_source_that_cannot_be_read_is_explained(site: Site) -> None:
     closed = replace(site.source_at(), addresses=(Address(site.source.address, 9),))
     with pytest.raises(DestinationError, match="byoc:destinations"):
         site.run("any", closed)
+    plain = replace(site.source_at(), tls=True)
+    with pytest.raises(OperationError, match=r"9000: SSL Exception: [^\n]{1,200}$"):
+        site.run("any", plain)
     assert site.query("SELECT name FROM system.named_collections") == "warehouse"
 
 
