@@ -33,6 +33,7 @@ from clickhouse_byoc.components.kubernetes.monitoring import (
 from clickhouse_byoc.components.kubernetes.names import Feature as ClusterFeature
 from clickhouse_byoc.components.kubernetes.tailscale import SubnetRouter, SubnetRouterArgs
 from clickhouse_byoc.infra.library.errors import ArgumentError
+from clickhouse_byoc.infra.library.pipes import Pipe, PipeArgs
 from clickhouse_byoc.infra.library.warehouses import Service, ServiceArgs, Warehouse, WarehouseArgs
 from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature
 from clickhouse_byoc.permissions.aws.names import Scope
@@ -67,6 +68,8 @@ __all__ = [
     "NetworkArgs",
     "NodePool",
     "Operator",
+    "Pipe",
+    "PipeArgs",
     "PoolPurpose",
     "PrometheusArgs",
     "Removal",

@@ -38,6 +38,7 @@ from clickhouse_byoc.components.kubernetes.tailscale import SubnetRouter, Subnet
 from clickhouse_byoc.gcp.deployment import Deployment
 from clickhouse_byoc.gcp.inputs import DeploymentArgs
 from clickhouse_byoc.infra.library.errors import ArgumentError
+from clickhouse_byoc.infra.library.pipes import Pipe, PipeArgs
 from clickhouse_byoc.infra.library.warehouses import Service, ServiceArgs, Warehouse, WarehouseArgs
 from clickhouse_byoc.permissions.gcp.deployment import Needs
 from clickhouse_byoc.permissions.gcp.names import Scope
@@ -73,6 +74,8 @@ __all__ = [
     "Network",
     "NetworkArgs",
     "NodePool",
+    "Pipe",
+    "PipeArgs",
     "PoolPurpose",
     "PrometheusArgs",
     "Removal",

@@ -74,6 +74,15 @@ class ServiceArgs(ServiceSettings):
     """The resource's name by default."""
 
 
+@dataclass(frozen=True, kw_only=True)
+class ServiceDeclaration:
+    """What the pipes of a service need to know about it."""
+
+    warehouses: WarehouseList
+    name: str
+    before_pipes: tuple[pulumi.Resource, ...]
+
+
 class Service(pulumi.ComponentResource):
     """Replicas that query a warehouse. Declare the primary first; it is protected like its
     warehouse, because deleting it can delete the data."""
@@ -81,6 +90,8 @@ class Service(pulumi.ComponentResource):
     name: pulumi.Output[str]
     host: pulumi.Output[str | None]
     """The name to which clients connect. None if the deployment has no domain."""
+    declaration: ServiceDeclaration
+    """Used by `Pipe`."""
 
     def __init__(
         self, name: str, args: ServiceArgs, opts: pulumi.ResourceOptions | None = None
@@ -102,6 +113,9 @@ class Service(pulumi.ComponentResource):
         made = create_service(name, config, declared.config, child)
         if is_primary:
             declared.before_services.append(made)
+        self.declaration = ServiceDeclaration(
+            warehouses=declared.warehouses, name=config.name, before_pipes=(made,)
+        )
         host = registered.host_pattern and registered.host_pattern.format(service=config.name)
         self.name = made.id.apply(lambda _: config.name)
         self.host = made.id.apply(lambda _: host)

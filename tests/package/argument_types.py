@@ -15,7 +15,11 @@ from pathlib import Path
 from types import NoneType, UnionType
 from typing import Annotated, Any, Union, get_args, get_origin
 
+from pydantic.alias_generators import to_snake
+
 from clickhouse_byoc.aws.deployment import STAND_INS as AWS
+from clickhouse_byoc.contract.pipes.schema import SPEC as PIPE
+from clickhouse_byoc.contract.schemas.parts import Schema
 from clickhouse_byoc.gcp.deployment import STAND_INS as GCP
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.model_fields import sections_in
@@ -39,6 +43,13 @@ from typing import Literal, Required, TypedDict
 import pulumi
 
 '''
+PIPE_HEAD = (
+    HEAD.format("the arguments of `Pipe`")
+    .replace("configuration.md", "objects.md")
+    .replace("infra/config", "contract/pipes")
+)
+NOT_OF_PIPES = ("service", "apiFields")
+SCALARS = {"string": "str", "integer": "int", "boolean": "bool"}
 SHARED = [
     each for each in all_sections(AwsStackConfig) if each in set(all_sections(GcpStackConfig))
 ]
@@ -53,6 +64,7 @@ def sources() -> dict[Path, str]:
         "infra/library/inputs.py": [HEAD.format("arguments on every cloud"), *shared],
         "clickhouse_byoc/aws/inputs.py": of_cloud(AwsStackConfig, AWS),
         "clickhouse_byoc/gcp/inputs.py": of_cloud(GcpStackConfig, GCP),
+        "infra/library/pipe_inputs.py": [PIPE_HEAD, *record_classes("PipeSettings", PIPE)],
     }
     return {PROJECT / name: formatted("\n".join(parts)) for name, parts in files.items()}
 
@@ -126,6 +138,29 @@ def type_of(annotation: Any, text: str) -> str:
         float: "float",
     }
     return names[annotation]
+
+
+def record_classes(name: str, record: Schema) -> Iterator[str]:
+    """Of a section of an object. Inner sections come first."""
+    lines = []
+    for key, field in record["properties"].items():
+        if record is PIPE and key in NOT_OF_PIPES:
+            continue
+        item = field.get("items", field)
+        if item["type"] == "object":
+            outer = "Pipe" if record is PIPE else name.removesuffix("ArgsDict")
+            kind = f"{outer}{key[0].upper()}{key[1:]}ArgsDict"
+            yield from record_classes(kind, item)
+        elif "enum" in item:
+            kind = f"Literal{list(item['enum'])}"
+        else:
+            kind = f"pulumi.Input[{SCALARS[item['type']]}]"
+        if item is not field:
+            kind = f"Sequence[{kind}]"
+            kind = kind if item["type"] == "object" else f"pulumi.Input[{kind}]"
+        kind = f"Required[{kind}]" if key in record.get("required", ()) else kind
+        lines.append(f"    {to_snake(key)}: {kind}")
+    yield "\n".join([f"class {name}(TypedDict, total=False):", *lines])
 
 
 def formatted(source: str) -> str:

@@ -1,0 +1,111 @@
+"""A pipe as a resource of a program."""
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import Any, NotRequired
+
+import pulumi
+import pulumi_kubernetes as kubernetes
+
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.names import NAMESPACE, PIPE_LABEL
+from clickhouse_byoc.contract.pipes import schema
+from clickhouse_byoc.contract.pipes.model import MAX_PIPE_NAME_LENGTH, SECRET_PREFIX
+from clickhouse_byoc.infra.config.destinations import destinations_of
+from clickhouse_byoc.infra.config.problem import Problem
+from clickhouse_byoc.infra.library.deployment import BaseDeployment
+from clickhouse_byoc.infra.library.errors import ArgumentError, python_problem
+from clickhouse_byoc.infra.library.pipe_inputs import PipeSettings
+from clickhouse_byoc.infra.library.pipe_spec import SpecReader, shape_problems, source_problems
+from clickhouse_byoc.infra.library.warehouse_list import WarehouseList
+from clickhouse_byoc.infra.library.warehouses import Service
+from clickhouse_byoc.infra.warehouses import LABELS, create_object
+
+NAME = re.compile(rf"[a-z]([a-z0-9-]{{0,{MAX_PIPE_NAME_LENGTH - 2}}}[a-z0-9])?")
+
+
+class PipeArgs(PipeSettings):
+    service: Service | str
+    """A resource, or the name of another service of `deployment`."""
+    deployment: NotRequired[BaseDeployment]
+    name: NotRequired[str]
+    """The resource's name by default."""
+    credentials: NotRequired[Mapping[str, pulumi.Input[str]]]
+    """They go into a Secret, and are encrypted in the state."""
+
+
+class Pipe(pulumi.ComponentResource):
+    """Loads rows from a bucket, Kafka or PostgreSQL. Deleting it keeps the tables."""
+
+    name: pulumi.Output[str]
+
+    def __init__(
+        self, name: str, args: PipeArgs, opts: pulumi.ResourceOptions | None = None
+    ) -> None:
+        source, values = f"Pipe {name!r}", dict[str, Any](args)
+        warehouses, service, after = find_service(source, values)
+        own_name, credentials = values.pop("name", name), dict(values.pop("credentials", {}))
+        reader = SpecReader()
+        spec = reader.read(schema.SPEC, values | {"service": service}, "")
+        if not isinstance(own_name, str) or not NAME.fullmatch(own_name):
+            right = f"Use up to {MAX_PIPE_NAME_LENGTH} lower-case letters, digits and hyphens"
+            reader.refuse("name", f'"{own_name}"', "is not a valid name", right)
+        if credentials and "credentialsSecret" in spec:
+            wrong = "is set together with credentials_secret"
+            reader.refuse("credentials", "a value", wrong, "Use one of them")
+        refuse(source, reader.problems)
+        refuse(source, shape_problems(spec["source"], spec.get("destination", {})))
+        keys = None if "credentialsSecret" in spec else list(credentials)
+        destinations = destinations_of(warehouses.arguments.parse())
+
+        def check(section: Document) -> Document:
+            refuse(source, source_problems(section, keys, destinations))
+            return section
+
+        if reader.has_outputs:
+            spec["source"] = pulumi.Output.from_input(spec["source"]).apply(check)
+        else:
+            check(spec["source"])
+        super().__init__("byoc:kubernetes:Pipe", name, None, opts)
+        child = pulumi.ResourceOptions(
+            parent=self, provider=warehouses.registered.kubernetes, depends_on=after
+        )
+        if credentials:
+            spec["credentialsSecret"] = create_secret(name, own_name, credentials, child)
+        made = create_object(name, "Pipe", {"name": own_name}, spec, child)
+        self.name = made.id.apply(lambda _: own_name)
+        self.register_outputs({"name": self.name})
+
+
+def find_service(
+    source: str, values: dict[str, Any]
+) -> tuple[WarehouseList, str, list[pulumi.Resource]]:
+    """Takes its arguments out of `values`. The resources must outlive the pipe, which cleans up."""
+    service, deployment = values.pop("service", None), values.pop("deployment", None)
+    if isinstance(service, Service):
+        declared = service.declaration
+        return declared.warehouses, declared.name, list(declared.before_pipes)
+    if isinstance(service, str) and isinstance(deployment, BaseDeployment):
+        return deployment.warehouse_list, service, [deployment]
+    raise TypeError(f"{source}: set service to a Service resource, or to a name and set deployment")
+
+
+def refuse(source: str, problems: Iterable[Problem]) -> None:
+    if found := tuple(python_problem(each, {}) for each in problems):
+        raise ArgumentError(source, found)
+
+
+def create_secret(
+    name: str, pipe: str, credentials: Mapping[str, pulumi.Input[str]], opts: pulumi.ResourceOptions
+) -> pulumi.Output[str]:
+    """Pulumi names it, so new credentials are a new Secret, which the controller notices."""
+    replaced = pulumi.ResourceOptions(replace_on_changes=["data", "stringData"])
+    secret = kubernetes.core.v1.Secret(
+        SECRET_PREFIX + re.sub("[^a-z0-9]+", "-", name.lower()),
+        metadata={"namespace": NAMESPACE, "labels": {**LABELS, PIPE_LABEL: pipe}},
+        immutable=True,
+        string_data={key: pulumi.Output.secret(value) for key, value in credentials.items()},
+        opts=pulumi.ResourceOptions.merge(opts, replaced),
+    )
+    secret_name: pulumi.Output[str] = secret.metadata.apply(lambda meta: meta.name)
+    return secret_name
