@@ -33,6 +33,7 @@ from clickhouse_byoc.server.api import (
     unavailable,
 )
 from clickhouse_byoc.server.api.bodies import describe_errors
+from clickhouse_byoc.server.api.pipes import routes as pipes
 from clickhouse_byoc.server.api.problems import ApiError, Problem, to_api_error
 from clickhouse_byoc.server.api.rate_limit import RateLimiter
 from clickhouse_byoc.server.api.responses import failure
@@ -60,6 +61,7 @@ ROUTERS = (
     profiles.router,
     backups.router,
     storage.router,
+    pipes.router,
     metrics.router,
     logs.router,
     service_queries.router,

@@ -187,6 +187,11 @@ class Pipe:
         return f"{self.name}_{self.uid[:8]}".replace("-", "_")
 
     @property
+    def consumer_group(self) -> str:
+        named = self.source.consumer_group if isinstance(self.source, KafkaSource) else ""
+        return named or f"clickpipes-{self.uid}"
+
+    @property
     def is_current(self) -> bool:
         """The status describes this spec."""
         return self.status.observed_generation == self.generation

@@ -11,7 +11,16 @@ from pydantic.alias_generators import to_camel
 from clickhouse_byoc.operations.plain_text import control_character_problem
 
 MAX_VALUE_LENGTH = 80
-SECRET_WORDS = ("password", "secret", "hash", "token")
+SECRET_WORDS = (
+    "password",
+    "secret",
+    "hash",
+    "token",
+    "credentials",
+    "accesskey",
+    "accountkey",
+    "connectionstring",
+)
 
 
 class Body(BaseModel):
@@ -54,7 +63,8 @@ def describe_errors(errors: Iterable[Any]) -> str:
 
 def line(error: Any) -> str:
     place = [str(part) for part in error["loc"] if part not in ("body", "query", "path")]
-    name = ".".join([to_camel(place[0]), *place[1:]]) if place else "body"
+    is_parameter = error["loc"][:1] in (("query",), ("path",))
+    name = ".".join(map(to_camel, place) if is_parameter else place) or "body"
     problem = error["msg"].removeprefix("Value error, ")
     if error["type"] == "missing":
         return f"{name}: is required"

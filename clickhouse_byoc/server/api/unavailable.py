@@ -126,11 +126,8 @@ ABSENT = (
 )
 
 PRODUCTS = {
-    "ClickPipes": (
-        f"{SERVICE}/clickpipes",
-        f"{SERVICE}/clickpipesCdcScaling",
-        f"{SERVICE}/clickpipesReversePrivateEndpoints",
-    ),
+    "Scaling of database ClickPipes": (f"{SERVICE}/clickpipesCdcScaling",),
+    "A reverse private endpoint": (f"{SERVICE}/clickpipesReversePrivateEndpoints",),
     "ClickStack": (f"{SERVICE}/clickstack",),
     "Postgres": (f"{ORGANIZATION}/postgres",),
     "User-defined functions": (f"{ORGANIZATION}/udfs", f"{ORGANIZATION}/udfUploads"),

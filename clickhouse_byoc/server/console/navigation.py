@@ -27,6 +27,7 @@ SERVICE_TABS = (
     Link(text="Queries", path="/queries"),
     Link(text="Logs", path="/logs"),
     Link(text="SQL", path="/sql"),
+    Link(text="Pipes", path="/pipes"),
     Link(text="Scaling", path="/scaling"),
     Link(text="Schedule", path="/schedule"),
     Link(text="Storage", path="/storage"),

@@ -18,13 +18,13 @@ from clickhouse_byoc.operations.backups.view import format_bytes
 from clickhouse_byoc.operations.units import amount
 
 TEMPLATES = Path(__file__).with_name("templates")
-GOOD = ("running", "infra-ready", "done", "ready", "active", "enabled", "approved")
+GOOD = ("running", "infra-ready", "done", "ready", "active", "enabled", "approved", "completed")
 BAD = (
     "failed", "degraded", "error", "infra-degraded", "denied", "expired", "partially_running",
 )  # fmt: skip
 RESTING_STATES = (
     "idle", "stopped", "terminated", "softdeleted", "disabled", "ended", "infra-terminated",
-    "not_started",
+    "not_started", "paused",
 )  # fmt: skip
 WORDS = {"awaking": "waking up", "infra-ready": "ready", "in_progress": "in progress"}
 DASH = "\N{EN DASH}"

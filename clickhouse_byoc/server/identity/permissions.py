@@ -32,6 +32,7 @@ class Permission(StrEnum):
     MANAGE_PRIVATE_ENDPOINTS = "control-plane:service:manage-private-endpoints"
     VIEW_QUERY_ENDPOINTS = "control-plane:service:view-query-api-endpoints"
     MANAGE_QUERY_ENDPOINTS = "control-plane:service:manage-query-api-endpoints"
+    MANAGE_PIPES = "control-plane:service:manage-clickpipes"
     SQL_READ = "sql-console-readonly"
     SQL_ADMIN = "sql-console-admin"
     """Queries without a database password. The API writes these two as a tag of a policy."""

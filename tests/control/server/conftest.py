@@ -14,7 +14,7 @@ from sqlalchemy import select
 from starlette.testclient import TestClient
 
 from clickhouse_byoc.errors import NotFoundError
-from clickhouse_byoc.operations.cluster import BACKUP, SECRET, SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.cluster import BACKUP, PIPE, SECRET, SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.server.clusters.clusters import Clusters
 from clickhouse_byoc.server.control_plane import ControlPlane
 from clickhouse_byoc.server.database.database import Database
@@ -136,7 +136,7 @@ def cluster_api(tmp_path: Path, empty_database: Path, kube_client: Client) -> It
     """Every infrastructure has the genuine API server of the tests as its cluster, without a
     controller."""
     yield from opened(tmp_path, empty_database, lambda _: Cluster(kube_client))
-    for kind in (BACKUP, SERVICE, WAREHOUSE):  # other tests use this API server too
+    for kind in (PIPE, BACKUP, SERVICE, WAREHOUSE):  # other tests use this API server too
         kube_client.deletecollection(kind.resource(), namespace="clickhouse")
     for secret in kube_client.list(SECRET.resource(), namespace="clickhouse"):
         if secret.metadata.ownerReferences:  # Kubernetes would collect it, but maybe much later

@@ -47,10 +47,11 @@ OWN_FIELDS = (
     *("link", "limit", "nextCursor", "before", "after", "objectName", "lastSeenAt"),
     "mysqlEnabled",
     *("keepsData", "progress", "restore", "infrastructureId", "serviceName", "duration"),
+    *("anyOrder", "rows"),
 )
 """Answers have these in more places than the document: links of invitations, pages of lists,
 changed values and subjects of activities, whether the data of an infrastructure survives it, and
-what a service is doing, and how long a change takes."""
+what a service is doing, how long a change takes, and what pipes have besides."""
 
 
 def strict(value: Any) -> Any:

@@ -17,9 +17,9 @@ SOURCE = (
     "Reduced from the OpenAPI document of ClickHouse Cloud, version 1.0, by ClickHouse, Inc.: "
     "https://clickhouse.com/docs/en/cloud/manage/openapi. Structure only."
 )
-OUT_OF_SCOPE = {"ClickPipes", "ClickStack", "Postgres", "UDF"}
+OUT_OF_SCOPE = {"ClickStack", "Postgres", "UDF"}
 """Tags. Their operations are only listed."""
-METRICS_OF_POSTGRES = re.compile(r"/postgres/.*prometheus$")
+OTHER_PATHS = re.compile(r"/postgres/.*prometheus$|/clickpipes(CdcScaling|ReversePrivate)")
 TEXTS = {"description", "summary", "title", "example", "examples", "tags", "deprecated"}
 REFERENCE = "#/components/schemas/"
 Json = dict[str, Any]
@@ -30,7 +30,7 @@ def reduced(published: Json) -> Json:
     left_out = []
     for path, operations in published["paths"].items():
         for method, operation in operations.items():
-            if OUT_OF_SCOPE.intersection(operation["tags"]) or METRICS_OF_POSTGRES.search(path):
+            if OUT_OF_SCOPE.intersection(operation["tags"]) or OTHER_PATHS.search(path):
                 left_out.append(f"{method.upper()} {path}")
             else:
                 kept.setdefault(path, {})[method] = reduced_operation(operation)

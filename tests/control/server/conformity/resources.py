@@ -23,6 +23,11 @@ from clickhouse_byoc.server.provisioning import new_infrastructure
 from tests.control.server.conftest import Api
 
 WAREHOUSE_NAME, SERVICE_NAME = "conformity", "conformity-primary"
+PIPE: dict[str, object] = {
+    "name": "conformity",
+    "source": {"kafka": {"brokers": "192.0.2.1:443", "topics": "orders"}},
+    "destination": {"table": "orders", "columns": [{"name": "id", "type": "UInt64"}]},
+}
 
 
 @contextmanager
@@ -56,6 +61,7 @@ class Resources:
         self.makers: dict[str, Callable[[], str]] = {
             "organizationId": lambda: str(api.founded.organization_id),
             "serviceId": self.service,
+            "clickPipeId": self.pipe,
             "userId": self.person,
             "byocInfrastructureId": lambda: str(self.infrastructure_id),
             "quotaCode": lambda: "services-per-organization",
@@ -102,6 +108,14 @@ class Resources:
         found = cluster.find(SERVICE, SERVICE_NAME, "clickhouse")
         assert found is not None
         return str(found["metadata"]["uid"])
+
+    def pipe(self) -> str:
+        path = f"services/{self.service()}/clickpipes"
+        listed = self.api.client.get(f"{self.api.organization}/{path}").json()["result"]
+        if listed:
+            return str(listed[0]["id"])
+        made = self.api.client.post(f"{self.api.organization}/{path}", json=PIPE)
+        return str(made.raise_for_status().json()["result"]["id"])
 
     def cluster(self) -> Cluster:
         with self.api.plane.database.read() as session:

@@ -28,6 +28,8 @@ pytestmark = pytest.mark.cluster
 
 SCHEMA = schemathesis.openapi.from_dict(strict_document())
 OPERATIONS = {each.ok().label: each.ok() for each in SCHEMA.get_all_operations()}
+LABELS = sorted(OPERATIONS, key=lambda label: label.startswith("DELETE"))
+OF_PIPES = [label for label in LABELS if "/clickpipes" in label]
 OF_THE_FRAMEWORK = {
     "unspecified_http_method",
     "malformed_content_type",
@@ -53,8 +55,12 @@ def resources(
             made.remove()
 
 
-@pytest.mark.parametrize("label", sorted(OPERATIONS, key=lambda label: label.startswith("DELETE")))
+@pytest.mark.parametrize("label", [label for label in LABELS if label not in OF_PIPES])
 def test_answers_are_those_of_the_document(resources: Resources, label: str) -> None:
+    check_answers(resources, label)
+
+
+def check_answers(resources: Resources, label: str) -> None:
     """Refusals of fields name one."""
     for case in covering(OPERATIONS[label]):
         how = case.meta.phase.data

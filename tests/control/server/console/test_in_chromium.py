@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 
 import pytest
-import uvicorn
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
-from clickhouse_byoc.server.serving import listener
 from tests.browser import OPTIONS, browser
 from tests.control.server.conftest import PASSWORD, Api
 from tests.control.server.identity.holders import new_key, result
+from tests.control.server.listening import listening
 
 pytestmark = pytest.mark.cluster
 
@@ -40,13 +38,9 @@ def page(chromium: Browser, cluster_api: Api) -> Iterator[Page]:
 @contextmanager
 def signed_in(chromium: Browser, api: Api) -> Iterator[Page]:
     """Relative addresses are those of the organization. No script may fail."""
-    listening = listener("127.0.0.1", 0)
-    home = f"http://127.0.0.1:{listening.getsockname()[1]}{api.organization.removeprefix('/v1')}/"
-    server = uvicorn.Server(uvicorn.Config(api.client.app, lifespan="off", log_config=None))
-    thread = threading.Thread(target=server.run, kwargs={"sockets": [listening]})
-    thread.start()
     errors: list[Exception] = []
-    try:
+    with listening(api) as url:
+        home = f"{url}{api.organization.removeprefix('/v1')}/"
         with chromium.new_context(base_url=home) as context:
             page = context.new_page()
             page.set_default_timeout(PATIENCE_MS)
@@ -57,9 +51,6 @@ def signed_in(chromium: Browser, api: Api) -> Iterator[Page]:
             page.get_by_role("button", name="Sign in").click()
             page.wait_for_url(home + "services")
             yield page
-    finally:
-        server.should_exit = True
-        thread.join()
     assert errors == []
 
 

@@ -1,0 +1,214 @@
+"""The operations of ClickPipes, on the Pipe objects of a service.
+
+Pipes are read from the cluster for each request. A watch of them would never start in a cluster of
+an earlier release, which does not have the kind.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Annotated
+from uuid import UUID
+
+from fastapi import APIRouter, Response
+
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.pipes.model import SourceKind
+from clickhouse_byoc.contract.pipes.objects import pipe_from, service_name_of
+from clickhouse_byoc.contract.pipes.sections import sections_of
+from clickhouse_byoc.contract.unreadable import parse_readable
+from clickhouse_byoc.errors import InvalidRequestError, NotFoundError
+from clickhouse_byoc.operations.pipes.pipes import NewPipe, Pipes
+from clickhouse_byoc.operations.services.creation import object_name
+from clickhouse_byoc.operations.services.services import new_token
+from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.pipes.bodies import (
+    DiscoveryBody,
+    NewPipeBody,
+    PipeChange,
+    Scaling,
+    Settings,
+    StateChange,
+)
+from clickhouse_byoc.server.api.pipes.specs import (
+    credentials_of,
+    merge_patch,
+    new_spec,
+    spec_patch,
+    values_of,
+)
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.clusters.cluster_state import uid_of
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.pipes.pipe_document import pipe_document
+from clickhouse_byoc.server.pipes.sources import object_source
+
+PIPES = "/organizations/{organization_id}/services/{service_id}/clickpipes"
+PIPE = PIPES + "/{pipe_id}"
+Managing = Annotated[ServiceAccess, on_service(Permission.MANAGE_PIPES)]
+
+router = APIRouter()
+
+
+@router.get(PIPES)
+def pipes(access: Managing) -> Response:
+    service_id = str(access.service_id)
+    found = parse_readable(lambda each: pipe_document(each, service_id), own_pipes(access))
+    return success(access.request, found)
+
+
+@router.post(PIPES)
+@router.post(PIPES + "/")  # as the Terraform provider writes it
+def create(access: Managing, body: NewPipeBody) -> Response:
+    """Clients repeat a create that failed with 5xx. A second pipe would load every row twice."""
+    operations, service = operations_of(access), access.service.spec.name
+    spec, credentials = new_spec(body, service), credentials_of(body.source)
+    refuse_taken_name(access, body.name)
+    name = object_name(body.name, {each["metadata"]["name"] for each in all_pipes(access)})
+    with in_api_words():
+        if body.source.validate_samples and body.source.postgres is None:
+            operations.discover(service, object_source(values_of(body.source)), credentials)
+        made = operations.create(NewPipe(name=name, spec=spec, credentials=credentials))
+    record(access, "clickpipe_create", made)
+    return answer(access, made)
+
+
+@router.get(PIPES + "/context")
+def context(access: Managing) -> Response:
+    return success(access.request, {"gcpWorkloadIdentity": {"supported": False}})
+
+
+@router.post(PIPES + "/schemaDiscovery")
+def discover(access: Managing, body: DiscoveryBody) -> Response:
+    """The cloud's API does not have `rows`. Each is a list, in the order of the fields."""
+    source, credentials = object_source(values_of(body.source)), credentials_of(body.source)
+    with in_api_words():
+        found = operations_of(access).discover(access.service.spec.name, source, credentials)
+    fields = [
+        {"name": each.name, "type": each.type, "optional": "Nullable(" in each.type}
+        for each in found.columns
+    ]
+    rows = [[row.get(each.name) for each in found.columns] for row in found.rows]
+    return success(access.request, {"fields": fields, "rows": rows})
+
+
+@router.get(PIPE)
+def pipe(access: Managing, pipe_id: UUID) -> Response:
+    return answer(access, require_pipe(access, pipe_id))
+
+
+@router.patch(PIPE)
+def update(access: Managing, pipe_id: UUID, body: PipeChange) -> Response:
+    found = require_pipe(access, pipe_id)
+    if body.name not in (None, pipe_from(found).shown_name):
+        refuse_taken_name(access, body.name)
+    patch = spec_patch(body, sections_of(found))
+    return answer(access, change(access, found, patch, credentials_of(body.source)))
+
+
+@router.delete(PIPE)
+def delete(access: Managing, pipe_id: UUID) -> Response:
+    found = require_pipe(access, pipe_id)
+    operations_of(access).delete(found["metadata"]["name"])
+    record(access, "clickpipe_delete", found)
+    return success(access.request)
+
+
+@router.patch(PIPE + "/state")
+def change_state(access: Managing, pipe_id: UUID, body: StateChange) -> Response:
+    """A command for the state that the pipe already has succeeds."""
+    operations, found = operations_of(access), pipe_from(require_pipe(access, pipe_id))
+    if body.command == "resync":
+        if found.kind is not SourceKind.POSTGRES:
+            raise ApiError(Problem.BAD_REQUEST, "command: only a PostgreSQL pipe can resync.")
+        changed = operations.update(
+            found.name, {"source": {"postgres": {"resyncToken": new_token()}}}
+        )
+    else:
+        changed = (operations.stop if body.command == "stop" else operations.start)(found.name)
+    record(access, f"clickpipe_{body.command}", changed)
+    return answer(access, changed)
+
+
+@router.patch(PIPE + "/scaling")
+def scale(access: Managing, pipe_id: UUID, body: Scaling) -> Response:
+    patch = {"apiFields": {"scaling": values_of(body)}}
+    return answer(access, change(access, require_pipe(access, pipe_id), patch))
+
+
+@router.get(PIPE + "/settings")
+def settings(access: Managing, pipe_id: UUID) -> Response:
+    return success(access.request, settings_of(require_pipe(access, pipe_id)))
+
+
+@router.put(PIPE + "/settings")
+def replace_settings(access: Managing, pipe_id: UUID, body: Settings) -> Response:
+    found = require_pipe(access, pipe_id)
+    patch = {"settings": merge_patch(sections_of(found).settings, values_of(body))}
+    return success(access.request, settings_of(change(access, found, patch)))
+
+
+def settings_of(document: Document) -> Document:
+    """clickhousectl changes no setting of a Kafka pipe unless it has read this one."""
+    is_kafka = pipe_from(document).kind is SourceKind.KAFKA
+    return ({"kafka_read_committed": True} if is_kafka else {}) | sections_of(document).settings
+
+
+def operations_of(access: ServiceAccess) -> Pipes:
+    return Pipes(cluster=access.plane.clusters.cluster(access.service.infrastructure))
+
+
+def all_pipes(access: ServiceAccess) -> list[Document]:
+    try:
+        return operations_of(access).documents()
+    except NotFoundError:  # the deployment is of an earlier release
+        return []
+
+
+def own_pipes(access: ServiceAccess) -> list[Document]:
+    """Oldest first."""
+    service = access.service.spec.name
+    found = [each for each in all_pipes(access) if service_name_of(each) == service]
+    return sorted(found, key=lambda each: each["metadata"]["creationTimestamp"])
+
+
+def require_pipe(access: ServiceAccess, pipe_id: UUID) -> Document:
+    for each in own_pipes(access):
+        if uid_of(each) == pipe_id:
+            return each
+    raise ApiError(Problem.NOT_FOUND, f"The service has no pipe {pipe_id}.")
+
+
+def refuse_taken_name(access: ServiceAccess, name: str | None) -> None:
+    for each in parse_readable(pipe_from, own_pipes(access)):
+        if each.shown_name == name and not each.deleting:
+            raise ApiError(Problem.CONFLICT, f"name: the service already has a pipe {name}.")
+
+
+def change(
+    access: ServiceAccess, found: Document, patch: Document, credentials: Document | None = None
+) -> Document:
+    with in_api_words():
+        changed = operations_of(access).update(found["metadata"]["name"], patch, credentials)
+    record(access, "clickpipe_update", changed)
+    return changed
+
+
+@contextmanager
+def in_api_words() -> Iterator[None]:
+    try:
+        yield
+    except InvalidRequestError as error:
+        problem = error.problem.replace("source.bucket", "source.objectStorage")
+        raise InvalidRequestError(problem, error.remedy) from error
+
+
+def record(access: ServiceAccess, type_: str, document: Document) -> None:
+    found = pipe_from(document)
+    access.record(type_, service_id=access.service_id, after={"pipe": found.shown_name})
+
+
+def answer(access: ServiceAccess, document: Document) -> Response:
+    return success(access.request, pipe_document(document, str(access.service_id)))

@@ -1,0 +1,101 @@
+"""The form for a new pipe, and the request that it stands for."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clickhouse_byoc.contract.pipes import schema
+from clickhouse_byoc.contract.pipes.model import BucketAuthentication, KafkaAuthentication
+from clickhouse_byoc.server.console.forms import Form, number
+from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.pipes.sources import PLAINTEXT, split_list
+
+Body = dict[str, Any]
+SOURCES = {"bucket": "Files in a bucket", "kafka": "Kafka", "postgres": "PostgreSQL"}
+CHOICES: dict[str, Any] = {
+    "bucket_formats": [(each, each) for each in schema.BUCKET_FORMATS],
+    "kafka_formats": [(each, each) for each in schema.KAFKA_FORMATS if each != "AvroConfluent"],
+    "bucket_logins": [
+        (BucketAuthentication.KEYS, "access key, or HMAC key"),
+        (BucketAuthentication.ROLE, "IAM role"),
+        ("", "none: the bucket is public"),
+    ],
+    "kafka_logins": [
+        (KafkaAuthentication.SCRAM_512, "SCRAM-SHA-512"),
+        (KafkaAuthentication.SCRAM_256, "SCRAM-SHA-256"),
+        (KafkaAuthentication.PLAIN, "PLAIN"),
+        ("", "none"),
+    ],
+}
+DEFAULTS = {
+    "database": "default",
+    "port": "5432",
+    "tls": "yes",
+    "authentication": "unchosen",
+}
+
+
+def pipe_body(form: Form, secret: str, columns: list[Body]) -> Body:
+    destination: Body = {"database": form.get("database")}
+    if form.get("source") != "postgres":
+        destination |= {
+            "table": form.get("table"),
+            "columns": [each for each in columns if each["type"]],
+            "tableDefinition": {"sortingKey": split_list(form.get("sorting_key", ""))},
+        }
+    source = source_body(form, secret)
+    return {"name": form.get("name", ""), "source": source, "destination": destination}
+
+
+def source_body(form: Form, secret: str) -> Body:
+    """`secret` is as it was typed, with its spaces."""
+    match form.get("source"):
+        case "bucket":
+            return {"objectStorage": bucket_body(form, secret)}
+        case "kafka":
+            return {"kafka": kafka_body(form, secret)}
+        case "postgres":
+            return {"postgres": postgres_body(form, secret)}
+    raise RefusedError(400, "Choose a source.")
+
+
+def bucket_body(form: Form, secret: str) -> Body:
+    login = form.get("authentication")
+    key = {"accessKeyId": form.get("user"), "secretKey": secret.strip()}
+    return {
+        "url": form.get("url"),
+        "format": form.get("format"),
+        "isContinuous": form.get("continuous") == "yes",
+        "authentication": login,
+        "accessKey": key if login == BucketAuthentication.KEYS else None,
+        "iamRole": form.get("role") if login == BucketAuthentication.ROLE else None,
+    }
+
+
+def kafka_body(form: Form, secret: str) -> Body:
+    login, prefix = form.get("authentication"), "" if form.get("tls") == "yes" else PLAINTEXT
+    return {
+        "brokers": ",".join(prefix + each for each in split_list(form.get("brokers", ""))),
+        "topics": form.get("topics"),
+        "format": form.get("format"),
+        "offset": {"strategy": form.get("offset")},
+        "authentication": login,
+        "credentials": {"username": form.get("user"), "password": secret} if login else None,
+        "caCertificate": form.get("authority"),
+    }
+
+
+def postgres_body(form: Form, secret: str) -> Body:
+    names = (each.rpartition(".") for each in split_list(form.get("tables", "")))
+    return {
+        "host": form.get("host"),
+        "port": number(form, "port"),
+        "database": form.get("source_database"),
+        "credentials": {"username": form.get("user"), "password": secret},
+        "disableTls": form.get("tls") != "yes",
+        "caCertificate": form.get("authority"),
+        "tableMappings": [
+            {"sourceSchemaName": place or "public", "sourceTable": name, "targetTable": name}
+            for place, _, name in names
+        ],
+    }

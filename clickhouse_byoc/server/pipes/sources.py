@@ -1,0 +1,85 @@
+"""The source of a pipe in the words of ClickPipes and in those of the Pipe object. No credentials
+are in either."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.pipes import schema
+from clickhouse_byoc.contract.pipes.model import KafkaAuthentication, SourceKind
+from clickhouse_byoc.contract.pipes.sections import PipeSections
+from clickhouse_byoc.contract.schemas.defaults import with_defaults
+from clickhouse_byoc.contract.schemas.parts import Schema
+from clickhouse_byoc.errors import InvalidRequestError
+
+API_NAMES = {
+    SourceKind.BUCKET: "objectStorage",
+    SourceKind.KAFKA: "kafka",
+    SourceKind.POSTGRES: "postgres",
+}
+PLAINTEXT = "PLAINTEXT://"
+"""ClickPipes has no field that turns TLS off, so a broker says it, as in Kafka's own settings."""
+OWN_FIELDS = ("tls", "resyncToken")
+"""Of the object only."""
+
+
+def object_source(source: ReadOnlyDocument) -> Document:
+    """With the object's defaults, and without fields that have no effect."""
+    kinds = [kind for kind, name in API_NAMES.items() if name in source]
+    if len(kinds) != 1:
+        raise InvalidRequestError(f"source: set one of {', '.join(API_NAMES.values())}.")
+    [kind] = kinds
+    fields = dict(source[API_NAMES[kind]])
+    if kind is SourceKind.KAFKA:
+        fields |= kafka_fields(fields)
+    known: Document = known_fields(schema.SOURCE, {kind.value: fields})
+    return known
+
+
+def kafka_fields(kafka: ReadOnlyDocument) -> Document:
+    brokers = split_list(kafka.get("brokers", ""))
+    plain = {each.removeprefix("SASL_").startswith(PLAINTEXT) for each in brokers}
+    if len(plain) > 1:
+        raise InvalidRequestError(f"source.kafka.brokers: all or none must start with {PLAINTEXT}.")
+    return {
+        "brokers": [each.split(PLAINTEXT)[-1] for each in brokers],
+        "tls": True not in plain,
+        "topics": split_list(kafka.get("topics", "")),
+        "offset": kafka.get("offset", {}).get("strategy"),
+    }
+
+
+def split_list(text: str) -> list[str]:
+    return [each.strip() for each in text.split(",") if each.strip()]
+
+
+def known_fields(of: Schema, value: Any) -> Any:
+    if isinstance(value, list):
+        return [known_fields(of["items"], each) for each in value]
+    if not isinstance(value, dict):
+        return value
+    fields = of["properties"]
+    complete = with_defaults(of, value).items()
+    return {name: known_fields(fields[name], each) for name, each in complete if name in fields}
+
+
+def api_source(sections: PipeSections) -> Document:
+    """Terraform expects exactly what it has sent. That is the answer until the object is changed in
+    another way."""
+    [(kind, fields)] = known_fields(schema.SOURCE, sections.source).items()
+    sent = sections.sent_source
+    fields.pop("resyncToken", None)
+    if sent and object_source(sent) == {kind: fields}:
+        return dict(sent)
+    shown = {name: value for name, value in fields.items() if name not in OWN_FIELDS}
+    if shown.get("authentication") == KafkaAuthentication.NONE:
+        del shown["authentication"]
+    if kind == SourceKind.KAFKA:
+        prefix = "" if fields["tls"] else PLAINTEXT
+        shown |= {
+            "brokers": ",".join(prefix + each for each in fields["brokers"]),
+            "topics": ",".join(fields["topics"]),
+            "offset": {"strategy": fields["offset"]},
+        }
+    return {API_NAMES[kind]: shown}
