@@ -97,6 +97,9 @@ class KafkaSource:
     def addresses(self) -> tuple[Address, ...]:
         return tuple(Address.parse(each) for each in (*self.brokers, self.registry_url) if each)
 
+    def group_of(self, pipe_uid: str) -> str:
+        return self.consumer_group or f"clickpipes-{pipe_uid}"
+
     @property
     def uses_sasl(self) -> bool:
         return self.authentication not in (KafkaAuthentication.NONE, KafkaAuthentication.MUTUAL_TLS)
@@ -185,11 +188,6 @@ class Pipe:
     def key(self) -> str:
         """For names in ClickHouse and in the source. A new pipe of the same name has another."""
         return f"{self.name}_{self.uid[:8]}".replace("-", "_")
-
-    @property
-    def consumer_group(self) -> str:
-        named = self.source.consumer_group if isinstance(self.source, KafkaSource) else ""
-        return named or f"clickpipes-{self.uid}"
 
     @property
     def is_current(self) -> bool:

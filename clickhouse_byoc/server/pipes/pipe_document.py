@@ -23,7 +23,7 @@ def pipe_document(document: ReadOnlyDocument, service_id: str) -> Document:
     pipe, sections = pipe_from(document), sections_of(document)
     source = api_source(sections)
     if isinstance(pipe.source, KafkaSource):
-        source["kafka"] = source["kafka"] | {"consumerGroup": pipe.consumer_group}
+        source["kafka"] = source["kafka"] | {"consumerGroup": pipe.source.group_of(pipe.uid)}
     return {
         "id": pipe.uid,
         "serviceId": service_id,

@@ -62,7 +62,7 @@ def kafka_connection(
     return {
         "kafka_broker_list": ",".join(source.brokers),
         "kafka_topic_list": ",".join(source.topics),
-        "kafka_group_name": source.consumer_group or f"clickpipes-{pipe.uid}",
+        "kafka_group_name": source.group_of(pipe.uid),
         "kafka_format": source.format,
         **registry_setting(source, credentials),
         **{f"kafka.{name}": value for name, value in client.items()},

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 from collections.abc import Iterator
+from contextlib import nullcontext
 from dataclasses import dataclass
 from ipaddress import IPv4Network
 from typing import Any
@@ -75,4 +76,6 @@ def site(cluster_api: Api, kube_client: Client) -> Iterator[Site]:
 @pytest.fixture
 def fake_discovery(monkeypatch: pytest.MonkeyPatch) -> None:
     """No service runs here."""
-    monkeypatch.setattr("clickhouse_byoc.operations.pipes.pipes.discover", lambda *_: FOUND)
+    module = "clickhouse_byoc.operations.pipes.pipes"
+    monkeypatch.setattr(f"{module}.open_replica", lambda *_: nullcontext())
+    monkeypatch.setattr(f"{module}.discover", lambda *_: FOUND)
