@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from clickhouse_byoc.contract.credentials import DEFAULT_USER
 from clickhouse_byoc.contract.image_names import release_of
 from clickhouse_byoc.warehouses.server.xml_document import Node
 
@@ -37,6 +38,8 @@ MYSQL_SETTINGS = {
     # Programs written for MySQL send the same INSERT twice, and expect both rows.
     "insert_deduplicate": Setting(0),
     "deduplicate_insert": Setting("disable", since=(26, 2)),
+    # Its user ends with the interface, and a view must not stop working then.
+    "default_view_definer": Setting(DEFAULT_USER, since=(24, 2)),
 }
 
 PINNED_SETTINGS = {

@@ -89,6 +89,19 @@ def test_no_rows_are_lost_in_silence(query: Query, servers: dict[str, Server]) -
     wait_for(lambda: query("main", everywhere) == "4", within_s=30, what="both replicas have both")
 
 
+def test_its_views_do_not_depend_on_it(query: Query) -> None:
+    """Refreshable views get a definer, also if the statement names none."""
+    query("main", "CREATE DATABASE views")
+    try:
+        query(
+            "main",
+            "CREATE MATERIALIZED VIEW views.one REFRESH EVERY 1 DAY ENGINE = Memory AS SELECT 1",
+        )
+        assert "DEFINER = default " in query("main", "SHOW CREATE VIEW views.one")
+    finally:
+        query("main", "DROP DATABASE views SYNC")
+
+
 def test_a_read_only_service_stays_so(query: Query, servers: dict[str, Server]) -> None:
     query("main", "CREATE TABLE IF NOT EXISTS kept (n UInt8) ORDER BY n")
     servers["reader"].query("SYSTEM SYNC DATABASE REPLICA default")
