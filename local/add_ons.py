@@ -65,6 +65,11 @@ ADD_ONS = (
         on_internet=cert_manager_image,
     ),
     AddOn(tool=catalog.EXTERNAL_DNS, image="eks/external-dns", command="/ko-app/external-dns"),
+    AddOn(
+        tool=catalog.DEBEZIUM,
+        image=IMAGES[ImageName.DEBEZIUM].repository,
+        command="/debezium/run.sh",
+    ),
 )
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from clickhouse_byoc.local import go_tools
 from clickhouse_byoc.local.conda_forge import CondaEnvironment, CondaPackages
+from clickhouse_byoc.local.debezium import DebeziumServer
 from clickhouse_byoc.local.debian import DebianPackage, Scope
 from clickhouse_byoc.local.downloads import Release
 from clickhouse_byoc.local.go_tools import GoTool
@@ -290,6 +291,31 @@ OLDEST_PYTHON = python(
 )
 NEWEST_PYTHON = python("3.14.8", "32a39d6b85fd55d9949ea48d63887bef0dc61dca46d9844d4b409eb993460617")
 """The guide to the first deployment is tested on both."""
+POSTGRESQL = Tool(
+    name="postgresql",
+    on_path=("postgres",),
+    companions=("initdb", "psql"),
+    oldest="18",
+    sources=(
+        CondaEnvironment(
+            version="18.6",
+            executable="postgres",
+            packages={
+                "postgresql": "e764d45ed304b00810b66aed3dda1cabfe81e724455ad91217fcb83fc3f9f5c5"
+            },
+        ),
+    ),
+)
+DEBEZIUM = Tool(
+    name="debezium",
+    sources=(
+        DebeziumServer(
+            version="3.6.0.Final",
+            checksum="901ce7b0b75b4dafaac4aa57dac6dfcad5937f96fb7159e25d22759bbf5192e4",
+            java=JAVA,
+        ),
+    ),
+)
 KUBE_STATE_METRICS = only_built(go_tools.KUBE_STATE_METRICS)
 CERT_MANAGER = only_built(go_tools.CERT_MANAGER)
 EXTERNAL_DNS = only_built(go_tools.EXTERNAL_DNS)

@@ -161,6 +161,7 @@ class Deployment:
     server_cloud: ServerCloud = field(default_factory=ServerCloud)
     releases: tuple[Release, ...] = ()
     image_control: str = "clickhouse-byoc/control"
+    image_debezium: str = ""
     tde_key_arn: str = ""
     """Key that encrypts the data keys of warehouses; empty if there is none."""
     tde_role_arn: str = ""

@@ -252,6 +252,7 @@ def deployment_from(facts: Mapping[str, str], server_cloud: ServerCloud) -> Depl
         image_server=facts.get("image_server", Deployment.image_server),
         image_keeper=facts.get("image_keeper", Deployment.image_keeper),
         image_control=facts.get("image_control", Deployment.image_control),
+        image_debezium=facts.get("image_debezium", ""),
         tde_key_arn=facts.get("tde_key_arn", ""),
         tde_role_arn=facts.get("tde_role_arn", ""),
         server_service_account=facts.get("server_service_account", "default"),

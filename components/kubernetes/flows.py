@@ -103,6 +103,7 @@ CLUSTER_AUTOSCALER = Pods(namespace=Namespace.SYSTEM, app="cluster-autoscaler")
 SERVERS = Pods(namespace=Namespace.CLICKHOUSE, app="clickhouse-server")
 KEEPERS = Pods(namespace=Namespace.CLICKHOUSE, app="clickhouse-keeper")
 COLLECTOR = Pods(namespace=Namespace.CLICKHOUSE, app="clickhouse-collector")
+DEBEZIUM = Pods(namespace=Namespace.CLICKHOUSE, app="debezium")
 LOG_AGENT = Pods(namespace=Namespace.LOGS, app="log-agent")
 LOG_MANAGER = Pods(namespace=Namespace.SYSTEM, app="log-manager")
 LOG_STORE = Pods(namespace=Namespace.CLICKHOUSE, app="clickhouse-server", warehouse=names.LOG_STORE)
@@ -192,6 +193,8 @@ FLOWS = (
         "Object storage: data, backups, tables that users read; data keys.",
     ),
     flow(SERVERS, Network.DESTINATIONS, (), "Brokers, databases and other sources of data."),
+    flow(DEBEZIUM, Network.DESTINATIONS, (), "Reads PostgreSQL for a pipe."),
+    flow(DEBEZIUM, SERVERS, tcp(HTTP_PORT), "Inserts the changes."),
     flow(COLLECTOR, Network.POD_IDENTITY, CREDENTIALS, "Credentials for the data bucket."),
     flow(COLLECTOR, Network.ANYWHERE, HTTPS, "Object storage: finds unreferenced objects."),
     # Clients

@@ -61,6 +61,7 @@ IMAGES = {
         "/opentelemetry-collector-contrib",
         tag="0.165.0",
     ),
+    ImageName.DEBEZIUM: Pinned(repository="quay.io/debezium/server", tag="3.6.0.Final"),
     ImageName.CLUSTER_AUTOSCALER: Pinned(
         repository="registry.k8s.io/autoscaling/cluster-autoscaler", tag="v1.36.1"
     ),

@@ -68,6 +68,7 @@ class ServiceAccount(StrEnum):
     CLICKHOUSE_SERVER = names.SERVER_ACCOUNT
     CLICKHOUSE_KEEPER = "clickhouse-keeper"
     CLICKHOUSE_COLLECTOR = "clickhouse-collector"
+    DEBEZIUM = "debezium"
     CONTROLLER = "controller"
     ACTIVATOR = "activator"
     STATE_EXPORTER = "state-exporter"
@@ -100,6 +101,7 @@ class ImageName(StrEnum):
     TAILSCALE = "tailscale"
     CLUSTER_AUTOSCALER = "cluster-autoscaler"
     OTEL_COLLECTOR = "otel-collector"
+    DEBEZIUM = "debezium"
 
 
 class LogScope(StrEnum):

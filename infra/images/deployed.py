@@ -31,6 +31,7 @@ WANTED_IF: dict[ImageName, Callable[[AnyConfig], bool]] = {
     ImageName.TAILSCALE: lambda config: config.tailscale.enabled,
     ImageName.CLUSTER_AUTOSCALER: lambda config: config.cluster.autoscaler_for is not None,
     ImageName.OTEL_COLLECTOR: lambda config: config.monitoring.logs.enabled,
+    ImageName.DEBEZIUM: lambda config: bool(config.destinations),
 }
 """Always includes ClickHouse and the control image."""
 

@@ -59,6 +59,7 @@ RULE = Rule(
             "tailscale",
             "clickhouse-server",
             "clickhouse-collector",
+            "debezium",
             "controller",
             "prometheus",
             "thanos-compactor",

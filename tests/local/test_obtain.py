@@ -12,11 +12,13 @@ from clickhouse_byoc.components.kubernetes.images import IMAGES
 from clickhouse_byoc.components.kubernetes.names import ImageName
 from clickhouse_byoc.local import catalog
 from clickhouse_byoc.local.conda_forge import CondaEnvironment, CondaPackages
+from clickhouse_byoc.local.debezium import DebeziumServer
 from clickhouse_byoc.local.debian import DebianPackage
 from clickhouse_byoc.local.downloads import Release
 from clickhouse_byoc.local.errors import LocalError
 from clickhouse_byoc.local.go_tools import GoTool
 from clickhouse_byoc.local.instance import write_atomically
+from clickhouse_byoc.local.maven import MavenJars
 from clickhouse_byoc.local.obtain import Say, Tool, obtain
 from clickhouse_byoc.local.programs import FOR_PODS, REQUIRED
 from tests.local.file_server import script
@@ -81,7 +83,15 @@ def test_the_error_has_the_reason_of_each_source(env) -> None:
 
 
 def test_every_tool_tries_downloads_before_a_build() -> None:
-    order = [Release, CondaPackages, CondaEnvironment, DebianPackage, GoTool]
+    order = [
+        Release,
+        CondaPackages,
+        CondaEnvironment,
+        DebianPackage,
+        MavenJars,
+        DebeziumServer,
+        GoTool,
+    ]
     for tool in catalog.TOOLS.values():
         places = [order.index(type(source)) for source in tool.sources]
         assert places == sorted(places), tool.name
@@ -100,6 +110,7 @@ def test_with_internet_the_default_stack_needs_no_go() -> None:
         (catalog.THANOS, ImageName.THANOS),
         (catalog.OTEL_COLLECTOR, ImageName.OTEL_COLLECTOR),
         (catalog.KUBE_STATE_METRICS, ImageName.KUBE_STATE_METRICS),
+        (catalog.DEBEZIUM, ImageName.DEBEZIUM),
         (catalog.TAILSCALE, ImageName.TAILSCALE),
     ],
     ids=lambda each: each.name,

@@ -7,6 +7,8 @@ from datetime import date
 
 import pytest
 
+from clickhouse_byoc.components.kubernetes.images import IMAGES
+from clickhouse_byoc.components.kubernetes.names import ImageName
 from clickhouse_byoc.policies.admission import rules_with_cel
 from clickhouse_byoc.policies.catalog import all_rules
 from clickhouse_byoc.policies.checking import Report, check_stack
@@ -18,7 +20,9 @@ from clickhouse_byoc.scaling.seeds import SeedPhase, SeedRecord
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
 from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from clickhouse_byoc.warehouses.manifests.seed import SourcePod, packer
-from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
+from clickhouse_byoc.warehouses.pipes.postgres.debezium import Stage
+from clickhouse_byoc.warehouses.pipes.postgres.pod import debezium_pod
+from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, POSTGRES_PIPE
 from tests.engine import Registered, run
 from tests.engine_gcp_outputs import LOOKUPS
 from tests.engine_outputs import computed_outputs
@@ -101,6 +105,13 @@ CONTROLLERS_OWN = {
         *keeper_manifests(DEPLOYMENT, LAKE),
         *replica_manifests(DEPLOYMENT, LAKE, MAIN, "k3x9q2"),
         *replica_manifests(WITH_IMAGE, LAKE, MAIN, "seeded", OPEN_SEED),
+        debezium_pod(
+            replace(DEPLOYMENT, image_debezium=IMAGES[ImageName.DEBEZIUM].reference),
+            POSTGRES_PIPE,
+            LAKE.name,
+            Stage.STREAM,
+            "digest",
+        ),
         packer(
             WITH_IMAGE, LAKE, MAIN, "seeded", SourcePod(rid="a", name="a", node="n", address="")
         ),

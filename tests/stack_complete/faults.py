@@ -17,6 +17,8 @@ from lightkube.resources.core_v1 import PersistentVolumeClaim, Pod
 from lightkube.resources.rbac_authorization_v1 import RoleBinding
 from lightkube.types import PatchType
 
+from clickhouse_byoc.controller.kubernetes.client import PIPE, KubeClient
+from clickhouse_byoc.operations.services.changes import object_document
 from tests.stack.breaking import kill_servers, outages, processes_of, starve, uid_of
 from tests.stack.checkout import Checkout
 from tests.stack.operating import BACKUPS, edit_service
@@ -140,6 +142,26 @@ def broken_pipes(stack: Checkout) -> Iterator[None]:
         stack.byoc("sql", "primary", "DROP TABLE IF EXISTS piped").ok()
         s3.delete_object(Bucket="broken", Key="1.json")
         s3.delete_bucket(Bucket="broken")
+
+
+@contextmanager
+def abandoned_slot(stack: Checkout) -> Iterator[None]:
+    """A stopped pipe. The size of its slot is made up, and stays while it cannot be measured."""
+    tables = [{"sourceTable": "t", "targetTable": "t"}]
+    source = {"host": "db", "database": "shop", "disableTls": True, "tableMappings": tables}
+    spec = {"service": "primary", "desired": "Stopped", "source": {"postgres": source}}
+    kube = KubeClient(stack.kube())
+    kube.create(object_document("Pipe", "abandoned", NAMESPACE, spec))
+    try:
+        wait_for(
+            lambda: (kube.find(PIPE, NAMESPACE, "abandoned") or {}).get("status"),
+            within_s=30,
+            what="the pipe is stopped",
+        )
+        kube.patch_status(PIPE, NAMESPACE, "abandoned", {"slotBytes": 11 << 30})
+        yield
+    finally:
+        stack.byoc("pipe", "delete", "abandoned", "--yes").ok()
 
 
 def has_begun(stack: Checkout, backup: str) -> bool:

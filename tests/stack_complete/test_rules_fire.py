@@ -27,6 +27,7 @@ ROUNDS: dict[str, dict[Fault, set[str]]] = {
         faults.unknown_storage_class: {"VolumeClaimPending"},
         faults.refused_backup: {"BackupFails"},
         faults.broken_pipes: {"PipeBehind", "PipeFailed", "PipeNotLoading", "PipeRejectsData"},
+        faults.abandoned_slot: {"PipeSlotGrows", "PipeSlotUnread"},
         faults.starved_replica: {
             "OutOfMemoryKill",
             "PodCrashLooping",

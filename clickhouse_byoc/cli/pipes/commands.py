@@ -20,6 +20,7 @@ from clickhouse_byoc.cli.pipes.creation import report_outcome
 from clickhouse_byoc.cli.pipes.credentials import find_credentials
 from clickhouse_byoc.cli.pipes.kafka import kafka
 from clickhouse_byoc.cli.pipes.options import PipeArgument
+from clickhouse_byoc.cli.pipes.postgres import postgres, resync
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE
 
@@ -33,7 +34,9 @@ app = typer.Typer(
 create = typer.Typer(help="Create a pipe.", no_args_is_help=True, rich_markup_mode=None)
 create.command()(bucket)
 create.command()(kafka)
+create.command()(postgres)
 app.add_typer(create, name="create")
+app.command()(resync)
 
 
 @app.command("list")
@@ -117,6 +120,9 @@ def start(
 def delete(
     name: PipeArgument,
     yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    keep_slot: Annotated[
+        bool, typer.Option("--keep-slot", help="Do not drop the replication slot in PostgreSQL.")
+    ] = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
@@ -133,7 +139,7 @@ def delete(
     pipes.get(name)
     if not yes:
         confirm_by_name(f"This deletes pipe {name} and its position. Its tables stay.", name)
-    pipes.delete(name)
+    pipes.delete(name, keep_slot=keep_slot)
     if wait:
         with progress_lines() as progress:
             limit = timedelta(minutes=timeout)

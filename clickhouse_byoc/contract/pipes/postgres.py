@@ -5,7 +5,15 @@ from dataclasses import dataclass
 from clickhouse_byoc.contract.destinations import Address
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.schemas.defaults import with_defaults
-from clickhouse_byoc.contract.schemas.parts import choice, integer, listing, record, switch, text
+from clickhouse_byoc.contract.schemas.parts import (
+    choice,
+    integer,
+    listing,
+    record,
+    rule,
+    switch,
+    text,
+)
 
 NAME = {"minLength": 1, "maxLength": 63}
 TYPES = (
@@ -21,9 +29,11 @@ TABLE_MAPPING = record(
         "targetTable": text("Table in ClickHouse.", minLength=1, maxLength=200),
         "excludedColumns": listing("Columns to leave out.", text("A column.", **NAME), 200),
         "sortingKeys": listing(
-            "Sorting key; defaults to the primary key.", text("A column.", **NAME), 32
+            "Columns before the primary key in the sorting key of a new table.",
+            text("A column.", **NAME),
+            32,
         ),
-        "partitionByExpr": text("Partition key, as an SQL expression.", maxLength=1000),
+        "partitionByExpr": text("Partition key of a new table, in SQL.", maxLength=1000),
     },
     required=["sourceTable", "targetTable"],
 )
@@ -32,7 +42,7 @@ SCHEMA = record(
     "A PostgreSQL database. The Secret has username and password.",
     {
         "type": choice("Who runs the database. It has no effect.", TYPES, default="postgres"),
-        "host": text("Host name or address.", minLength=1, maxLength=253),
+        "host": text("Host name or address.", pattern=r"^[-\w.]+$", maxLength=253),
         "port": integer("Port.", minimum=1, maximum=65535, default=5432),
         "database": text("Database to read.", **NAME),
         "disableTls": switch("Connect without TLS.", default=False),
@@ -42,21 +52,32 @@ SCHEMA = record(
             "How to replicate.",
             {
                 "replicationMode": choice(
-                    "A snapshot and then changes, only a snapshot, or only changes.",
-                    ["cdc", "snapshot", "cdc_only"],
+                    "A snapshot and then changes, or only changes.",
+                    ["cdc", "cdc_only"],
                     default="cdc",
                 ),
-                "publicationName": text("An existing publication.", **NAME),
-                "replicationSlotName": text("An existing replication slot.", **NAME),
-                "syncIntervalSeconds": integer("Longest wait for a batch.", minimum=1),
-                "pullBatchSize": integer("Most rows in a batch.", minimum=1),
+                "publicationName": text(
+                    "An existing publication; by default the pipe creates one.",
+                    pattern="^[a-z_][a-z0-9_]*$",
+                    **NAME,
+                ),
             },
             default={},
         ),
-        "tableMappings": listing("Tables to replicate.", TABLE_MAPPING, 500, minItems=1),
+        "tableMappings": listing(
+            "Tables to replicate. A change loads all of them again.", TABLE_MAPPING, 500, minItems=1
+        ),
         "resyncToken": text("A new value loads all tables again.", maxLength=64),
+        "keepSlot": switch("Leave the replication slot when the pipe is deleted.", default=False),
     },
     required=["host", "database", "tableMappings"],
+    rules=[
+        rule("self.database == oldSelf.database", "database is fixed at creation"),
+        rule(
+            "self.disableTls || self.skipCertVerification || has(self.caCertificate)",
+            "TLS needs caCertificate, or else skipCertVerification or disableTls",
+        ),
+    ],
 )
 
 
@@ -69,6 +90,10 @@ class TableMapping:
     sorting_key: tuple[str, ...] = ()
     partition_by: str = ""
 
+    @property
+    def source(self) -> tuple[str, str]:
+        return self.schema, self.table
+
 
 @dataclass(frozen=True, kw_only=True)
 class PostgresSource:
@@ -79,10 +104,18 @@ class PostgresSource:
     tls: bool = True
     verify: bool = True
     ca_certificate: str = ""
-    mode: str = "cdc"
+    snapshot: bool = True
     publication: str = ""
-    slot: str = ""
     resync_token: str = ""
+    keep_slot: bool = False
+
+    @property
+    def verifies(self) -> bool:
+        return self.tls and self.verify
+
+    @property
+    def ssl_mode(self) -> str:
+        return "verify-full" if self.verifies else "require" if self.tls else "disable"
 
     @property
     def addresses(self) -> tuple[Address, ...]:
@@ -104,9 +137,9 @@ def postgres_from(section: ReadOnlyDocument) -> PostgresSource:
         tls=not section["disableTls"],
         verify=not section["skipCertVerification"],
         ca_certificate=section.get("caCertificate", ""),
-        mode=settings["replicationMode"],
+        snapshot=settings["replicationMode"] == "cdc",
         publication=settings.get("publicationName", ""),
-        slot=settings.get("replicationSlotName", ""),
+        keep_slot=section["keepSlot"],
         resync_token=section.get("resyncToken", ""),
         tables=tuple(
             TableMapping(

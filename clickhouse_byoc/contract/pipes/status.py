@@ -45,6 +45,7 @@ class Figures:
     lag_messages: int | None = None
     lag_seconds: int | None = None
     slot_bytes: int | None = None
+    slot_limit_bytes: int | None = None
     files_loaded: int | None = None
     files_waiting: int | None = None
     files_failed: int | None = None
@@ -57,6 +58,7 @@ FIGURES = {
     "lag_messages": ("lagMessages", "Messages in the topics that have not been loaded."),
     "lag_seconds": ("lagSeconds", "Age of the oldest file or change that is waiting."),
     "slot_bytes": ("slotBytes", "Log that PostgreSQL keeps for the replication slot."),
+    "slot_limit_bytes": ("slotLimitBytes", "Log above which PostgreSQL gives up the slot."),
     "files_loaded": ("filesLoaded", "Files in the bucket that have been loaded or skipped."),
     "files_waiting": ("filesWaiting", "Files that have not been loaded yet."),
     "files_failed": ("filesFailed", "Files that could not be loaded."),

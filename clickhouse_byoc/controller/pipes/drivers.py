@@ -15,6 +15,7 @@ from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSessi
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.controller.pipes.bucket import BucketDriver
 from clickhouse_byoc.controller.pipes.kafka import KafkaDriver
+from clickhouse_byoc.controller.pipes.postgres import CATALOG_TIMEOUT, PostgresDriver
 from clickhouse_byoc.controller.pipes.source import SourceDriver
 from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import serving_address
 from clickhouse_byoc.warehouses.pipes.files import LISTING_TIMEOUT_S
@@ -27,6 +28,7 @@ def source_drivers(kube: KubeClient, cluster: Cluster) -> Mapping[SourceKind, So
     return {
         SourceKind.BUCKET: BucketDriver(sql=sql, slow_sql=SLOW_SQL, keeper=keeper),
         SourceKind.KAFKA: KafkaDriver(sql=sql, resolve=find_addresses),
+        SourceKind.POSTGRES: PostgresDriver(sql=HttpSql(query_timeout=CATALOG_TIMEOUT), kube=kube),
     }
 
 

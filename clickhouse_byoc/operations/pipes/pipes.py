@@ -11,7 +11,7 @@ from datetime import timedelta
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.names import NAMESPACE, PIPE_LABEL
-from clickhouse_byoc.contract.pipes.model import SECRET_PREFIX, BucketSource, Pipe
+from clickhouse_byoc.contract.pipes.model import SECRET_PREFIX, BucketSource, Pipe, SourceKind
 from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.contract.pipes.status import PipePhase
 from clickhouse_byoc.contract.stored_spec import stored_spec
@@ -25,6 +25,7 @@ from clickhouse_byoc.operations.pipes.discovery import (
     discover,
     open_replica,
 )
+from clickhouse_byoc.operations.pipes.postgres import check_database
 from clickhouse_byoc.operations.pipes.rules import check_change, check_new, check_source, check_urls
 from clickhouse_byoc.operations.services.changes import apply_patch, object_document
 from clickhouse_byoc.operations.services.services import new_token
@@ -91,6 +92,15 @@ class Pipes:
         document = object_document("Pipe", name, self.namespace, spec)
         return self.cluster.dry_run().create(PIPE, document)
 
+    def postgres_tables(self, new: NewPipe) -> list[str]:
+        """Refuses a database that cannot be replicated exactly. Returns the statements for its
+        tables, creates nothing, and wakes a sleeping service."""
+        draft = pipe_from(self.validated(new.name, new.spec))
+        check_new(draft, existing_object(self.cluster, SERVICE, draft.service, self.namespace))
+        check_source(self.cluster, draft.source, new.credentials)
+        with open_replica(self.cluster, draft, new.credentials) as replica:
+            return check_database(replica, draft)
+
     def columns_for(self, draft: Pipe, credentials: Mapping[str, str]) -> list[Document]:
         with open_replica(self.cluster, draft, credentials) as replica:
             columns = destination_columns(replica, draft)
@@ -148,8 +158,24 @@ class Pipes:
         again = {"restartToken": new_token()} if failed else {}
         return self.update(name, {"desired": "Running", **again})
 
-    def delete(self, name: str) -> None:
+    def resync(self, name: str) -> Document:
+        """Also starts the pipe."""
+        return self.update(
+            name, self.postgres_change(name, resyncToken=new_token()) | {"desired": "Running"}
+        )
+
+    def postgres_change(self, name: str, **fields: str | bool) -> Document:
+        if self.get(name).kind is not SourceKind.POSTGRES:
+            raise InvalidRequestError(
+                f"Pipe {name} does not read PostgreSQL, so it has no replication slot."
+            )
+        return {"source": {"postgres": fields}}
+
+    def delete(self, name: str, *, keep_slot: bool = False) -> None:
         """The destination tables stay."""
+        if keep_slot:
+            change = {"spec": self.postgres_change(name, keepSlot=True)}
+            self.cluster.patch(PIPE, name, self.namespace, change)
         self.document(name)
         self.cluster.delete(PIPE, name, self.namespace)
 

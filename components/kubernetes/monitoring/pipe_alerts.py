@@ -6,6 +6,7 @@ from clickhouse_byoc.components.kubernetes.monitoring.rules import Alert, Severi
 
 MINUTE = timedelta(minutes=1)
 SHOW = "Run `byoc pipe show {{ $labels.pipe }}`"
+SLOT = "max by (service, pipe) (byoc_pipe_slot_bytes)"
 
 PIPE_ALERTS = (
     Alert(
@@ -42,5 +43,23 @@ PIPE_ALERTS = (
         severity=Severity.WARNING,
         summary="Pipe {{ $labels.pipe }} has records or files that it could not load.",
         remedy=f"{SHOW}, which names the error table or the files.",
+    ),
+    Alert(
+        name="PipeSlotGrows",
+        expression=f"{SLOT} > 10 * 2^30"
+        f" or {SLOT} > max by (service, pipe) (byoc_pipe_slot_limit_bytes) / 2",
+        lasting=15 * MINUTE,
+        severity=Severity.CRITICAL,
+        summary="PostgreSQL keeps {{ $value | humanize1024 }}B of log for pipe {{ $labels.pipe }}.",
+        remedy=f"{SHOW}. Let it read again, or delete it before the source's disk is full.",
+    ),
+    Alert(
+        name="PipeSlotUnread",
+        expression=f"{SLOT} and on (service, pipe)"
+        ' byoc_pipe_phase{phase=~"Stopped|Failed|Deleting"}',
+        lasting=60 * MINUTE,
+        severity=Severity.WARNING,
+        summary="Pipe {{ $labels.pipe }} has not read for an hour, so its replication slot grows.",
+        remedy=f"{SHOW}. Start it, or delete it.",
     ),
 )

@@ -128,11 +128,12 @@ def create_controller(
 
 def create_pod_accounts(children: Children, deployment: Deployment) -> None:
     """Service accounts of the pods that the controller creates. They have no Kubernetes
-    permissions; servers and the collector have a cloud identity, Keeper has none."""
+    permissions; servers and the collector have a cloud identity, the others have none."""
     accounts = {
         ServiceAccount.CLICKHOUSE_SERVER: "server",
         ServiceAccount.CLICKHOUSE_KEEPER: "keeper",
         ServiceAccount.CLICKHOUSE_COLLECTOR: "collector",
+        ServiceAccount.DEBEZIUM: "debezium",
     }
     for name, component in accounts.items():
         k8s.core.v1.ServiceAccount(
@@ -181,6 +182,7 @@ def deployment_facts(
         "image_server": kept_image(deployment, ImageName.CLICKHOUSE_SERVER, foundation),
         "image_keeper": kept_image(deployment, ImageName.CLICKHOUSE_KEEPER, foundation),
         "image_control": image(deployment, ImageName.CONTROL),
+        "image_debezium": image(deployment, ImageName.DEBEZIUM),
         "releases": json.dumps({v: day.isoformat() for v, day in sorted(releases.items())}),
         **shown_hosts(ingress),
     }

@@ -18,9 +18,11 @@ from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
 from clickhouse_byoc.warehouses.manifests.parts import SERVER_APP
 from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from clickhouse_byoc.warehouses.manifests.service import service_manifests
+from clickhouse_byoc.warehouses.pipes.postgres.debezium import Stage
+from clickhouse_byoc.warehouses.pipes.postgres.pod import debezium_pod
 from tests.components.kubernetes.aws_policies import Cluster, Pod
 from tests.components.kubernetes.baseline import everything, objects, workloads
-from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
+from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, POSTGRES_PIPE
 
 ACTIVATOR_PORT = 23_456
 AWAKE = replace(MAIN, activator_port=ACTIVATOR_PORT, mysql=True)
@@ -62,8 +64,9 @@ def cluster(*services: Service, warehouse: Warehouse = LAKE) -> Cluster:
     ]
     order = SweepOrder(lists=(), replicas=(), started_at=datetime.now(UTC), deletes=False)
     collector = collector_pod(DEPLOYMENT, warehouse, order)
+    reader = debezium_pod(DEPLOYMENT, POSTGRES_PIPE, warehouse.name, Stage.STREAM, "digest")
     templates = [
-        {"metadata": collector["metadata"], "spec": {"template": collector}},
+        *({"metadata": pod["metadata"], "spec": {"template": pod}} for pod in (collector, reader)),
         *(item.inputs for item in workloads(everything())),
         *(each for each in made if each["kind"] == "StatefulSet"),
     ]

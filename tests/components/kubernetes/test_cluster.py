@@ -12,6 +12,8 @@ from clickhouse_byoc.contract.model import Role, Service, Size, Warehouse
 from clickhouse_byoc.contract.objects import deployment_from
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_pod
 from clickhouse_byoc.warehouses.manifests.replica import pod_spec
+from clickhouse_byoc.warehouses.pipes.postgres.debezium import Stage
+from clickhouse_byoc.warehouses.pipes.postgres.pod import debezium_pod
 from tests.components.kubernetes.baseline import (
     everything,
     found,
@@ -19,6 +21,7 @@ from tests.components.kubernetes.baseline import (
 )
 from tests.components.kubernetes.cluster import Cluster, collection
 from tests.components.kubernetes.test_rights import TABLES
+from tests.control.warehouses.samples import POSTGRES_PIPE
 from tests.waiting import wait_for
 
 pytestmark = pytest.mark.cluster
@@ -62,6 +65,7 @@ FACTS = deployment_from(
 CONTROLLERS_PODS = {
     "server": pod_spec(FACTS, WAREHOUSE, SERVICE, "r1"),
     "keeper": keeper_pod(FACTS, WAREHOUSE) | {"serviceAccountName": "clickhouse-server"},
+    "debezium": debezium_pod(FACTS, POSTGRES_PIPE, "lake", Stage.STREAM, "digest")["spec"],
     "collector": collector_pod(
         FACTS, WAREHOUSE, ListOrder(name="a", volume=Volume(claim="data", uid="u", node="node"))
     )["spec"],

@@ -19,6 +19,7 @@ from clickhouse_byoc.components.kubernetes.names import Namespace
 from clickhouse_byoc.components.kubernetes.network_policies import Surroundings
 from clickhouse_byoc.contract.names import WAREHOUSE_LABEL
 from clickhouse_byoc.warehouses.manifests.parts import KEEPER_APP, SERVER_APP, common_labels
+from clickhouse_byoc.warehouses.pipes.postgres.pod import APP as DEBEZIUM_APP
 from tests.components.kubernetes.baseline import (
     DEPLOYMENT,
     INGRESS,
@@ -210,7 +211,7 @@ def test_a_layer_that_is_left_out_opens_nothing():
         rule["from"][0]["podSelector"]["matchLabels"]["app.kubernetes.io/name"]
         for rule in servers["spec"]["ingress"]
     }
-    assert sources == {"controller", "activator", "clickhouse-server"}
+    assert sources == {"controller", "activator", "clickhouse-server", "debezium"}
 
 
 def test_prometheus_reaches_object_storage_only_for_thanos():
@@ -247,7 +248,7 @@ def test_rows_name_programs_that_exist():
         (item.inputs["metadata"]["namespace"], item.inputs["metadata"]["name"])
         for item in workloads(with_logs())
     } | {("clickhouse", SERVER_APP), ("clickhouse", KEEPER_APP), ("byoc-logs", "log-agent")}
-    running.add(("clickhouse", COLLECTOR_APP))
+    running |= {("clickhouse", COLLECTOR_APP), ("clickhouse", DEBEZIUM_APP)}
     assert {(str(pods.namespace), pods.app) for pods in apps()} == running
 
 

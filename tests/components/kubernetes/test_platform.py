@@ -118,6 +118,7 @@ def test_the_controller_learns_of_its_deployment():
         tde_role_arn="arn:aws:iam::111111111111:role/acme-eu-west-1-tde-delegate",
         server_service_account="clickhouse-server",
         keeper_service_account="clickhouse-keeper",
+        image_debezium="quay.io/debezium/server:3.6.0.Final",
         collector_service_account="clickhouse-collector",
         server_cloud=S3,
         has_mysql_port=True,

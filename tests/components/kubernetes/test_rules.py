@@ -249,6 +249,20 @@ CASES = {
         at="16m",
         firing={"PipeFailed": 1, "PipeNotLoading": 1, "PipeBehind": 2, "PipeRejectsData": 1},
     ),
+    "replication slots": Case(
+        series={
+            'byoc_pipe_slot_bytes{pipe="large"}': "10737418241x250",
+            'byoc_pipe_slot_bytes{pipe="limited"}': "501x250",
+            'byoc_pipe_slot_limit_bytes{pipe="limited"}': "1000x250",
+            'byoc_pipe_slot_bytes{pipe="stopped"}': "500x250",
+            'byoc_pipe_slot_limit_bytes{pipe="stopped"}': "1000x250",
+            'byoc_pipe_phase{pipe="stopped",phase="Stopped"}': "1x250",
+            'byoc_pipe_phase{pipe="limited",phase="Running"}': "1x250",
+            'byoc_pipe_phase{pipe="bucket",phase="Stopped"}': "1x250",
+        },
+        at="61m",
+        firing={"PipeSlotGrows": 2, "PipeSlotUnread": 1},
+    ),
     "objects that the bucket has lost": Case(
         series={
             'byoc_warehouse_missing_objects{warehouse="shop"}': "2x60",

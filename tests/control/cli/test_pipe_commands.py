@@ -115,3 +115,37 @@ def test_changes_that_are_refused(byoc: Byoc, pipes: Pipes, patch, words):
     byoc(*BUCKET).ok()
     with pytest.raises(InvalidRequestError, match=words):
         pipes.update("events", patch)
+
+
+POSTGRES = (
+    *("pipe", "create", "postgres", "events", "--service", "piped", "--host", "db:443"),
+    *("--source-database", "shop", "--username", "loader", "--table", "orders", "--no-wait"),
+)
+
+
+def test_a_postgres_pipe_is_created_only_after_the_check(byoc: Byoc, pipes: Pipes, monkeypatch):
+    def fake_check(self: Pipes, new) -> list[str]:
+        if new.spec["destination"]["database"] == "refused":
+            raise InvalidRequestError("wal_level is replica.")
+        return ["CREATE TABLE orders"]
+
+    monkeypatch.setattr(Pipes, "postgres_tables", fake_check)
+    assert "--ca-file" in byoc(*POSTGRES).err
+    assert "not a column of a --table" in byoc(*POSTGRES, "--no-tls", "--exclude", "other.a").err
+    assert "wal_level" in byoc(*POSTGRES, "--no-tls", "--database", "refused").err
+    assert "CREATE TABLE orders;" in byoc(*POSTGRES, "--no-tls", "--dry-run").ok().out
+    assert pipes.all() == []
+
+    more = ("--table", "crm.people", "--exclude", "crm.people.card", "--order-by", "orders.day")
+    byoc(*POSTGRES, "--no-verify", *more).ok()
+    source = pipes.get("events").source
+    assert source.ssl_mode == "require"
+    assert [(t.source, t.target, t.excluded_columns, t.sorting_key) for t in source.tables] == [
+        (("public", "orders"), "orders", (), ("day",)),
+        (("crm", "people"), "crm_people", ("card",), ()),
+    ]
+    byoc("pipe", "resync", "events", "--no-wait").ok()
+    assert pipes.get("events").source.resync_token
+    for change in ({"database": "other"}, {"skipCertVerification": False}):
+        with pytest.raises(InvalidRequestError, match=r"fixed at creation|needs caCertificate"):
+            pipes.update("events", {"source": {"postgres": change}})

@@ -4,6 +4,7 @@ from datetime import UTC, datetime
 
 from clickhouse_byoc.clouds.aws.servers import s3_servers
 from clickhouse_byoc.contract.model import Access, Deployment, Disk, Role, Service, Size, Warehouse
+from clickhouse_byoc.contract.pipes.objects import pipe_from
 
 NOW = datetime(2026, 1, 5, 12, tzinfo=UTC)
 
@@ -45,4 +46,14 @@ READER = Service(
     largest=Size(units=2),
     created_at=NOW,
     finalizing=True,
+)
+
+
+POSTGRES = {
+    "host": "db",
+    "database": "shop",
+    "tableMappings": [{"sourceTable": "t", "targetTable": "t"}],
+}
+POSTGRES_PIPE = pipe_from(
+    {"metadata": {"name": "shop"}, "spec": {"service": "main", "source": {"postgres": POSTGRES}}}
 )

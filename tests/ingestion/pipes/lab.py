@@ -124,11 +124,11 @@ class Lab:
     def start(self, name: str) -> None:
         self.edit(name, desired="Running", restartToken=str(next(self.numbers)))
 
-    def delete(self, name: str) -> None:
+    def delete(self, name: str, within_s: float = 30) -> None:
         with self.lock:
             self.stage.kube.delete(PIPE, NAMESPACE, name)
             self.due_s.pop(name, None)
-        self.until(lambda: name not in self.pipes(), f"{name} is deleted")
+        self.until(lambda: name not in self.pipes(), f"{name} is deleted", within_s)
 
     def pipes(self) -> list[str]:
         with self.lock:
