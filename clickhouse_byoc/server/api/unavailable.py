@@ -126,13 +126,14 @@ ABSENT = (
 )
 
 PRODUCTS = {
+    "This operation of ClickPipes": (f"{SERVICE}/clickpipes",),
     "Scaling of database ClickPipes": (f"{SERVICE}/clickpipesCdcScaling",),
     "A reverse private endpoint": (f"{SERVICE}/clickpipesReversePrivateEndpoints",),
     "ClickStack": (f"{SERVICE}/clickstack",),
     "Postgres": (f"{ORGANIZATION}/postgres",),
     "User-defined functions": (f"{ORGANIZATION}/udfs", f"{ORGANIZATION}/udfUploads"),
 }
-"""Everything below these paths is refused, whatever the method."""
+"""Everything below these paths that has no route of its own is refused."""
 
 
 def unavailable_error(feature: str) -> ApiError:

@@ -101,7 +101,7 @@ def built() -> dict[str, Built]:
             is_refused=router is unavailable.router and method != "GET",
             is_empty=router is unavailable.router,
         )
-        for router in ROUTERS
+        for router in reversed(ROUTERS)  # the first route that matches answers
         for route in router.routes
         if isinstance(route, APIRoute)
         for method in route.methods
