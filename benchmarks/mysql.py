@@ -32,9 +32,9 @@ def queries(statement: str, connect: Connect, times: int) -> None:
 
 
 WORK = {
-    "a login": (logins, 200),
-    "a small query": (partial(queries, "SELECT 1"), 5000),
-    "a result of 8 MiB": (partial(queries, f"SELECT repeat('x', {8 << 20})"), 16),
+    "a login": (logins, 50),
+    "a small query": (partial(queries, "SELECT 1"), 2000),
+    "a result of 8 MiB": (partial(queries, f"SELECT repeat('x', {8 << 20})"), 4),
 }
 
 
