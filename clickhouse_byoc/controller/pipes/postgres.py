@@ -98,8 +98,9 @@ class PostgresDriver:
     def start(self, site: Site) -> None:
         pipe, pod = site.pipe, self.pod(site)
         found, load = self.findings(site, pod), current_load(pipe)
-        if not found.unreadable:
-            self.recent.forget(pipe.uid)
+        if found.unreadable:
+            return  # the pod may still read, and no other could be started
+        self.recent.forget(pipe.uid)
         server, peer = QueueTables(sql=self.sql, site=site), site.writers[0]
         if not found.connected:
             name = server.names.collection(server.digest)
