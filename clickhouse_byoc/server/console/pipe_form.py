@@ -92,7 +92,8 @@ def postgres_body(form: Form, secret: str) -> Body:
         "port": number(form, "port"),
         "database": form.get("source_database"),
         "credentials": {"username": form.get("user"), "password": secret},
-        "disableTls": form.get("tls") != "yes",
+        "disableTls": form.get("tls") == "no",
+        "skipCertVerification": form.get("tls") == "unverified",
         "caCertificate": form.get("authority"),
         "tableMappings": [
             {"sourceSchemaName": place or "public", "sourceTable": name, "targetTable": name}

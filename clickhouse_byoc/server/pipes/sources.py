@@ -20,8 +20,8 @@ API_NAMES = {
 }
 PLAINTEXT = "PLAINTEXT://"
 """ClickPipes has no field that turns TLS off, so a broker says it, as in Kafka's own settings."""
-OWN_FIELDS = ("tls", "resyncToken")
-"""Of the object only."""
+COMMAND_FIELDS = ("resyncToken", "keepSlot")
+"""Commands set them, and the API does not show them."""
 
 
 def object_source(source: ReadOnlyDocument) -> Document:
@@ -69,17 +69,20 @@ def api_source(sections: PipeSections) -> Document:
     another way."""
     [(kind, fields)] = known_fields(schema.SOURCE, sections.source).items()
     sent = sections.sent_source
-    fields.pop("resyncToken", None)
-    if sent and object_source(sent) == {kind: fields}:
+    shown = without_commands(fields)
+    if sent and without_commands(object_source(sent).get(kind, {})) == shown:
         return dict(sent)
-    shown = {name: value for name, value in fields.items() if name not in OWN_FIELDS}
     if shown.get("authentication") == KafkaAuthentication.NONE:
         del shown["authentication"]
     if kind == SourceKind.KAFKA:
-        prefix = "" if fields["tls"] else PLAINTEXT
+        prefix = "" if shown.pop("tls") else PLAINTEXT
         shown |= {
             "brokers": ",".join(prefix + each for each in fields["brokers"]),
             "topics": ",".join(fields["topics"]),
             "offset": {"strategy": fields["offset"]},
         }
     return {API_NAMES[kind]: shown}
+
+
+def without_commands(fields: ReadOnlyDocument) -> Document:
+    return {name: value for name, value in fields.items() if name not in COMMAND_FIELDS}

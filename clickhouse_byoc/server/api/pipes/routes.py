@@ -21,7 +21,6 @@ from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.errors import InvalidRequestError, NotFoundError
 from clickhouse_byoc.operations.pipes.pipes import NewPipe, Pipes
 from clickhouse_byoc.operations.services.creation import object_name
-from clickhouse_byoc.operations.services.services import new_token
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.pipes.bodies import (
     DiscoveryBody,
@@ -67,10 +66,13 @@ def create(access: Managing, body: NewPipeBody) -> Response:
     spec, credentials = new_spec(body, service), credentials_of(body.source)
     refuse_taken_name(access, body.name)
     name = object_name(body.name, {each["metadata"]["name"] for each in all_pipes(access)})
+    new = NewPipe(name=name, spec=spec, credentials=credentials)
     with in_api_words():
-        if body.source.validate_samples and body.source.postgres is None:
+        if body.source.validate_samples and body.source.postgres:
+            operations.postgres_tables(new)
+        elif body.source.validate_samples:
             operations.discover(service, object_source(values_of(body.source)), credentials)
-        made = operations.create(NewPipe(name=name, spec=spec, credentials=credentials))
+        made = operations.create(new)
     record(access, "clickpipe_create", made)
     return answer(access, made)
 
@@ -120,14 +122,8 @@ def delete(access: Managing, pipe_id: UUID) -> Response:
 def change_state(access: Managing, pipe_id: UUID, body: StateChange) -> Response:
     """A command for the state that the pipe already has succeeds."""
     operations, found = operations_of(access), pipe_from(require_pipe(access, pipe_id))
-    if body.command == "resync":
-        if found.kind is not SourceKind.POSTGRES:
-            raise ApiError(Problem.BAD_REQUEST, "command: only a PostgreSQL pipe can resync.")
-        changed = operations.update(
-            found.name, {"source": {"postgres": {"resyncToken": new_token()}}}
-        )
-    else:
-        changed = (operations.stop if body.command == "stop" else operations.start)(found.name)
+    commands = {"start": operations.start, "stop": operations.stop, "resync": operations.resync}
+    changed = commands[body.command](found.name)
     record(access, f"clickpipe_{body.command}", changed)
     return answer(access, changed)
 

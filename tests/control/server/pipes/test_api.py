@@ -11,7 +11,7 @@ from clickhouse_byoc.operations.pipes.pipes import Pipes
 from tests.control.server.identity.holders import new_key, result
 from tests.control.server.pipes.conftest import Site
 from tests.control.server.test_services import NEW
-from tests.infra.config.documents import changed
+from tests.infra.config.documents import changed, without
 
 pytestmark = pytest.mark.cluster
 
@@ -40,6 +40,7 @@ MAPPING = {"sourceSchemaName": "public", "sourceTable": "orders", "targetTable":
 DATABASE = {
     "host": "192.0.2.7",
     "database": "shop",
+    "disableTls": True,
     "credentials": LOGIN,
     "tableMappings": [MAPPING],
 }
@@ -100,7 +101,9 @@ def test_the_state_never_shows_the_end_of_an_earlier_command(site: Site) -> None
     assert [command("start"), command("stop")] == ["Running", "Stopping"]
     site.report(site.pipes()[0], phase="Stopped")
     assert [command("stop"), command("start")] == ["Stopped", "Provisioning"]
-    assert "only a PostgreSQL" in site.call("PATCH", f"{path}/state", {"command": "resync"}, 400)
+    assert "does not read PostgreSQL" in site.call(
+        "PATCH", f"{path}/state", {"command": "resync"}, 400
+    )
 
 
 def test_a_database_pipe_has_the_states_of_its_kind(site: Site) -> None:
@@ -117,7 +120,7 @@ def test_tables_are_added_and_removed_and_loaded_again(site: Site) -> None:
     token, items = site.pipes()[0].source.resync_token, MAPPING | {"sourceTable": "items"}
     change = {"tableMappingsToAdd": [items], "tableMappingsToRemove": [MAPPING]}
     shown = site.call("PATCH", path, {"source": {"postgres": change}})["source"]["postgres"]
-    assert shown == {"host": "192.0.2.7", "database": "shop", "tableMappings": [items]}
+    assert shown == without("credentials", DATABASE) | {"tableMappings": [items]}
     [pipe] = site.pipes()
     assert [each.table for each in pipe.source.tables] == ["items"]
     assert pipe.source.resync_token == token != ""

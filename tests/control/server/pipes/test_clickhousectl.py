@@ -62,7 +62,17 @@ def test_pipes_of_the_other_sources_and_a_preview(
         "clickpipe", "create", "object-storage", site.service_id, "--name", "a", *FILES, *TABLE
     )
     database = ("--host", "192.0.2.7", "--pg-database", "shop", "--table-mapping", "public.a:b")
-    client.run("clickpipe", "create", "postgres", site.service_id, "--name", "b", *database, *LOGIN)
+    client.run(
+        "clickpipe",
+        "create",
+        "postgres",
+        site.service_id,
+        "--name",
+        "b",
+        "--disable-tls",
+        *database,
+        *LOGIN,
+    )
     assert [each.kind for each in site.pipes()] == ["bucket", "postgres"]
     queued = ("--name", "c", *FILES, *TABLE, "--continuous", "--queue-url", "https://q.example.com")
     key = ("--access-key-id", "ID", "--secret-key", "s")

@@ -42,8 +42,11 @@ def test_a_database_pipe_takes_tables_and_a_password_as_typed(site: Site) -> Non
     browser = signed_in(site.api)
     browser.open(f"/services/{site.service_id}/pipes/new?source=postgres")
     typed = {"host": "192.0.2.7", "source_database": "shop", "tables": "orders, sales.items"}
-    browser.press("Create pipe", name="Shop", **typed, user="u", secret=" spaced ")
+    browser.press(
+        "Create pipe", name="Shop", tls="unverified", **typed, user="u", secret=" spaced "
+    )
     [pipe] = site.pipes()
     tables = [(each.schema, each.table) for each in pipe.source.tables]
+    assert (pipe.source.tls, pipe.source.verify) == (True, False)
     assert tables == [("public", "orders"), ("sales", "items")]
     assert site.credentials(pipe)["password"] == " spaced "

@@ -68,6 +68,7 @@ PIPES: dict[str, Any] = {
             "postgres": {
                 "host": "192.0.2.7",
                 "database": "shop",
+                "ca_certificate": "-----BEGIN CERTIFICATE-----\nbm90IG9uZQ==\n",
                 "credentials": LOGIN,
                 "settings": {"replication_mode": "cdc"},
                 "table_mappings": [
