@@ -54,11 +54,8 @@ class PipeSourceKafkaArgsDict(TypedDict, total=False):
 
 
 class PipeSourcePostgresSettingsArgsDict(TypedDict, total=False):
-    replication_mode: Literal["cdc", "snapshot", "cdc_only"]
+    replication_mode: Literal["cdc", "cdc_only"]
     publication_name: pulumi.Input[str]
-    replication_slot_name: pulumi.Input[str]
-    sync_interval_seconds: pulumi.Input[int]
-    pull_batch_size: pulumi.Input[int]
 
 
 class PipeSourcePostgresTableMappingsArgsDict(TypedDict, total=False):
@@ -93,6 +90,7 @@ class PipeSourcePostgresArgsDict(TypedDict, total=False):
     settings: PipeSourcePostgresSettingsArgsDict
     table_mappings: Required[Sequence[PipeSourcePostgresTableMappingsArgsDict]]
     resync_token: pulumi.Input[str]
+    keep_slot: pulumi.Input[bool]
 
 
 class PipeSourceArgsDict(TypedDict, total=False):
