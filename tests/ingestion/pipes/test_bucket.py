@@ -53,6 +53,16 @@ def test_a_bad_file_is_named_and_can_be_loaded_after_its_repair(lab: Lab) -> Non
     assert "_byoc_pipe" not in lab["a"].query("SELECT name FROM system.named_collections")
 
 
+def test_attempts_at_a_large_bad_file_repeat_no_row(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="large")
+    rows = "".join(f"{number},x\n" for number in range(1_200_000))
+    folder.put("1.csv.gz", gzip.compress(f"{rows}seven,x\n".encode(), 1))
+    lab.create("large", folder.source(format="CSV"), KEYS)
+    lab.reach("large", "Failed", files_failed=1)
+    found, ids = lab.counts("large")
+    assert found == ids
+
+
 @pytest.mark.parametrize("any_order", [False, True], ids=["in order", "in any order"])
 def test_a_continuous_pipe_keeps_its_position(lab: Lab, any_order: bool) -> None:
     name = f"going{int(any_order)}"

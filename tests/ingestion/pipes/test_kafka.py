@@ -12,6 +12,7 @@ from clickhouse_byoc.warehouses.backups.completeness import unsaved_objects
 from clickhouse_byoc.warehouses.backups.statements import DATABASES
 from clickhouse_byoc.warehouses.server import inventory_statements
 from clickhouse_byoc.warehouses.server.statements import LOCAL_OBJECTS
+from tests.ingestion.pipes import fake_registry
 from tests.ingestion.pipes.broker import MUTUAL_TLS, PASSWORD, SASL_TLS, USER, Broker
 from tests.ingestion.pipes.lab import COLUMNS, Lab
 from tests.ingestion.pipes.topics import Topic
@@ -192,6 +193,22 @@ def test_avro_messages(lab: Lab, broker: Broker) -> None:
     lab.create("avro", topic.source(format="Avro"))
     lab.reach("avro", "Running")
     lab.await_ids("avro", 20)
+
+
+def test_avro_messages_with_a_registry(lab: Lab, broker: Broker) -> None:
+    topic = Topic(name="framed", broker=broker, server=lab["c"])
+    topic.send_rows(f"SELECT {fake_registry.MESSAGE} FROM numbers(20)")
+    with fake_registry.fake_registry() as url:
+        registry = {"url": url, "authentication": "PLAIN"}
+        spec = {"service": "main", "source": topic.source(format="AvroConfluent")}
+        spec["source"]["kafka"]["schemaRegistry"] = registry
+        with lab.replica(fake_registry.LOGIN) as replica:
+            found = discover(replica, pipe_from({"metadata": {"name": "draft"}, "spec": spec}))
+        assert [each.name for each in found.columns] == ["id", "text"]
+        lab.create("framed", spec["source"], fake_registry.LOGIN)
+        lab.reach("framed", "Running")
+        lab.await_ids("framed", 20)
+    assert "sesame" not in lab.everything_readable()
 
 
 @pytest.mark.parametrize(
