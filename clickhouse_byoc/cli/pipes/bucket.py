@@ -36,14 +36,11 @@ def bucket(
         str | None, typer.Option(metavar="CHARACTER", help="Between the fields of CSV.")
     ] = None,
     continuous: Annotated[
-        bool, typer.Option("--continuous", help="Keep loading new files, in the order of names.")
-    ] = False,
-    any_order: Annotated[
-        bool, typer.Option("--any-order", help="Also load new files whose names sort earlier.")
+        bool, typer.Option("--continuous", help="Keep loading new files.")
     ] = False,
     start_after: Annotated[
         str | None,
-        typer.Option(metavar="KEY", help="With --continuous: skip files up to this one."),
+        typer.Option(metavar="KEY", help="Discard the rows of files up to this one."),
     ] = None,
     access_key_id: Annotated[
         str | None,
@@ -74,7 +71,6 @@ def bucket(
         "format": file_format,
         "delimiter": delimiter,
         "isContinuous": continuous,
-        "anyOrder": any_order,
         "startAfter": start_after,
         "authentication": "IAM_ROLE" if role else "IAM_USER" if access_key_id else "NONE",
         "iamRole": role,

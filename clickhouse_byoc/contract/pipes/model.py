@@ -58,15 +58,9 @@ class BucketSource:
     compression: str = "auto"
     delimiter: str = ""
     continuous: bool = False
-    any_order: bool = False
     start_after: str = ""
     authentication: BucketAuthentication = BucketAuthentication.NONE
     role_arn: str = ""
-
-    @property
-    def ordered(self) -> bool:
-        """Only the last name is remembered, instead of every file."""
-        return self.continuous and not self.any_order
 
     @property
     def addresses(self) -> tuple[Address, ...]:

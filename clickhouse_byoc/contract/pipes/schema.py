@@ -64,12 +64,9 @@ BUCKET = record(
         "compression": choice("With auto, the name decides.", COMPRESSIONS, default="auto"),
         "delimiter": text("Between the fields of CSV.", minLength=1, maxLength=1),
         "isContinuous": switch("Keep looking for new files.", default=False),
-        "anyOrder": switch(
-            "A continuous pipe also loads a new file whose name sorts before one that it has"
-            " loaded. Keeper then holds an entry for every file.",
-            default=False,
+        "startAfter": text(
+            "Discard the rows of files up to this key.", minLength=1, maxLength=1024
         ),
-        "startAfter": text("Skip files up to this key.", minLength=1, maxLength=1024),
         "authentication": choice(
             "None for a public bucket, access_key_id and secret_access_key in the Secret, or a"
             " role.",
@@ -80,14 +77,10 @@ BUCKET = record(
     },
     required=["url", "format"],
     rules=[
-        *fixed("url", "format", "isContinuous", "anyOrder", "startAfter"),
+        *fixed("url", "format", "isContinuous", "startAfter"),
         rule(
             "has(self.iamRole) == (self.authentication == 'IAM_ROLE')",
             "authentication IAM_ROLE needs iamRole, and the others have none",
-        ),
-        rule(
-            "!has(self.startAfter) || (self.isContinuous && !self.anyOrder)",
-            "startAfter needs a continuous pipe that reads in the order of names",
         ),
     ],
 )

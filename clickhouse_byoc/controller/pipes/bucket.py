@@ -27,10 +27,11 @@ from clickhouse_byoc.warehouses.pipes.decision import FIGURES_INTERVAL
 from clickhouse_byoc.warehouses.pipes.failures import find_failure, is_insert_error, summary
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 
-LISTING_INTERVAL, LISTING_INTERVAL_ONCE = timedelta(seconds=30), timedelta(seconds=1)
+LISTING_INTERVAL, LISTING_INTERVAL_ONCE = timedelta(seconds=10), timedelta(seconds=1)
 TRACKED = "tracked"
 """A note: Keeper has had the list of loaded files."""
 FRESH_S = 30
+MAX_RETRIED_FILES = 1000
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -76,16 +77,17 @@ class BucketDriver:
         assert warehouse is not None  # it has replicas
         with self.keeper(warehouse) as keeper:
             progress = read_progress(keeper, pipe)
-        query = files.listing_query(pipe, queues.digest, progress)
+        query = files.listing_query(pipe, queues.digest)
         try:
             [listing] = self.slow_sql.rows(queues.login, readers[0].address, query)
         except RejectedError as error:
             return Problem(reason="SourceUnreachable", message=summary(str(error)))
-        return files.count_files(listing, progress)
+        return files.count_files(listing, progress, warehouse.keeper.memory_gib)
 
     def start(self, site: Site) -> None:
         queues, pipe = QueueTables(sql=self.sql, site=site), site.pipe
         assert site.warehouse is not None
+        self.listed.forget(pipe.uid)
         for peer in queues.present:
             queues.clear(peer)
         connection = bucket_connection(source_of(pipe), site.credentials, site.warehouse.uid)
@@ -94,6 +96,7 @@ class BucketDriver:
             require_progress(keeper, pipe)
             if not queues.silent:
                 release_files(keeper, pipe)
+            give_up_files(keeper, pipe)
         keep = queues.names.collection(queues.digest)
         statements = tables.bucket_tables(pipe, source_of(pipe), queues.digest, mark_of(queues))
         for peer in site.serving:
@@ -130,19 +133,26 @@ def mark_of(queues: QueueTables) -> str:
 
 def read_progress(keeper: KeeperSession, pipe: Pipe) -> files.Progress:
     root = tables.Names(pipe).keeper_path
-    # The node of a file that will be tried again has a suffix.
-    failed = [name for name in keeper.children(f"{root}/failed") if name.isdigit()]
+    names = keeper.children(f"{root}/failed")
+    failed = [name for name in names if not name.endswith(files.RETRIED)]
+    tried = sorted({name.removesuffix(files.RETRIED) for name in names} - set(failed))
+    tried = tried[:MAX_RETRIED_FILES]
+    attempts = keeper.get_all([f"{root}/failed/{name}{files.RETRIED}" for name in tried])
+    retried = {name: node.data for name, node in zip(tried, attempts, strict=True) if node}
     nodes = keeper.get_all([f"{root}/failed/{name}" for name in failed[:MAX_BAD_FILES]])
     bad = sorted((files.bad_file_from(node.data) for node in nodes if node), key=attrgetter("path"))
-    progress = files.Progress(failed=failed, bad=tuple(bad))
-    if source_of(pipe).ordered:
-        paths = [f"{root}/buckets/{number}/processed" for number in range(tables.NAME_BUCKETS)]
-        keys = [files.key_in(node.data) if node else "" for node in keeper.get_all(paths)]
-        return replace(progress, last_keys=keys)
     folder = keeper.get(f"{root}/processed")
     count = folder.children if folder else 0
     loaded = keeper.children(f"{root}/processed") if count <= files.MAX_COMPARED_FILES else ()
-    return replace(progress, loaded=loaded, loaded_count=count)
+    return files.Progress(
+        loaded=loaded, loaded_count=count, failed=failed, retried=retried, bad=tuple(bad)
+    )
+
+
+def give_up_files(keeper: KeeperSession, pipe: Pipe) -> None:
+    """A new queue passes over a file that has such a node. A running one does not look."""
+    for name, node in files.hopeless_files(read_progress(keeper, pipe)).items():
+        keeper.create(f"{tables.Names(pipe).keeper_path}/failed/{name}", node)
 
 
 def require_progress(keeper: KeeperSession, pipe: Pipe) -> None:
@@ -150,7 +160,7 @@ def require_progress(keeper: KeeperSession, pipe: Pipe) -> None:
         raise PipeRefusedError(
             "ProgressLost",
             "Keeper no longer has the list of loaded files, so every file would be loaded again."
-            " Replace this pipe with one whose URL or startAfter covers only new files",
+            " Replace this pipe with one whose URL covers only new files",
         )
 
 
@@ -158,8 +168,6 @@ def release_files(keeper: KeeperSession, pipe: Pipe) -> None:
     """No queue may run. Bad files are tried again once for each request of a user."""
     names = tables.Names(pipe)
     keeper.delete_children(f"{names.keeper_path}/processing")
-    for bucket in keeper.children(f"{names.keeper_path}/buckets"):
-        keeper.delete_tree(f"{names.keeper_path}/buckets/{bucket}/lock")
     restarted, token = f"{names.keeper_folder}/restarted", pipe.restart_token.encode()
     last = keeper.get(restarted)
     if last is None or last.data != token:

@@ -96,8 +96,9 @@ class KubePipes:
         return replace(pipe, status=status)
 
     def announce(self, pipe: Pipe, now: datetime, *, warning: bool) -> None:
+        """Without the message, which can quote a row: more people can read events than pipes."""
         status = pipe.status
-        message = status.message or status.phase.value
+        message = f"{status.phase}. `byoc pipe show {pipe.name}` has the details."
         self.kube.create(event_document(pipe, status.reason, message, now, warning=warning))
 
     def wake_primary(self, pipe: Pipe, warehouse: Warehouse) -> None:

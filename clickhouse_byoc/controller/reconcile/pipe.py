@@ -136,7 +136,7 @@ def report(site: Site, decision: PipeDecision, reading: Reading, tools: PipeTool
     pipe = tools.objects.report(site.pipe, next_status(site.pipe, decision, reading, site.now))
     after = pipe.status
     if (after.phase, after.reason) != (before.phase, before.reason):
-        log.info("pipe", pipe=pipe.name, phase=after.phase, reason=after.reason, why=after.message)
+        log.info("pipe", pipe=pipe.name, phase=after.phase, reason=after.reason)
         with suppress(ClusterError):
             tools.objects.announce(pipe, site.now, warning=after.phase in WARNING_PHASES)
     return replace(site, pipe=pipe)

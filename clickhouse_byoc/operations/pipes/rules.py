@@ -63,5 +63,5 @@ def check_change(before: Pipe | None, after: Pipe) -> None:
     if len(layouts) > 1:
         raise InvalidRequestError(
             "The columns of a bucket pipe are fixed at creation.",
-            "Create another pipe for the same table, with startAfter or a narrower URL.",
+            "Create another pipe for the same table, whose URL covers only new files.",
         )

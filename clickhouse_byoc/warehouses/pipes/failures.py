@@ -59,6 +59,11 @@ def is_passing(error: str) -> bool:
     return code_of(error) in INTERRUPTIONS | PRESSURE | {"", "AUTHENTICATION_FAILED"}
 
 
+def is_fault_of_file(error: str, key: str) -> bool:
+    """The other files of a failed batch have the same error."""
+    return f"/{key})" in error and not is_insert_error(error) and not is_passing(error)
+
+
 def users_view(error: str) -> str:
     return next((name for name in VIEW.findall(error) if LOCAL_DATABASE not in name), "")
 

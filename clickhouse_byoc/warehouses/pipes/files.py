@@ -1,34 +1,38 @@
 """Which files of a bucket pipe are loaded, waiting or bad: a listing, compared with Keeper."""
 
 import json
-from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Any
 
 from clickhouse_byoc.contract.pipes.model import BucketSource, Pipe
 from clickhouse_byoc.contract.pipes.status import BadFile
-from clickhouse_byoc.warehouses.pipes.failures import summary
+from clickhouse_byoc.warehouses.pipes.failures import is_fault_of_file, summary
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
-from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names
+from clickhouse_byoc.warehouses.pipes.tables import FILE_KEY, QUEUE, Names
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 ERROR_WINDOW_S = 120
 LISTING_TIMEOUT_S = 50
 MAX_COMPARED_FILES = 200_000
 """More are only counted, to bound the memory of the controller."""
+RETRIED = ".retriable"
+"""Suffix of the node of a file whose last attempt failed."""
+MAX_ATTEMPTS = 3
+MAX_FILES_PER_GIB = 500_000
+"""Of Keeper's memory. Their nodes take about a quarter of it."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Progress:
     """As Keeper has it. The name of a file's node is the hash of its key."""
 
-    last_keys: Sequence[str] = ("",)
-    """In the order of names: the last loaded key of each range of hashes."""
     loaded: Collection[str] = ()
-    """In any order. Empty if there are too many."""
+    """Empty if there are too many."""
     loaded_count: int = 0
     failed: Collection[str] = ()
+    retried: Mapping[str, bytes] = field(default_factory=dict)
     bad: tuple[BadFile, ...] = ()
 
 
@@ -39,6 +43,11 @@ class Files:
     oldest_waiting_s: int
     failed: int
     bad: tuple[BadFile, ...] = ()
+    overflow: Problem | None = None
+    hopeless: bool = False
+    """Some file should be given up."""
+    stuck: BadFile | None = None
+    """A file that fails for a reason outside of it."""
 
 
 def key_in(node: bytes) -> str:
@@ -49,33 +58,47 @@ def bad_file_from(node: bytes) -> BadFile:
     return BadFile(path=key_in(node), error=summary(json.loads(node).get("last_exception", "")))
 
 
-def listing_query(pipe: Pipe, digest: str, progress: Progress) -> str:
-    """The format One lists the files without reading them. `_path` begins with the bucket. The
-    queue passes over empty files without a record."""
-    last = ", ".join(map(literal, progress.last_keys))
+def fails_repeatedly(node: bytes) -> bool:
+    return bool(json.loads(node).get("retries", 0) >= MAX_ATTEMPTS)
+
+
+def hopeless_files(progress: Progress) -> dict[str, bytes]:
+    return {
+        name: node
+        for name, node in progress.retried.items()
+        if fails_repeatedly(node)
+        and is_fault_of_file(json.loads(node)["last_exception"], key_in(node))
+    }
+
+
+def listing_query(pipe: Pipe, digest: str) -> str:
+    """The format One lists the files without reading them. The queue passes over empty files
+    without a record."""
     return f"""
-WITH substring(_path, position(_path, '/') + 1) AS key, sipHash64(key) AS hash,
-    key > [{last}][hash % {len(progress.last_keys)} + 1] AS open
-SELECT count() AS listed, countIf(open) AS candidates,
-    groupArrayIf({MAX_COMPARED_FILES})((hash, ifNull(dateDiff('second', _time, now()), 0)), open)
-        AS ages
+SELECT count() AS listed, groupArray({MAX_COMPARED_FILES})(
+    (sipHash64({FILE_KEY}), ifNull(dateDiff('second', _time, now()), 0))) AS ages
 FROM s3({identifier(Names(pipe).collection(digest))}, format = 'One', structure = 'dummy UInt8')
 WHERE _size > 0 SETTINGS max_execution_time = {LISTING_TIMEOUT_S}
 """  # noqa: S608 - the names are quoted
 
 
-def count_files(listing: Mapping[str, Any], progress: Progress) -> Files:
+def count_files(listing: Mapping[str, Any], progress: Progress, keeper_gib: int) -> Files:
     ended = {*progress.loaded, *progress.failed}
-    ages_s = [age_s for name, age_s in listing["ages"] if str(name) not in ended]
-    waiting, failed = len(ages_s), len(progress.failed)
-    if max(listing["candidates"], progress.loaded_count) > MAX_COMPARED_FILES:
-        ages_s, waiting = [], max(listing["candidates"] - progress.loaded_count - failed, 0)
+    ages_s = {str(name): age_s for name, age_s in listing["ages"] if str(name) not in ended}
+    waiting, failed, hopeless = len(ages_s), len(progress.failed), hopeless_files(progress)
+    retried = (node for name, node in progress.retried.items() if name in ages_s)
+    stuck = None if hopeless else next(filter(fails_repeatedly, retried), None)
+    if max(listing["listed"], progress.loaded_count) > MAX_COMPARED_FILES:
+        ages_s, waiting = {}, max(listing["listed"] - progress.loaded_count - failed, 0)
     return Files(
         loaded=max(listing["listed"] - waiting - failed, 0),
         waiting=waiting,
-        oldest_waiting_s=max([0, *ages_s]),
+        oldest_waiting_s=max([0, *ages_s.values()]),
         failed=failed,
         bad=progress.bad,
+        overflow=keeper_overflow(progress, keeper_gib),
+        hopeless=bool(hopeless),
+        stuck=bad_file_from(stuck) if stuck else None,
     )
 
 
@@ -92,6 +115,16 @@ ORDER BY event_time_microseconds DESC LIMIT 10
 """  # noqa: S608 - the name is quoted
 
 
+def keeper_overflow(progress: Progress, keeper_gib: int) -> Problem | None:
+    if progress.loaded_count <= MAX_FILES_PER_GIB * keeper_gib:
+        return None
+    return Problem(
+        reason="TooManyFiles",
+        message=f"Keeper holds an entry for each of {progress.loaded_count:,} loaded files. Raise"
+        " keeper.memoryGib, or replace this pipe with one whose URL covers only new files",
+    )
+
+
 def with_files(reading: Reading, files: Files, source: BucketSource) -> Reading:
     figures = replace(
         reading.figures,
@@ -100,9 +133,13 @@ def with_files(reading: Reading, files: Files, source: BucketSource) -> Reading:
         files_failed=files.failed,
         lag_seconds=files.oldest_waiting_s,
     )
-    counted = replace(reading, figures=figures, bad_files=files.bad)
+    in_place = reading.in_place and not files.hopeless
+    counted = replace(reading, figures=figures, bad_files=files.bad, in_place=in_place)
+    if files.stuck:
+        message = f"{files.stuck.path}: {files.stuck.error}"
+        counted = replace(counted, trouble=Problem(reason="FileFailing", message=message))
     if source.continuous or files.waiting:
-        return counted
+        return replace(counted, failure=reading.failure or files.overflow)
     failure = reading.failure or failure_at_end(files, source)
     return replace(counted, failure=failure, complete=failure is None)
 

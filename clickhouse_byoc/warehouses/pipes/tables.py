@@ -45,8 +45,8 @@ ERROR_DAYS = 7
 BATCH_WAIT_MS, MAX_BATCH_ROWS = 1000, 100_000
 POLL_MS, MIN_POLL_MS = 10_000, 1000
 KEEPER_ROOT = "/clickhouse/pipes"
-NAME_BUCKETS = 16
-"""In the order of names, this many threads of all replicas can read at once."""
+FILE_KEY = "substring(_path, position(_path, '/') + 1)"
+"""The path begins with the bucket."""
 
 Settings = Mapping[str, str | int]
 
@@ -134,23 +134,25 @@ def bucket_tables(pipe: Pipe, source: BucketSource, digest: str, mark: str) -> l
         "processing_threads_num": chosen.get("object_storage_concurrency"),
         "max_processed_bytes_before_commit": chosen.get("object_storage_max_insert_bytes"),
         "max_processed_files_before_commit": chosen.get("object_storage_max_file_count"),
-        "buckets": NAME_BUCKETS if source.ordered else None,
-        "last_processed_path": source.start_after,
     }
     settings: dict[str, str | int] = {
-        "mode": "ordered" if source.ordered else "unordered",
+        # The other mode silently passes over a file whose reading has failed halfway.
+        "mode": "unordered",
         "keeper_path": names.keeper_path,
         # By default it forgets all but the last 1,000 files, and loads the others again.
         "tracked_files_limit": 0,
+        # It would also give up good files while a view fails. The controller decides instead.
+        "loading_retries": 1_000_000_000,
         "polling_min_timeout_ms": min(poll_ms, MIN_POLL_MS),
         "polling_max_timeout_ms": poll_ms,
         "polling_backoff_ms": MIN_POLL_MS,
         **{name: value for name, value in optional.items() if value},
         **format_settings(source),
     }
+    after = f" WHERE {FILE_KEY} > {literal(source.start_after)}" if source.start_after else ""
     return [
         create_queue(pipe, "S3Queue", BUCKET_FIELDS, settings, digest) + comment(mark),
-        create_view(names, FEED, names.destination, mapped_fields(pipe), QUEUE),
+        create_view(names, FEED, names.destination, mapped_fields(pipe), QUEUE) + after,
     ]
 
 

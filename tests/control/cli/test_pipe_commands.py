@@ -88,7 +88,6 @@ def test_stop_start_and_delete(byoc: Byoc, pipes: Pipes, play: Play):
         ((*KAFKA, "--column", "id"), "id:UInt64"),
         ((*KAFKA, "--service", "absent"), "There is no service 'absent'"),
         ((*BUCKET, "--access-key-id", "AKIA"), "BYOC_PIPE_SECRET_ACCESS_KEY"),
-        ((*BUCKET, "--start-after", "a"), "startAfter needs a continuous pipe"),
         ((*BUCKET, "--role", "arn:aws:iam::111122223333:role/Admin"), "ClickHouseAccessRole"),
         ((*BUCKET, "--url", "https://me:sesame@host/a/*"), "user name or password"),
         ((*BUCKET, "--url", "https://host/a/b?X-Amz-Signature=sesame"), "signed"),

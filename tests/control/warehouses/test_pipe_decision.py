@@ -1,5 +1,6 @@
 """The next step of a pipe, and which errors stop it."""
 
+import json
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
@@ -9,7 +10,7 @@ from clickhouse_byoc.contract.model import Access, Desired
 from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.contract.pipes.status import Figures, PipeStatus
 from clickhouse_byoc.contract.pipes.status import PipePhase as Phase
-from clickhouse_byoc.warehouses.pipes import kafka
+from clickhouse_byoc.warehouses.pipes import files, kafka
 from clickhouse_byoc.warehouses.pipes.connection import bucket_connection, without_credentials
 from clickhouse_byoc.warehouses.pipes.decision import (
     FIGURES_INTERVAL,
@@ -135,3 +136,30 @@ def test_credentials_are_hidden_as_servers_quote_them():
     text = r"it's/a secret, 'it\'s/a secret', it%27s%2Fa%20secret, user loader"
     credentials = {"password": "it's/a secret", "username": "loader"}
     assert without_credentials(text, credentials) == "[hidden], '[hidden]', [hidden], user loader"
+
+
+def attempt(key: str, error: str, retries: int = files.MAX_ATTEMPTS) -> bytes:
+    return json.dumps({"file_path": key, "last_exception": error, "retries": retries}).encode()
+
+
+def test_only_a_file_that_is_at_fault_is_given_up():
+    unparsed = "Cannot parse (in file/uri bucket/bad.csv): x. (INCORRECT_DATA)"
+    retried = {
+        "1": attempt("bad.csv", unparsed),
+        "2": attempt("in its batch.csv", unparsed),
+        "3": attempt("bad.csv", unparsed, files.MAX_ATTEMPTS - 1),
+        "4": attempt("cut.csv", "Reset (in file/uri bucket/cut.csv): x. (S3_ERROR)"),
+    }
+    assert list(files.hopeless_files(files.Progress(retried=retried))) == ["1"]
+
+
+def test_a_deleted_file_does_not_count_for_one_that_waits():
+    listing = {"listed": 2, "ages": [[1, 50], [2, 40]]}
+    found = files.count_files(listing, files.Progress(loaded=["1", "9"], loaded_count=2), 2)
+    assert (found.loaded, found.waiting, found.oldest_waiting_s) == (1, 1, 40)
+
+
+def test_loaded_files_do_not_fill_keeper():
+    most = 2 * files.MAX_FILES_PER_GIB
+    assert files.keeper_overflow(files.Progress(loaded_count=most), 2) is None
+    assert files.keeper_overflow(files.Progress(loaded_count=most + 1), 2).reason == "TooManyFiles"

@@ -194,20 +194,21 @@ class Lab:
         with client_for(None, target) as client:  # type: ignore[arg-type]
             yield Replica(client=client, target=target, external_id="", credentials=credentials)
 
+    def reconcile(self, name: str) -> None:
+        with self.lock:
+            self.stage.kube.now = datetime.now(UTC)
+            delay = reconcile_pipe(Key(NAMESPACE, name), self.stage.world)
+            self.due_s[name] = time.monotonic() + (delay.total_seconds() if delay else 0)
+
     def control(self, ending: threading.Event) -> None:
         """Each pass comes when the last one asked for it."""
-        while not ending.wait(0.05):
-            for name in self.pipes():
-                if self.due_s.get(name, 0) > time.monotonic():
-                    continue
-                with self.lock:
-                    self.stage.kube.now = datetime.now(UTC)
-                    try:
-                        delay = reconcile_pipe(Key(NAMESPACE, name), self.stage.world)
-                    except Exception as error:
-                        self.crash = error
-                        return
-                    self.due_s[name] = time.monotonic() + (delay.total_seconds() if delay else 0)
+        try:
+            while not ending.wait(0.05):
+                for name in self.pipes():
+                    if self.due_s.get(name, 0) <= time.monotonic():
+                        self.reconcile(name)
+        except Exception as error:
+            self.crash = error
 
 
 @contextlib.contextmanager

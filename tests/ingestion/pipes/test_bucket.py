@@ -14,6 +14,7 @@ from clickhouse_byoc.warehouses.pipes.tables import KEEPER_ROOT, Names
 from tests.ingestion.pipes.files import KEYS, Folder
 from tests.ingestion.pipes.lab import Lab
 
+HASTY = {"object_storage_polling_interval_ms": 100}
 NO_DEDUPLICATION = (
     "replicated_deduplication_window = 0, replicated_deduplication_window_for_async_inserts = 0"
 )
@@ -32,7 +33,7 @@ def test_a_bad_file_is_named_and_can_be_loaded_after_its_repair(lab: Lab) -> Non
     folder.put("empty.json", "")
     folder.put("empty.json.gz", gzip.compress(b""))
     plain_table(lab, "once")
-    lab.create("once", folder.source(), KEYS)
+    lab.create("once", folder.source(), KEYS, settings=HASTY)
 
     status = lab.reach("once", "Failed", files_loaded=13, files_failed=1)
     assert (status.reason, [each.path for each in status.bad_files]) == (
@@ -53,27 +54,29 @@ def test_a_bad_file_is_named_and_can_be_loaded_after_its_repair(lab: Lab) -> Non
     assert "_byoc_pipe" not in lab["a"].query("SELECT name FROM system.named_collections")
 
 
-def test_attempts_at_a_large_bad_file_repeat_no_row(lab: Lab) -> None:
+def test_attempts_at_a_large_bad_file_repeat_no_row_and_end(lab: Lab) -> None:
     folder = Folder(lab=lab, name="large")
     rows = "".join(f"{number},x\n" for number in range(1_200_000))
     folder.put("1.csv.gz", gzip.compress(f"{rows}seven,x\n".encode(), 1))
-    lab.create("large", folder.source(format="CSV"), KEYS)
-    lab.reach("large", "Failed", files_failed=1)
+    for number in range(40):  # some are in its batch
+        folder.put(f"2-{number}.csv", f"{2_000_000 + number},x\n")
+    lab.create("large", folder.source(format="CSV", isContinuous=True), KEYS, settings=HASTY)
+    lab.reach("large", "Running", files_loaded=40, files_failed=1)
     found, ids = lab.counts("large")
     assert found == ids
+    assert lab["a"].query("SELECT count() FROM large WHERE id >= 2000000") == "40"
 
 
-@pytest.mark.parametrize("any_order", [False, True], ids=["in order", "in any order"])
-def test_a_continuous_pipe_keeps_its_position(lab: Lab, any_order: bool) -> None:
-    name = f"going{int(any_order)}"
+def test_a_continuous_pipe_keeps_its_position(lab: Lab) -> None:
+    name = "going"
     folder = Folder(lab=lab, name=name)
     folder.add("1.json", "2.json")
     plain_table(lab, name)
-    lab.create(name, folder.source(isContinuous=True, anyOrder=any_order), KEYS)
+    lab.create(name, folder.source(isContinuous=True), KEYS)
     lab.await_ids(name, 20)
     lab.edit(name, desired="Stopped")
     lab.reach(name, "Stopped")
-    folder.add("0.json" if any_order else "3.json", "4.json")
+    folder.add("0.json", "4.json")
     lab.put_secret(f"pipe-{name}", KEYS | {"secret_access_key": "another-sesame"})
     lab.start(name)
     lab.reach(name, "Running", files_loaded=4, files_waiting=0)
@@ -83,16 +86,15 @@ def test_a_continuous_pipe_keeps_its_position(lab: Lab, any_order: bool) -> None
     assert lab.local_tables("c") == []
 
 
-@pytest.mark.parametrize("continuous", [False, True], ids=["file locks", "locks of name ranges"])
-def test_files_of_a_killed_replica_arrive_once(lab: Lab, continuous: bool) -> None:
-    name = f"held{int(continuous)}"
+def test_files_of_a_killed_replica_arrive_once(lab: Lab) -> None:
+    name = "held"
     folder = Folder(lab=lab, name=name)
     folder.add(*(f"{number:02}.json" for number in range(12)))
     lab["a"].query(f"CREATE TABLE {name} (id UInt64, text String) ORDER BY id")
     slow = f"SELECT sleep(if(getMacro('replica') = 'b', 3, 0)) AS n FROM {name}"
     lab["a"].query(f"CREATE MATERIALIZED VIEW {name}_slow ENGINE = Null AS {slow}")
     lab.set_pod("a", serving=False)
-    lab.create(name, folder.source(isContinuous=continuous), KEYS)
+    lab.create(name, folder.source(), KEYS)
     locks = f"{Names(lab.pipe(name)).keeper_path}/processing"
     with keeper_session(lab.warehouse.keeper.address) as keeper:
         lab.until(lambda: keeper.children(locks), "b holds files")
@@ -103,18 +105,25 @@ def test_files_of_a_killed_replica_arrive_once(lab: Lab, continuous: bool) -> No
     assert lab.await_ids(name, folder.rows) == folder.rows
 
 
-def test_a_failing_view_stops_the_pipe_and_repeats_no_row(lab: Lab) -> None:
+def test_a_failing_view_stops_the_pipe_and_neither_repeats_nor_skips_a_row(lab: Lab) -> None:
     folder = Folder(lab=lab, name="shown")
     folder.add("1.json", "2.json")
     lab["a"].query("CREATE TABLE shown (id UInt64, text String) ORDER BY id")
-    lab["a"].query("CREATE MATERIALIZED VIEW bad ORDER BY n AS SELECT throwIf(id) AS n FROM shown")
-    lab.create("shown", folder.source(), KEYS)
-    status = lab.reach("shown", "Failed")
-    assert "default.bad" in status.message
+    failing = "SELECT throwIf(id = 1) AS n FROM shown"
+    lab["a"].query(f"CREATE MATERIALIZED VIEW bad ORDER BY n AS {failing}")
+    with (
+        lab.lock
+    ):  # the controller is late, so there are more attempts than the server allows by default
+        lab.create("shown", folder.source(isContinuous=True), KEYS, settings=HASTY)
+        lab.reconcile("shown")
+        error = f"{lab.pipe('shown').key}__queue): Failed to process"
+        lab.until(lambda: sum(lab[rid].log().count(error) for rid in "ab") > 14, "many attempts")
+        folder.add(*(f"later{number}.json" for number in range(40)), rows=1)
+    assert "view default.bad fails" in lab.reach("shown", "Failed").message
     lab["a"].query("DROP TABLE bad")
     lab.start("shown")
-    lab.reach("shown", "Completed")
-    assert lab.counts("shown") == (20, 20)
+    assert lab.await_ids("shown", folder.rows) == folder.rows
+    assert lab.reach("shown", "Running").bad_files == ()
 
 
 def test_files_are_not_loaded_again_when_keeper_has_lost_their_list(lab: Lab) -> None:

@@ -68,15 +68,15 @@ class ObjectStorage(Body):
     delimiter: str | None = None
     compression: Annotated[str | None, one_of(*schema.COMPRESSIONS)] = None
     is_continuous: bool | None = None
-    any_order: bool | None = None
-    """Not in the cloud's API, which needs a queue for that."""
     start_after: str | None = None
     authentication: Annotated[
         str | None, one_of(BucketAuthentication.KEYS, BucketAuthentication.ROLE)
     ] = None
     iam_role: str | None = None
     access_key: SentCredentials = None
-    queue_url: Annotated[str | None, unsupported("Set anyOrder instead")] = None
+    queue_url: Annotated[
+        str | None, unsupported("A continuous pipe finds new files in any order without it")
+    ] = None
     skip_initial_load: Annotated[bool | None, unsupported("Use startAfter")] = None
     service_account_key: Annotated[Hidden, unsupported("Use an HMAC key with IAM_USER")] = None
     connection_string: Annotated[Hidden, FOR_AZURE] = None

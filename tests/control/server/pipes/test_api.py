@@ -156,7 +156,7 @@ REFUSED: tuple[tuple[dict[str, Any], str, Any, str], ...] = (
     (KAFKA, "settings.clickhouse_max_threads", 8, "not supported"),
     (KAFKA, "destination.roles", ["reader"], "not supported"),
     (BUCKET, "source.objectStorage.type", "azureblobstorage", "not supported"),
-    (BUCKET, "source.objectStorage.queueUrl", "https://queue.example.com", "anyOrder"),
+    (BUCKET, "source.objectStorage.queueUrl", "https://queue.example.com", "any order"),
     (BUCKET, "source.objectStorage.serviceAccountKey", "hunter2", "HMAC"),
     (BUCKET, "source.objectStorage.iamRole", "arn:aws:iam::111111111111:role/x", "AccessRole"),
     (POSTGRES, "source.postgres.tableMappings.0.tableEngine", "Null", "not supported"),
