@@ -27,7 +27,6 @@ class PipeSourceBucketArgsDict(TypedDict, total=False):
     compression: Literal["auto", "none", "gzip", "gz", "brotli", "br", "xz", "LZMA", "zstd"]
     delimiter: pulumi.Input[str]
     is_continuous: pulumi.Input[bool]
-    start_after: pulumi.Input[str]
     authentication: Literal["NONE", "IAM_USER", "IAM_ROLE"]
     iam_role: pulumi.Input[str]
 

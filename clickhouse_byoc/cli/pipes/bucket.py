@@ -38,10 +38,6 @@ def bucket(
     continuous: Annotated[
         bool, typer.Option("--continuous", help="Keep loading new files.")
     ] = False,
-    start_after: Annotated[
-        str | None,
-        typer.Option(metavar="KEY", help="Discard the rows of files up to this one."),
-    ] = None,
     access_key_id: Annotated[
         str | None,
         typer.Option(metavar="ID", help="Its secret comes from BYOC_PIPE_SECRET_ACCESS_KEY."),
@@ -71,7 +67,6 @@ def bucket(
         "format": file_format,
         "delimiter": delimiter,
         "isContinuous": continuous,
-        "startAfter": start_after,
         "authentication": "IAM_ROLE" if role else "IAM_USER" if access_key_id else "NONE",
         "iamRole": role,
     }

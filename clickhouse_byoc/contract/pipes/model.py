@@ -58,7 +58,6 @@ class BucketSource:
     compression: str = "auto"
     delimiter: str = ""
     continuous: bool = False
-    start_after: str = ""
     authentication: BucketAuthentication = BucketAuthentication.NONE
     role_arn: str = ""
 

@@ -69,7 +69,6 @@ def bucket_from(section: ReadOnlyDocument) -> BucketSource:
         compression=section["compression"],
         delimiter=section.get("delimiter", ""),
         continuous=section["isContinuous"],
-        start_after=section.get("startAfter", ""),
         authentication=BucketAuthentication(section["authentication"]),
         role_arn=section.get("iamRole", ""),
     )

@@ -64,9 +64,6 @@ BUCKET = record(
         "compression": choice("With auto, the name decides.", COMPRESSIONS, default="auto"),
         "delimiter": text("Between the fields of CSV.", minLength=1, maxLength=1),
         "isContinuous": switch("Keep looking for new files.", default=False),
-        "startAfter": text(
-            "Discard the rows of files up to this key.", minLength=1, maxLength=1024
-        ),
         "authentication": choice(
             "None for a public bucket, access_key_id and secret_access_key in the Secret, or a"
             " role.",
@@ -77,7 +74,7 @@ BUCKET = record(
     },
     required=["url", "format"],
     rules=[
-        *fixed("url", "format", "isContinuous", "startAfter"),
+        *fixed("url", "format", "isContinuous"),
         rule(
             "has(self.iamRole) == (self.authentication == 'IAM_ROLE')",
             "authentication IAM_ROLE needs iamRole, and the others have none",

@@ -10,13 +10,15 @@ from clickhouse_byoc.contract.pipes.model import BucketSource, Pipe
 from clickhouse_byoc.contract.pipes.status import BadFile
 from clickhouse_byoc.warehouses.pipes.failures import is_fault_of_file, summary
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
-from clickhouse_byoc.warehouses.pipes.tables import FILE_KEY, QUEUE, Names
+from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 ERROR_WINDOW_S = 120
 LISTING_TIMEOUT_S = 50
 MAX_COMPARED_FILES = 200_000
 """More are only counted, to bound the memory of the controller."""
+FILE_KEY = "substring(_path, position(_path, '/') + 1)"
+"""In a listing, the path begins with the bucket."""
 RETRIED = ".retriable"
 """Suffix of the node of a file whose last attempt failed."""
 MAX_ATTEMPTS = 3

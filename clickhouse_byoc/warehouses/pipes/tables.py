@@ -45,8 +45,6 @@ ERROR_DAYS = 7
 BATCH_WAIT_MS, MAX_BATCH_ROWS = 1000, 100_000
 POLL_MS, MIN_POLL_MS = 10_000, 1000
 KEEPER_ROOT = "/clickhouse/pipes"
-FILE_KEY = "substring(_path, position(_path, '/') + 1)"
-"""The path begins with the bucket."""
 
 Settings = Mapping[str, str | int]
 
@@ -149,10 +147,9 @@ def bucket_tables(pipe: Pipe, source: BucketSource, digest: str, mark: str) -> l
         **{name: value for name, value in optional.items() if value},
         **format_settings(source),
     }
-    after = f" WHERE {FILE_KEY} > {literal(source.start_after)}" if source.start_after else ""
     return [
         create_queue(pipe, "S3Queue", BUCKET_FIELDS, settings, digest) + comment(mark),
-        create_view(names, FEED, names.destination, mapped_fields(pipe), QUEUE) + after,
+        create_view(names, FEED, names.destination, mapped_fields(pipe), QUEUE),
     ]
 
 

@@ -128,9 +128,8 @@ def test_a_failing_view_stops_the_pipe_and_neither_repeats_nor_skips_a_row(lab: 
 
 def test_files_are_not_loaded_again_when_keeper_has_lost_their_list(lab: Lab) -> None:
     folder = Folder(lab=lab, name="lost")
-    folder.put("0.json", '{"id": 99}\n')
     folder.add("1.json")
-    lab.create("lost", folder.source(isContinuous=True, startAfter="lost/0.json"), KEYS)
+    lab.create("lost", folder.source(isContinuous=True), KEYS)
     lab.reach("lost", "Running")
     lab.await_ids("lost", 10)
     lab.edit("lost", desired="Stopped")

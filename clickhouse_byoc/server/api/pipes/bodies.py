@@ -68,7 +68,7 @@ class ObjectStorage(Body):
     delimiter: str | None = None
     compression: Annotated[str | None, one_of(*schema.COMPRESSIONS)] = None
     is_continuous: bool | None = None
-    start_after: str | None = None
+    start_after: Annotated[str | None, unsupported("Narrow the url")] = None
     authentication: Annotated[
         str | None, one_of(BucketAuthentication.KEYS, BucketAuthentication.ROLE)
     ] = None
@@ -77,7 +77,7 @@ class ObjectStorage(Body):
     queue_url: Annotated[
         str | None, unsupported("A continuous pipe finds new files in any order without it")
     ] = None
-    skip_initial_load: Annotated[bool | None, unsupported("Use startAfter")] = None
+    skip_initial_load: Annotated[bool | None, unsupported("Narrow the url")] = None
     service_account_key: Annotated[Hidden, unsupported("Use an HMAC key with IAM_USER")] = None
     connection_string: Annotated[Hidden, FOR_AZURE] = None
     path: Annotated[str | None, FOR_AZURE] = None
