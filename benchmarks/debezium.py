@@ -10,6 +10,7 @@ from pathlib import Path
 
 from clickhouse_byoc.local.clickhouse.engine import provision
 from clickhouse_byoc.local.instance import ClickHouse
+from clickhouse_byoc.warehouses.pipes.postgres.debezium import batch_rows
 from clickhouse_byoc.warehouses.pipes.postgres.pod import MEMORY_MIB
 from tests.control.warehouses.samples import MAIN
 from tests.ingestion.pipes.lab import Lab, running_lab
@@ -17,7 +18,7 @@ from tests.ingestion.postgres.database import CREDENTIALS, Postgres, running_pos
 from tests.ingestion.postgres.fake_kubelet import FakeKubelet, running_kubelet
 
 NETWORK = "127.204.67"
-ROWS, WIDE_ROWS, WIDE_BYTES = 300_000, 1500, 200_000
+ROWS, WIDE_ROWS, WIDE_BYTES = 100_000, 1500, 200_000
 WITHIN_S = 900
 SCHEMA = f"""
 SET ROLE loader;
@@ -72,7 +73,8 @@ def measure(lab: Lab, postgres: Postgres, kubelet: FakeKubelet) -> None:
     rows = f"SELECT n, repeat('x', {WIDE_BYTES}) FROM generate_series(1, {WIDE_ROWS}) n"
     postgres.run(f"INSERT INTO wide {rows}")
     report(f"{WIDE_ROWS:,} rows of {WIDE_BYTES:,} bytes, {wait('wide', '1', WIDE_ROWS):.0f} s")
-    print(f"out of memory: {kubelet.log().count('OutOfMemoryError')} times")
+    failures, rows_left = kubelet.log().count("OutOfMemoryError"), batch_rows(lab.pipe("load"))
+    print(f"out of memory: {failures} times; batches now have {rows_left:,} rows")
 
 
 if __name__ == "__main__":

@@ -84,11 +84,14 @@ class PostgresDriver:
         plan, load = found.plan, found.plan.load or current_load(pipe)
         runs = pod is not None and load is not None and self.is_current(pod, site, load)
         figures = plan.figures if plan.load else blind.figures
+        notes = plan.load.notes if plan.load else {}
+        if pod and runs and pod.out_of_memory:
+            notes |= debezium.smaller_batches(pipe)
         reading = Reading(
             halted=halted,
             in_place=found.connected and runs and not plan.statements,
             failure=plan.failure or health.find_insert_failure(found.errors),
-            notes=plan.load.notes if plan.load else {},
+            notes=notes,
             figures=replace(figures, rows_per_minute=found.rows_per_minute),
         )
         if found.unreadable:
@@ -169,7 +172,15 @@ class PostgresDriver:
             site.pipe.credentials_secret,
             site.deployment.image_debezium,
         )
-        return tables.digest(repr((parts, None if stage is Stage.SNAPSHOT else release)))
+        return tables.digest(
+            repr(
+                (
+                    parts,
+                    debezium.batch_rows(site.pipe),
+                    None if stage is Stage.SNAPSHOT else release,
+                )
+            )
+        )
 
     def start_reading(self, site: Site, load: Load) -> None:
         """Each pod gets a new password. A replica that lacks a view would drop its changes."""

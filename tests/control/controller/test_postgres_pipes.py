@@ -14,9 +14,9 @@ from clickhouse_byoc.controller.pipes.objects import KubePipes
 from clickhouse_byoc.controller.pipes.postgres import PostgresDriver
 from clickhouse_byoc.controller.pipes.tools import PipeTools
 from clickhouse_byoc.controller.reconcile.pipe import reconcile_pipe
-from clickhouse_byoc.warehouses.pipes.postgres.debezium import REMOVED
+from clickhouse_byoc.warehouses.pipes.postgres.debezium import REMOVED, config_files
 from clickhouse_byoc.warehouses.pipes.postgres.debezium import Stage as PodStage
-from clickhouse_byoc.warehouses.pipes.postgres.load import next_load
+from clickhouse_byoc.warehouses.pipes.postgres.load import next_load, recorded_load
 from clickhouse_byoc.warehouses.pipes.postgres.pod import STAGE, debezium_pod
 from tests.control.controller.stage import PRIMARY, Stage
 from tests.control.warehouses.samples import DEPLOYMENT, POSTGRES, POSTGRES_PIPE
@@ -72,8 +72,8 @@ def delete_with_its_warehouse(stage: Stage) -> None:
     stage.kube.delete(PIPE, KEY.namespace, KEY.name)
 
 
-def end_with(pod: dict, message: str) -> None:
-    ended = {"terminated": {"exitCode": 0, "message": message}}
+def end_with(pod: dict, message: str, code: int = 0) -> None:
+    ended = {"terminated": {"exitCode": code, "message": message}}
     pod["status"] = {"phase": "Running", "containerStatuses": [{"lastState": ended}]}
 
 
@@ -104,3 +104,16 @@ def test_a_user_can_give_up_the_slot(stage):
     assert run(stage)["phase"] == "Deleting"
     stage.kube.person_edits("Pipe", KEY.name, {"source": {"postgres": {"keepSlot": True}}})
     assert (run(stage), pods(stage)) == ({}, [])
+
+
+def test_batches_shrink_once_for_each_pod_that_runs_out_of_memory(stage):
+    run(stage)
+    tools = stage.world.pipes
+    site = tools.objects.site(tools.objects.pipe(KEY), stage.world.cluster, stage.world.clock())
+    driver, load = tools.drivers[SourceKind.POSTGRES], recorded_load(site.pipe)
+    driver.halt(site)
+    driver.create_pod(site, load, PodStage.STREAM, "http://service/")
+    end_with(pods(stage)[0], "", code=3)
+    assert run(stage)["notes"]["batchRows"] == "2048"
+    files = config_files(tools.objects.pipe(KEY), load, PodStage.STREAM, site.credentials, "")
+    assert "max.batch.size=2048\n" in files["application.properties"]

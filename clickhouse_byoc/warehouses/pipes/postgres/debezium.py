@@ -18,6 +18,7 @@ CONFIG_FOLDER, ERROR_FILE = "/debezium/config", "/dev/termination-log"
 PROPERTIES, AUTHORITIES = "application.properties", "ca.crt"
 HEARTBEAT_S = 10
 MAX_BATCH_ROWS, MAX_QUEUE_BYTES = 16_384, 24 << 20
+BATCH_NOTE = "batchRows"
 RETRY_S, MAX_RETRIES = 5, 120
 REMOVED = "byoc_slot_removed"
 """In the error with which the stage REMOVE ends when it has succeeded."""
@@ -63,6 +64,7 @@ def config_files(
         **stage_settings(pipe, load, stage),
         **VALUES,
         **DELIVERY,
+        **batches(batch_rows(pipe)),
     }
     properties: Properties = {
         **{f"debezium.source.{name}": value for name, value in connector.items()},
@@ -128,6 +130,23 @@ def stage_settings(pipe: Pipe, load: Load, stage: Stage) -> Properties:
     }
 
 
+def batch_rows(pipe: Pipe) -> int:
+    return int(pipe.status.notes.get(BATCH_NOTE, MAX_BATCH_ROWS))
+
+
+def smaller_batches(pipe: Pipe) -> dict[str, str]:
+    """The note after the pod ran out of memory. Debezium limits a batch by rows, not by bytes."""
+    return {BATCH_NOTE: str(max(batch_rows(pipe) // 8, 1))}
+
+
+def batches(rows: int) -> Properties:
+    return {
+        "max.batch.size": rows,
+        "max.queue.size": rows * 2,
+        "snapshot.fetch.size": min(rows, 1024),
+    }
+
+
 VALUES: Properties = {
     "decimal.handling.mode": "string",
     "time.precision.mode": "isostring",
@@ -144,10 +163,7 @@ DELIVERY: Properties = {
     "errors.max.retries": 0,
     "retriable.restart.connector.wait.ms": 1000,
     "poll.interval.ms": 1000,
-    "max.batch.size": MAX_BATCH_ROWS,
-    "max.queue.size": MAX_BATCH_ROWS * 2,
     "max.queue.size.in.bytes": MAX_QUEUE_BYTES,
-    "snapshot.fetch.size": 1024,
 }
 SERVER: Properties = {
     "debezium.sink.type": "http",

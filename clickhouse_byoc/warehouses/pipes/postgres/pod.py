@@ -25,6 +25,7 @@ MEMORY_MIB, HEAP_MIB = 768, 448
 JAVA_OPTIONS = (
     f"-Xms64m -Xmx{HEAP_MIB}m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -Duser.timezone=UTC"
 )
+HEAP_FULL_CODE = 3
 MAX_ERROR_CHARS = 600
 
 
@@ -40,6 +41,7 @@ class DebeziumPod:
     """Why its container has not started."""
     error: str = ""
     """With which its container last ended."""
+    out_of_memory: bool = False
 
 
 def pod_name(pipe: Pipe) -> str:
@@ -128,7 +130,12 @@ def pod_from(document: ReadOnlyDocument) -> DebeziumPod:
         running="running" in state,
         waiting=waiting.get("message") or waiting.get("reason") or "",
         error=last_error(ended) if ended else "",
+        out_of_memory=is_out_of_memory(ended or {}),
     )
+
+
+def is_out_of_memory(ended: ReadOnlyDocument) -> bool:
+    return ended.get("reason") == "OOMKilled" or ended.get("exitCode") == HEAP_FULL_CODE
 
 
 def last_error(ended: ReadOnlyDocument) -> str:
