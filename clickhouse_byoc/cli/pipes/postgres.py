@@ -91,13 +91,14 @@ def postgres(
         "settings": creation.without_empty(settings),
         "tableMappings": table_mappings(tables, exclude or (), order_by or ()),
     }
+    source = {"postgres": creation.without_empty(fields)}
     spec: Document = {
         "service": service,
         "desired": "Stopped" if stopped else "Running",
-        "source": {"postgres": creation.without_empty(fields)},
+        "source": source,
         "destination": {"database": database},
     }
-    credentials = creation.credentials_for(spec["source"], {"username": username})
+    credentials = creation.credentials_for(source, {"username": username})
     pipes, minutes = pipes_of(stack, namespace), timeout if wait else None
     statements = pipes.postgres_tables(NewPipe(name=name, spec=spec, credentials=credentials))
     if not dry_run:
