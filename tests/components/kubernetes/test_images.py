@@ -22,7 +22,7 @@ def test_no_default_has_a_tag_that_moves():
     """ClickHouse moves its tags of three numbers to later builds."""
     for name, pinned in IMAGES.items():
         numbers = 4 if name.startswith("clickhouse") else 3
-        assert len(pinned.tag.split(".")) == numbers, name
+        assert len(pinned.tag.removesuffix(".Final").split(".")) == numbers, name
 
 
 def test_a_digest_is_part_of_the_reference():
