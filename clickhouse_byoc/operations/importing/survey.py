@@ -36,10 +36,9 @@ FROM system.clusters GROUP BY cluster, shard_num"""
 MACROS = "SELECT macro, substitution FROM system.macros"
 CONFIGURED = {
     "dictionary": "SELECT name FROM system.dictionaries WHERE database = ''",
-    "function": "SELECT name FROM system.functions WHERE toString(origin) LIKE 'Executable%'",
     "named collection": "SELECT name FROM system.named_collections",
 }
-FUNCTIONS = "SELECT name, create_query FROM system.functions WHERE create_query != ''"
+FUNCTIONS = "SELECT name, create_query FROM system.functions WHERE toString(origin) != 'System'"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -151,16 +150,19 @@ def read_side(read: Read, scope: Scope, shard: int, *, sharded: bool) -> Side:
     catalog = read_catalog(read)
     replicas = read(REPLICAS) if sharded else []
     names = (*access.KINDS, *access.DETAILS) if scope.users else ("row_policies",)
+    functions = {row["name"]: row["create_query"] for row in read(FUNCTIONS)}
+    executables = [f"function {name}" for name, text in functions.items() if not text]
     return Side(
         server=read_server(read),
         catalog=catalog,
         parts=read_stored_parts(read, catalog, scope, shard),
-        functions={row["name"]: row["create_query"] for row in read(FUNCTIONS)},
+        functions={name: text for name, text in functions.items() if text},
         access={
             name: read_if_possible(read, f"SELECT * FROM system.{name}")
             for name in (*names, "enabled_roles")
         },
-        configured=[
+        configured=executables
+        + [
             f"{kind} {row['name']}"
             for kind, query in CONFIGURED.items()
             for row in read_if_possible(read, query) or ()
