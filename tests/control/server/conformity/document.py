@@ -47,7 +47,7 @@ OWN_FIELDS = (
     *("link", "limit", "nextCursor", "before", "after", "objectName", "lastSeenAt"),
     "mysqlEnabled",
     *("keepsData", "progress", "restore", "infrastructureId", "serviceName", "duration"),
-    *("anyOrder", "rows"),
+    "rows",
 )
 """Answers have these in more places than the document: links of invitations, pages of lists,
 changed values and subjects of activities, whether the data of an infrastructure survives it, and
