@@ -13,6 +13,12 @@ READERS_OF_OTHER_KINDS = {
     "access/policy.py",
     "access/request.py",
     "operations/access/view.py",
+    # Pipe, before it is created
+    "cli/pipes/bucket.py",
+    "cli/pipes/creation.py",
+    "cli/pipes/kafka.py",
+    "operations/pipes/pipes.py",
+    "operations/pipes/rules.py",
     # Kubernetes' own kinds
     "cli/services/replica.py",
     "controller/autoscaler/crashes.py",
