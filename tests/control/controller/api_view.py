@@ -12,4 +12,7 @@ def api_service(stage: Stage, name: str) -> dict[str, Any]:
     service = stage.kube.find(f"{GROUP}/Service", NAMESPACE, name)
     assert service is not None
     warehouse = stage.kube.find(f"{GROUP}/Warehouse", NAMESPACE, service["spec"]["warehouse"])
-    return service_document(Infrastructure(), service, warehouse)
+    infrastructure = Infrastructure(
+        cloud_provider="aws", deployment="acme", region_id="us-east-1", account_id="111111111111"
+    )
+    return service_document(infrastructure, service, warehouse)
