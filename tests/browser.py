@@ -5,7 +5,11 @@ from __future__ import annotations
 import os
 import shlex
 import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
+
+from playwright.sync_api import Browser, sync_playwright
 
 from clickhouse_byoc.local.cache import cache_dir
 from clickhouse_byoc.local.debian import Scope, fetch
@@ -18,6 +22,15 @@ SHARED = ("/tmp", "/dev/shm")
 OPTIONS = ("--no-sandbox", "--disable-gpu", "--force-prefers-reduced-motion")
 """Its own sandbox does not work for root, nor inside of another one. Without a GPU, the console's
 animation takes a fifth of a core."""
+
+
+@contextmanager
+def launch_chromium(folder: Path) -> Iterator[Browser]:
+    executable = browser(folder)
+    with sync_playwright() as playwright:
+        launched = playwright.chromium.launch(executable_path=executable, args=list(OPTIONS))
+        yield launched
+        launched.close()
 
 
 def browser(folder: Path) -> Path:

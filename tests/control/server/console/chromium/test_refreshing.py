@@ -3,27 +3,23 @@
 from collections.abc import Iterator
 
 import pytest
-from playwright.sync_api import Page, expect, sync_playwright
+from playwright.sync_api import Browser, Page, expect
 from werkzeug.middleware.shared_data import SharedDataMiddleware
 from werkzeug.utils import redirect
 from werkzeug.wrappers import Request, Response
 
 from clickhouse_byoc.local.gcp.storage.serving import serve_in_threads
-from clickhouse_byoc.server.console.console import STATIC
 from clickhouse_byoc.server.console.rendering import render_template
-from tests.browser import OPTIONS, browser
+from clickhouse_byoc.server.console.static_files import STATIC
+from tests.control.server.console.chromium.visits import PATIENCE_MS
 
-PATIENCE_MS = 60_000
 PART = '<p id="a" hx-get="/a" hx-trigger="every 50ms" hx-select="#a" hx-swap="outerMorph">{}</p>'
 
 
-@pytest.fixture(scope="module")
-def page(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Page]:
-    program = browser(tmp_path_factory.mktemp("browser"))
-    with sync_playwright() as playwright:
-        chromium = playwright.chromium.launch(executable_path=program, args=list(OPTIONS))
-        yield chromium.new_page()
-        chromium.close()
+@pytest.fixture
+def page(chromium: Browser) -> Iterator[Page]:
+    with chromium.new_context() as context:
+        yield context.new_page()
 
 
 @pytest.mark.parametrize(

@@ -1,57 +1,13 @@
-"""What only a browser shows: the script and the style sheet. Services have no controller here."""
-
-from __future__ import annotations
-
-from collections.abc import Iterator
-from contextlib import contextmanager
+"""Confirmations, double clicks and tables on phones."""
 
 import pytest
-from playwright.sync_api import Browser, Page, expect, sync_playwright
+from playwright.sync_api import Page, expect
 
-from tests.browser import OPTIONS, browser
-from tests.control.server.conftest import PASSWORD, Api
+from tests.control.server.conftest import Api
+from tests.control.server.console.chromium.visits import PHONE
 from tests.control.server.identity.holders import new_key, result
-from tests.control.server.listening import listening
 
 pytestmark = pytest.mark.cluster
-
-PATIENCE_MS = 60_000
-PHONE = {"width": 390, "height": 844}
-
-
-@pytest.fixture(scope="module")
-def chromium(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
-    program = browser(tmp_path_factory.mktemp("browser"))
-    with sync_playwright() as playwright:
-        launched = playwright.chromium.launch(executable_path=program, args=list(OPTIONS))
-        yield launched
-        launched.close()
-
-
-@pytest.fixture
-def page(chromium: Browser, cluster_api: Api) -> Iterator[Page]:
-    cluster_api.add_infrastructure()
-    with signed_in(chromium, cluster_api) as opened:
-        yield opened
-
-
-@contextmanager
-def signed_in(chromium: Browser, api: Api) -> Iterator[Page]:
-    """Relative addresses are those of the organization. No script may fail."""
-    errors: list[Exception] = []
-    with listening(api) as url:
-        home = f"{url}{api.organization.removeprefix('/v1')}/"
-        with chromium.new_context(base_url=home) as context:
-            page = context.new_page()
-            page.set_default_timeout(PATIENCE_MS)
-            page.on("pageerror", lambda error: errors.append(error))
-            page.goto("services")
-            page.get_by_label("Email").fill("ada@acme.example")
-            page.get_by_label("Password").fill(PASSWORD)
-            page.get_by_role("button", name="Sign in").click()
-            page.wait_for_url(home + "services")
-            yield page
-    assert errors == []
 
 
 def test_a_destructive_button_works_only_after_confirmation(page: Page, cluster_api: Api) -> None:

@@ -3,16 +3,16 @@
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.control.server.console.test_in_chromium import chromium, signed_in  # noqa: F401
-from tests.control.server.pipes.conftest import Site
+from tests.control.server.console.chromium.visits import signed_in
+from tests.control.server.pipes.conftest import Site, fake_discovery, site  # noqa: F401
 
 pytestmark = pytest.mark.cluster
 
 
 def test_the_preview_leaves_the_typed_secret_in_the_form(
-    chromium: Browser,  # noqa: F811 - the fixture
-    site: Site,
-    fake_discovery: None,
+    chromium: Browser,
+    site: Site,  # noqa: F811 - the fixture
+    fake_discovery: None,  # noqa: F811 - the fixture
 ) -> None:
     with signed_in(chromium, site.api) as page:
         page.goto(f"services/{site.service_id}/pipes/new")
