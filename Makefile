@@ -17,7 +17,7 @@ ifdef CLICKHOUSE
 export BYOC_CLICKHOUSE := $(CLICKHOUSE)
 endif
 
-.PHONY: up down machine check test test-all suite differential programs lint venv lock clean
+.PHONY: up down machine check test test-all suite differential programs lint venv lock vendor clean
 
 up: machine venv
 	$(BYOC) local up --cloud $(CLOUD)
@@ -71,6 +71,10 @@ lock: venv
 	$(VENV)/bin/uv pip compile --quiet --python-platform linux --no-emit-index-url --generate-hashes --constraints requirements.lock --python-version 3.11 infra/images/control.in -o infra/images/control.lock
 	$(VENV)/bin/uv pip compile --quiet --python-platform linux --no-emit-index-url --generate-hashes --constraints requirements.lock --python-version 3.11 infra/images/control-gcp.in -o infra/images/control-gcp.lock
 	$(VENV)/bin/uv pip compile --quiet --python-platform linux --no-emit-index-url --generate-hashes --constraints requirements.lock --extra server --extra gcp --python-version 3.11 pyproject.toml -o infra/images/server.lock
+
+# Builds the console's libraries. UPDATE="uplot@latest ..." first changes their pinned versions. Needs Node.js.
+vendor:
+	cd vendor && npm $(if $(UPDATE),install $(UPDATE),ci) --no-audit --no-fund && node build.mjs
 
 clean: down
 	rm -rf $(VENV)

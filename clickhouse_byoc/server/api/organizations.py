@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from typing import Annotated, Any, Literal
+from uuid import UUID
 
 from fastapi import APIRouter, Depends, Response
 from pydantic import Field
@@ -23,7 +24,11 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
     InfrastructureState,
 )
 from clickhouse_byoc.server.database.tables.organization import ActorKind, Organization
-from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.identity.permissions import (
+    UNNAMED_SERVICE,
+    Permission,
+    named_services,
+)
 
 router = APIRouter()
 UPDATE_TYPES = {
@@ -93,6 +98,24 @@ def organization(
         found = session.get_one(Organization, access.organization_id)
     infrastructures = access.plane.clusters.infrastructures(found.id)
     return success(access.request, document(found, infrastructures))
+
+
+@router.get("/organizations/{organization_id}/permissions")
+def own_permissions(access: Annotated[OrganizationAccess, on_organization()]) -> Response:
+    """What the caller may do. The key `*` stands for every service that is not listed."""
+
+    def on_service(service_id: UUID) -> list[Permission]:
+        return [each for each in Permission if each.is_of_services and access.may(each, service_id)]
+
+    named = named_services(access.caller.policies[access.organization_id])
+    result = {
+        "organization": [
+            each for each in Permission if not each.is_of_services and access.may(each)
+        ],
+        "services": {"*": on_service(UNNAMED_SERVICE)}
+        | {str(each): on_service(each) for each in named},
+    }
+    return success(access.request, result)
 
 
 @router.patch("/organizations/{organization_id}")

@@ -35,8 +35,10 @@ def chosen_allowlist(form: Form) -> list[dict[str, str]]:
         case "listed":
             if entries := access_list(form.get("addresses", "")):
                 return entries
-            raise RefusedError(400, "Enter at least one address, or choose Anywhere or Nobody.")
-    raise RefusedError(400, "Choose who may connect.")
+            raise RefusedError(
+                400, "addresses: Enter at least one address, or choose Anywhere or Nobody."
+            )
+    raise RefusedError(400, "allow: Choose who may connect.")
 
 
 def allowlist_change(entries: Entries, form: Form) -> dict[str, Any] | None:

@@ -1,4 +1,4 @@
-"""Turns series of the API into the data that console.js draws."""
+"""Turns series of the API into the data that charts.js draws."""
 
 from __future__ import annotations
 

@@ -2,28 +2,25 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from urllib.parse import quote
 
 from fastapi import FastAPI, Request
 from fastapi.exceptions import RequestValidationError
 from starlette.exceptions import HTTPException
 from starlette.responses import HTMLResponse, RedirectResponse, Response
-from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp
 
 from clickhouse_byoc.server.api.bodies import describe_errors
 from clickhouse_byoc.server.console.pages import ROUTERS
 from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.rendering import render_template
-
-STATIC = Path(__file__).with_name("static")
+from clickhouse_byoc.server.console.static_files import static_files
 
 
 def create_console(api: ASGIApp) -> FastAPI:
     console = FastAPI(openapi_url=None)
     console.state.api = api
-    console.mount("/static", StaticFiles(directory=STATIC), name="static")
+    console.mount("/static", static_files(), name="static")
     for router in ROUTERS:
         console.include_router(router)
     console.add_exception_handler(RefusedError, show_failure)

@@ -45,7 +45,7 @@ def number(form: Form, name: str) -> int | None:
 def at_least_one(sent: dict[str, list[str]], name: str, noun: str) -> list[str]:
     """The check boxes that are ticked."""
     if not sent.get(name):
-        raise RefusedError(400, f"Choose at least one {noun}.")
+        raise RefusedError(400, f"{name}: Choose at least one {noun}.")
     return sent[name]
 
 
@@ -58,7 +58,7 @@ def access_list(text: str) -> list[dict[str, str]]:
             ipaddress.ip_network(source, strict=False)
         except ValueError:
             raise RefusedError(
-                400, f"{source!r} is not an address or range, such as 192.0.2.0/24."
+                400, f"addresses: {source!r} is not an address or range, such as 192.0.2.0/24."
             ) from None
         entries.append({"source": source, "description": description})
     return entries

@@ -1,4 +1,6 @@
-"""The console's navigation links."""
+"""The console's menu."""
+
+# ruff: noqa: E501 - one link on each line
 
 from __future__ import annotations
 
@@ -10,28 +12,39 @@ class Link:
     text: str
     path: str
     """Relative to the path of the organization or service."""
+    icon: str
+    group: str = ""
+    """The heading above it. Links of one group follow each other."""
+    needs: str = ""
+    """The name of the permission without which it is left out."""
+
+    def leads_to(self, path: str) -> bool:
+        """Whether a relative path is that of this page, or of one below it."""
+        return path == self.path or (bool(self.path) and path.startswith(f"{self.path}/"))
 
 
+# fmt: off
 MAIN = (
-    Link(text="Services", path="/services"),
-    Link(text="Infrastructure", path="/infrastructure"),
-    Link(text="Access requests", path="/access"),
-    Link(text="Usage and cost", path="/usage"),
-    Link(text="Activity", path="/activity"),
-    Link(text="API keys", path="/keys"),
-    Link(text="Members and roles", path="/members"),
+    Link(text="Services", path="/services", icon="database"),
+    Link(text="Infrastructure", path="/infrastructure", icon="cloud", needs="VIEW"),
+    Link(text="Usage and cost", path="/usage", icon="receipt", group="Organization", needs="VIEW_BILLING"),
+    Link(text="Activity", path="/activity", icon="history", group="Organization", needs="VIEW_ACTIVITIES"),
+    Link(text="Members and roles", path="/members", icon="users", group="Security", needs="VIEW"),
+    Link(text="API keys", path="/keys", icon="key-round", group="Security", needs="VIEW_KEYS"),
+    Link(text="Access requests", path="/access", icon="shield-check", group="Security", needs="VIEW"),
 )
 SERVICE_TABS = (
-    Link(text="Overview", path=""),
-    Link(text="Health", path="/health"),
-    Link(text="Queries", path="/queries"),
-    Link(text="Logs", path="/logs"),
-    Link(text="SQL", path="/sql"),
-    Link(text="Pipes", path="/pipes"),
-    Link(text="Scaling", path="/scaling"),
-    Link(text="Schedule", path="/schedule"),
-    Link(text="Storage", path="/storage"),
-    Link(text="Backups", path="/backups"),
-    Link(text="Network", path="/network"),
-    Link(text="Settings", path="/settings"),
+    Link(text="Overview", path="", icon="layout-dashboard"),
+    Link(text="SQL", path="/sql", icon="square-terminal", needs="SQL_READ"),
+    Link(text="Pipes", path="/pipes", icon="workflow"),
+    Link(text="Health", path="/health", icon="activity", group="Monitor"),
+    Link(text="Queries", path="/queries", icon="gauge", group="Monitor"),
+    Link(text="Logs", path="/logs", icon="scroll-text", group="Monitor"),
+    Link(text="Scaling", path="/scaling", icon="scaling", group="Manage"),
+    Link(text="Schedule", path="/schedule", icon="calendar-clock", group="Manage"),
+    Link(text="Storage", path="/storage", icon="hard-drive", group="Manage"),
+    Link(text="Backups", path="/backups", icon="archive", group="Manage", needs="VIEW_BACKUPS"),
+    Link(text="Network", path="/network", icon="network", group="Manage"),
+    Link(text="Settings", path="/settings", icon="settings", group="Manage"),
 )
+# fmt: on

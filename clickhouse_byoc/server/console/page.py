@@ -11,6 +11,7 @@ from uuid import UUID
 from fastapi import Depends, Request
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 
+from clickhouse_byoc.server.console.grants import Grants
 from clickhouse_byoc.server.console.navigation import MAIN, SERVICE_TABS
 from clickhouse_byoc.server.console.public_api import PublicApi, RefusedError
 from clickhouse_byoc.server.console.rendering import render_template
@@ -19,6 +20,7 @@ from clickhouse_byoc.server.console.resending import (
     remember_form,
     sent_fingerprints,
 )
+from clickhouse_byoc.server.identity.permissions import Permission
 
 NOTICES = {
     "saved": "Saved.",
@@ -46,6 +48,7 @@ class Page:
     me: Mapping[str, Any]
     """The answer of whoami."""
     organization_id: UUID
+    grants: Grants
     fingerprint: str | None
     """Of the form that was sent, if reloading must not repeat it."""
 
@@ -57,6 +60,10 @@ class Page:
     def home(self) -> str:
         """The path of the organization, in the console and in the API."""
         return f"/organizations/{self.organization_id}"
+
+    def may(self, permission: Permission, service_id: str | None = None) -> bool:
+        """Only to choose what to show: the API checks every request itself."""
+        return self.grants.include(permission, service_id)
 
     async def get(self, path: str, **query: Any) -> Any:
         return await self.api.get(self.home + path, **query)
@@ -72,6 +79,7 @@ class Page:
         )
         shared = {
             "me": self.me,
+            "grants": self.grants,
             "organization": current,
             "organizations": organizations,
             "home": self.home,
@@ -102,6 +110,7 @@ async def open_page(request: Request, organization_id: UUID) -> Page:
         api=api,
         me=me,
         organization_id=organization_id,
+        grants=Grants(**await api.get(f"/organizations/{organization_id}/permissions")),
         fingerprint=await form_fingerprint(request),
     )
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Mapping
+from contextvars import ContextVar
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
 from secrets import token_urlsafe
@@ -16,7 +18,12 @@ from markupsafe import Markup, escape
 from clickhouse_byoc.contract import limits
 from clickhouse_byoc.operations.backups.view import format_bytes
 from clickhouse_byoc.operations.units import amount
+from clickhouse_byoc.server.console.field_errors import FieldErrors
+from clickhouse_byoc.server.console.grants import Grants
+from clickhouse_byoc.server.console.static_files import static_url
+from clickhouse_byoc.server.identity.permissions import Permission
 
+PRODUCT = "Colonnade"
 TEMPLATES = Path(__file__).with_name("templates")
 GOOD = ("running", "infra-ready", "done", "ready", "active", "enabled", "approved", "completed")
 BAD = (
@@ -31,8 +38,43 @@ DASH = "\N{EN DASH}"
 """For values that are not known."""
 
 
+@dataclass(frozen=True, kw_only=True)
+class Rendering:
+    """What macros need to know of the page. Jinja does not give them its variables."""
+
+    grants: Grants
+    service_id: str | None
+    errors: FieldErrors
+
+
+RENDERING: ContextVar[Rendering] = ContextVar("rendering")
+
+
 def render_template(template: str, **values: Any) -> str:
-    return ENVIRONMENT.get_template(template).render(values)
+    service = values.get("service")
+    current = Rendering(
+        grants=values.get("grants", Grants()),
+        service_id=service.get("id") if isinstance(service, Mapping) else None,
+        errors=FieldErrors(str(values.get("error") or "")),
+    )
+    token = RENDERING.set(current)
+    try:
+        return ENVIRONMENT.get_template(template).render(values)
+    finally:
+        RENDERING.reset(token)
+
+
+def may(permission: str, service_id: str | None = None) -> bool:
+    """Whether the visitor has a permission, by default on the service of the page."""
+    current = RENDERING.get()
+    return current.grants.include(Permission[permission], service_id or current.service_id)
+
+
+def icon(name: str) -> Markup:
+    """One of vendor/icons.txt. It only decorates: screen readers need a text beside it."""
+    return Markup('<svg class="icon" aria-hidden="true"><use href="{}#{}"/></svg>').format(
+        static_url("vendor/icons.svg"), name
+    )
 
 
 def state(value: str) -> Markup:
@@ -81,12 +123,16 @@ def seconds(value: float | Undefined | None) -> str:
     return DASH if value is None or isinstance(value, Undefined) else amount(value, "s")
 
 
-def money(value: float | Undefined | None) -> str:
-    return DASH if value is None or isinstance(value, Undefined) else f"{value:,.2f}"
+def money(value: float | Undefined | None, currency: str = "USD") -> str:
+    if value is None or isinstance(value, Undefined):
+        return DASH
+    if currency != "USD":
+        return f"{value:,.2f} {currency}"
+    return f"{'-' if round(value, 2) < 0 else ''}${abs(value):,.2f}"
 
 
 def chart(data: Mapping[str, Any]) -> Markup:
-    """Data for console.js, which draws it."""
+    """Data for charts.js, which draws it."""
     text = json.dumps(data).replace("<", "\\u003c")
     return Markup('<div class="chart" data-chart><template>{}</template></div>').format(
         escape(text)
@@ -107,8 +153,15 @@ def environment() -> Environment:
         "chart": chart, "to_json": lambda value: json.dumps(value, indent=2, ensure_ascii=False),
     }  # fmt: skip
     made.tests["past"] = is_past
-    made.globals["new_form_id"] = token_urlsafe
-    made.globals["limits"] = limits
+    made.globals |= {
+        "product": PRODUCT,
+        "limits": limits,
+        "new_form_id": token_urlsafe,
+        "may": may,
+        "icon": icon,
+        "static": static_url,
+        "errors": lambda: RENDERING.get().errors,
+    }
     return made
 
 

@@ -117,16 +117,20 @@ def is_granted(
     return bool(applying) and all(each.allow for each in applying)
 
 
+def named_services(policies: Iterable[Policy]) -> set[UUID]:
+    return {
+        UUID(resource.removeprefix(SERVICE))
+        for policy in policies
+        for resource in policy.resources
+        if resource.startswith(SERVICE) and resource != ANY_SERVICE
+    }
+
+
 def first_beyond(
     own: Collection[Policy], others: Collection[Policy], organization_id: UUID
 ) -> Permission | None:
     """A permission that the other policies grant on anything where one's own do not."""
-    named = {
-        UUID(resource.removeprefix(SERVICE))
-        for policy in (*own, *others)
-        for resource in policy.resources
-        if resource.startswith(SERVICE) and resource != ANY_SERVICE
-    }
+    named = named_services((*own, *others))
     for permission in Permission:
         services = (None, UNNAMED_SERVICE, *named) if permission.is_of_services else (None,)
         for service_id in services:

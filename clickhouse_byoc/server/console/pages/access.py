@@ -48,6 +48,13 @@ async def show(page: Page, **values: Any) -> Response:
     )
 
 
+@router.get("/pending")
+async def pending_count(page: Opened) -> Response:
+    """A part of the menu. It asks every cluster, so pages do not wait for it."""
+    requests = await page.get("/accessRequests")
+    return page.render("pending.html", count=sum(each["phase"] == "Pending" for each in requests))
+
+
 @router.post("")
 async def request(page: Opened, sent: SentLists) -> Response:
     form = {name: values[-1] for name, values in sent.items()}

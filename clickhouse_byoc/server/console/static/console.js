@@ -1,6 +1,12 @@
 "use strict";
 
 const DOUBLE_CLICK_MS = 1000;
+const COPIED_MS = 1500;
+
+// Calls `prepare(document)` when the page is loaded, and whenever htmx has replaced a part of it.
+function onContent(prepare) {
+  for (const name of ["DOMContentLoaded", "htmx:after:swap"]) document.addEventListener(name, () => prepare(document));
+}
 
 // Instants are rendered in UTC. People see their own time, and UTC when they point at it.
 function showLocalTimes(root) {
@@ -12,54 +18,6 @@ function showLocalTimes(root) {
     element.textContent = long.format(moment);
     element.dataset.local = "";
   }
-}
-
-function drawCharts(root) {
-  const style = getComputedStyle(document.documentElement);
-  const colors = ["--accent", "--good", "--busy", "--bad", "--quiet"].map((name) => style.getPropertyValue(name));
-  for (const element of root.querySelectorAll("[data-chart]:not([data-drawn])")) {
-    element.dataset.drawn = "";
-    const chart = JSON.parse(element.querySelector("template").content.textContent);
-    const axis = { stroke: resolved(colors[4], element), grid: { stroke: resolved("var(--line)", element), width: 1 } };
-    const series = chart.series.map((each, index) => ({
-      label: each.label,
-      stroke: resolved(colors[index % 4], element),
-      width: 1.5,
-      dash: each.dashed ? [6, 4] : undefined,
-      // Without a pointer there is no index: the legend has the latest value.
-      value: (_, value, __, index) => shown(index == null ? latest(each.values) : value, chart.unit),
-    }));
-    const options = {
-      width: element.clientWidth || 300,
-      height: 190,
-      series: [{ label: "Time", value: (_, at) => (at == null ? "latest" : clock.format(at * 1000)) }, ...series],
-      axes: [axis, { ...axis, size: 56, values: (_, ticks) => ticks.map(number) }],
-      scales: { y: { range: (_, low, high) => [Math.min(0, low), high > 0 ? high * 1.1 : 1] } },
-      cursor: { sync: { key: "time" } },
-    };
-    const plot = new uPlot(options, [chart.times, ...chart.series.map((each) => each.values)], element);
-    new ResizeObserver(() => plot.setSize({ width: element.clientWidth, height: 190 })).observe(element);
-  }
-}
-
-// The canvas does not understand light-dark(), so an element resolves the color.
-function resolved(color, element) {
-  const probe = document.createElement("span");
-  probe.style.color = color;
-  element.append(probe);
-  const found = getComputedStyle(probe).color;
-  probe.remove();
-  return found;
-}
-
-const latest = (values) => values.findLast((value) => value != null);
-const shown = (value, unit) => (value == null ? "–" : number(value) + (unit ? ` ${unit}` : ""));
-const clock = new Intl.DateTimeFormat(undefined, { dateStyle: "short", timeStyle: "short" });
-const number = (value) => new Intl.NumberFormat(undefined, { notation: "compact", maximumFractionDigits: 2 }).format(value);
-
-function prepare(root) {
-  showLocalTimes(root);
-  drawCharts(root);
 }
 
 document.addEventListener("input", (event) => {
@@ -76,13 +34,54 @@ document.addEventListener("click", async (event) => {
   if (opens) document.getElementById(opens).showModal();
   if (closes !== undefined) button.closest("dialog").close();
   if (theme !== undefined) changeTheme();
-  if (copies) {
-    await navigator.clipboard.writeText(document.getElementById(copies).textContent);
-    const before = button.textContent;
-    button.textContent = "Copied";
-    setTimeout(() => { button.textContent = before; }, 1500);
-  }
+  if (copies !== undefined) await copyText(button);
+  if (button.role === "tab") selectTab(button);
 });
+
+// Without an id, a button copies the code next to it.
+async function copyText(button) {
+  const { copies } = button.dataset;
+  const source = copies ? document.getElementById(copies) : button.parentElement.querySelector("pre, code");
+  if (navigator.clipboard) {
+    await navigator.clipboard.writeText(source.textContent);
+  } else {
+    // Browsers offer the clipboard API only with HTTPS and on localhost.
+    getSelection().selectAllChildren(source);
+    if (!document.execCommand("copy")) return;
+  }
+  const announcement = document.getElementById("announcement");
+  button.classList.add("copied");
+  announcement.textContent = "Copied";
+  setTimeout(() => {
+    button.classList.remove("copied");
+    announcement.textContent = "";
+  }, COPIED_MS);
+}
+
+function selectTab(chosen) {
+  for (const tab of chosen.parentElement.querySelectorAll("[role=tab]")) {
+    tab.ariaSelected = tab === chosen;
+    tab.tabIndex = tab === chosen ? 0 : -1;
+    document.getElementById(tab.getAttribute("aria-controls")).hidden = tab !== chosen;
+  }
+}
+
+document.addEventListener("keydown", (event) => {
+  const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+  if (!step || event.target.role !== "tab") return;
+  const tabs = [...event.target.parentElement.querySelectorAll("[role=tab]")];
+  const next = tabs.at((tabs.indexOf(event.target) + step) % tabs.length);
+  next.focus();
+  next.click();
+});
+
+// A refused form is shown again: open the dialog or fold that it is in, and go to the wrong field.
+function showRefusedField() {
+  const field = document.querySelector("[aria-invalid=true]");
+  field?.closest("details")?.setAttribute("open", "");
+  field?.closest("dialog")?.showModal();
+  field?.focus();
+}
 
 // A button with data-confirm sends its form only after the person has answered that question.
 document.addEventListener("submit", (event) => {
@@ -105,7 +104,7 @@ function askBeforeSending(form, button) {
   }
   const dialog = document.getElementById("confirm");
   dialog.querySelector("p").textContent = button.dataset.confirm;
-  dialog.querySelector(".danger").textContent = button.textContent;
+  dialog.querySelector(".danger").textContent = button.textContent.trim() || button.ariaLabel;
   dialog.returnValue = "";
   dialog.onclose = () => {
     if (dialog.returnValue === "yes") document.body.appendChild(copy).submit();
@@ -132,10 +131,13 @@ function changeTheme() {
   const root = document.documentElement;
   const dark = getComputedStyle(root).colorScheme === "dark"
     || (getComputedStyle(root).colorScheme !== "light" && matchMedia("(prefers-color-scheme: dark)").matches);
-  localStorage.setItem("theme", dark ? "light" : "dark");
-  location.reload();
+  root.dataset.theme = dark ? "light" : "dark";
+  localStorage.setItem("theme", root.dataset.theme);
+  document.dispatchEvent(new Event("themechange"));
 }
 
+matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => document.dispatchEvent(new Event("themechange")));
+
 document.documentElement.dataset.theme = localStorage.getItem("theme") ?? "";
-document.addEventListener("DOMContentLoaded", () => prepare(document));
-document.addEventListener("htmx:after:swap", () => prepare(document));
+document.addEventListener("DOMContentLoaded", showRefusedField);
+onContent(showLocalTimes);
