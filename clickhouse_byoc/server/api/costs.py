@@ -20,12 +20,14 @@ from clickhouse_byoc.costs.estimates import (
 from clickhouse_byoc.costs.prices import CloudRates
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.paging import MAX_PAGE_SIZE
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.tag_filter import has_tags, wanted_tags
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.database.tables.usage import DailyCost
 from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.usage.summary import Period, cost_by_day, cost_by_entity
 
 PATH = "/organizations/{organization_id}"
 MAX_REPORT_PERIOD = timedelta(days=30)
@@ -41,15 +43,11 @@ def usage_cost(
     to_date: date,
     filter_: Annotated[list[str], Query(alias="filter")] = [],  # noqa: B006 - FastAPI copies it
 ) -> Response:
-    if not timedelta() <= to_date - from_date <= MAX_REPORT_PERIOD:
-        raise ApiError(Problem.BAD_REQUEST, "to_date: must be from 0 to 30 days after from_date")
+    period = report_period(access, from_date, to_date)
     tags = wanted_tags(filter_)
     asked = (
         select(DailyCost)
-        .where(
-            DailyCost.organization_id == access.organization_id,
-            DailyCost.day.between(from_date, to_date),
-        )
+        .where(*period.conditions)
         .order_by(DailyCost.day, DailyCost.warehouse, DailyCost.service)
     )
     with access.plane.database.read() as session:
@@ -61,6 +59,43 @@ def usage_cost(
             "costs": [cost_document(each) for each in found],
         },
     )
+
+
+@router.get(PATH + "/usageCost/summary")
+def usage_cost_summary(
+    access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
+    from_date: date,
+    to_date: date,
+    limit: Annotated[int, Query(ge=1, le=MAX_PAGE_SIZE)] = MAX_PAGE_SIZE,
+    offset: Annotated[int, Query(ge=0)] = 0,
+) -> Response:
+    """The sum of each day, and of each service and warehouse, the most expensive first."""
+    period = report_period(access, from_date, to_date)
+    with access.plane.database.read() as session:
+        days = cost_by_day(session, period)
+        entities, count = cost_by_entity(session, period, offset=offset, limit=limit)
+    result = {
+        "grandTotalCHC": round_cost(sum(days.values())),
+        "days": [{"date": day, "totalCHC": round_cost(total)} for day, total in days.items()],
+        "entityCount": count,
+        "entities": [
+            {
+                "entityType": "service" if each.service_id else "datawarehouse",
+                "entityId": each.service_id or each.warehouse_id,
+                "entityName": each.name,
+                "metrics": {name: round_cost(value) for name, value in each.metrics.items()},
+                "totalCHC": round_cost(each.total),
+            }
+            for each in entities
+        ],
+    }
+    return success(access.request, result)
+
+
+def report_period(access: OrganizationAccess, from_date: date, to_date: date) -> Period:
+    if not timedelta() <= to_date - from_date <= MAX_REPORT_PERIOD:
+        raise ApiError(Problem.BAD_REQUEST, "to_date: must be from 0 to 30 days after from_date")
+    return Period(organization_id=access.organization_id, first=from_date, last=to_date)
 
 
 def cost_document(cost: DailyCost) -> dict[str, Any]:

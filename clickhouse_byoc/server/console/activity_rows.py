@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 Activity = Mapping[str, Any]
+ACRONYMS = {"api": "API", "ip": "IP", "sql": "SQL", "mysql": "MySQL", "clickhouse": "ClickHouse"}
 SUBJECT_PAGES = {
     "serviceId": "/services/{}",
     "infrastructureId": "/infrastructure/{}",
@@ -35,8 +36,16 @@ class ActivityRow:
     changes: tuple[Change, ...]
 
     @property
+    def title(self) -> str:
+        """service_update_name becomes Service update name."""
+        text = str(self.activity["type"]).removeprefix("byoc_").replace("openapi_", "api_")
+        words = (ACRONYMS.get(each, each) for each in text.split("_"))
+        title = " ".join(words)
+        return title[:1].upper() + title[1:]
+
+    @property
     def search_text(self) -> str:
-        words = (*self.activity.values(), self.subject, *self.changes)
+        words = (*self.activity.values(), self.title, self.subject, *self.changes)
         return " ".join(map(str, words)).lower().replace("_", " ")
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from typing import cast
 from urllib.parse import quote
 
 from fastapi import FastAPI, Request
@@ -11,6 +12,7 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 from starlette.types import ASGIApp
 
 from clickhouse_byoc.server.api.bodies import describe_errors
+from clickhouse_byoc.server.console.page import Page
 from clickhouse_byoc.server.console.pages import ROUTERS
 from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.rendering import render_template
@@ -34,7 +36,9 @@ async def show_failure(request: Request, error: Exception) -> Response:
     status, text = explain(error, request.state.request_id)
     if status == 401:
         return RedirectResponse(f"/sign-in?next={quote(request.url.path)}", 303)
-    return HTMLResponse(render_template("failure.html", status=status, text=text), status)
+    if opened := getattr(request.state, "page", None):  # the menu stays, so that people can go on
+        return cast(Page, opened).render("refused.html", status=status, code=status, text=text)
+    return HTMLResponse(render_template("failure.html", code=status, text=text), status)
 
 
 def explain(error: Exception, request_id: str) -> tuple[int, str]:

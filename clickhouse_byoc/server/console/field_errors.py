@@ -40,8 +40,11 @@ class FieldErrors:
 
 
 def is_within(path: str, name: str) -> bool:
-    """`ipAccessList.0.source` is within `ipAccessList`. Case and underscores do not count."""
+    """`ipAccessList.0.source` is within `ipAccessList`, and `source.kafka.topics` within `.topics`.
+    Case and underscores do not count."""
     path, name = (each.replace("_", "").lower() for each in (path, name))
+    if name.startswith("."):
+        return f"{name}." in f"{path}."
     return path == name or path.startswith((f"{name}.", f"{name}["))
 
 

@@ -27,7 +27,7 @@ class Link:
 MAIN = (
     Link(text="Services", path="/services", icon="database"),
     Link(text="Infrastructure", path="/infrastructure", icon="cloud", needs="VIEW"),
-    Link(text="Usage and cost", path="/usage", icon="receipt", group="Organization", needs="VIEW_BILLING"),
+    Link(text="Usage and cost", path="/usage", icon="receipt", group="Organization", needs="VIEW"),
     Link(text="Activity", path="/activity", icon="history", group="Organization", needs="VIEW_ACTIVITIES"),
     Link(text="Members and roles", path="/members", icon="users", group="Security", needs="VIEW"),
     Link(text="API keys", path="/keys", icon="key-round", group="Security", needs="VIEW_KEYS"),
@@ -36,10 +36,10 @@ MAIN = (
 SERVICE_TABS = (
     Link(text="Overview", path="", icon="layout-dashboard"),
     Link(text="SQL", path="/sql", icon="square-terminal", needs="SQL_READ"),
-    Link(text="Pipes", path="/pipes", icon="workflow"),
+    Link(text="Pipes", path="/pipes", icon="workflow", needs="MANAGE_PIPES"),
     Link(text="Health", path="/health", icon="activity", group="Monitor"),
-    Link(text="Queries", path="/queries", icon="gauge", group="Monitor"),
-    Link(text="Logs", path="/logs", icon="scroll-text", group="Monitor"),
+    Link(text="Queries", path="/queries", icon="gauge", group="Monitor", needs="SQL_READ"),
+    Link(text="Logs", path="/logs", icon="scroll-text", group="Monitor", needs="SQL_READ"),
     Link(text="Scaling", path="/scaling", icon="scaling", group="Manage"),
     Link(text="Schedule", path="/schedule", icon="calendar-clock", group="Manage"),
     Link(text="Storage", path="/storage", icon="hard-drive", group="Manage"),

@@ -30,6 +30,7 @@ NOTICES = {
     "stopped": "The service is stopping. Its data is kept.",
     "woken": "The service is waking up. This usually takes less than a minute.",
     "removed": "Removed.",
+    "own-password": "Your password was changed. You are signed out in all other browsers.",
     "invited": "The invitation was created.",
     "requested": "The access request was created.",
     "approved": "Access was approved.",
@@ -105,7 +106,7 @@ async def open_page(request: Request, organization_id: UUID) -> Page:
     me = await api.get("/whoami")
     if all(each["organizationId"] != str(organization_id) for each in me["organizations"]):
         raise RefusedError(404, "There is no such organization, or you are not a member.")
-    return Page(
+    page = Page(
         request=request,
         api=api,
         me=me,
@@ -113,6 +114,8 @@ async def open_page(request: Request, organization_id: UUID) -> Page:
         grants=Grants(**await api.get(f"/organizations/{organization_id}/permissions")),
         fingerprint=await form_fingerprint(request),
     )
+    request.state.page = page
+    return page
 
 
 def api_of(request: Request) -> PublicApi:

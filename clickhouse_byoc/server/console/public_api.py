@@ -8,6 +8,8 @@ from typing import Any
 from httpx import ASGITransport, AsyncClient, Response
 from starlette.requests import Request
 
+from clickhouse_byoc.server.console.field_errors import PART
+
 FORWARDED_HEADERS = ("cookie", "user-agent", "sec-fetch-site", "x-forwarded-for")
 INSIDE = "http://console"
 TIMEOUT_S = 60
@@ -23,6 +25,12 @@ class RefusedError(Exception):
         self.status = status
         self.text = text
         super().__init__(text)
+
+    def about(self, fields: Mapping[int, str]) -> str:
+        """The text for a form that knows from the status which field is meant."""
+        if self.status not in fields or PART.match(self.text):
+            return self.text
+        return f"{fields[self.status]}: {self.text}"
 
 
 class PublicApi:
@@ -101,6 +109,12 @@ class PublicApi:
         """Accepts an invitation. Returns the cookies to set."""
         body = {"token": token, "name": name, "password": password}
         return cookies(await self._request("POST", "/auth/join", json=body))
+
+    async def change_password(self, old: str, new: str) -> list[str]:
+        """Returns the cookies to set."""
+        body = {"oldPassword": old, "newPassword": new}
+        headers = {FORM_HEADER: await self._form_token()}
+        return cookies(await self._request("POST", "/auth/password", json=body, headers=headers))
 
     async def sign_out(self) -> list[str]:
         headers = {FORM_HEADER: await self._form_token()}

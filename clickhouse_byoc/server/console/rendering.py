@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 from pathlib import Path
 from secrets import token_urlsafe
 from typing import Any
@@ -31,7 +31,7 @@ BAD = (
 )  # fmt: skip
 RESTING_STATES = (
     "idle", "stopped", "terminated", "softdeleted", "disabled", "ended", "infra-terminated",
-    "not_started", "paused",
+    "not_started", "paused", "invited",
 )  # fmt: skip
 WORDS = {"awaking": "waking up", "infra-ready": "ready", "in_progress": "in progress"}
 DASH = "\N{EN DASH}"
@@ -101,6 +101,17 @@ def moment(value: str | datetime | None) -> Markup:
     )
 
 
+def day(value: str) -> str:
+    """Turns 2026-05-01 into "May 1"."""
+    found = date.fromisoformat(value)
+    return f"{found:%b} {found.day}"
+
+
+def options(documents: Iterable[Mapping[str, Any]], key: str, text: str) -> list[tuple[Any, Any]]:
+    """For `parts.select`."""
+    return [(each[key], each[text]) for each in documents]
+
+
 def is_past(value: str | Undefined | None) -> bool:
     return isinstance(value, str) and datetime.fromisoformat(value) <= datetime.now(UTC)
 
@@ -149,7 +160,7 @@ def environment() -> Environment:
     )
     made.filters |= {
         "state": state, "moment": moment, "size": size, "duration": duration, "money": money,
-        "seconds": seconds, "words": words,
+        "seconds": seconds, "words": words, "day": day, "options": options,
         "chart": chart, "to_json": lambda value: json.dumps(value, indent=2, ensure_ascii=False),
     }  # fmt: skip
     made.tests["past"] = is_past

@@ -2,6 +2,7 @@
 
 from clickhouse_byoc.server.console.pages import (
     access,
+    account,
     activity,
     backups,
     create_service,
@@ -42,6 +43,7 @@ ROUTERS = (
     infrastructure_wizard.router,
     infrastructure.router,
     access.router,
+    account.router,
     usage.router,
     activity.router,
     keys.router,

@@ -9,7 +9,7 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Sent, SentLists, number
+from clickhouse_byoc.server.console.forms import Sent, SentLists, at_least_one, number
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.public_api import RefusedError
 
@@ -20,7 +20,7 @@ SCOPES = {
     "kubernetesRead": "Read Kubernetes objects",
     "kubernetesWrite": "Change Kubernetes objects",
 }
-MODES = {"never": "never", "always": "always", "window": "for some hours from now"}
+MODES = {"never": "Never", "always": "Always", "window": "For some hours from now"}
 DECISIONS = {"approve": "approved", "deny": "denied", "end": "ended"}
 
 
@@ -62,13 +62,14 @@ async def request(page: Opened, sent: SentLists) -> Response:
         body = {
             "infrastructureId": form.get("infrastructure"),
             "serviceId": form.get("service") or None,
-            "scopes": sent.get("scopes", []),
+            "scopes": at_least_one(sent, "scopes", "scope"),
             "reason": form.get("reason", ""),
             "durationMinutes": 60 * (number(form, "hours") or 1),
         }
         await page.api.post(f"{page.home}/accessRequests", body)
     except RefusedError as refused:
-        return await show(page, error=refused.text, status=refused.status)
+        typed = form | {"scopes": sent.get("scopes", [])}
+        return await show(page, typed=typed, error=refused.text, status=refused.status)
     return page.redirect("/access", "requested")
 
 

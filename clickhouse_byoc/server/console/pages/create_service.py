@@ -52,7 +52,9 @@ async def show_form(page: Page, values: Form, **more: Any) -> Response:
         "create_service.html",
         infrastructures=infrastructures,
         profiles=profiles or [],
-        primaries=[each for each in services if each["isPrimary"]],
+        primaries=sorted(
+            (each for each in services if each["isPrimary"]), key=lambda each: each["name"]
+        ),
         values=values | {"infrastructure": chosen},
         own_address=await page.api.own_address(),
         **more,
@@ -93,13 +95,13 @@ async def request_body(page: Page, form: Form) -> dict[str, Any]:
         (each for each in known if each["id"] == form.get("infrastructure")), None
     )
     if infrastructure is None:
-        raise RefusedError(400, "Choose an infrastructure.")
+        raise RefusedError(400, "infrastructure: Choose an infrastructure.")
     profiles = await page.get("/serviceProfiles", byoc_id=infrastructure["id"])
     memory = next(
         (each["memoryGi"] for each in profiles if each["profile"] == form.get("profile")), None
     )
     if memory is None:
-        raise RefusedError(400, "Choose a size.")
+        raise RefusedError(400, "profile: Choose a size.")
     body: dict[str, Any] = {
         "name": form.get("name", ""),
         "provider": infrastructure["cloudProvider"],

@@ -12,6 +12,7 @@ from starlette.responses import Response
 from clickhouse_byoc.server.console.forms import Sent, SentLists, access_list, at_least_one, number
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.role_texts import describe_roles
 
 router = APIRouter(prefix="/organizations/{organization_id}/keys")
 
@@ -23,8 +24,8 @@ async def keys(page: Opened) -> Response:
 
 async def show(page: Page, **values: Any) -> Response:
     found = await page.get("/keys")
-    roles = await page.find("/roles")
-    return page.render("keys.html", keys=found, roles=roles or [], **{"made": None} | values)
+    roles = describe_roles(await page.find("/roles") or ())
+    return page.render("keys.html", keys=found, roles=roles, **{"made": None} | values)
 
 
 @router.post("")

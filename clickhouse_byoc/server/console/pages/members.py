@@ -11,6 +11,8 @@ from starlette.responses import Response
 from clickhouse_byoc.server.console.forms import SentLists, at_least_one
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.role_texts import describe_roles, permission_text
+from clickhouse_byoc.server.identity.permissions import Permission
 
 router = APIRouter(prefix="/organizations/{organization_id}/members")
 
@@ -25,7 +27,8 @@ async def show(page: Page, **values: Any) -> Response:
         "members.html",
         members=await page.get("/members"),
         invitations=await page.get("/invitations"),
-        roles=await page.find("/roles") or [],
+        roles=describe_roles(await page.find("/roles") or ()),
+        permissions=[(each, permission_text(each)) for each in Permission if not each.is_tag],
         **{"invited": None} | values,
     )
 
@@ -40,7 +43,8 @@ async def invite(page: Opened, sent: SentLists) -> Response:
         body = {"email": email, "assignedRoleIds": at_least_one(sent, "roles", "role")}
         invited = await page.api.post(f"{page.home}/invitations", body)
     except RefusedError as refused:
-        return await show(page, error=refused.text, status=refused.status)
+        error = refused.about({400: "email", 409: "email"})
+        return await show(page, invitation=sent, error=error, status=refused.status)
     return await show(page, invited=invited)
 
 
@@ -62,7 +66,8 @@ async def create_role(page: Opened, sent: SentLists) -> Response:
         body = {"name": form.get("name", ""), "actors": [], "policies": [policy]}
         await page.api.post(f"{page.home}/roles", body)
     except RefusedError as refused:
-        return await show(page, error=refused.text, status=refused.status)
+        error = refused.about({409: "name"})
+        return await show(page, new_role=sent, error=error, status=refused.status)
     return page.redirect("/members", "created")
 
 
@@ -84,5 +89,6 @@ async def change(page: Opened, person_id: UUID, sent: SentLists) -> Response:
         else:
             await page.api.patch(path, {"assignedRoleIds": at_least_one(sent, "roles", "role")})
     except RefusedError as refused:
-        return await show(page, error=refused.text, status=refused.status)
+        error = refused.text if "remove" in sent else refused.about({409: "roles"})
+        return await show(page, edited=str(person_id), error=error, status=refused.status)
     return page.redirect("/members", "removed" if "remove" in sent else "saved")

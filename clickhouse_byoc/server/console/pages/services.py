@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
-from typing import Any
+from typing import Annotated, Any
 from uuid import UUID
 
-from fastapi import APIRouter
+from fastapi import APIRouter, Query
 from starlette.responses import Response
 
 from clickhouse_byoc.server.console.forms import Sent
@@ -17,30 +17,36 @@ from clickhouse_byoc.server.console.page import Opened
 router = APIRouter(prefix="/organizations/{organization_id}/services")
 Service = Mapping[str, Any]
 
-PAGE_SIZE = 50
+PAGE_SIZE = 25
 """Warehouses on one page."""
 COMMANDS = {"start": "started", "stop": "stopped", "awake": "woken"}
 
 
-@dataclass(frozen=True, kw_only=True)
-class Warehouse:
-    name: str
-    services: tuple[Service, ...]
-    """The primary comes first."""
-
-
 @router.get("")
-async def services(page: Opened, search: str = "", after: int = 0) -> Response:
+async def services(
+    page: Opened, search: str = "", state: str = "", after: Annotated[int, Query(ge=0)] = 0
+) -> Response:
     found = await page.get("/services")
-    grouped = warehouses(each for each in found if matches(each, search))
+    wanted = [each for each in found if matches(each, search) and state in ("", each["state"])]
+    grouped = warehouses(wanted)
+    if after >= len(grouped):  # the services of the last page were deleted
+        after = max(len(grouped) - 1, 0) // PAGE_SIZE * PAGE_SIZE
+    shown = grouped[after : after + PAGE_SIZE]
+    organization = None if found else await page.find("")
     return page.render(
         "services.html",
-        warehouses=grouped[after : after + PAGE_SIZE],
-        after=after,
-        more=after + PAGE_SIZE if len(grouped) > after + PAGE_SIZE else None,
-        total=len(found),
-        shown=sum(len(each.services) for each in grouped),
+        warehouses=shown,
+        primaries={each["dataWarehouseId"]: each["name"] for each in found if each["isPrimary"]},
+        states=({state: 0} if state else {}) | Counter(each["state"] for each in found),
         search=search,
+        state=state,
+        after=after,
+        previous=max(after - PAGE_SIZE, 0) if after else None,
+        following=after + PAGE_SIZE if len(grouped) > after + PAGE_SIZE else None,
+        skipped=sum(map(len, grouped[:after])),
+        matching=len(wanted),
+        total=len(found),
+        needs_infrastructure=organization is not None and not organization.get("byocConfig"),
     )
 
 
@@ -54,17 +60,16 @@ async def change_state(page: Opened, service_id: UUID, form: Sent) -> Response:
 
 
 def matches(service: Service, search: str) -> bool:
-    """Every word occurs in the name, state, region or a tag."""
+    """Every word occurs in the name, id, state, region or a tag."""
     tags = [f"{each['key']}={each.get('value', '')}" for each in service.get("tags") or ()]
-    text = " ".join([service["name"], service["state"], service["region"], *tags]).lower()
-    return all(word in text for word in search.lower().split())
+    fields = (service[name] for name in ("name", "state", "region"))
+    text = " ".join([*fields, *tags]).lower()
+    return all(word in text or word == service["id"] for word in search.lower().split())
 
 
-def warehouses(services: Iterable[Service]) -> list[Warehouse]:
+def warehouses(services: Iterable[Service]) -> list[list[Service]]:
+    """The services of each warehouse. The primary comes first."""
     groups: dict[str, list[Service]] = {}
-    for service in services:
+    for service in sorted(services, key=lambda each: (not each["isPrimary"], each["name"])):
         groups.setdefault(service["dataWarehouseId"], []).append(service)
-    for group in groups.values():
-        group.sort(key=lambda each: (not each["isPrimary"], each["name"]))
-    made = [Warehouse(name=group[0]["name"], services=tuple(group)) for group in groups.values()]
-    return sorted(made, key=lambda each: each.name)
+    return sorted(groups.values(), key=lambda group: group[0]["name"].casefold())

@@ -79,7 +79,7 @@ async def join(request: Request, sent: Sent) -> Response:
     try:
         cookies = await api_of(request).join(token, name, sent.get("password", ""))
     except RefusedError as refused:
-        return await join_form(request, token, name, refused.text)
+        return await join_form(request, token, name, refused.about({401: "password"}))
     return redirect("/", cookies)
 
 

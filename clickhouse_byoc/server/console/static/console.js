@@ -77,10 +77,10 @@ document.addEventListener("keydown", (event) => {
 
 // A refused form is shown again: open the dialog or fold that it is in, and go to the wrong field.
 function showRefusedField() {
-  const field = document.querySelector("[aria-invalid=true]");
-  field?.closest("details")?.setAttribute("open", "");
-  field?.closest("dialog")?.showModal();
-  field?.focus();
+  const problem = document.querySelector(".problem");
+  problem?.closest("details")?.setAttribute("open", "");
+  problem?.closest("dialog")?.showModal();
+  problem?.parentElement.querySelector("input, select, textarea")?.focus();
 }
 
 // A button with data-confirm sends its form only after the person has answered that question.
