@@ -21,6 +21,13 @@ Definition = create_global_resource(
 
 @pytest.fixture(scope="session")
 def kube_client(kube_api: KubeApi) -> Iterator[Client]:
+    client = prepared_client(kube_api)
+    yield client
+    client.close()
+
+
+def prepared_client(kube_api: KubeApi) -> Client:
+    """Its API server has our kinds and namespaces."""
     client = Client(KubeConfig.from_file(kube_api.kubeconfig))
     for document in crd_documents():
         client.apply(Definition.from_dict(document), field_manager="tests", force=True)
@@ -35,8 +42,7 @@ def kube_client(kube_api: KubeApi) -> Iterator[Client]:
     for document in crd_documents():
         name = document["metadata"]["name"]
         wait_for(lambda name=name: established(client, name), within_s=20, what=f"{name} served")
-    yield client
-    client.close()
+    return client
 
 
 def established(client: Client, name: str) -> bool:

@@ -2,7 +2,7 @@
 
 import shutil
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from uuid import UUID, uuid4
@@ -82,7 +82,11 @@ def cheap_hashes(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture(scope="session")
 def empty_database(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """With all tables, for copies."""
-    file = tmp_path_factory.mktemp("database") / "server.db"
+    return create_database(tmp_path_factory.mktemp("database"))
+
+
+def create_database(folder: Path) -> Path:
+    file = folder / "server.db"
     database = Database(f"sqlite:///{file}")
     upgrade(database)
     database.close()
@@ -135,7 +139,13 @@ def api(tmp_path: Path, empty_database: Path) -> Iterator[Api]:
 def cluster_api(tmp_path: Path, empty_database: Path, kube_client: Client) -> Iterator[Api]:
     """Every infrastructure has the genuine API server of the tests as its cluster, without a
     controller."""
-    yield from opened(tmp_path, empty_database, lambda _: Cluster(kube_client))
+    with opened_on_cluster(tmp_path, empty_database, kube_client) as made:
+        yield made
+
+
+@contextmanager
+def opened_on_cluster(folder: Path, empty_database: Path, kube_client: Client) -> Iterator[Api]:
+    yield from opened(folder, empty_database, lambda _: Cluster(kube_client))
     for kind in (PIPE, BACKUP, SERVICE, WAREHOUSE):  # other tests use this API server too
         kube_client.deletecollection(kind.resource(), namespace="clickhouse")
     for secret in kube_client.list(SECRET.resource(), namespace="clickhouse"):

@@ -1,6 +1,7 @@
 """Who may ask for time-limited access through the API."""
 
 from collections.abc import Iterator
+from contextlib import contextmanager
 from uuid import UUID
 
 import pytest
@@ -27,6 +28,12 @@ NEW = {"scopes": ["kubernetesWrite"], "reason": "a pod hangs", "durationMinutes"
 
 @pytest.fixture
 def requesters(kube_client: Client) -> Iterator[None]:
+    with requesters_role(kube_client):
+        yield
+
+
+@contextmanager
+def requesters_role(kube_client: Client) -> Iterator[None]:
     """The group's role, as the platform creates it."""
     meta = ObjectMeta(name="requesters-of-the-api", namespace=SYSTEM_NAMESPACE)
     rules = [

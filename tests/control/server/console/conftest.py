@@ -4,9 +4,9 @@ from tests.control.server.conftest import Api
 from tests.control.server.console.fake_browser import FakeBrowser
 
 
-def signed_in(api: Api) -> FakeBrowser:
+def signed_in(api: Api, email: str = "ada@acme.example") -> FakeBrowser:
     made = FakeBrowser(api)
-    made.sign_in()
+    made.sign_in(email=email)
     assert made.response.status_code == 200, made.page.text
     return made
 

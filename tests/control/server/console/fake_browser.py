@@ -101,9 +101,9 @@ class FakeBrowser:
         self.client = TestClient(api.client.app, raise_server_exceptions=False)
         self._sent: dict[str, list[str]] | None = None
 
-    def sign_in(self, password: str = PASSWORD) -> Document:
+    def sign_in(self, password: str = PASSWORD, email: str = "ada@acme.example") -> Document:
         self._show(self.client.get("/sign-in"))
-        return self.press("Sign in", email="ada@acme.example", password=password)
+        return self.press("Sign in", email=email, password=password)
 
     def open(self, path: str) -> Document:
         """`path` may leave out that of the organization."""

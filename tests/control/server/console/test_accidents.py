@@ -9,7 +9,7 @@ from clickhouse_byoc.server.console.rendering import TEMPLATES
 from tests.control.server.console.fake_browser import FakeBrowser
 from tests.control.server.identity.holders import activities, role_id
 
-BUTTON = re.compile(r"<button(?P<attributes>[^>]*)>(?P<text>[^<]*)</button>")
+BUTTON = re.compile(r"<button(?P<attributes>[^>]*)>(?:{{ icon[^}]*}})?(?P<text>[^<]*)</button>")
 DESTRUCTIVE = ("Stop", "Remove", "Delete", "Withdraw", "End ", "Reset", "Deny", "Disable", "Revoke")
 
 

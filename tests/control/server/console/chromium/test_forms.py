@@ -32,8 +32,9 @@ def test_a_destructive_button_works_only_after_confirmation(page: Page, cluster_
 
 def test_a_double_click_and_a_reload_create_one_key(page: Page, cluster_api: Api) -> None:
     page.goto("keys")
+    page.get_by_role("button", name="New key").click()
     page.get_by_label("Name").fill("pipeline")
-    page.get_by_label("Member").check()
+    page.get_by_label("Developer").check()
     with page.expect_navigation():
         page.get_by_role("button", name="Create key").dblclick(delay=10)
     expect(page.get_by_text("is shown only once")).to_be_visible()
