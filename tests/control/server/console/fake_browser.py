@@ -77,7 +77,8 @@ class Document(HTMLParser):
             form.buttons.append(Button(given))
 
     def handle_endtag(self, tag: str) -> None:
-        self._inside = ""
+        if tag == self._inside:  # not the icon in a button
+            self._inside = ""
         if tag == "form":
             self._form = None
 

@@ -55,10 +55,7 @@ def test_a_changed_list_is_sent_as_its_difference() -> None:
 
 def test_the_primary_leads_its_warehouse() -> None:
     [found] = warehouses([SECONDARY, PRIMARY])
-    assert [each["name"] for each in found] == (
-        "events",
-        ["events", "a-report"],
-    )
+    assert [each["name"] for each in found] == ["events", "a-report"]
 
 
 @pytest.mark.parametrize(
