@@ -89,6 +89,14 @@ class IngressFiles:
         return f"{self.translator}/replicas.json"
 
 
+PUBLIC_BALANCER, PRIVATE_BALANCER = "ingress-public", "ingress-private"
+HOSTS_ANNOTATIONS = (
+    "external-dns.alpha.kubernetes.io/hostname",
+    "external-dns.kubernetes.io/hostname",
+)
+"""external-dns reads the second since 0.22. It deletes the records of hosts that it cannot see."""
+AUTHORITY, AUTHORITY_KEY = "ingress-ca", "ca.crt"
+"""The ConfigMap in which the owner of a private authority publishes its certificate for clients."""
 CERTIFICATE_FOLDER = "/etc/ingress-tls"
 TABLES_LOADED = "tables"
 """Key in STATE: exists once the proxy knows all services."""

@@ -42,3 +42,6 @@ PERIOD_HOURS_WITH_START = (24, 48)
 RETENTION_HOURS = tuple(range(24, 1080 + 1, 24))
 DEFAULT_PERIOD_HOURS = 24
 DEFAULT_RETENTION_HOURS = 24
+
+MAX_OLD_PASSWORD_MINUTES = 7 * 24 * 60
+"""How long a password can stay valid after it was changed."""

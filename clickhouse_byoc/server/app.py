@@ -27,6 +27,7 @@ from clickhouse_byoc.server.api import (
     profiles,
     queries,
     quotas,
+    restores,
     roles,
     sign_in,
     storage,
@@ -38,6 +39,7 @@ from clickhouse_byoc.server.api.problems import ApiError, Problem, to_api_error
 from clickhouse_byoc.server.api.rate_limit import RateLimiter
 from clickhouse_byoc.server.api.responses import failure
 from clickhouse_byoc.server.api.services import access as service_access
+from clickhouse_byoc.server.api.services import connection, maintenance, versions
 from clickhouse_byoc.server.api.services import lifecycle as services
 from clickhouse_byoc.server.api.services import queries as service_queries
 from clickhouse_byoc.server.api.services import scaling as service_scaling
@@ -60,6 +62,7 @@ ROUTERS = (
     infrastructures.router,
     profiles.router,
     backups.router,
+    restores.router,
     storage.router,
     pipes.router,
     metrics.router,
@@ -69,6 +72,9 @@ ROUTERS = (
     service_scaling.router,
     service_settings.router,
     service_access.router,
+    connection.router,
+    maintenance.router,
+    versions.router,
     unavailable.router,
 )
 API_PREFIXES = ("/v1", "/auth", "/service", health.PATH)

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import secrets
-from datetime import datetime, timedelta
+from contextlib import suppress
+from datetime import UTC, datetime, timedelta
 from typing import Annotated
 
 import typer
@@ -14,6 +15,7 @@ from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, TimeoutOpti
 from clickhouse_byoc.cli.output import print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.errors import OperationError
 
 RESTORE_TIMEOUT_MINUTES = 240
 ACTIVATION_TIMEOUT_MINUTES = 30
@@ -132,6 +134,7 @@ def drill(
     from clickhouse_byoc.cli.waiting import progress_lines
     from clickhouse_byoc.contract.restore import RestoreReason
     from clickhouse_byoc.operations.backups.backups import Source
+    from clickhouse_byoc.operations.backups.drills import Drills
 
     backups = backups_of(stack, namespace)
     if backup is None:
@@ -143,6 +146,8 @@ def drill(
         with progress_lines() as progress:
             view = backups.wait_for_restore(name, timedelta(minutes=timeout), progress)
     finally:
+        with suppress(OperationError):  # the copy is deleted in any case
+            Drills(backups=backups).record(warehouse, name, datetime.now(UTC))
         if keep:
             say(f"Warehouse {name} was kept. To remove it, delete its service, then the warehouse.")
         else:

@@ -14,6 +14,7 @@ from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import NamespaceOption, TimeoutOption, WarehouseArgument
 from clickhouse_byoc.cli.output import pluralize, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.limits import MAX_OLD_PASSWORD_MINUTES
 from clickhouse_byoc.contract.names import NAMESPACE, SERVING_LABEL, WAREHOUSE_LABEL
 
 if TYPE_CHECKING:
@@ -35,7 +36,7 @@ def rotate_password(
             metavar="MINUTES",
             help="How long the old password stays valid; 0 revokes it at once.",
             min=0,
-            max=10_080,
+            max=MAX_OLD_PASSWORD_MINUTES,
         ),
     ] = 60,
     show: Annotated[bool, typer.Option("--show", help="Print the new password.")] = False,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
@@ -111,12 +112,15 @@ class Backups:
     ) -> RestoreView:
         """Creates a warehouse like the original, with a primary of the same size."""
         origin = self.origin_of(source)
-        services = self.cluster.list(SERVICE, self.namespace)
-        primary = next(
-            (stored_spec(each) for each in services if is_primary(each, origin)), MIN_SERVICE_SPEC
-        )
+        size = stored_fields(self.primary_of(origin), ("replicas", "memory"))
         spec = self.spec_like(origin, encrypted=encrypted)
-        return self.create_restored(source, warehouse, service, spec, primary)
+        return self.create_restored(source, warehouse, service, spec, size)
+
+    def primary_of(self, warehouse: str) -> Document:
+        """Its spec, or the smallest one if it no longer exists."""
+        services = self.cluster.list(SERVICE, self.namespace)
+        found = (stored_spec(each) for each in services if is_primary(each, warehouse))
+        return next(found, MIN_SERVICE_SPEC)
 
     def restored_spec(self, source: Source, *, encrypted: bool = False) -> Document:
         """The document of a new warehouse like the original. Raises OperationError if there is no
@@ -133,25 +137,35 @@ class Backups:
         spec = restored_warehouse_spec(self.spec_of(origin))
         return {**spec, "encryption": {}} if encrypted else spec
 
-    def drill(self, source: Source, origin: str, name: str) -> RestoreView:
-        """Restores into a warehouse that is as small as possible."""
+    def drill(
+        self, source: Source, origin: str, name: str, annotations: Mapping[str, str] | None = None
+    ) -> RestoreView:
+        """Restores into a warehouse that is as small as possible. It has the original's users, so
+        it also gets its allow-list."""
         spec = drill_warehouse_spec(self.spec_of(origin))
-        return self.create_restored(replace(source, drill=True), name, name, spec, MIN_SERVICE_SPEC)
+        primary = MIN_SERVICE_SPEC | stored_fields(self.primary_of(origin), ("allowlist",))
+        source = replace(source, drill=True)
+        return self.create_restored(source, name, name, spec, primary, annotations)
 
     def create_restored(
-        self, source: Source, warehouse: str, service: str, spec: Document, primary: Document
+        self,
+        source: Source,
+        warehouse: str,
+        service: str,
+        spec: Document,
+        primary: Document,
+        annotations: Mapping[str, str] | None = None,
     ) -> RestoreView:
         """Checks everything first, and deletes the warehouse again if the service is rejected."""
         section = source.section()
         check_names(self.cluster, self.namespace, warehouse, service)
         check_source(self.cluster, self.namespace, section)
-        made = self.cluster.create(
-            WAREHOUSE,
-            object_document(
-                "Warehouse", warehouse, self.namespace, {**spec, "restoreFrom": section}
-            ),
-        )
-        size = stored_fields(primary, ("replicas", "memory"))
+        restored = {**spec, "restoreFrom": section}
+        document = object_document("Warehouse", warehouse, self.namespace, restored)
+        if annotations:
+            document["metadata"]["annotations"] = dict(annotations)
+        made = self.cluster.create(WAREHOUSE, document)
+        size = stored_fields(primary, ("replicas", "memory", "allowlist"))
         wanted = {"warehouse": warehouse, "role": "primary", **size}
         try:
             Services(cluster=self.cluster, namespace=self.namespace).add(
@@ -180,13 +194,17 @@ class Backups:
             )
         return view
 
+    def request_activation(self, warehouse: str) -> str:
+        """Returns the token with which the controller answers."""
+        change = request(ACTIVATE)
+        self.cluster.patch(WAREHOUSE, warehouse, self.namespace, change)
+        return str(change["metadata"]["annotations"][ACTIVATE])
+
     def activate(
         self, warehouse: str, timeout: timedelta, progress: Progress = no_progress
     ) -> RestoreView:
         """Turns on what the restore left inactive. Raises OperationError if that fails."""
-        change = request(ACTIVATE)
-        asked = change["metadata"]["annotations"][ACTIVATE]
-        self.cluster.patch(WAREHOUSE, warehouse, self.namespace, change)
+        asked = self.request_activation(warehouse)
         found = wait_until(
             self.cluster,
             WAREHOUSE,

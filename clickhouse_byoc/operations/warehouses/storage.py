@@ -42,17 +42,22 @@ class WarehouseStorage:
         self.read()  # it refuses a warehouse without a collector
         self.warehouses.change(self.name, {"garbage": choice})
 
-    def refresh(self, timeout: timedelta, progress: Progress = no_progress) -> None:
-        """Asks for a pass and waits for its end. It may delete, like any other."""
+    def request_pass(self) -> str:
+        """It may delete, like any other. Returns the token with which the controller answers."""
         if self.read()[0].garbage is Garbage.IGNORE:
             raise InvalidRequestError(
                 f"The collector ignores {self.name}.",
                 f"Run `byoc warehouse garbage {self.name} report`.",
             )
-        cluster, namespace = self.warehouses.cluster, self.warehouses.namespace
         request = secrets.token_hex(8)
         change = {"metadata": {"annotations": {COLLECT: request}}}
-        cluster.patch(WAREHOUSE, self.name, namespace, change)
+        self.warehouses.cluster.patch(WAREHOUSE, self.name, self.warehouses.namespace, change)
+        return request
+
+    def refresh(self, timeout: timedelta, progress: Progress = no_progress) -> None:
+        """Asks for a pass and waits for its end."""
+        request = self.request_pass()
+        cluster, namespace = self.warehouses.cluster, self.warehouses.namespace
         found = wait_until(
             cluster,
             WAREHOUSE,

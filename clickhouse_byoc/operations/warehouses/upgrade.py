@@ -4,16 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
+from enum import StrEnum
 from typing import Any
 
 from clickhouse_byoc.contract.documents import UNKNOWN, Document
-from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.image_names import tag_of
+from clickhouse_byoc.contract.model import Deployment
+from clickhouse_byoc.contract.names import FACTS, SYSTEM_NAMESPACE
+from clickhouse_byoc.contract.objects import deployment_from, service_from, warehouse_from
 from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.contract.releases import WINDOW_HOURS
 from clickhouse_byoc.contract.scaling import DAYS
+from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
-from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.services.changes import apply_patch
 from clickhouse_byoc.operations.services.copy_progress import active_copies, describe_slowest
 from clickhouse_byoc.operations.services.state import failure, is_running
 from clickhouse_byoc.operations.services.view import CopyView, conditions_of, service_view
@@ -25,6 +31,8 @@ from clickhouse_byoc.operations.waiting import (
     wait_until,
 )
 from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, is_observed
+from clickhouse_byoc.scaling.upgrading import newer
+from clickhouse_byoc.warehouses.versions import next_images, wanted_images
 
 RESTING_PHASES = ("Idle", "Stopped")
 """Phases of services that get the new version at their next start."""
@@ -72,6 +80,46 @@ def window_of(text: str) -> dict[str, Any] | None:
     return {"weekday": day, "startHourUtc": int(hour)}
 
 
+class Direction(StrEnum):
+    NONE = "none"
+    UPGRADE = "upgrade"
+    DOWNGRADE = "downgrade"
+
+
+@dataclass(frozen=True, kw_only=True)
+class UpgradePreview:
+    version: str
+    direction: Direction
+    is_listed: bool
+    """Whether the deployment knows the version. For others, nobody has checked that an image
+    exists."""
+    starts_at: datetime | None
+    """When the maintenance window opens. None: at once."""
+
+
+def read_offer(cluster: Cluster) -> Deployment:
+    """The images and releases of the deployment."""
+    facts = (cluster.find(CONFIG_MAP, FACTS, SYSTEM_NAMESPACE) or {}).get("data") or {}
+    return deployment_from(facts, ServerCloud())
+
+
+def preview_upgrade(
+    warehouse: Document, change: Document, offer: Deployment, now: datetime
+) -> UpgradePreview:
+    """Decides as the controller will."""
+    changed = warehouse_from(apply_patch(warehouse, {"spec": change}))
+    running = tag_of(changed.images.server)
+    version = tag_of(wanted_images(offer, changed, now).server)
+    direction = Direction.DOWNGRADE if newer(running, version) else Direction.UPGRADE
+    listed = (running, tag_of(offer.image_server), *(each.version for each in offer.releases))
+    return UpgradePreview(
+        version=version,
+        direction=Direction.NONE if version == running else direction,
+        is_listed=version in listed,
+        starts_at=next_images(offer, changed, now).opens_at,
+    )
+
+
 @dataclass(frozen=True, kw_only=True)
 class UpgradeView:
     version: str
@@ -115,10 +163,15 @@ def wait_until_upgraded(
 
 
 def upgrade_view(cluster: Cluster, warehouse: Document) -> UpgradeView:
+    return upgrade_view_among(warehouse, cluster.list(SERVICE, warehouse["metadata"]["namespace"]))
+
+
+def upgrade_view_among(warehouse: Document, services: Sequence[Document]) -> UpgradeView:
+    """`services` are those of all warehouses."""
     meta, status = warehouse["metadata"], warehouse.get("status") or {}
     found = [
         each
-        for each in cluster.list(SERVICE, meta["namespace"])
+        for each in services
         if warehouse_name_of(each) == meta["name"] and not service_from(each).image
     ]
     return view_of(warehouse, status, found)

@@ -8,12 +8,13 @@ from typing import Annotated, Any
 from uuid import UUID
 
 from fastapi import APIRouter, Response
-from pydantic import field_validator
+from pydantic import Field, field_validator
 
 from clickhouse_byoc.contract.backup import BackupPhase, BackupPlan
-from clickhouse_byoc.contract.backup_record import plan_from, requested_backup
+from clickhouse_byoc.contract.backup_record import backup_from, plan_from, requested_backup
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import PERIOD_HOURS, PERIOD_HOURS_WITH_START, RETENTION_HOURS
+from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.operations.backups.backups import Backups
 from clickhouse_byoc.operations.backups.view import BackupView, backup_view
@@ -23,9 +24,11 @@ from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.services.lifecycle import require_primary
 from clickhouse_byoc.server.clusters.cluster_state import uid_of
 from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.warehouses.backups.chain import dependents
 
 SERVICE_PATH = "/organizations/{organization_id}/services/{service_id}"
 STATUSES = {
@@ -72,6 +75,13 @@ class Configuration(Body):
 START_TIMES = frozenset(f"{hour:02}:00" for hour in range(24))
 
 
+class NewBackup(Body):
+    full: bool = False
+    """Do not build on earlier backups."""
+    retention_in_hours: int | None = Field(default=None, ge=1, le=RETENTION_HOURS[-1])
+    """Default: that of the schedule."""
+
+
 @router.get(SERVICE_PATH + "/backups")
 def backups(access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)]) -> Response:
     return success(access.request, [document(access, each) for each in found_backups(access)])
@@ -81,17 +91,25 @@ def backups(access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)
 def backup(
     access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)], backup_id: UUID
 ) -> Response:
-    return success(access.request, document(access, require_backup(access, backup_id)))
+    found = require_backup(access, backup_id)
+    result = document(access, found)
+    result["details"] |= contents(access, found)
+    return success(access.request, result)
 
 
 @router.post(SERVICE_PATH + "/backups")
-def create(access: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)]) -> Response:
+def create(
+    access: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)],
+    asked: NewBackup | None = None,
+) -> Response:
     """Not in the cloud's API: starts a backup now."""
-    refuse_secondary(access)
-    cluster = access.plane.clusters.cluster(access.service.infrastructure)
-    made = Backups(cluster=cluster).create(access.service.warehouse_name, full=False)
+    require_primary(access, "Backups belong")
+    asked, operations = asked or NewBackup(), backups_of(access)
+    made = operations.create(
+        access.service.warehouse_name, full=asked.full, keep_hours=asked.retention_in_hours
+    )
     access.record("backup_create", service_id=access.service_id, after={"name": made.name})
-    created = cluster.get(BACKUP, made.name, made.namespace)
+    created = operations.cluster.get(BACKUP, made.name, made.namespace)
     return success(access.request, document(access, created))
 
 
@@ -101,8 +119,7 @@ def delete(
 ) -> Response:
     """Not in the cloud's API: deletes a backup with its files."""
     name = require_backup(access, backup_id)["metadata"]["name"]
-    operations = Backups(cluster=access.plane.clusters.cluster(access.service.infrastructure))
-    operations.delete(name, keep_files=False)
+    backups_of(access).delete(name, keep_files=False)
     access.record("backup_delete", service_id=access.service_id, before={"name": name})
     return success(access.request)
 
@@ -111,8 +128,11 @@ def delete(
 def configuration(
     access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)],
 ) -> Response:
+    plan = access.service.warehouse_spec.backup
+    status = (access.service.warehouse or {}).get("status") or {}
+    next_at = optional_moment((status.get("backups") or {}).get("nextAt"))
     return success(
-        access.request, configuration_document(section_of(access.service.warehouse_spec.backup))
+        access.request, configuration_document(section_of(plan)) | {"nextBackupAt": next_at}
     )
 
 
@@ -120,7 +140,7 @@ def configuration(
 def configure(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)], body: Configuration
 ) -> Response:
-    refuse_secondary(access)
+    require_primary(access, "Backups belong")
     before = section_of(access.service.warehouse_spec.backup)
     change = schedule_change(before, body.sent_fields())
     name = access.service.warehouse_name
@@ -156,12 +176,8 @@ def require_backup(access: ServiceAccess, backup_id: UUID) -> Document:
     raise ApiError(Problem.NOT_FOUND, f"The service has no backup {backup_id}.")
 
 
-def refuse_secondary(access: ServiceAccess) -> None:
-    if not access.service.spec.is_primary:
-        raise ApiError(
-            Problem.BAD_REQUEST,
-            "Backups belong to the primary service of the warehouse. Use its id.",
-        )
+def backups_of(access: ServiceAccess) -> Backups:
+    return Backups(cluster=access.plane.clusters.cluster(access.service.infrastructure))
 
 
 def document(access: ServiceAccess, found: Document) -> dict[str, Any]:
@@ -182,6 +198,33 @@ def document(access: ServiceAccess, found: Document) -> dict[str, Any]:
         "type": view.type or None,
         "backupName": view.name,
         "bucket": own_bucket(view, found),
+        "details": {
+            "phase": view.phase,
+            "message": view.message,
+            "trigger": view.trigger,
+            "base": view.base or None,
+            "filesWritten": view.files_written,
+            "totalSizeInBytes": view.total_bytes,
+            "rows": view.rows,
+            "expiresAt": view.expires_at,
+        },
+    }
+
+
+def contents(access: ServiceAccess, found: Document) -> dict[str, Any]:
+    """What is too much for a list. `dependents` are the backups that need its files."""
+    view = backup_view(found)
+    others = parse_readable(backup_from, access.service.state.all(BACKUP))
+    own = [each for each in others if each.warehouse == view.warehouse]
+    needing = dependents(backup_from(found), own)
+    return {
+        "dependents": sorted(each.name for each in needing if not each.deleting),
+        "notIncluded": view.not_included,
+        "tablesOmitted": view.tables_omitted,
+        "tables": [
+            {"name": f"{t.database}.{t.table}", "rows": t.rows, "sizeInBytes": t.bytes}
+            for t in view.tables
+        ],
     }
 
 

@@ -8,6 +8,7 @@ from fastapi import APIRouter, Response
 
 from clickhouse_byoc.collector.layout import has_pointers
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.names import COLLECT
 from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.contract.storage import (
     Garbage,
@@ -16,12 +17,15 @@ from clickhouse_byoc.contract.storage import (
     sweep_document,
 )
 from clickhouse_byoc.operations.cluster import WAREHOUSE
-from clickhouse_byoc.operations.warehouses.storage import describe_pass, require_examined
-from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
+from clickhouse_byoc.operations.warehouses.storage import (
+    WarehouseStorage,
+    describe_pass,
+    require_examined,
+)
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.bodies import Body
-from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.services.lifecycle import require_primary, warehouses_of
 from clickhouse_byoc.server.identity.permissions import Permission
 
 PATH = "/organizations/{organization_id}/services/{service_id}/storage"
@@ -46,15 +50,11 @@ def change(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)], body: StorageChange
 ) -> Response:
     service = access.service
-    if not service.spec.is_primary:
-        raise ApiError(
-            Problem.BAD_REQUEST,
-            "Storage belongs to the primary service of the warehouse. Use its id.",
-        )
+    require_primary(access, "Storage belongs")
     wanted = body.model_dump(mode="json", exclude_none=True)
     if body.garbage:
         require_examined(service.warehouse_spec)
-    warehouses = Warehouses(cluster=access.plane.clusters.cluster(service.infrastructure))
+    warehouses = warehouses_of(access)
     before = storage_document(warehouses.document(service.warehouse_name))
     patched = warehouses.cluster.patch(
         WAREHOUSE, service.warehouse_name, warehouses.namespace, {"spec": wanted}
@@ -69,10 +69,22 @@ def change(
     return success(access.request, storage_document(patched))
 
 
+@router.post(PATH + "/refresh")
+def refresh(access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)]) -> Response:
+    """Starts a pass of the collector. With `garbage: delete` it may delete, like any other."""
+    require_primary(access, "Storage belongs")
+    warehouses, name = warehouses_of(access), access.service.warehouse_name
+    WarehouseStorage(warehouses=warehouses, name=name).request_pass()
+    access.record("service_refresh_storage", service_id=access.service_id)
+    return success(access.request, storage_document(warehouses.document(name)))
+
+
 def storage_document(document: Document) -> dict[str, Any]:
     """`garbage` is absent if the collector does not examine the warehouse."""
     warehouse, status = requested_warehouse(document), recorded_storage(document)
+    request = (document.get("metadata", {}).get("annotations") or {}).get(COLLECT, "")
     return {
+        "isRefreshing": True if request not in ("", status.request) else None,
         "seeding": warehouse.seeding,
         "garbage": warehouse.garbage.value if has_pointers(warehouse) else None,
         "report": report_document(status.report) if status.report else None,

@@ -7,7 +7,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from uuid import UUID
 
 import structlog
@@ -21,6 +21,7 @@ from clickhouse_byoc.errors import UnreachableError
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState, Documents
+from clickhouse_byoc.server.clusters.drill_finisher import finish_drills
 from clickhouse_byoc.server.clusters.watched_cluster import WatchedCluster
 from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables.infrastructure import (
@@ -179,7 +180,7 @@ class Clusters:
         )
 
     def _run(self) -> None:
-        """Watches new infrastructures, forgets removed ones, and saves what changed."""
+        """Watches new infrastructures, forgets removed ones, saves what changed, ends drills."""
         while not self._stopping.is_set():
             try:
                 self._follow()
@@ -198,6 +199,7 @@ class Clusters:
             watched = self._watch(infrastructure)
             if watched.changed.is_set() and self._is_due(infrastructure.id):
                 self._save(watched)
+            finish_drills(watched, datetime.now(UTC))
         wanted = {each.id for each in found}
         with self._lock:
             for key, watched in list(self._watched.items()):

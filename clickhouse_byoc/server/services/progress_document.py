@@ -53,4 +53,5 @@ def restore_document(warehouse: Document) -> Document:
         "message": view.message,
         "differingTables": list(view.differing),
         "notRestored": list(view.not_restored),
+        "inactiveCount": view.inactive_count,
     }

@@ -12,12 +12,7 @@ from clickhouse_byoc.components.kubernetes.labels import metadata, selector
 from clickhouse_byoc.components.kubernetes.names import Namespace
 from clickhouse_byoc.components.kubernetes.platform.args import LoadBalancerArgs
 from clickhouse_byoc.components.kubernetes.workload import Children
-
-HOSTS_ANNOTATIONS = (
-    "external-dns.alpha.kubernetes.io/hostname",
-    "external-dns.kubernetes.io/hostname",
-)
-"""external-dns reads the second since 0.22. It deletes the records of hosts that it cannot see."""
+from clickhouse_byoc.contract.ingress import HOSTS_ANNOTATIONS
 
 
 class Exposure(StrEnum):

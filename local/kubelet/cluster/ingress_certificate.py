@@ -7,6 +7,7 @@ import base64
 import logging
 from pathlib import Path
 
+from clickhouse_byoc.contract.ingress import AUTHORITY, AUTHORITY_KEY
 from clickhouse_byoc.local.kubelet.cluster.client import Client
 from clickhouse_byoc.local.kubelet.cluster.objects import Json
 from clickhouse_byoc.local.kubelet.cluster.reflector import Change, Reflector
@@ -15,14 +16,15 @@ from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
 log = logging.getLogger(__name__)
 NAMESPACE, SECRET = "byoc-ingress", "ingress-tls"
 APPLY = "application/apply-patch+yaml"
+MANAGER = "fieldManager=byoc-local"
 RETRY_S = 1.0
 
 
 class IngressCertificate:
-    """Writes the Secret whenever the namespace of the ingress appears."""
+    """Writes the Secret and publishes the authority whenever the ingress's namespace appears."""
 
     def __init__(self, client: Client, folder: Path) -> None:
-        """`folder` has ingress.crt and ingress.key."""
+        """`folder` has ingress.crt, ingress.key and ca.crt."""
         self.namespaces = Reflector(client, "/api/v1/namespaces", self._namespace_changed)
         self._client = client
         self._folder = folder
@@ -37,8 +39,10 @@ class IngressCertificate:
             await self._appeared.wait()
             self._appeared.clear()
             try:
-                path = f"/api/v1/namespaces/{NAMESPACE}/secrets/{SECRET}?fieldManager=byoc-local"
+                path = f"/api/v1/namespaces/{NAMESPACE}/secrets/{SECRET}?{MANAGER}"
                 await self._client.patch(path, secret(self._folder), APPLY)
+                path = f"/api/v1/namespaces/{NAMESPACE}/configmaps/{AUTHORITY}?{MANAGER}"
+                await self._client.patch(path, authority(self._folder), APPLY)
             except FileNotFoundError:
                 log.warning("no certificate for the ingress: this local cloud is older than it")
             except (ApiError, ApiUnreachableError) as error:
@@ -60,4 +64,13 @@ def secret(folder: Path) -> Json:
             key: base64.b64encode((folder / file).read_bytes()).decode()
             for key, file in files.items()
         },
+    }
+
+
+def authority(folder: Path) -> Json:
+    return {
+        "apiVersion": "v1",
+        "kind": "ConfigMap",
+        "metadata": {"name": AUTHORITY, "namespace": NAMESPACE},
+        "data": {AUTHORITY_KEY: (folder / "ca.crt").read_text()},
     }

@@ -36,10 +36,12 @@ async def written_after_the_namespace_appears(folder: Path) -> list[dict[str, An
     return api.written
 
 
-def test_the_secret_has_the_pair(tmp_path: Path) -> None:
+def test_the_secret_has_the_pair_and_the_authority_is_published(tmp_path: Path) -> None:
     (tmp_path / "ingress.crt").write_text("chain")
     (tmp_path / "ingress.key").write_text("key")
-    (secret,) = asyncio.run(written_after_the_namespace_appears(tmp_path))
+    (tmp_path / "ca.crt").write_text("authority")
+    secret, published = asyncio.run(written_after_the_namespace_appears(tmp_path))
+    assert published["data"] == {"ca.crt": "authority"}
     data = {name: base64.b64decode(text) for name, text in secret["data"].items()}
     assert data == {"tls.crt": b"chain", "tls.key": b"key"}
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.ingress import PRIVATE_BALANCER, PUBLIC_BALANCER
 from clickhouse_byoc.contract.names import INGRESS_NAMESPACE
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import CLIENT_SERVICE
@@ -18,7 +19,6 @@ from clickhouse_byoc.operations.verification.results import Verdict, failed, not
 from clickhouse_byoc.operations.verification.scratch import Scratch
 from clickhouse_byoc.operations.verification.site import Site
 
-PUBLIC, PRIVATE = "ingress-public", "ingress-private"
 MIN_VALIDITY = timedelta(days=7)
 NAME_TIMEOUT = ISSUANCE_TIMEOUT = timedelta(minutes=3)
 """Right after `byoc up`, records and the certificate can still be on their way."""
@@ -41,13 +41,13 @@ class Balancer:
 def balancer_of(services: Sequence[Document]) -> Balancer:
     """The one that the advertised host names lead to."""
     by_name = {each["metadata"]["name"]: each for each in services}
-    found = by_name.get(PUBLIC) or by_name.get(PRIVATE) or {}
+    found = by_name.get(PUBLIC_BALANCER) or by_name.get(PRIVATE_BALANCER) or {}
     given = ((found.get("status") or {}).get("loadBalancer") or {}).get("ingress")
     if not given:
         raise OperationError("The ingress has no load balancer with an address.")
     return Balancer(
         address=given[0].get("ip") or given[0]["hostname"],
-        is_public=PUBLIC in by_name,
+        is_public=PUBLIC_BALANCER in by_name,
         source_ranges=tuple(found["spec"].get("loadBalancerSourceRanges") or ()),
     )
 

@@ -31,8 +31,6 @@ from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.warehouses.server.credentials import random_password
 
-NO_GRACE_PERIOD = timedelta(0)
-"""The old password is revoked, because it may have leaked."""
 QUERY_ENDPOINT = SERVICE + "/serviceQueryEndpoint"
 
 router = APIRouter()
@@ -44,14 +42,16 @@ def change_password(
 ) -> Response:
     """All services of a warehouse share it."""
     warehouses, name = warehouses_of(access), access.service.warehouse_name
+    overlap = timedelta(minutes=asked.old_valid_for_minutes)
     result: dict[str, Any] = {}
     if asked.new_password_hash is None:
         result["password"] = random_password()
-        warehouses.change_password(name, result["password"], NO_GRACE_PERIOD)
+        warehouses.change_password(name, result["password"], overlap)
     else:
         hashed, for_mysql = in_hex(asked.new_password_hash), asked.new_double_sha1_hash or ""
-        warehouses.change_password_hash(name, hashed, NO_GRACE_PERIOD, for_mysql.lower())
-    access.record("service_update_password", service_id=access.service_id)
+        warehouses.change_password_hash(name, hashed, overlap, for_mysql.lower())
+    after = {"oldValidForMinutes": asked.old_valid_for_minutes} if overlap else None
+    access.record("service_update_password", service_id=access.service_id, after=after)
     return success(access.request, result)
 
 

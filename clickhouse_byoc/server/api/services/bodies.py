@@ -13,6 +13,7 @@ from clickhouse_byoc.contract.limits import (
     MAX_DESCRIPTION_LENGTH,
     MAX_DISPLAY_NAME_LENGTH,
     MAX_ENDPOINT_ID_LENGTH,
+    MAX_OLD_PASSWORD_MINUTES,
     MAX_RULE_NAME_LENGTH,
 )
 from clickhouse_byoc.contract.schemas.service import MAX_TAGS, TAG_KEY, TAG_VALUE
@@ -160,6 +161,8 @@ class PasswordBody(Body):
     """The raw SHA-256 hash in base64."""
     new_double_sha1_hash: str | None = Field(default=None, pattern="^[0-9a-fA-F]{40}$")
     """For the MySQL protocol. Ignored without the other hash."""
+    old_valid_for_minutes: int = Field(default=0, ge=0, le=MAX_OLD_PASSWORD_MINUTES)
+    """Not in the cloud's API. By default the old one is revoked, because it may have leaked."""
 
 
 class EntryBody(ScalingBody):

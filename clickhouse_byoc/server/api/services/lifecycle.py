@@ -261,6 +261,16 @@ def require_warehouse(access: ServiceAccess) -> None:
         raise OperationError("The warehouse of the service does not exist yet.", "Try again.")
 
 
+def require_primary(access: ServiceAccess, subject_and_verb: str) -> None:
+    """For changes of the whole warehouse, so that the permissions for its primary decide."""
+    if not access.service.spec.is_primary:
+        raise ApiError(
+            Problem.BAD_REQUEST,
+            f"{subject_and_verb} to the primary service of the warehouse. Use its id.",
+        )
+    require_warehouse(access)
+
+
 def primary_id(access: ServiceAccess) -> UUID:
     cluster = access.plane.rendered.of(access.service.infrastructure, access.service.state)
     found = (

@@ -1,0 +1,127 @@
+"""Drills of a service's backups, and the activation of a restored warehouse."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+from uuid import UUID
+
+from fastapi import APIRouter, Response
+
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.limits import MIN_PRIMARY_REPLICAS
+from clickhouse_byoc.contract.objects import requested_warehouse
+from clickhouse_byoc.operations.backups.drills import (
+    Drill,
+    Drills,
+    drill_from,
+    drill_name,
+    is_unattended,
+    last_drill,
+)
+from clickhouse_byoc.operations.backups.view import restore_view
+from clickhouse_byoc.operations.cluster import WAREHOUSE
+from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.backups import backups_of, require_backup
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.services.lifecycle import SERVICE, require_primary, warehouses_of
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.quotas import refuse_new_service_beyond_quotas
+
+DRILL, ACTIVATION = SERVICE + "/drill", SERVICE + "/activation"
+
+router = APIRouter()
+
+
+class NewDrill(Body):
+    backup_id: UUID | None = None
+    """Default: the newest complete backup."""
+
+
+@router.get(DRILL)
+def drill(access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)]) -> Response:
+    """The drill that is running, or else the last one."""
+    found = None
+    if origin := access.service.warehouse:
+        copy = access.service.state.find_by_name(WAREHOUSE, drill_name(origin))
+        found = drill_from(copy, now()) if copy and is_unattended(copy) else last_drill(origin)
+    if found is None:
+        raise ApiError(Problem.NOT_FOUND, "No backup of the service has been tested yet.")
+    return success(access.request, drill_document(found))
+
+
+@router.post(DRILL)
+def start_drill(
+    access: Annotated[
+        ServiceAccess, on_service(Permission.MANAGE_BACKUPS, Permission.CREATE_SERVICE)
+    ],
+    asked: NewDrill | None = None,
+) -> Response:
+    """Restores a backup into a temporary warehouse, compares all tables, and deletes the copy."""
+    require_primary(access, "Backups belong")
+    backup_id = asked.backup_id if asked else None
+    backup = require_backup(access, backup_id)["metadata"]["name"] if backup_id else None
+    refuse_new_service_beyond_quotas(
+        access.plane, access.service.infrastructure, replicas=MIN_PRIMARY_REPLICAS, warehouse=None
+    )
+    copy = Drills(backups=backups_of(access)).start(access.service.warehouse_name, backup)
+    access.record("backup_drill", service_id=access.service_id, after={"name": backup or "newest"})
+    return success(access.request, drill_document(drill_from(copy, now())))
+
+
+@router.delete(DRILL)
+def cancel_drill(
+    access: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)],
+) -> Response:
+    """Deletes the temporary warehouse without a result."""
+    require_primary(access, "Backups belong")
+    Drills(backups=backups_of(access)).cancel(access.service.warehouse or {})
+    access.record("backup_drill_cancel", service_id=access.service_id)
+    return success(access.request)
+
+
+def drill_document(found: Drill) -> dict[str, Any]:
+    return {
+        "state": found.state.value,
+        "backupName": found.backup or None,
+        "step": found.step or None,
+        "message": found.message,
+        "startedAt": found.started_at,
+        "finishedAt": found.finished_at,
+        "comparedTables": found.tables,
+        "differingTables": found.differing,
+        "notRestored": found.not_restored,
+    }
+
+
+@router.get(ACTIVATION)
+def activation(access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]) -> Response:
+    """The queues, refreshable views and external tables that a restore has left inactive."""
+    if access.service.warehouse_spec.restore_from is None:
+        raise ApiError(Problem.NOT_FOUND, "The service was not restored from a backup.")
+    return success(access.request, activation_document(access.service.warehouse or {}))
+
+
+@router.post(ACTIVATION)
+def activate(access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)]) -> Response:
+    """They use the same topics, buckets and databases as the original, so stop that first."""
+    require_primary(access, "The activation belongs")
+    backups, name = backups_of(access), access.service.warehouse_name
+    if count := backups.inactive_in(name).inactive_count:
+        backups.request_activation(name)
+        access.record("service_activate", service_id=access.service_id, after={"objects": count})
+    return success(access.request, activation_document(warehouses_of(access).document(name)))
+
+
+def activation_document(warehouse: Document) -> dict[str, Any]:
+    view, request = restore_view(warehouse), requested_warehouse(warehouse).activation_request
+    is_pending = request not in ("", view.activation_seen)
+    return {
+        "inactiveCount": view.inactive_count,
+        "inactive": view.inactive,
+        "isDrill": view.drill,
+        "isPending": is_pending,
+        "error": None if is_pending else view.activation_error or None,
+    }

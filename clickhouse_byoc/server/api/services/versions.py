@@ -1,0 +1,136 @@
+"""The version of ClickHouse that the warehouse of a service runs, and changes of it."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from typing import Annotated, Any
+
+from fastapi import APIRouter, Response
+from pydantic import Field, field_validator
+
+from clickhouse_byoc.contract.documents import UNKNOWN, Document
+from clickhouse_byoc.contract.objects import requested_warehouse
+from clickhouse_byoc.contract.releases import Release
+from clickhouse_byoc.contract.schemas.warehouse import VERSION_PATTERN
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.infra.end_of_support.dates import clickhouse_end
+from clickhouse_byoc.operations.cluster import SERVICE as SERVICE_KIND
+from clickhouse_byoc.operations.services.estimates import describe_upgrade_duration
+from clickhouse_byoc.operations.warehouses.upgrade import (
+    preview_upgrade,
+    read_offer,
+    requested_change,
+    upgrade_view_among,
+)
+from clickhouse_byoc.scaling.upgrading import version_key
+from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.problems import ApiError, Problem
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.services.lifecycle import (
+    SERVICE,
+    require_primary,
+    require_warehouse,
+    warehouses_of,
+)
+from clickhouse_byoc.server.database.tables.base import now
+from clickhouse_byoc.server.identity.permissions import Permission
+
+PATH = SERVICE + "/version"
+
+router = APIRouter()
+Manager = Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)]
+Viewer = Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]
+
+
+class VersionChange(Body):
+    version: str | None = Field(default=None, max_length=64)
+    """Pins the warehouse to this version, which may be an older one."""
+    follow: bool = False
+    """Unpins the version, so that the release channel decides."""
+    now: bool = False
+    """With `version`: do not wait for the upgrade window."""
+
+    @field_validator("version")
+    @classmethod
+    def is_a_version(cls, version: str | None) -> str | None:
+        if version is not None and not re.fullmatch(VERSION_PATTERN, version):
+            raise ValueError("must be a version such as 26.8 or 26.8.40.7")
+        return version
+
+    def patch(self) -> Document:
+        if not (self.version or self.follow):
+            raise ApiError(Problem.BAD_REQUEST, "version: is required, unless follow is true.")
+        return requested_change(
+            to=self.version, follow=self.follow, channel=None, window=None, now=self.now
+        )
+
+
+@router.get(PATH)
+def version(access: Viewer) -> Response:
+    """With the progress of an upgrade, and the releases that the deployment lists."""
+    require_warehouse(access)
+    return success(access.request, version_document(access, access.service.warehouse or {}))
+
+
+@router.post(PATH + "/estimate")
+def estimate_upgrade(access: Viewer, asked: VersionChange) -> Response:
+    """What that change would mean for the warehouse. It changes nothing."""
+    require_warehouse(access)
+    warehouse, change = access.service.warehouse or {}, asked.patch()
+    preview = preview_upgrade(warehouse, change, read_offer(warehouses_of(access).cluster), now())
+    result = {
+        "version": preview.version,
+        "direction": preview.direction.value,
+        "isListed": preview.is_listed,
+        "startsAt": preview.starts_at,
+        "duration": describe_upgrade_duration(warehouse, preview.version) or None,
+        "supportEndsOn": support_end(preview.version),
+    }
+    return success(access.request, result)
+
+
+@router.patch(PATH)
+def upgrade(access: Manager, asked: VersionChange) -> Response:
+    """Applies to all services of the warehouse and to its Keeper, without downtime."""
+    require_primary(access, "The version belongs")
+    warehouses, name = warehouses_of(access), access.service.warehouse_name
+    change, before = asked.patch(), pin_of(warehouses.document(name))
+    warehouses.change(name, change)
+    changed = warehouses.document(name)
+    if (after := pin_of(changed)) != before:
+        access.record("service_upgrade", service_id=access.service_id, before=before, after=after)
+    return success(access.request, version_document(access, changed))
+
+
+def pin_of(warehouse: Document) -> Document:
+    spec = requested_warehouse(warehouse)
+    return {"pinnedVersion": spec.version or None, "ignoresWindow": bool(spec.urgent_version)}
+
+
+def version_document(access: ServiceAccess, warehouse: Document) -> dict[str, Any]:
+    view = upgrade_view_among(warehouse, access.service.state.all(SERVICE_KIND))
+    releases: tuple[Release, ...] = ()
+    if access.service.state.is_current:
+        with suppress(OperationError):
+            releases = read_offer(warehouses_of(access).cluster).releases
+    return {
+        "version": None if view.version == UNKNOWN else view.version,
+        "pinnedVersion": requested_warehouse(warehouse).version or None,
+        "supportEndsOn": support_end(view.version),
+        "isObserved": view.heard,
+        "waitsBecause": view.waits or None,
+        "problem": view.problem or None,
+        "upgradedServices": view.rolled,
+        "pendingServices": view.rolling,
+        "releases": [
+            {"version": each.version, "releasedOn": each.released_at.date()}
+            for each in sorted(releases, key=lambda each: version_key(each.version), reverse=True)
+        ],
+    }
+
+
+def support_end(version: str) -> str | None:
+    end = clickhouse_end(version)
+    return end.day.isoformat() if end else None
