@@ -115,6 +115,7 @@ def test_every_page_opens_and_is_accessible(page: Page) -> None:
 def test_a_service_is_deleted_after_its_name_was_typed(stack: Checkout, page: Page) -> None:
     open_services(page)
     page.get_by_role("link", name="Made by click").click()
+    page.get_by_role("link", name="Settings", exact=True).click()
     page.get_by_role("button", name="Delete service").click()
     dialog = page.get_by_role("dialog")
     button = dialog.get_by_role("button", name="Delete service")

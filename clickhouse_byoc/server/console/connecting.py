@@ -1,85 +1,169 @@
-"""Code snippets that connect to a service. Passwords are read from the environment."""
+"""Code that connects to a service. It asks for the password, or reads it from the environment."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
+from dataclasses import dataclass
 from typing import Any
 
-Endpoint = Mapping[str, Any]
+CA_FILE = "clickhouse-ca.crt"
+SYSTEM_CA_FILE = "/etc/ssl/certs/ca-certificates.crt"
+QUERY = "SELECT version()"
 
 
-def examples(endpoints: Sequence[Endpoint]) -> list[tuple[str, str]]:
-    """A name and the code, for the protocols that the service offers."""
-    by_protocol = {each["protocol"]: each for each in endpoints}
-    found: list[tuple[str, str]] = []
-    if native := by_protocol.get("nativesecure"):
-        found.append(("clickhouse-client", client(native)))
-    if https := by_protocol.get("https"):
-        found += [("curl", curl(https)), ("Python", python(https)), ("Go", go(https)),
-                  ("Java", java(https)), ("Node.js", node(https))]  # fmt: skip
-    if mysql := by_protocol.get("mysql"):
-        found.append(("mysql", mysql_client(mysql)))
+@dataclass(frozen=True, kw_only=True)
+class Snippet:
+    client: str
+    code: str
+    install: str = ""
+    note: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Address:
+    host: str
+    port: int
+    is_secure: bool
+    needs_ca: bool = False
+
+    @property
+    def url(self) -> str:
+        return f"{'https' if self.is_secure else 'http'}://{self.host}:{self.port}"
+
+    def with_ca(self, text: str) -> str:
+        return text if self.needs_ca else ""
+
+
+def snippets(route: Mapping[str, Any], *, has_ca: bool, mysql_user: str) -> list[Snippet]:
+    """`route` is one of the API's `connection`. Inside the cluster, the plain ports are used,
+    because a service's own certificate need not have that name."""
+    ports, secure = route["ports"], route["reach"] != "cluster"
+
+    def at(protocol: str) -> Address:
+        return Address(
+            host=route["host"], port=ports[protocol], is_secure=secure, needs_ca=secure and has_ca
+        )
+
+    http, native = ("https", "nativesecure") if secure else ("http", "native")
+    found = [client(at(native))] if native in ports else []
+    if http in ports:
+        found += [each(at(http)) for each in (curl, python, node, go, java, jdbc)]
+    if "mysql" in ports:
+        found.append(mysql(at("mysql"), mysql_user))
     return found
 
 
-def client(at: Endpoint) -> str:
-    return (
-        f"clickhouse-client --host {at['host']} --port {at['port']} --secure"
-        f" --user {user(at)} --password"
-    )
+def client(at: Address) -> Snippet:
+    code = f"""{at.with_ca(f"SSL_CERT_FILE={CA_FILE} ")}clickhouse-client \\
+  --host {at.host} --port {at.port}{" --secure" if at.is_secure else ""} \\
+  --user default --password"""
+    return Snippet(client="clickhouse-client", code=code, note="It asks for the password.")
 
 
-def mysql_client(at: Endpoint) -> str:
-    return (
-        f"mysql --host {at['host']} --port {at['port']} --user {user(at)} --password \\\n"
-        "  --ssl-mode VERIFY_IDENTITY --ssl-ca /etc/ssl/certs/ca-certificates.crt"
-    )
+def curl(at: Address) -> Snippet:
+    code = f"""curl --user default{at.with_ca(f" --cacert {CA_FILE}")} \\
+  --data-binary '{QUERY}' \\
+  {at.url}"""
+    return Snippet(client="curl", code=code, note="It asks for the password.")
 
 
-def curl(at: Endpoint) -> str:
-    return (
-        f"curl --user {user(at)}:$CLICKHOUSE_PASSWORD \\\n"
-        f"  --data-binary 'SELECT version()' https://{at['host']}:{at['port']}"
-    )
-
-
-def python(at: Endpoint) -> str:
-    return f"""import os
+def python(at: Address) -> Snippet:
+    authority = at.with_ca(f'    ca_cert="{CA_FILE}",\n')
+    code = f"""import os
 import clickhouse_connect
 
 client = clickhouse_connect.get_client(
-    host="{at["host"]}", port={at["port"]}, secure=True,
-    username="{user(at)}", password=os.environ["CLICKHOUSE_PASSWORD"],
+    host="{at.host}",
+    port={at.port},
+    secure={at.is_secure},
+{authority}    username="default",
+    password=os.environ["CLICKHOUSE_PASSWORD"],
 )
-print(client.query("SELECT version()").result_rows)"""
+print(client.command("{QUERY}"))"""
+    return Snippet(client="Python", code=code, install="pip install clickhouse-connect")
 
 
-def go(at: Endpoint) -> str:
-    return f"""conn, err := clickhouse.Open(&clickhouse.Options{{
-    Protocol: clickhouse.HTTP,
-    Addr:     []string{{"{at["host"]}:{at["port"]}"}},
-    TLS:      &tls.Config{{}},
-    Auth:     clickhouse.Auth{{Username: "{user(at)}", Password: os.Getenv("CLICKHOUSE_PASSWORD")}},
-}})"""
-
-
-def java(at: Endpoint) -> str:
-    return f"""Client client = new Client.Builder()
-    .addEndpoint("https://{at["host"]}:{at["port"]}")
-    .setUsername("{user(at)}")
-    .setPassword(System.getenv("CLICKHOUSE_PASSWORD"))
-    .build();"""
-
-
-def node(at: Endpoint) -> str:
-    return f"""import {{ createClient }} from '@clickhouse/client'
+def node(at: Address) -> Snippet:
+    files = at.with_ca("import { readFileSync } from 'node:fs'\n")
+    authority = at.with_ca(f"  tls: {{ ca_cert: readFileSync('{CA_FILE}') }},\n")
+    code = f"""{files}import {{ createClient }} from '@clickhouse/client'
 
 const client = createClient({{
-  url: 'https://{at["host"]}:{at["port"]}',
-  username: '{user(at)}',
+  url: '{at.url}',
+{authority}  username: 'default',
   password: process.env.CLICKHOUSE_PASSWORD,
-}})"""
+}})
+const rows = await client.query({{ query: '{QUERY}', format: 'JSONEachRow' }})
+console.log(await rows.json())
+await client.close()"""
+    return Snippet(client="Node.js", code=code, install="npm install @clickhouse/client")
 
 
-def user(at: Endpoint) -> str:
-    return str(at.get("username") or "default")
+def go(at: Address) -> Snippet:
+    packages = ["crypto/tls"] * at.is_secure + ["crypto/x509"] * at.needs_ca + ["log", "os"]
+    imports = "".join(f'    "{each}"\n' for each in packages)
+    authority = at.with_ca(f"""    pem, err := os.ReadFile("{CA_FILE}")
+    if err != nil {{
+        log.Fatal(err)
+    }}
+    roots := x509.NewCertPool()
+    roots.AppendCertsFromPEM(pem)
+""")
+    tls = f"        TLS:      &tls.Config{{{at.with_ca('RootCAs: roots')}}},\n" * at.is_secure
+    code = f"""package main
+
+import (
+{imports}
+    "github.com/ClickHouse/clickhouse-go/v2"
+)
+
+func main() {{
+{authority}    db := clickhouse.OpenDB(&clickhouse.Options{{
+        Protocol: clickhouse.HTTP,
+        Addr:     []string{{"{at.host}:{at.port}"}},
+{tls}        Auth: clickhouse.Auth{{
+            Username: "default",
+            Password: os.Getenv("CLICKHOUSE_PASSWORD"),
+        }},
+    }})
+    var version string
+    if err := db.QueryRow("{QUERY}").Scan(&version); err != nil {{
+        log.Fatal(err)
+    }}
+    log.Println(version)
+}}"""
+    return Snippet(client="Go", code=code, install="go get github.com/ClickHouse/clickhouse-go/v2")
+
+
+def java(at: Address) -> Snippet:
+    authority = at.with_ca(f'        .setRootCertificate("{CA_FILE}")\n')
+    code = f"""import com.clickhouse.client.api.Client;
+
+try (Client client = new Client.Builder()
+        .addEndpoint("{at.url}")
+{authority}        .setUsername("default")
+        .setPassword(System.getenv("CLICKHOUSE_PASSWORD"))
+        .build()) {{
+    System.out.println(client.queryAll("{QUERY}").get(0).getString(1));
+}}"""
+    return Snippet(client="Java", code=code, note="It needs com.clickhouse:client-v2.")
+
+
+def jdbc(at: Address) -> Snippet:
+    options = "?ssl=true" * at.is_secure + at.with_ca(f"&sslrootcert={CA_FILE}")
+    return Snippet(
+        client="JDBC",
+        code=f"jdbc:clickhouse://{at.host}:{at.port}/default{options}",
+        note="For tools such as DBeaver, with the driver com.clickhouse:clickhouse-jdbc.",
+    )
+
+
+def mysql(at: Address, user: str) -> Snippet:
+    code = f"""mysql --host {at.host} --port {at.port} \\
+  --user {user} --password \\
+  --ssl-mode VERIFY_IDENTITY --ssl-ca {CA_FILE if at.needs_ca else SYSTEM_CA_FILE}"""
+    note = (
+        f"{user} has the password of default."
+        " MariaDB's client takes --ssl-verify-server-cert in place of --ssl-mode."
+    )
+    return Snippet(client="MySQL", code=code, note=note)

@@ -38,6 +38,16 @@ NOTICES = {
     "ended": "Access ended.",
     "resent": "This form was already sent, so nothing was done again. Secrets are shown only once.",
     "restoring": "The restore has started.",
+    "allowed": "The address is on the allow-list.",
+    "backing_up": "The backup was requested.",
+    "drilling": "The drill has started.",
+    "drill_cancelled": "The drill was ended, and its temporary service is being deleted.",
+    "activating": "Queues and external tables are being turned on.",
+    "measuring": "The measurement was requested.",
+    "restarting": "The restart has started.",
+    "sleeping": "The service idles as soon as nothing keeps it awake.",
+    "rotating": "A new data key is being created. Then the replicas are replaced.",
+    "upgrading": "The version was saved.",
 }
 """Shown after a form was sent. The address holds only the key."""
 

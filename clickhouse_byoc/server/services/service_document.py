@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.model import Retention, Service
 from clickhouse_byoc.contract.mysql import MYSQL_ENDPOINT, mysql_user
 from clickhouse_byoc.contract.objects import requested_warehouse, service_from
 from clickhouse_byoc.contract.ports import MYSQL_TLS_PORT
@@ -45,6 +45,7 @@ def service_document(
         "id": spec.uid,
         "name": spec.shown_name,
         "objectName": spec.name,  # not in the cloud's API: for commands
+        "warehouseName": spec.warehouse,  # likewise
         "provider": infrastructure.cloud_provider,
         "region": infrastructure.region_id,
         "byocId": str(infrastructure.id),
@@ -58,6 +59,7 @@ def service_document(
         "isPrimary": spec.is_primary,
         "isReadonly": spec.read_only,
         "dataWarehouseId": shared.uid or None,
+        "keepsData": shared.retention is Retention.RETAIN,  # not in the cloud's API: at a deletion
         "iamRole": server_role(infrastructure.cloud_provider, place, shared),
         "releaseChannel": shared.channel.value,
         "hasTransparentDataEncryption": shared.encryption is not None,

@@ -70,8 +70,8 @@ class VersionChange(Body):
 @router.get(PATH)
 def version(access: Viewer) -> Response:
     """With the progress of an upgrade, and the releases that the deployment lists."""
-    require_warehouse(access)
-    return success(access.request, version_document(access, access.service.warehouse or {}))
+    warehouse = access.service.warehouse or {"metadata": {"name": access.service.warehouse_name}}
+    return success(access.request, version_document(access, warehouse))
 
 
 @router.post(PATH + "/estimate")
@@ -122,8 +122,15 @@ def version_document(access: ServiceAccess, warehouse: Document) -> dict[str, An
         "isObserved": view.heard,
         "waitsBecause": view.waits or None,
         "problem": view.problem or None,
-        "upgradedServices": view.rolled,
-        "pendingServices": view.rolling,
+        "services": [
+            {
+                "name": each.shown_name,
+                "isThisService": each.name == access.service.name,
+                "isSettled": each.name not in view.rolling,
+            }
+            for each, _ in access.service.state.documents.services
+            if each.warehouse == access.service.warehouse_name and not each.deleting
+        ],
         "releases": [
             {"version": each.version, "releasedOn": each.released_at.date()}
             for each in sorted(releases, key=lambda each: version_key(each.version), reverse=True)

@@ -1,42 +1,47 @@
-"""The backups of a service, and their schedule."""
+"""The backups of a service: their schedule, drills, and the activation after a restore."""
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
+from uuid import UUID
 
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.contract.limits import PERIOD_HOURS
+from clickhouse_byoc.contract.limits import PERIOD_HOURS, RETENTION_HOURS
 from clickhouse_byoc.server.console.forms import Sent, number
 from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
-from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.pages.submitting import submit
 
-router = APIRouter(prefix=SERVICE_PATH)
-PERIODS = [
-    ("", "default"),
-    *((hours, f"{hours} hours") for hours in PERIOD_HOURS),
-]
-STARTS = [("", "any time"), *((f"{hour:02}:00", f"{hour:02}:00") for hour in range(24))]
-RETENTIONS = [
-    ("", "default"),
-    *((days * 24, f"{days} day{'s' if days > 1 else ''}") for days in (1, 2, 3, 7, 14, 30, 45)),
-]
+router = APIRouter(prefix=SERVICE_PATH + "/backups")
+PERIODS = [(hours, f"Every {hours} hours") for hours in PERIOD_HOURS]
+STARTS = [("", "Any time"), *((f"{hour:02}:00", f"{hour:02}:00") for hour in range(24))]
+RETENTIONS = [(each, f"{each // 24} day{'s' if each > 24 else ''}") for each in RETENTION_HOURS]
 
 
-@router.get("/backups")
+@router.get("")
 async def backups(shown: Shown) -> Response:
     return await show_backups(shown)
 
 
-async def show_backups(shown: ServicePage, **values: Any) -> Response:
-    found = await shown.page.find(f"{shown.path}/backups")
-    plan = await shown.page.find(f"{shown.path}/backupConfiguration")
+@router.get("/status")
+async def status(shown: Shown) -> Response:
+    """The part that refreshes itself."""
+    return await show_backups(shown, template="backups_status.html")
+
+
+async def show_backups(
+    shown: ServicePage, template: str = "backups.html", **values: Any
+) -> Response:
+    page = shown.page
     return await shown.render(
-        "backups.html",
+        template,
         path=f"{shown.api_path}/backups",
-        backups=found or [],
-        plan=plan,
+        backups=await page.get(f"{shown.path}/backups"),
+        plan=await page.get(f"{shown.path}/backupConfiguration"),
+        drill=await page.find(f"{shown.path}/drill"),
+        activation=await page.find(f"{shown.path}/activation"),
         periods=PERIODS,
         start_hours=STARTS,
         retentions=RETENTIONS,
@@ -44,15 +49,58 @@ async def show_backups(shown: ServicePage, **values: Any) -> Response:
     )
 
 
-@router.post("/backups/plan")
+on_backups = partial(submit, then="/backups", or_show=show_backups)
+
+
+@router.post("/new")
+async def back_up(shown: Shown, form: Sent) -> Response:
+    async def send() -> None:
+        body = {"full": form.get("type") == "full", "retentionInHours": number(form, "keep")}
+        await shown.page.api.post(f"{shown.api_path}/backups", body)
+
+    return await on_backups(shown, send, notice="backing_up")
+
+
+@router.post("/plan")
 async def plan_backups(shown: Shown, form: Sent) -> Response:
-    body = {
-        "backupPeriodInHours": number(form, "period"),
-        "backupRetentionPeriodInHours": number(form, "retention"),
-        "backupStartTime": form.get("start") or None,
-    }
-    try:
+    async def send() -> None:
+        body = {
+            "backupPeriodInHours": number(form, "period"),
+            "backupRetentionPeriodInHours": number(form, "retention"),
+            "backupStartTime": form.get("start") or None,
+        }
         await shown.page.api.patch(f"{shown.api_path}/backupConfiguration", body)
-    except RefusedError as refused:
-        return await show_backups(shown, error=refused.text, status=refused.status)
-    return shown.page.redirect(f"{shown.path}/backups", "saved")
+
+    return await on_backups(shown, send, values=form)
+
+
+@router.post("/drill")
+async def start_drill(shown: Shown, form: Sent) -> Response:
+    body = {"backupId": form.get("backup") or None}
+    send = partial(shown.page.api.post, f"{shown.api_path}/drill", body)
+    return await on_backups(shown, send, notice="drilling")
+
+
+@router.post("/cancel-drill")
+async def cancel_drill(shown: Shown) -> Response:
+    send = partial(shown.page.api.delete, f"{shown.api_path}/drill")
+    return await on_backups(shown, send, notice="drill_cancelled")
+
+
+@router.post("/activate")
+async def activate(shown: Shown) -> Response:
+    send = partial(shown.page.api.post, f"{shown.api_path}/activation")
+    return await on_backups(shown, send, notice="activating")
+
+
+@router.get("/{backup_id}")
+async def backup(shown: Shown, backup_id: UUID) -> Response:
+    found = await shown.page.get(f"{shown.path}/backups/{backup_id}")
+    others = await shown.page.get(f"{shown.path}/backups")
+    return await shown.render("backup.html", backup=found, backups=others)
+
+
+@router.post("/{backup_id}/delete")
+async def delete(shown: Shown, backup_id: UUID) -> Response:
+    send = partial(shown.page.api.delete, f"{shown.api_path}/backups/{backup_id}")
+    return await on_backups(shown, send, notice="deleted")

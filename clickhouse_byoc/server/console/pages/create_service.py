@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from typing import Annotated, Any
+from urllib.parse import quote
 from uuid import UUID
 
 from fastapi import APIRouter, Query
 from starlette.responses import Response
 
 from clickhouse_byoc.contract.limits import API_IDLING, CONSOLE_REPLICAS, DEFAULT_IDLE_MINUTES
-from clickhouse_byoc.server.console.allowlist import allowlist_fields, chosen_allowlist
+from clickhouse_byoc.server.console.allowlist import chosen_allowlist
 from clickhouse_byoc.server.console.forms import Form, Sent, number
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.public_api import RefusedError
@@ -32,11 +33,11 @@ async def choose(
     source_id: Annotated[UUID | None, Query(alias="from")] = None,
 ) -> Response:
     """Restored data is never open to more addresses than its source unless someone chooses so."""
+    if backup and source_id:
+        return page.redirect(f"/services/{source_id}/backups/{quote(backup, safe='')}/restore")
     given = {"warehouse": warehouse, "backup": backup, "infrastructure": infrastructure}
     if not backup:
         given["allow"] = "anywhere"
-    elif source_id and (source := await page.find(f"/services/{source_id}")):
-        given |= allowlist_fields(source["ipAccessList"]) | {"infrastructure": source["byocId"]}
     return await show_form(page, DEFAULTS | given)
 
 

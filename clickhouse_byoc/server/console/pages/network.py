@@ -1,7 +1,8 @@
-"""Who may connect to a service, and how."""
+"""Who may connect to a service, and through what."""
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from fastapi import APIRouter
@@ -10,41 +11,39 @@ from starlette.responses import Response
 from clickhouse_byoc.server.console.allowlist import allowlist_change, allowlist_fields
 from clickhouse_byoc.server.console.forms import Sent
 from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
-from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.pages.submitting import submit
 
-router = APIRouter(prefix=SERVICE_PATH)
+router = APIRouter(prefix=SERVICE_PATH + "/network")
 
 
-@router.get("/network")
+@router.get("")
 async def network(shown: Shown) -> Response:
     return await show_network(shown)
 
 
 async def show_network(shown: ServicePage, **values: Any) -> Response:
-    private = await shown.page.find(f"{shown.path}/privateEndpointConfig")
     service = await shown.page.get(shown.path)
-    found = {"values": allowlist_fields(service["ipAccessList"])} | values
-    found["path"] = f"{shown.api_path}/network"
-    own = await shown.page.api.own_address()
-    return await shown.render("network.html", private=private, own_address=own, **found)
+    return await shown.render(
+        "network.html",
+        path=f"{shown.api_path}/network",
+        connection=await shown.page.get(f"{shown.path}/connection"),
+        private=await shown.page.find(f"{shown.path}/privateEndpointConfig"),
+        **{"values": allowlist_fields(service["ipAccessList"])} | values,
+    )
 
 
-@router.post("/network")
+@router.post("")
 async def change_network(shown: Shown, form: Sent) -> Response:
-    service = await shown.page.get(shown.path)
-    try:
+    async def send() -> None:
+        service = await shown.page.get(shown.path)
         if change := allowlist_change(service["ipAccessList"], form):
             await shown.page.api.patch(shown.api_path, {"ipAccessList": change})
-    except RefusedError as refused:
-        return await show_network(shown, error=refused.text, status=refused.status, values=form)
-    return shown.page.redirect(f"{shown.path}/network", "saved")
+
+    return await submit(shown, send, then="/network", or_show=show_network, values=form)
 
 
-@router.post("/network/mysql")
+@router.post("/mysql")
 async def switch_mysql(shown: Shown, form: Sent) -> Response:
     endpoint = {"protocol": "mysql", "enabled": form.get("mysql") == "on"}
-    try:
-        await shown.page.api.patch(shown.api_path, {"endpoints": [endpoint]})
-    except RefusedError as refused:
-        return await show_network(shown, error=refused.text, status=refused.status)
-    return shown.page.redirect(f"{shown.path}/network", "saved")
+    send = partial(shown.page.api.patch, shown.api_path, {"endpoints": [endpoint]})
+    return await submit(shown, send, then="/network", or_show=show_network)

@@ -8,9 +8,7 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import HTMLResponse, Response
 
-from clickhouse_byoc.server.console.connecting import examples
 from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
-from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.rendering import render_template
 
 router = APIRouter(prefix=SERVICE_PATH)
@@ -31,7 +29,7 @@ async def show_overview(shown: ServicePage, **values: Any) -> Response:
         if each["dataWarehouseId"] == service["dataWarehouseId"] and each["id"] != service["id"]
     ]
     found = {"password": None, "siblings": siblings, "path": shown.api_path} | values
-    return await shown.render("service.html", examples=examples(service["endpoints"]), **found)
+    return await shown.render("service.html", **found)
 
 
 @router.get("/header")
@@ -45,21 +43,3 @@ async def speed(shown: Shown) -> Response:
     """A part of the overview that is loaded later, so that the page does not wait for it."""
     panels = await shown.panels(timedelta(hours=1), *SPEED)
     return HTMLResponse(render_template("speed.html", panels=panels))
-
-
-@router.post("/password")
-async def reset_password(shown: Shown) -> Response:
-    """The new password is shown once, so the answer is the page itself."""
-    if shown.page.is_resent:
-        return shown.page.redirect(shown.path, "resent")
-    answer = await shown.page.api.patch(f"{shown.api_path}/password", {})
-    return await show_overview(shown, password=answer["password"])
-
-
-@router.post("/delete")
-async def delete(shown: Shown) -> Response:
-    try:
-        await shown.page.api.delete(f"{shown.api_path}?force=true")
-    except RefusedError as refused:
-        return await show_overview(shown, error=refused.text, status=refused.status)
-    return shown.page.redirect("/services", "deleted")

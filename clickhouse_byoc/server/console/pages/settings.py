@@ -1,14 +1,17 @@
-"""The name, upgrade window and ClickHouse settings of a service."""
+"""The settings of a service, its password, its maintenance and its deletion."""
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
+from urllib.parse import quote
 
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Sent, difference, number, tags
+from clickhouse_byoc.server.console.forms import Form, Sent, difference, number, tags
 from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, WEEKDAYS, ServicePage, Shown
+from clickhouse_byoc.server.console.pages.submitting import submit
 from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix=SERVICE_PATH)
@@ -20,38 +23,106 @@ async def settings(shown: Shown) -> Response:
 
 
 async def show_settings(shown: ServicePage, **values: Any) -> Response:
-    chosen = await shown.page.find(f"{shown.path}/clickhouseSettings")
-    schema = await shown.page.find(f"{shown.path}/clickhouseSettings/schema")
-    window = await shown.page.find(f"{shown.path}/upgradeWindow")
+    page, path = shown.page, shown.path
     return await shown.render(
         "settings.html",
-        chosen=(chosen or {}).get("settings", []),
-        schema=(schema or {}).get("settings", []),
-        window=window,
+        path=f"{shown.api_path}/settings",
+        chosen=(await page.get(f"{path}/clickhouseSettings"))["settings"],
+        schema=(await page.get(f"{path}/clickhouseSettings/schema"))["settings"],
+        window=await page.find(f"{path}/upgradeWindow"),
+        version=await page.get(f"{path}/version"),
+        restart=(await page.get(f"{path}/restart/estimate")).get("duration"),
         weekdays=WEEKDAYS,
         **values,
     )
 
 
+on_settings = partial(submit, then="/settings", or_show=show_settings)
+
+
 @router.post("/settings")
 async def change_settings(shown: Shown, form: Sent) -> Response:
+    return await on_settings(shown, partial(send_settings, shown, form), values=form)
+
+
+async def send_settings(shown: ServicePage, form: Form) -> None:
     api, path = shown.page.api, shown.api_path
+    match form.get("what"):
+        case "name":
+            service = await shown.page.get(shown.path)
+            labels = difference(service.get("tags") or [], tags(form.get("tags", "")))
+            await api.patch(path, {"name": form.get("name"), "tags": labels})
+        case "window":
+            await send_upgrade_policy(shown, form)
+        case "setting":
+            await send_query_setting(shown, form.get("setting", ""), form.get("value", ""))
+        case "reset":
+            await api.delete(f"{path}/clickhouseSettings/{quote(form.get('setting', ''), safe='')}")
+
+
+async def send_query_setting(shown: ServicePage, name: str, value: str) -> None:
+    """The API's refusals start with the name of the setting, which is no field of the form."""
     try:
-        match form.get("what"):
-            case "name":
-                service = await shown.page.get(shown.path)
-                labels = difference(service.get("tags") or [], tags(form.get("tags", "")))
-                await api.patch(path, {"name": form.get("name"), "tags": labels})
-            case "window" if form.get("weekday"):
-                body = {"weekday": number(form, "weekday"), "startHourUtc": number(form, "hour")}
-                await api.put(f"{path}/upgradeWindow", body)
-            case "window":
-                await api.delete(f"{path}/upgradeWindow")
-            case "setting":
-                change = {"settings": {form.get("setting", ""): form.get("value", "")}}
-                await api.patch(f"{path}/clickhouseSettings", change)
-            case "reset":
-                await api.delete(f"{path}/clickhouseSettings/{form.get('setting', '')}")
+        body = {"settings": {name: value}}
+        await shown.page.api.patch(f"{shown.api_path}/clickhouseSettings", body)
+    except RefusedError as refused:
+        if refused.text.startswith(f"{name}: "):
+            raise RefusedError(400, f"value{refused.text.removeprefix(name)}") from refused
+        if refused.text.startswith(f"{name} "):
+            raise RefusedError(400, f"setting: {refused.text}") from refused
+        raise
+
+
+async def send_upgrade_policy(shown: ServicePage, form: Form) -> None:
+    """The window comes first: a faster channel could otherwise start an upgrade outside of it."""
+    api, path = shown.page.api, f"{shown.api_path}/upgradeWindow"
+    before = await api.find(path)
+    if form.get("weekday"):
+        body = {"weekday": number(form, "weekday"), "startHourUtc": number(form, "hour")}
+        if not body.items() <= (before or {}).items():
+            await api.put(path, body)
+    if form.get("channel"):
+        await api.patch(shown.api_path, {"releaseChannel": form["channel"]})
+    if before and not form.get("weekday"):
+        await api.delete(path)
+
+
+@router.post("/settings/restart")
+async def restart(shown: Shown) -> Response:
+    send = partial(shown.page.api.post, f"{shown.api_path}/restart")
+    return await on_settings(shown, send, then="", notice="restarting")
+
+
+@router.post("/settings/sleep")
+async def sleep(shown: Shown) -> Response:
+    send = partial(shown.page.api.post, f"{shown.api_path}/sleep")
+    return await on_settings(shown, send, then="", notice="sleeping")
+
+
+@router.post("/settings/data-key")
+async def rotate_data_key(shown: Shown) -> Response:
+    send = partial(shown.page.api.post, f"{shown.api_path}/dataKeys")
+    return await on_settings(shown, send, then="", notice="rotating")
+
+
+@router.post("/password")
+async def reset_password(shown: Shown, form: Sent) -> Response:
+    """The new password is shown once, so the answer is the page itself."""
+    if shown.page.is_resent:
+        return shown.page.redirect(f"{shown.path}/settings", "resent")
+    try:
+        minutes = number(form, "overlap") or 0
+        body = {"oldValidForMinutes": minutes}
+        answer = await shown.page.api.patch(f"{shown.api_path}/password", body)
     except RefusedError as refused:
         return await show_settings(shown, error=refused.text, status=refused.status)
-    return shown.page.redirect(f"{shown.path}/settings", "saved")
+    return await show_settings(shown, password=answer["password"], overlap=minutes)
+
+
+@router.post("/delete")
+async def delete(shown: Shown) -> Response:
+    try:
+        await shown.page.api.delete(f"{shown.api_path}?force=true")
+    except RefusedError as refused:
+        return await show_settings(shown, error=refused.text, status=refused.status)
+    return shown.page.redirect("/services", "deleted")

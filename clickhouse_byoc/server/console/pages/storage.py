@@ -1,7 +1,8 @@
-"""What the warehouse of a service stores."""
+"""What the warehouse of a service stores, its seeding and its garbage."""
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from fastapi import APIRouter
@@ -9,30 +10,32 @@ from starlette.responses import Response
 
 from clickhouse_byoc.server.console.forms import Sent
 from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
-from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.pages.submitting import submit
 
-router = APIRouter(prefix=SERVICE_PATH)
+router = APIRouter(prefix=SERVICE_PATH + "/storage")
 
 
-@router.get("/storage")
+@router.get("")
 async def storage(shown: Shown) -> Response:
     return await show_storage(shown)
 
 
 async def show_storage(shown: ServicePage, **values: Any) -> Response:
     found = await shown.page.get(f"{shown.path}/storage")
-    return await shown.render("storage.html", storage=found, **values)
+    path = f"{shown.api_path}/storage"
+    return await shown.render("storage.html", path=path, storage=found, **values)
 
 
-@router.post("/storage")
+@router.post("")
 async def change_storage(shown: Shown, form: Sent) -> Response:
     """Only what was edited, so that an old page does not allow deletions again."""
     names = ("seeding", "garbage")
-    edited = (name for name in names if form.get(name) != form.get(f"shown_{name}"))
-    try:
-        await shown.page.api.patch(
-            f"{shown.api_path}/storage", {name: form.get(name) for name in edited}
-        )
-    except RefusedError as refused:
-        return await show_storage(shown, error=refused.text, status=refused.status)
-    return shown.page.redirect(f"{shown.path}/storage", "saved")
+    edited = {name: form.get(name) for name in names if form.get(name) != form.get(f"shown_{name}")}
+    send = partial(shown.page.api.patch, f"{shown.api_path}/storage", edited)
+    return await submit(shown, send, then="/storage", or_show=show_storage)
+
+
+@router.post("/refresh")
+async def measure(shown: Shown) -> Response:
+    send = partial(shown.page.api.post, f"{shown.api_path}/storage/refresh")
+    return await submit(shown, send, then="/storage", notice="measuring", or_show=show_storage)

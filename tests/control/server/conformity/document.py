@@ -48,7 +48,7 @@ OWN_FIELDS = (
     "mysqlEnabled",
     *("keepsData", "progress", "restore", "infrastructureId", "serviceName", "duration"),
     "rows",
-    *("details", "nextBackupAt"),
+    *("details", "nextBackupAt", "warehouseName"),
 )
 """Answers have these in more places than the document: links of invitations, pages of lists,
 changed values and subjects of activities, whether the data of an infrastructure survives it, and

@@ -53,6 +53,6 @@ def test_reloading_the_answer_of_any_form_changes_nothing(cluster_browser: FakeB
                 assert activities(api) == before, action
     assert answered_with_a_page == {"Reset password", "Create key", "Invite"}
 
-    browser.open(service)
+    browser.open(f"{service}/settings")
     for _ in range(2):  # on purpose, from the page that shows the password
         assert "This password is shown only once" in browser.press("Reset password").text

@@ -94,11 +94,7 @@ def test_each_choice_allows_what_it_says(
 
 
 @pytest.mark.cluster
-def test_a_restore_starts_with_the_list_of_its_source(cluster_browser: FakeBrowser) -> None:
-    source = create(cluster_browser, allow="listed", addresses="192.0.2.0/24 office")
-    page = cluster_browser.open(f"/services/new?backup=any&from={source.rpartition('/')[2]}")
-    values = page.form_with("Restore")[0].values
-    assert (values["allow"], values["addresses"]) == (["listed"], ["192.0.2.0/24 office"])
+def test_a_restore_without_a_source_has_no_default(cluster_browser: FakeBrowser) -> None:
     without_source = cluster_browser.open("/services/new?backup=any").form_with("Restore")[0]
     assert "allow" not in without_source.values
 

@@ -68,7 +68,7 @@ def deletion(name: str) -> Request:
     return Request(
         command=f"delete {name} --yes --no-wait",
         api=("DELETE", f"/{{{name}}}?force=true", None),
-        console=(f"/{{{name}}}", "Delete service", {}),
+        console=(f"/{{{name}}}/settings", "Delete service", {}),
         before=BOTH,
     )
 
