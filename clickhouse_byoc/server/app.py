@@ -34,6 +34,7 @@ from clickhouse_byoc.server.api import (
     unavailable,
 )
 from clickhouse_byoc.server.api.bodies import describe_errors
+from clickhouse_byoc.server.api.openapi import routes as openapi
 from clickhouse_byoc.server.api.pipes import routes as pipes
 from clickhouse_byoc.server.api.problems import ApiError, Problem, to_api_error
 from clickhouse_byoc.server.api.rate_limit import RateLimiter
@@ -75,8 +76,12 @@ ROUTERS = (
     connection.router,
     maintenance.router,
     versions.router,
+    openapi.router,
     unavailable.router,
 )
+UNVERSIONED = (health.router, queries.router, sign_in.router)
+SERVED = (*(("/v1", each) for each in ROUTERS), *(("", each) for each in UNVERSIONED))
+"""Each router with its prefix."""
 API_PREFIXES = ("/v1", "/auth", "/service", health.PATH)
 """All other paths belong to the console, which answers in HTML."""
 EVERY_METHOD = [each.value for each in HTTPMethod]
@@ -94,11 +99,9 @@ def create_app(plane: ControlPlane) -> FastAPI:
     app = FastAPI(lifespan=lifespan, openapi_url=None, redirect_slashes=False)
     app.state.plane = plane
     app.state.rate_limiter = RateLimiter(plane.settings.rate_limit)
-    for router in ROUTERS:
-        app.include_router(router, prefix="/v1")
-    app.include_router(health.router)
-    app.include_router(queries.router)
-    app.include_router(sign_in.router)
+    app.state.routers, app.state.openapi = SERVED, None
+    for prefix, router in SERVED:
+        app.include_router(router, prefix=prefix)
     app.add_middleware(BodyLimit)
     for prefix in API_PREFIXES:
         app.add_route(prefix, no_such_operation, EVERY_METHOD)

@@ -22,7 +22,9 @@ from clickhouse_byoc.operations.access.requests import AccessRequests
 from clickhouse_byoc.operations.access.view import AccessPolicyView, AccessRequestView
 from clickhouse_byoc.operations.cluster import SERVICE
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.answers import infrastructures as answers
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.clusters.cluster_state import uid_of
@@ -61,6 +63,7 @@ class NewPolicy(Body):
 
 
 @router.get(PATH)
+@describe("List access requests", list[answers.AccessRequest], added=True)
 def requests(access: Viewer) -> Response:
     """Requests from all reachable clusters, newest first."""
     found = [
@@ -81,7 +84,9 @@ def readable_requests(
 
 
 @router.post(PATH)
+@describe("Request access", answers.AccessRequest, added=True)
 def request(access: Requester, body: NewRequest) -> Response:
+    """Asks for time-limited access to an infrastructure or one of its services."""
     infrastructure = infrastructure_of(access, body.infrastructure_id)
     made = operations(access, infrastructure).request(
         scopes=body.scopes,
@@ -94,6 +99,7 @@ def request(access: Requester, body: NewRequest) -> Response:
 
 
 @router.post(PATH + "/{infrastructure_id}/{name}/{decision}")
+@describe("Decide on an access request", answers.AccessRequest, added=True)
 def decide(
     access: Viewer,
     infrastructure_id: UUID,
@@ -101,7 +107,8 @@ def decide(
     decision: Literal["approve", "deny", "end"],
     body: Decision,
 ) -> Response:
-    """Requesters may end their own access, but not approve it."""
+    """Approving and denying also need `control-plane:organization:manage`. Requesters may end
+    their own access, but not approve it."""
     if decision != "end":
         access.require(Permission.MANAGE)
     infrastructure = infrastructure_of(access, infrastructure_id)
@@ -111,6 +118,7 @@ def decide(
 
 
 @router.get(PATH + "/{infrastructure_id}/{name}/credentials")
+@describe("Get the credentials of an access", answers.AccessCredentials, added=True)
 def credentials(access: Requester, infrastructure_id: UUID, name: str) -> Response:
     """Only for the person who asked, while the access is active."""
     infrastructure = infrastructure_of(access, infrastructure_id)
@@ -131,13 +139,16 @@ def credentials(access: Requester, infrastructure_id: UUID, name: str) -> Respon
 
 
 @router.get(POLICY_PATH)
+@describe("Get the approval in advance", answers.AccessPolicy, added=True)
 def policy(access: Viewer, infrastructure_id: UUID) -> Response:
     infrastructure = infrastructure_of(access, infrastructure_id)
     return success(access.request, policy_document(operations(access, infrastructure).policy()))
 
 
 @router.patch(POLICY_PATH)
+@describe("Approve access in advance", answers.AccessPolicy, added=True)
 def change_policy(access: Manager, infrastructure_id: UUID, body: NewPolicy) -> Response:
+    """Requests are then approved always, never, or within a window of time."""
     infrastructure = infrastructure_of(access, infrastructure_id)
     length = timedelta(seconds=body.duration_seconds) if body.duration_seconds else None
     requests_api = operations(access, infrastructure)

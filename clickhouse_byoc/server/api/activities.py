@@ -10,6 +10,8 @@ from fastapi import APIRouter, Query, Response
 from sqlalchemy import select
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.answers import identity as answers
+from clickhouse_byoc.server.api.describing import PAGE, describe
 from clickhouse_byoc.server.api.paging import Page, parse_cursor
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
@@ -23,6 +25,7 @@ MAX_ACTIVITIES = 10_000
 
 
 @router.get("")
+@describe("List activities", list[answers.Activity], beside=PAGE)
 def list_activities(
     access: Viewing,
     from_date: str | None = None,
@@ -31,6 +34,7 @@ def list_activities(
     limit: Annotated[int, Query(ge=1)] = MAX_ACTIVITIES,
     cursor: str | None = None,
 ) -> Response:
+    """Newest first."""
     asked = select(Activity).where(Activity.organization_id == access.organization_id)
     if from_date is not None:
         asked = asked.where(Activity.created_at >= parse_start(from_date, "from_date"))
@@ -46,6 +50,7 @@ def list_activities(
 
 
 @router.get("/{activity_id}")
+@describe("Get an activity", answers.Activity)
 def get_activity(access: Viewing, activity_id: str) -> Response:
     with access.plane.database.read() as session:
         found = session.get(Activity, as_id(activity_id))

@@ -21,7 +21,9 @@ from clickhouse_byoc.operations.backups.view import BackupView, backup_view
 from clickhouse_byoc.operations.cluster import BACKUP
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import data as answers
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.lifecycle import require_primary
@@ -83,11 +85,14 @@ class NewBackup(Body):
 
 
 @router.get(SERVICE_PATH + "/backups")
+@describe("List backups", list[answers.Backup])
 def backups(access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)]) -> Response:
+    """Newest first. Only the primary service of a warehouse has backups."""
     return success(access.request, [document(access, each) for each in found_backups(access)])
 
 
 @router.get(SERVICE_PATH + "/backups/{backup_id}")
+@describe("Get a backup", answers.Backup)
 def backup(
     access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)], backup_id: UUID
 ) -> Response:
@@ -98,11 +103,12 @@ def backup(
 
 
 @router.post(SERVICE_PATH + "/backups")
+@describe("Start a backup", answers.Backup, added=True)
 def create(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)],
     asked: NewBackup | None = None,
 ) -> Response:
-    """Not in the cloud's API: starts a backup now."""
+    """Answers at once. Follow its `status` in the list."""
     require_primary(access, "Backups belong")
     asked, operations = asked or NewBackup(), backups_of(access)
     made = operations.create(
@@ -114,10 +120,11 @@ def create(
 
 
 @router.delete(SERVICE_PATH + "/backups/{backup_id}")
+@describe("Delete a backup", added=True)
 def delete(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)], backup_id: UUID
 ) -> Response:
-    """Not in the cloud's API: deletes a backup with its files."""
+    """Its files are deleted too."""
     name = require_backup(access, backup_id)["metadata"]["name"]
     backups_of(access).delete(name, keep_files=False)
     access.record("backup_delete", service_id=access.service_id, before={"name": name})
@@ -125,6 +132,7 @@ def delete(
 
 
 @router.get(SERVICE_PATH + "/backupConfiguration")
+@describe("Get the backup schedule", answers.BackupSchedule)
 def configuration(
     access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)],
 ) -> Response:
@@ -137,6 +145,7 @@ def configuration(
 
 
 @router.patch(SERVICE_PATH + "/backupConfiguration")
+@describe("Change the backup schedule", answers.BackupSchedule)
 def configure(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)], body: Configuration
 ) -> Response:

@@ -25,7 +25,11 @@ SECRET_WORDS = (
 
 class Body(BaseModel):
     model_config = ConfigDict(
-        frozen=True, extra="ignore", alias_generator=to_camel, populate_by_name=True
+        frozen=True,
+        extra="ignore",
+        alias_generator=to_camel,
+        populate_by_name=True,
+        use_attribute_docstrings=True,
     )
 
     verbatim: ClassVar[tuple[str, ...]] = ()

@@ -19,7 +19,9 @@ from clickhouse_byoc.costs.estimates import (
 )
 from clickhouse_byoc.costs.prices import CloudRates
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.answers import monitoring as answers
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.paging import MAX_PAGE_SIZE
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
@@ -37,12 +39,14 @@ router = APIRouter()
 
 
 @router.get(PATH + "/usageCost")
+@describe("Get costs by day", answers.CostReport)
 def usage_cost(
     access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
     from_date: date,
     to_date: date,
     filter_: Annotated[list[str], Query(alias="filter")] = [],  # noqa: B006 - FastAPI copies it
 ) -> Response:
+    """For each service and warehouse. The last day is at most 30 days after the first."""
     period = report_period(access, from_date, to_date)
     tags = wanted_tags(filter_)
     asked = (
@@ -163,10 +167,11 @@ class EstimateBody(Body):
 
 
 @router.post(PATH + "/estimate")
+@describe("Estimate a price", answers.PriceEstimate, added=True)
 def estimate(
     access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)], body: EstimateBody
 ) -> Response:
-    """Not in the cloud's API: the price of an hour, before and after. It changes nothing."""
+    """The price of an hour, before and after a change. It changes nothing."""
     provider: str
     if body.deployment is not None:
         provider = body.deployment.provider

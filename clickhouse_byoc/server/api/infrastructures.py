@@ -14,7 +14,9 @@ from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.operations.cluster import SERVICE
 from clickhouse_byoc.operations.deployments.preflight import Check, Preflight
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.answers import infrastructures as answers
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.organizations import summary
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
@@ -118,15 +120,18 @@ class Onboarding(Body):
 
 
 @router.get("/onboardingTemplate")
+@describe("Check that access templates are available", answers.TemplateAvailability, added=True)
 def template_availability(access: Viewer, provider: Literal["aws", "gcp"]) -> Response:
-    """Not in the cloud's API: whether the server's settings suffice for a template."""
+    """Whether the server's settings suffice for a template."""
     problem = onboarding_problem(provider, access.plane.settings.provisioning)
     return success(access.request, {"available": problem is None, "reason": problem})
 
 
 @router.post("/onboardingTemplate")
+@describe("Get the access template", dict[str, Any], added=True)
 def template(access: Manager, body: Onboarding) -> Response:
-    """Not in the cloud's API: the roles that the account's owner creates for this control plane."""
+    """The roles that the account's owner creates for this control plane: a template in JSON, or for
+    gcloud a list of `commands`."""
     request = NewInfrastructure(
         region=body.region_id, account=body.account_id, external_id=body.external_id
     )
@@ -135,7 +140,9 @@ def template(access: Manager, body: Onboarding) -> Response:
 
 
 @router.post("/validate")
+@describe("Check an account", answers.Validation)
 def validate(access: Manager, body: ValidationBody) -> Response:
+    """Checks permissions, quotas and network for a new infrastructure. It changes nothing."""
     request = body.request()
     if not request.is_supported:
         nothing = {"supported": False, "allPassed": False, "anyPassed": False, "checks": []}
@@ -145,7 +152,9 @@ def validate(access: Manager, body: ValidationBody) -> Response:
 
 
 @router.post("")
+@describe("Create an infrastructure", answers.InfrastructureSummary)
 def create(access: Manager, body: CreationBody) -> Response:
+    """Checks the account, and answers when the build is queued. Follow it with `progress`."""
     created = access.plane.infrastructures.create(
         access.organization_id,
         body.request(),
@@ -156,6 +165,7 @@ def create(access: Manager, body: CreationBody) -> Response:
 
 
 @router.get("/{infrastructure_id}")
+@describe("Get an infrastructure", answers.Infrastructure)
 def details(access: Viewer, infrastructure_id: UUID) -> Response:
     infrastructures = access.plane.infrastructures
     found = infrastructures.find(access.organization_id, infrastructure_id)
@@ -179,7 +189,9 @@ def details(access: Viewer, infrastructure_id: UUID) -> Response:
 
 
 @router.patch("/{infrastructure_id}")
+@describe("Change an infrastructure", answers.InfrastructureSummary)
 def change(access: Manager, infrastructure_id: UUID, body: PatchBody) -> Response:
+    """`tags` replaces all tags. Follow the change with `progress`."""
     infrastructures = access.plane.infrastructures
     if body.enable_private_link is False:
         found = infrastructures.find(access.organization_id, infrastructure_id)
@@ -195,11 +207,12 @@ def change(access: Manager, infrastructure_id: UUID, body: PatchBody) -> Respons
 
 
 @router.delete("/{infrastructure_id}")
+@describe("Delete an infrastructure")
 def remove(
     access: Manager, infrastructure_id: UUID, data: Literal["keep", "delete"] = "keep"
 ) -> Response:
-    """`data` is not in the cloud's API: whether guarded buckets are deleted with the
-    infrastructure."""
+    """Its services have to be deleted first. `data` is an addition: guarded buckets stay in the
+    account unless it is `delete`."""
     infrastructures = access.plane.infrastructures
     found = infrastructures.find(access.organization_id, infrastructure_id)
     refuse_with_services(access, found)
@@ -213,12 +226,15 @@ def remove(
 
 
 @router.get("/{infrastructure_id}/progress")
+@describe("Get the progress of an infrastructure", answers.InfrastructureProgress)
 def progress(access: Viewer, infrastructure_id: UUID) -> Response:
+    """The stages of the current or last change."""
     found = access.plane.infrastructures.find(access.organization_id, infrastructure_id)
     return success(access.request, progress_of(access.plane.database, found))
 
 
 @router.get("/{infrastructure_id}/tags")
+@describe("Get the tags of an infrastructure", answers.InfrastructureTags)
 def tags(access: Viewer, infrastructure_id: UUID) -> Response:
     infrastructures = access.plane.infrastructures
     found = infrastructures.find(access.organization_id, infrastructure_id)
@@ -226,6 +242,7 @@ def tags(access: Viewer, infrastructure_id: UUID) -> Response:
 
 
 @router.get("/{infrastructure_id}/privateEndpointConfig")
+@describe("Get the private link of an infrastructure", answers.InfrastructureEndpointConfig)
 def private_endpoint(access: Viewer, infrastructure_id: UUID) -> Response:
     infrastructures = access.plane.infrastructures
     found = infrastructures.find(access.organization_id, infrastructure_id)

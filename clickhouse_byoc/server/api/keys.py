@@ -14,8 +14,10 @@ from pydantic import AwareDatetime, BeforeValidator, Field, field_validator
 from sqlalchemy import select
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.answers import identity as answers
 from clickhouse_byoc.server.api.assigned_roles import legacy_names, role_documents, wanted_roles
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import PAGE, describe
 from clickhouse_byoc.server.api.paging import OnePage
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.database.tables.organization import ActorKind, Key
@@ -88,6 +90,7 @@ class KeyChange(Body):
 
 
 @router.get("")
+@describe("List API keys", list[answers.Key], beside={**PAGE, "totalCount": {"type": "integer"}})
 def list_keys(
     access: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)], page: OnePage
 ) -> Response:
@@ -102,6 +105,7 @@ def list_keys(
 
 
 @router.get("/{key_id}")
+@describe("Get an API key", answers.Key)
 def get_key(
     access: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)], key_id: UUID
 ) -> Response:
@@ -112,10 +116,12 @@ def get_key(
 
 
 @router.post("")
+@describe("Create an API key", answers.CreatedKey)
 def create_key(
     access: Annotated[OrganizationAccess, on_organization(Permission.CREATE_KEYS)],
     body: KeyCreation,
 ) -> Response:
+    """It cannot get more permissions than the caller has."""
     role_ids = wanted_roles(access.organization_id, body.assigned_role_ids, body.roles)
     wanted = NewKey(
         name=body.name,
@@ -133,6 +139,7 @@ def create_key(
 
 
 @router.patch("/{key_id}")
+@describe("Change an API key", answers.Key)
 def update_key(
     access: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)],
     key_id: UUID,
@@ -152,6 +159,7 @@ def update_key(
 
 
 @router.delete("/{key_id}")
+@describe("Delete an API key")
 def delete_key(
     access: Annotated[OrganizationAccess, on_organization(Permission.VIEW_KEYS)], key_id: UUID
 ) -> Response:

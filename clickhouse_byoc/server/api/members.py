@@ -10,8 +10,10 @@ from fastapi import APIRouter, Response
 from pydantic import Field, field_validator
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.answers import identity as answers
 from clickhouse_byoc.server.api.assigned_roles import person_role, role_documents, wanted_roles
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.identity import invitations, members
@@ -46,6 +48,7 @@ class InvitationCreation(Body):
 
 
 @router.get("/members")
+@describe("List members", list[answers.Member])
 def list_members(access: Viewing) -> Response:
     with access.plane.database.read() as session:
         found = members.list_members(session, access.organization_id)
@@ -53,6 +56,7 @@ def list_members(access: Viewing) -> Response:
 
 
 @router.get("/members/{user_id}")
+@describe("Get a member", answers.Member)
 def get_member(access: Viewing, user_id: UUID) -> Response:
     with access.plane.database.read() as session:
         found = members.find_member(session, access.organization_id, user_id)
@@ -60,6 +64,7 @@ def get_member(access: Viewing, user_id: UUID) -> Response:
 
 
 @router.patch("/members/{user_id}")
+@describe("Change the roles of a member", answers.Member)
 def update_member(access: Managing, user_id: UUID, body: MemberChange) -> Response:
     legacy = [body.role] if body.role else None
     role_ids = wanted_roles(access.organization_id, body.assigned_role_ids, legacy)
@@ -70,12 +75,14 @@ def update_member(access: Managing, user_id: UUID, body: MemberChange) -> Respon
 
 
 @router.delete("/members/{user_id}")
+@describe("Remove a member")
 def remove_member(access: Managing, user_id: UUID) -> Response:
     members.remove_member(access, user_id)
     return success(access.request)
 
 
 @router.get("/invitations")
+@describe("List invitations", list[answers.Invitation])
 def list_invitations(access: Viewing) -> Response:
     with access.plane.database.read() as session:
         found = invitations.list_invitations(session, access.organization_id)
@@ -83,6 +90,7 @@ def list_invitations(access: Viewing) -> Response:
 
 
 @router.get("/invitations/{invitation_id}")
+@describe("Get an invitation", answers.Invitation)
 def get_invitation(access: Viewing, invitation_id: UUID) -> Response:
     with access.plane.database.read() as session:
         found = invitations.find_invitation(session, access.organization_id, invitation_id)
@@ -90,6 +98,7 @@ def get_invitation(access: Viewing, invitation_id: UUID) -> Response:
 
 
 @router.post("/invitations")
+@describe("Invite a person", answers.Invitation)
 def create_invitation(access: Managing, body: InvitationCreation) -> Response:
     legacy = [body.role] if body.role else None
     role_ids = wanted_roles(access.organization_id, body.assigned_role_ids, legacy)
@@ -98,6 +107,7 @@ def create_invitation(access: Managing, body: InvitationCreation) -> Response:
 
 
 @router.delete("/invitations/{invitation_id}")
+@describe("Withdraw an invitation")
 def delete_invitation(access: Managing, invitation_id: UUID) -> Response:
     invitations.withdraw(access, invitation_id)
     return success(access.request)

@@ -30,6 +30,9 @@ from clickhouse_byoc.server.api.access import (
     on_service,
     unlimited_access,
 )
+from clickhouse_byoc.server.api.answers import monitoring as answers
+from clickhouse_byoc.server.api.answers.base import Raw
+from clickhouse_byoc.server.api.describing import JSON, describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import json_response, success
 from clickhouse_byoc.server.clusters.cluster_state import uid_of
@@ -59,10 +62,11 @@ router = APIRouter()
 
 
 @router.get(ORGANIZATION_PATH + "/prometheus/discovery")
+@describe("List scrape targets", Raw(JSON, list[answers.ScrapeTarget]))
 def discovery(
     access: Annotated[OrganizationAccess, on_organization()], filtered_metrics: bool = True
 ) -> Response:
-    """For `http_sd_configs`. The answer has no envelope."""
+    """For `http_sd_configs` of Prometheus. The answer has no envelope."""
     address = urlsplit(access.plane.settings.public_url)
     port = address.port or (443 if address.scheme == "https" else 80)
     target = f"{address.hostname}:{port}"
@@ -78,13 +82,16 @@ def discovery(
 
 
 @router.get(ORGANIZATION_PATH + "/prometheus")
+@describe("Scrape all services", Raw("text/plain"))
 def organization_metrics(
     access: Annotated[OrganizationAccess, on_organization()], filtered_metrics: bool = True
 ) -> Response:
+    """In the text format of Prometheus. It never wakes a service."""
     return exposition(access, visible_services(access), filtered=filtered_metrics)
 
 
 @router.get(SERVICE_PATH + "/prometheus")
+@describe("Scrape a service", Raw("text/plain"))
 def service_metrics(
     _: Annotated[Access, Depends(unlimited_access)],
     access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)],
@@ -95,6 +102,7 @@ def service_metrics(
 
 
 @router.get(SERVICE_PATH + "/metrics")
+@describe("Get charts of a service", answers.Charts, added=True)
 def charts(
     access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)],
     panel: Annotated[list[str], Query()] = [],  # noqa: B006 - FastAPI copies it
@@ -102,7 +110,7 @@ def charts(
     to: Moment = None,
     step: Step = None,
 ) -> Response:
-    """Not in the cloud's API: series for charts. `step` is in seconds."""
+    """From stored metrics, so it never wakes the service."""
     board = replace(SERVICE, panels=tuple(panels_named(panel)))
     scope = dict(zip(SERVICE.scope, names_of(access.service), strict=True))
     period = chart_range(from_, to, step)
@@ -110,6 +118,7 @@ def charts(
 
 
 @router.get(INFRASTRUCTURE_PATH + "/metrics")
+@describe("Get charts of an infrastructure", answers.Charts, added=True)
 def infrastructure_charts(
     access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
     infrastructure_id: UUID,
@@ -118,7 +127,7 @@ def infrastructure_charts(
     to: Moment = None,
     step: Step = None,
 ) -> Response:
-    """Not in the cloud's API. Its series name services, so all of them must be visible."""
+    """Its series name services, so the caller must be allowed to view all of them."""
     found = access.plane.infrastructures.find(access.organization_id, infrastructure_id)
     if board not in BOARDS:
         raise ApiError(Problem.BAD_REQUEST, f"board: {board!r} is not one of {', '.join(BOARDS)}")

@@ -16,7 +16,9 @@ from clickhouse_byoc.server.api.access import (
     on_organization,
     update_fields,
 )
+from clickhouse_byoc.server.api.answers import identity as answers
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import PAGE, describe
 from clickhouse_byoc.server.api.paging import OnePage
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.database.tables.infrastructure import (
@@ -57,6 +59,7 @@ class OrganizationChange(Body):
 
 
 @router.get("/whoami")
+@describe("Get the caller", answers.Caller)
 def whoami(access: Annotated[Access, Depends(limited_access)]) -> Response:
     caller = access.caller
     if caller.kind is ActorKind.KEY:
@@ -82,6 +85,7 @@ def whoami(access: Annotated[Access, Depends(limited_access)]) -> Response:
 
 
 @router.get("/organizations")
+@describe("List organizations", list[answers.Organization], beside=PAGE)
 def organizations(access: Annotated[Access, Depends(limited_access)], page: OnePage) -> Response:
     asked = select(Organization).where(Organization.id.in_(access.caller.policies))
     with access.plane.database.read() as session:
@@ -91,6 +95,7 @@ def organizations(access: Annotated[Access, Depends(limited_access)], page: OneP
 
 
 @router.get("/organizations/{organization_id}")
+@describe("Get an organization", answers.Organization)
 def organization(
     access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
 ) -> Response:
@@ -119,6 +124,7 @@ def own_permissions(access: Annotated[OrganizationAccess, on_organization()]) ->
 
 
 @router.patch("/organizations/{organization_id}")
+@describe("Change an organization", answers.Organization)
 def update_organization(
     access: Annotated[OrganizationAccess, on_organization(Permission.MANAGE)],
     body: OrganizationChange,

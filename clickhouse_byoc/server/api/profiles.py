@@ -13,6 +13,8 @@ from clickhouse_byoc.contract.names import FACTS, POOL_LABEL, SYSTEM_NAMESPACE
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, NODE, Cluster
 from clickhouse_byoc.scaling.profiles import largest_on, profiles
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.answers import services as answers
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.identity.permissions import Permission
@@ -21,6 +23,7 @@ router = APIRouter()
 
 
 @router.get("/organizations/{organization_id}/serviceProfiles")
+@describe("List sizes of replicas", list[answers.Profile])
 def service_profiles(
     access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
     region_id: str | None = None,

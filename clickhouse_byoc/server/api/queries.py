@@ -21,6 +21,8 @@ from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.operations.sql.console import Console, ConsoleRole, find_console
 from clickhouse_byoc.server.api.access import Access, plane_of, unlimited_access
 from clickhouse_byoc.server.api.bodies import Body, describe_errors
+from clickhouse_byoc.server.api.describing import describe
+from clickhouse_byoc.server.api.openapi.run_sql import RUN_OPERATION
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.query_exchange import Query, QueryResponse
 from clickhouse_byoc.server.api.responses import json_response
@@ -59,14 +61,17 @@ class Admission:
     role: ConsoleRole
 
 
-@router.options(RUN)
+@router.options(RUN, include_in_schema=False)
 def preflight(request: Request, service_id: UUID) -> Response:
     """Browsers send preflight requests without a key."""
     return Response(status_code=204, headers=cors(request, endpoint_of(request, service_id)))
 
 
 @router.post(RUN)
+@describe("Run SQL", added=True, more=RUN_OPERATION)
 async def run(request: Request, service_id: UUID) -> Response:
+    """Runs one statement, and sends the result as ClickHouse produces it. The service's query
+    endpoint must list an API key."""
     access = await run_in_threadpool(unlimited_access, request)
     endpoint = await run_in_threadpool(endpoint_of, request, service_id)
     allowed = cors(request, endpoint)

@@ -7,6 +7,8 @@ from typing import Annotated, Any
 from fastapi import APIRouter, Response
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.answers import identity as answers
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.identity.permissions import Permission
@@ -17,12 +19,14 @@ Viewing = Annotated[OrganizationAccess, on_organization(Permission.VIEW)]
 
 
 @router.get("")
+@describe("List quotas", list[answers.Quota])
 def list_quotas(access: Viewing) -> Response:
     found = quotas(access.plane, access.organization_id)
     return success(access.request, [document(each) for each in found])
 
 
 @router.get("/{quota_code}")
+@describe("Get a quota", answers.Quota)
 def get_quota(access: Viewing, quota_code: str) -> Response:
     for each in quotas(access.plane, access.organization_id):
         if each.code == quota_code:

@@ -9,7 +9,9 @@ from fastapi import APIRouter, Response
 from pydantic import AfterValidator, BeforeValidator, Field, PlainSerializer
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
+from clickhouse_byoc.server.api.answers import identity as answers
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.identity import roles
@@ -80,6 +82,7 @@ class RoleChange(Body):
 
 
 @router.get("")
+@describe("List roles", list[answers.Role])
 def list_roles(access: Managing) -> Response:
     with access.plane.database.read() as session:
         found = roles.list_roles(session, access.organization_id)
@@ -87,6 +90,7 @@ def list_roles(access: Managing) -> Response:
 
 
 @router.get("/{role_id}")
+@describe("Get a role", answers.Role)
 def get_role(access: Managing, role_id: UUID) -> Response:
     with access.plane.database.read() as session:
         found = roles.find_role(session, access.organization_id, role_id)
@@ -94,6 +98,7 @@ def get_role(access: Managing, role_id: UUID) -> Response:
 
 
 @router.post("")
+@describe("Create a role", answers.Role)
 def create_role(access: Managing, body: RoleCreation) -> Response:
     policies = check_policies(access.organization_id, body.policies)
     return success(
@@ -102,6 +107,7 @@ def create_role(access: Managing, body: RoleCreation) -> Response:
 
 
 @router.patch("/{role_id}")
+@describe("Change a role", answers.Role)
 def update_role(access: Managing, role_id: UUID, body: RoleChange) -> Response:
     policies = (
         None if body.policies is None else check_policies(access.organization_id, body.policies)
@@ -113,6 +119,7 @@ def update_role(access: Managing, role_id: UUID, body: RoleChange) -> Response:
 
 
 @router.delete("/{role_id}")
+@describe("Delete a role")
 def delete_role(access: Managing, role_id: UUID) -> Response:
     roles.delete_role(access, role_id)
     return success(access.request)

@@ -9,7 +9,9 @@ from pydantic import Field, SecretStr
 from starlette.responses import RedirectResponse
 
 from clickhouse_byoc.server.api.access import Access, limited_access, plane_of
+from clickhouse_byoc.server.api.answers import identity as answers
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.control_plane import ControlPlane
@@ -22,10 +24,11 @@ from clickhouse_byoc.server.identity.sessions import form_token, session_cookie
 from clickhouse_byoc.server.identity.sign_in import OPEN_ID_TIMEOUT, SignInResult, Visitor
 
 router = APIRouter(prefix="/auth")
+REDIRECT = {"responses": {"303": {"description": "The browser continues at `Location`."}}}
 Password = Annotated[SecretStr, Field(max_length=LONGEST_PASSWORD)]
 
 
-class Credentials(Body):
+class SignIn(Body):
     email: str
     password: Password
 
@@ -57,6 +60,7 @@ FromVisitor = Annotated[Visitor, Depends(visitor)]
 
 
 @router.get("/options")
+@describe("Get the ways to sign in", answers.SignInOptions, added=True)
 def options(request: Request) -> Response:
     """What the sign-in page offers."""
     provider = plane_of(request).settings.open_id
@@ -64,6 +68,7 @@ def options(request: Request) -> Response:
 
 
 @router.get("/session")
+@describe("Get the session", answers.Session, added=True)
 def session(access: Annotated[Access, Depends(limited_access)]) -> Response:
     """The form token goes into the header X-Form-Token of each request that changes something."""
     caller, token = access.caller, form_token(token_of(access.request))
@@ -72,13 +77,16 @@ def session(access: Annotated[Access, Depends(limited_access)]) -> Response:
 
 
 @router.post("/sign-in")
-def begin_session(request: Request, source: FromVisitor, body: Credentials) -> Response:
+@describe("Sign in", answers.NewSession, added=True)
+def begin_session(request: Request, source: FromVisitor, body: SignIn) -> Response:
+    """Sets the cookie of the session."""
     plane = plane_of(request)
     found = sign_in.sign_in(plane, source, body.email, body.password.get_secret_value())
     return sign_in_response(request, found)
 
 
 @router.post("/sign-out")
+@describe("Sign out", added=True)
 def end_session(
     access: Annotated[Access, Depends(limited_access)], source: FromVisitor
 ) -> Response:
@@ -89,6 +97,7 @@ def end_session(
 
 
 @router.post("/password")
+@describe("Change your password", answers.NewSession, added=True)
 def change_password(
     access: Annotated[Access, Depends(limited_access)], source: FromVisitor, body: PasswordChange
 ) -> Response:
@@ -98,6 +107,7 @@ def change_password(
 
 
 @router.get("/invitation")
+@describe("Look up an invitation", answers.OpenInvitation, added=True)
 def invitation(request: Request, token: str) -> Response:
     found = sign_in.invitation_for(plane_of(request), token)
     return success(
@@ -111,12 +121,14 @@ def invitation(request: Request, token: str) -> Response:
 
 
 @router.post("/join")
+@describe("Accept an invitation", answers.NewSession, added=True)
 def join(request: Request, source: FromVisitor, body: Acceptance) -> Response:
     plane, password = plane_of(request), body.password.get_secret_value()
     return sign_in_response(request, sign_in.join(plane, source, body.token, body.name, password))
 
 
 @router.get("/open-id")
+@describe("Start a single sign-on", added=True, more=REDIRECT)
 def leave_for_provider(
     request: Request, return_to: str = sign_in.HOME, invitation: str | None = None
 ) -> Response:
@@ -129,7 +141,9 @@ def leave_for_provider(
 
 
 @router.get("/open-id/callback")
+@describe("Finish a single sign-on", added=True, more=REDIRECT)
 def return_from_provider(request: Request, source: FromVisitor) -> Response:
+    """Takes the parameters that the OpenID Connect provider has sent."""
     plane = plane_of(request)
     state = request.cookies.get(state_cookie(plane))
     found = sign_in.return_from_provider(plane, source, request.query_params, state)

@@ -23,7 +23,9 @@ from clickhouse_byoc.operations.warehouses.storage import (
     require_examined,
 )
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import data as answers
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.lifecycle import require_primary, warehouses_of
 from clickhouse_byoc.server.identity.permissions import Permission
@@ -41,14 +43,17 @@ class StorageChange(Body):
 
 
 @router.get(PATH)
+@describe("Get the storage of a service", answers.Storage, added=True)
 def storage(access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]) -> Response:
     return success(access.request, storage_document(access.service.warehouse or {}))
 
 
 @router.patch(PATH)
+@describe("Change the storage settings", answers.Storage, added=True)
 def change(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)], body: StorageChange
 ) -> Response:
+    """Only on the primary service of a warehouse."""
     service = access.service
     require_primary(access, "Storage belongs")
     wanted = body.model_dump(mode="json", exclude_none=True)

@@ -6,13 +6,32 @@ object has the required ones.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, NoReturn
 
 from pydantic import AfterValidator, ConfigDict, Field, SecretStr, create_model
+from pydantic_core import PydanticOmit
 
 from clickhouse_byoc.contract.pipes import postgres, schema
 from clickhouse_byoc.contract.pipes.model import BucketAuthentication, KafkaAuthentication
 from clickhouse_byoc.server.api.bodies import Body
+
+
+@dataclass(frozen=True)
+class Choice(AfterValidator):
+    """Lists its values in the OpenAPI document."""
+
+    values: tuple[str, ...]
+
+    def __get_pydantic_json_schema__(self, *_: Any) -> dict[str, Any]:
+        return {"type": ["string", "null"], "enum": [*self.values, "", None]}
+
+
+class Unsupported(AfterValidator):
+    """Leaves its field out of the OpenAPI document."""
+
+    def __get_pydantic_json_schema__(self, *_: Any) -> NoReturn:
+        raise PydanticOmit
 
 
 def one_of(*values: str) -> AfterValidator:
@@ -23,7 +42,7 @@ def one_of(*values: str) -> AfterValidator:
             raise ValueError(f"this value is not supported. Use {', '.join(values)}")
         return value
 
-    return AfterValidator(check)
+    return Choice(check, values)
 
 
 def unsupported(advice: str) -> AfterValidator:
@@ -34,7 +53,7 @@ def unsupported(advice: str) -> AfterValidator:
             raise ValueError(f"this feature is not supported. {advice}")
         return value
 
-    return AfterValidator(check)
+    return Unsupported(check)
 
 
 Name = Annotated[str, Field(min_length=1, max_length=255)]

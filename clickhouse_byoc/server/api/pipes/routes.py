@@ -22,6 +22,8 @@ from clickhouse_byoc.errors import InvalidRequestError, NotFoundError
 from clickhouse_byoc.operations.pipes.pipes import NewPipe, Pipes
 from clickhouse_byoc.operations.services.creation import object_name
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import pipes as answers
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.pipes.bodies import (
     DiscoveryBody,
     NewPipeBody,
@@ -52,6 +54,7 @@ router = APIRouter()
 
 
 @router.get(PIPES)
+@describe("List pipes", list[answers.Pipe])
 def pipes(access: Managing) -> Response:
     service_id = str(access.service_id)
     found = parse_readable(lambda each: pipe_document(each, service_id), own_pipes(access))
@@ -59,9 +62,10 @@ def pipes(access: Managing) -> Response:
 
 
 @router.post(PIPES)
-@router.post(PIPES + "/")  # as the Terraform provider writes it
+@router.post(PIPES + "/", include_in_schema=False)  # as the Terraform provider writes it
+@describe("Create a pipe", answers.Pipe)
 def create(access: Managing, body: NewPipeBody) -> Response:
-    """Clients repeat a create that failed with 5xx. A second pipe would load every row twice."""
+    """Names are unique, so a repeated request is refused and cannot load every row twice."""
     operations, service = operations_of(access), access.service.spec.name
     spec, credentials = new_spec(body, service), credentials_of(body.source)
     refuse_taken_name(access, body.name)
@@ -78,13 +82,14 @@ def create(access: Managing, body: NewPipeBody) -> Response:
 
 
 @router.get(PIPES + "/context")
+@describe("Get the context of pipes", answers.PipeContext)
 def context(access: Managing) -> Response:
     return success(access.request, {"gcpWorkloadIdentity": {"supported": False}})
 
 
 @router.post(PIPES + "/schemaDiscovery")
+@describe("Infer the columns of a source", answers.SourceSchema)
 def discover(access: Managing, body: DiscoveryBody) -> Response:
-    """The cloud's API does not have `rows`. Each is a list, in the order of the fields."""
     source, credentials = object_source(values_of(body.source)), credentials_of(body.source)
     with in_api_words():
         found = operations_of(access).discover(access.service.spec.name, source, credentials)
@@ -97,11 +102,13 @@ def discover(access: Managing, body: DiscoveryBody) -> Response:
 
 
 @router.get(PIPE)
+@describe("Get a pipe", answers.Pipe)
 def pipe(access: Managing, pipe_id: UUID) -> Response:
     return answer(access, require_pipe(access, pipe_id))
 
 
 @router.patch(PIPE)
+@describe("Change a pipe", answers.Pipe)
 def update(access: Managing, pipe_id: UUID, body: PipeChange) -> Response:
     found = require_pipe(access, pipe_id)
     if body.name not in (None, pipe_from(found).shown_name):
@@ -111,6 +118,7 @@ def update(access: Managing, pipe_id: UUID, body: PipeChange) -> Response:
 
 
 @router.delete(PIPE)
+@describe("Delete a pipe")
 def delete(access: Managing, pipe_id: UUID) -> Response:
     found = require_pipe(access, pipe_id)
     operations_of(access).delete(found["metadata"]["name"])
@@ -119,6 +127,7 @@ def delete(access: Managing, pipe_id: UUID) -> Response:
 
 
 @router.patch(PIPE + "/state")
+@describe("Start, stop or resync a pipe", answers.Pipe)
 def change_state(access: Managing, pipe_id: UUID, body: StateChange) -> Response:
     """A command for the state that the pipe already has succeeds."""
     operations, found = operations_of(access), pipe_from(require_pipe(access, pipe_id))
@@ -129,17 +138,20 @@ def change_state(access: Managing, pipe_id: UUID, body: StateChange) -> Response
 
 
 @router.patch(PIPE + "/scaling")
+@describe("Change the scaling of a pipe", answers.Pipe)
 def scale(access: Managing, pipe_id: UUID, body: Scaling) -> Response:
     patch = {"apiFields": {"scaling": values_of(body)}}
     return answer(access, change(access, require_pipe(access, pipe_id), patch))
 
 
 @router.get(PIPE + "/settings")
+@describe("Get the settings of a pipe", Settings)
 def settings(access: Managing, pipe_id: UUID) -> Response:
     return success(access.request, settings_of(require_pipe(access, pipe_id)))
 
 
 @router.put(PIPE + "/settings")
+@describe("Replace the settings of a pipe", Settings)
 def replace_settings(access: Managing, pipe_id: UUID, body: Settings) -> Response:
     found = require_pipe(access, pipe_id)
     patch = {"settings": merge_patch(sections_of(found).settings, values_of(body))}

@@ -18,6 +18,8 @@ from clickhouse_byoc.contract.stored_spec import (
 )
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import services as answers
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.bodies import (
@@ -37,10 +39,11 @@ router = APIRouter()
 
 
 @router.patch(SERVICE + "/password")
+@describe("Change the password of a service", answers.NewPassword)
 def change_password(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)], asked: PasswordBody
 ) -> Response:
-    """All services of a warehouse share it."""
+    """All services of a warehouse share it. The old one stops working at once."""
     warehouses, name = warehouses_of(access), access.service.warehouse_name
     overlap = timedelta(minutes=asked.old_valid_for_minutes)
     result: dict[str, Any] = {}
@@ -63,10 +66,11 @@ def in_hex(encoded: str) -> str:
 
 
 @router.get(SERVICE + "/privateEndpointConfig")
+@describe("Get the private link of a service", answers.ServiceEndpointConfig)
 def private_endpoint_config(
     access: Annotated[ServiceAccess, on_service(Permission.VIEW_PRIVATE_ENDPOINTS)],
 ) -> Response:
-    """Empty without private link. Clients need an answer in any case."""
+    """Both values are empty without private link."""
     result = {"endpointServiceId": "", "privateDnsHostname": ""}
     with suppress(OperationError, OSError):
         found = access.plane.infrastructures.private_endpoint(access.service.infrastructure)
@@ -76,6 +80,7 @@ def private_endpoint_config(
 
 
 @router.post(SERVICE + "/privateEndpoint")
+@describe("Add a private endpoint", answers.AllowedEndpoint)
 def add_private_endpoint(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_PRIVATE_ENDPOINTS)],
     asked: PrivateEndpointBody,
@@ -95,6 +100,7 @@ def add_private_endpoint(
 
 
 @router.get(QUERY_ENDPOINT)
+@describe("Get the query endpoint", answers.QueryEndpoint)
 def query_endpoint(
     access: Annotated[ServiceAccess, on_service(Permission.VIEW_QUERY_ENDPOINTS)],
 ) -> Response:
@@ -106,10 +112,12 @@ def query_endpoint(
 
 
 @router.post(QUERY_ENDPOINT)
+@describe("Set the query endpoint", answers.QueryEndpoint)
 def replace_query_endpoint(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_QUERY_ENDPOINTS)],
     asked: QueryEndpointBody,
 ) -> Response:
+    """It lists the API keys that may send SQL to the service through this server."""
     with access.plane.database.write() as session:
         refuse_unknown_keys(session, access, asked)
         found = session.get(QueryEndpoint, access.service_id) or QueryEndpoint(
@@ -151,6 +159,7 @@ def endpoint_document(found: QueryEndpoint) -> dict[str, Any]:
 
 
 @router.delete(QUERY_ENDPOINT)
+@describe("Delete the query endpoint")
 def delete_query_endpoint(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_QUERY_ENDPOINTS)],
 ) -> Response:

@@ -37,6 +37,8 @@ from clickhouse_byoc.server.api.access import (
     on_organization,
     on_service,
 )
+from clickhouse_byoc.server.api.answers import services as answers
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.bodies import (
@@ -89,25 +91,31 @@ router = APIRouter()
 
 
 @router.get(SERVICES)
+@describe("List services", list[answers.Service])
 def services(
     access: Annotated[OrganizationAccess, on_organization()],
     filter: Annotated[tuple[str, ...], Query()] = (),
 ) -> Response:
+    """Those that the caller may view."""
     return services_answer(access, wanted_tags(filter))
 
 
 @router.get(SERVICE)
+@describe("Get a service", answers.Service)
 def service(access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]) -> Response:
     return service_answer(access)
 
 
 @router.post(SERVICES)
+@describe("Create a service", answers.CreatedService)
 def create_service(
     access: Annotated[
         OrganizationAccess, on_organization(Permission.CREATE_SERVICE, Permission.MANAGE_SERVICE)
     ],
     asked: NewServiceBody,
 ) -> Response:
+    """In a new warehouse, in an existing one (`dataWarehouseId`), or from a backup (`backupId`).
+    Answers at once: wait for the state `running`."""
     infrastructure = chosen_infrastructure(access, asked)
     cluster = access.plane.clusters.cluster(infrastructure)
     request = request_for(access, infrastructure, asked)
@@ -193,6 +201,7 @@ def request_for(
 
 
 @router.patch(SERVICE)
+@describe("Change a service", answers.Service)
 def change_service(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)], asked: ServiceChange
 ) -> Response:
@@ -282,7 +291,10 @@ def primary_id(access: ServiceAccess) -> UUID:
 
 
 @router.patch(SERVICE + "/state")
+@describe("Start, stop or wake a service", answers.Service)
 def change_state(access: Annotated[ServiceAccess, on_service()], asked: StateBody) -> Response:
+    """Waking needs `control-plane:service:view`. Starting and stopping need
+    `control-plane:service:manage`."""
     if asked.command != "awake":
         access.require(Permission.MANAGE_SERVICE, access.service_id)
     changes, name = services_of(access), access.service.name
@@ -299,6 +311,7 @@ def change_state(access: Annotated[ServiceAccess, on_service()], asked: StateBod
 
 
 @router.delete(SERVICE)
+@describe("Delete a service")
 def delete_service(
     access: Annotated[ServiceAccess, on_service(Permission.DELETE_SERVICE)], force: bool = False
 ) -> Response:

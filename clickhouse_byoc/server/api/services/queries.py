@@ -13,6 +13,8 @@ from clickhouse_byoc.operations.services.queries import service_queries
 from clickhouse_byoc.operations.services.query_shapes import MAX_PERIOD, Order, QueryShape
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import monitoring as answers
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.identity.permissions import Permission
 
@@ -22,14 +24,14 @@ router = APIRouter()
 
 
 @router.get("/organizations/{organization_id}/services/{service_id}/queries")
+@describe("List queries by shape", list[answers.QueryShape], added=True)
 def queries(
     access: Annotated[ServiceAccess, on_service(Permission.SQL_READ)],
     minutes: Annotated[int, Query(ge=1, le=MAX_MINUTES)] = 60,
     sort: Order = Order.TIME,
     limit: Annotated[int, Query(ge=1, le=500)] = 50,
 ) -> Response:
-    """Not in the cloud's API. It reveals table and column names, so this needs the permission to
-    read data."""
+    """It reveals table and column names, so this needs the permission to read data."""
     cluster = access.plane.clusters.cluster(access.service.infrastructure)
     view = service_view(access.service.document)
     found = service_queries(cluster, view, since=timedelta(minutes=minutes), order=sort, most=limit)

@@ -16,6 +16,8 @@ from clickhouse_byoc.operations.services.estimates import duration_of_change
 from clickhouse_byoc.operations.services.scaling import Scaling, scaling_patch
 from clickhouse_byoc.operations.services.weekly_schedule import SUNDAY_FIRST, WeeklyEntry, rules
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import services as answers
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.bodies import (
@@ -46,9 +48,10 @@ Viewer = Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]
 
 
 @router.patch(SERVICE + "/replicaScaling")
-@router.patch(SERVICE + "/scaling")
+@router.patch(SERVICE + "/scaling", summary="Resize a service (former path)", deprecated=True)
+@describe("Resize a service", answers.RescaledService)
 def change_scaling(access: Scaler, asked: ScalingBody) -> Response:
-    """`scaling` is the deprecated path."""
+    """New replicas serve before the old ones stop. Follow the change in `progress`."""
     before = access.service
     changed = services_of(access).rescale(before.name, asked.scaling())
     record_changes(access, changed)
@@ -57,8 +60,9 @@ def change_scaling(access: Scaler, asked: ScalingBody) -> Response:
 
 
 @router.post(SERVICE + "/replicaScaling/estimate")
+@describe("Estimate the duration of a resize", answers.DurationEstimate, added=True)
 def estimate_scaling(access: Viewer, asked: ScalingBody) -> Response:
-    """Not in the cloud's API: how long that change would take. It changes nothing."""
+    """It changes nothing."""
     current = access.service.document
     wanted = apply_patch(current, scaling_patch(current, asked.scaling()))
     duration = duration_of_change(current, wanted, access.service.warehouse)
@@ -66,6 +70,7 @@ def estimate_scaling(access: Viewer, asked: ScalingBody) -> Response:
 
 
 @router.get(SERVICE + "/scalingSchedule")
+@describe("Get the scaling schedule", answers.Schedule)
 def schedule(access: Viewer) -> Response:
     if not access.service.spec.schedule:
         raise ApiError(Problem.NOT_FOUND, "The service has no scaling schedule.")
@@ -73,6 +78,7 @@ def schedule(access: Viewer) -> Response:
 
 
 @router.post(SERVICE + "/scalingSchedule")
+@describe("Replace the scaling schedule", answers.Schedule)
 def replace_schedule(access: Scaler, asked: ScheduleBody) -> Response:
     """An empty list removes the schedule."""
     if not asked.entries:
@@ -103,6 +109,7 @@ def entry_of(asked: EntryBody, own: dict[str, Any]) -> WeeklyEntry:
 
 
 @router.delete(SERVICE + "/scalingSchedule")
+@describe("Delete the scaling schedule")
 def delete_schedule(access: Scaler) -> Response:
     remove(access)
     return success(access.request)
@@ -115,6 +122,7 @@ def remove(access: ServiceAccess) -> None:
 
 
 @router.get(SERVICE + "/upgradeWindow")
+@describe("Get the upgrade window", answers.UpgradeWindow)
 def upgrade_window(access: Viewer) -> Response:
     window = access.service.warehouse_spec.window
     if window is None:
@@ -131,6 +139,7 @@ def window_document(day: str, start_hour: int) -> Document:
 
 
 @router.put(SERVICE + "/upgradeWindow")
+@describe("Set the upgrade window", answers.UpgradeWindow)
 def set_upgrade_window(access: Manager, asked: WindowBody) -> Response:
     day = SUNDAY_FIRST[asked.weekday]
     change_window(access, {"weekday": day, "startHourUtc": asked.start_hour_utc})
@@ -138,6 +147,7 @@ def set_upgrade_window(access: Manager, asked: WindowBody) -> Response:
 
 
 @router.delete(SERVICE + "/upgradeWindow")
+@describe("Delete the upgrade window")
 def delete_upgrade_window(access: Manager) -> Response:
     change_window(access, None)
     return success(access.request)

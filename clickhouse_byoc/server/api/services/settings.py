@@ -9,6 +9,8 @@ from fastapi import APIRouter, Response
 from clickhouse_byoc.contract.query_settings import QUERY_SETTINGS, QuerySetting, Value
 from clickhouse_byoc.operations.services.query_settings import checked_settings, known_setting
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import services as answers
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.bodies import SettingsBody
@@ -23,7 +25,9 @@ Viewer = Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]
 
 
 @router.get(SETTINGS)
+@describe("List ClickHouse settings", answers.SettingList)
 def settings(access: Viewer) -> Response:
+    """Those that differ from their defaults."""
     found = [
         {"name": name, "value": api_value(value)} for name, value in own_settings(access).items()
     ]
@@ -31,6 +35,7 @@ def settings(access: Viewer) -> Response:
 
 
 @router.get(SETTINGS + "/schema")
+@describe("List available ClickHouse settings", answers.KnownSettings)
 def schema(access: Viewer) -> Response:
     return success(access.request, {"settings": list(map(setting_schema, QUERY_SETTINGS))})
 
@@ -49,7 +54,9 @@ def setting_schema(setting: QuerySetting) -> dict[str, Any]:
 
 
 @router.patch(SETTINGS)
+@describe("Change ClickHouse settings", answers.ChangedSettings)
 def change_settings(access: Manager, asked: SettingsBody) -> Response:
+    """They apply to new queries of all users, without a restart."""
     values = checked_settings(asked.settings)
     change(access, dict(values))
     warnings = [
@@ -62,6 +69,7 @@ def change_settings(access: Manager, asked: SettingsBody) -> Response:
 
 
 @router.get(SETTINGS + "/{name}")
+@describe("Get a ClickHouse setting", answers.Setting)
 def setting(access: Viewer, name: str) -> Response:
     known_setting(name)
     if name not in own_settings(access):
@@ -70,6 +78,7 @@ def setting(access: Viewer, name: str) -> Response:
 
 
 @router.delete(SETTINGS + "/{name}")
+@describe("Reset a ClickHouse setting")
 def delete_setting(access: Manager, name: str) -> Response:
     """Resets the setting to its default. Idempotent."""
     known_setting(name)

@@ -1,0 +1,129 @@
+"""Answers with metrics, logs, queries and costs."""
+
+from __future__ import annotations
+
+import datetime
+from typing import Literal
+from uuid import UUID
+
+from pydantic import Field
+
+from clickhouse_byoc.server.api.answers.base import Added, Answer
+
+
+class ScrapeTarget(Answer):
+    targets: list[str]
+    labels: dict[str, str]
+
+
+class Series(Answer):
+    name: str
+    replica: str | None = None
+    of: str
+    """What it is about, if several series have the same name."""
+    points: list[list[float]]
+    """Pairs of seconds since 1970 and value. Times without a value are left out."""
+
+
+class Panel(Answer):
+    name: str
+    title: str
+    question: str
+    """What the chart answers."""
+    topic: str
+    unit: str
+    limit: float | None = None
+    """The value that needs attention."""
+    series: list[Series]
+
+
+class Charts(Answer):
+    from_: int = Field(alias="from")
+    """In seconds since 1970."""
+    to: int
+    step: int
+    """Seconds between two points."""
+    panels: list[Panel]
+
+
+class LogLine(Answer):
+    time: str
+    """In UTC, with nine decimals."""
+    replica: str
+    level: str
+    """Empty if the line has none."""
+    text: str
+
+
+class QueryShape(Answer):
+    hash: str
+    """`normalized_query_hash` in `system.query_log`."""
+    text: str
+    """With `?` in place of values."""
+    kind: str
+    runs: int
+    failures: int
+    total_seconds: float
+    median_seconds: float
+    p95_seconds: float = Field(alias="p95Seconds")
+    earlier_p95_seconds: float | None = Field(default=None, alias="earlierP95Seconds")
+    """For the preceding period of the same length."""
+    is_slower: bool
+    """Whether it is significantly slower than in that period."""
+    read_rows: int
+    read_bytes: int
+    peak_memory_bytes: int
+    last_error: str
+
+
+class DailyCost(Answer):
+    date: datetime.date
+    entity_type: Literal["service", "datawarehouse"]
+    entity_id: UUID
+    entity_name: str
+    data_warehouse_id: UUID
+    service_id: UUID | None = None
+    metrics: dict[str, float]
+    """The parts of the total: `computeCHC`, `storageCHC` and `backupCHC`."""
+    total: float = Field(alias="totalCHC")
+    """In USD."""
+    fee: Added[float] = Field(alias="feeCHC")
+    """The operator's part of the total."""
+    locked: bool
+    """Whether the figures of the day are final."""
+
+
+class CostReport(Answer):
+    total: float = Field(alias="grandTotalCHC")
+    """In USD."""
+    costs: list[DailyCost]
+
+
+class PriceRange(Answer):
+    min: float
+    max: float
+
+
+class HourlyPrice(Answer):
+    total: PriceRange
+    cloud: PriceRange
+    """On the bill of your cloud account."""
+    fee: PriceRange
+    """For the operator."""
+
+
+class PriceSource(Answer):
+    as_of: str
+    region: str
+    """Its prices apply to regions that have none of their own."""
+
+
+class PriceEstimate(Answer):
+    currency: str
+    per_hour: HourlyPrice
+    current_per_hour: HourlyPrice | None = None
+    """Of an existing service."""
+    added_per_hour: HourlyPrice
+    per_month: list[float]
+    """The lowest and the highest total."""
+    prices: PriceSource
