@@ -14,6 +14,8 @@ class StackForm:
     tags: str
     zone: str
     """The name of a zone, with {region} and {letter}."""
+    regions: Mapping[str, str]
+    """Those that can hold a deployment, each with the letters of its zones."""
     tools: tuple[str, ...]
     """Tools that have an onboarding template."""
     private_link: str

@@ -4,6 +4,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, zone_names, zones_per_account
+from clickhouse_byoc.infra.config.aws.zones import FEWEST_ZONES
 from clickhouse_byoc.infra.site import Site
 from clickhouse_byoc.infra.stack_form import StackForm
 
@@ -11,6 +13,11 @@ FORM = StackForm(
     account="account",
     tags="tags",
     zone="{region}{letter}",
+    regions={
+        region: letters
+        for region, letters in REGION_ZONES.items()
+        if zones_per_account(region) >= FEWEST_ZONES
+    },
     tools=("cloudformation", "terraform"),
     private_link="privateLink",
     own_clients={
@@ -27,7 +34,7 @@ def onboarding_keys(site: Site, usual: Mapping[str, Any]) -> dict[str, Any]:
             "externalId: is missing.", "Choose any value. It is required to assume the roles."
         )
     access = {**(usual.get("access") or {}), "externalId": site.external_id}
-    zones = {"zones": list(FORM.zones(site.region, ("a", "b", "c")))}
+    zones = {"zones": list(zone_names(site.region)[:FEWEST_ZONES])}
     return {
         **usual,
         "name": site.name,

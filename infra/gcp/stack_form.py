@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from typing import Any
 
+from clickhouse_byoc.infra.config.gcp.regions import REGION_ZONES
 from clickhouse_byoc.infra.config.stack import Cloud, StackKind
 from clickhouse_byoc.infra.site import Site
 from clickhouse_byoc.infra.stack_form import StackForm
@@ -11,6 +12,7 @@ FORM = StackForm(
     account="project",
     tags="labels",
     zone="{region}-{letter}",
+    regions=REGION_ZONES,
     tools=("gcloud", "terraform"),
     private_link="privateServiceConnect",
     # Nodes, pods and Services fill the requested range, so this one lies outside of it.

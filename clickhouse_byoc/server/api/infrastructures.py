@@ -10,6 +10,8 @@ from fastapi import APIRouter, Response
 from pydantic import Field, model_validator
 from pydantic.alias_generators import to_camel
 
+from clickhouse_byoc.common.clouds import Cloud
+from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.operations.cluster import SERVICE
 from clickhouse_byoc.operations.deployments.preflight import Check, Preflight
@@ -121,7 +123,7 @@ class Onboarding(Body):
 
 @router.get("/onboardingTemplate")
 @describe("Check that access templates are available", answers.TemplateAvailability, added=True)
-def template_availability(access: Viewer, provider: Literal["aws", "gcp"]) -> Response:
+def template_availability(access: Viewer, provider: Cloud) -> Response:
     """Whether the server's settings suffice for a template."""
     problem = onboarding_problem(provider, access.plane.settings.provisioning)
     return success(access.request, {"available": problem is None, "reason": problem})
@@ -137,6 +139,18 @@ def template(access: Manager, body: Onboarding) -> Response:
     )
     settings = access.plane.settings.provisioning
     return success(access.request, onboarding_template(request, body.tool, settings))
+
+
+@router.get("/regions")
+@describe("List regions", list[answers.Region], added=True)
+def regions(access: Viewer, provider: Cloud) -> Response:
+    """Those in which an infrastructure can be created."""
+    found = support_of(provider).stack_form().regions
+    result = [
+        {"regionId": region, "availabilityZoneSuffixes": list(letters)}
+        for region, letters in found.items()
+    ]
+    return success(access.request, result)
 
 
 @router.post("/validate")
@@ -184,6 +198,7 @@ def details(access: Viewer, infrastructure_id: UUID) -> Response:
         "byoVpcPodCidrRangeNames": facts.pod_ranges or None,
         "byoVpcSharedVpcHostProjectId": facts.host_project,
         "keepsData": facts.keeps_data,
+        "maintainedStack": None if found.project is None else found.stack,
     }
     return success(access.request, document)
 
@@ -223,6 +238,17 @@ def remove(
         with_data=data == "delete",
     )
     return success(access.request)
+
+
+@router.post("/{infrastructure_id}/retry")
+@describe("Retry a failed change", answers.InfrastructureSummary, added=True)
+def retry(access: Manager, infrastructure_id: UUID) -> Response:
+    """Continues the creation, change or deletion that failed. In any other state than
+    `infra-degraded`, it does nothing."""
+    retried = access.plane.infrastructures.retry(
+        access.organization_id, infrastructure_id, recorder(access, "byoc_infrastructure_retry")
+    )
+    return success(access.request, summary(retried))
 
 
 @router.get("/{infrastructure_id}/progress")

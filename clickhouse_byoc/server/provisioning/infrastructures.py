@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 from uuid import UUID, uuid4
 
-from sqlalchemy import select
+from sqlalchemy import delete, select
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
@@ -28,6 +28,7 @@ from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
+    InfrastructureDraft,
     InfrastructureState,
     RunOperation,
 )
@@ -40,7 +41,7 @@ from clickhouse_byoc.server.provisioning.new_infrastructure import (
     unsupported_region_error,
 )
 from clickhouse_byoc.server.provisioning.projects import Projects
-from clickhouse_byoc.server.provisioning.runs.queue import cancel, enqueue, open_runs
+from clickhouse_byoc.server.provisioning.runs.queue import cancel, enqueue, newest_run, open_runs, was_built
 from clickhouse_byoc.server.provisioning.stack_file import Changes, changed_stack_file
 
 ENDING_STATES = (InfrastructureState.TERMINATING, InfrastructureState.TERMINATED)
@@ -77,16 +78,18 @@ class Infrastructures:
         request: NewInfrastructure,
         display_name: str,
         recorded: Recorded,
+        draft_id: UUID | None = None,
     ) -> Infrastructure:
-        """Raises InvalidRequestError if the account is not ready."""
+        """Raises InvalidRequestError if the account is not ready. It replaces the draft, and gets
+        its id."""
         name = self.projects.settings.provisioning.deployment
         if not request.is_supported:
             raise unsupported_region_error(request)
-        self._refuse_second(request, name)
+        self.refuse_second(request)
         text = planned_stack_file(request, self.projects)
         if problems := denials(check_account(text, self.projects)):
             raise InvalidRequestError(f"The account is not ready. {'; '.join(problems)}")
-        id_ = uuid4()
+        id_ = draft_id or uuid4()
         infrastructure = Infrastructure(
             id=id_,
             organization_id=organization_id,
@@ -101,6 +104,7 @@ class Infrastructures:
         )
         try:
             with self.database.write() as session:
+                session.execute(delete(InfrastructureDraft).where(InfrastructureDraft.id == id_))
                 session.add(infrastructure)
                 session.flush()
                 activity = recorded(infrastructure, {"displayName": display_name})
@@ -161,6 +165,29 @@ class Infrastructures:
             session.add(activity)
         return found
 
+    def retry(
+        self, organization_id: UUID, infrastructure_id: UUID, recorded: Recorded
+    ) -> Infrastructure:
+        """Repeats the run that failed: a failed deletion is not followed by a build. Does nothing
+        unless the last run failed."""
+        with self.database.write() as session:
+            found = require_infrastructure(session, organization_id, infrastructure_id, lock=True)
+            run = newest_run(session, found.id)
+            if run is None or found.state != InfrastructureState.DEGRADED:
+                return found
+            operation = RunOperation(run.operation)
+            if operation is RunOperation.DESTROY:
+                found.state = InfrastructureState.TERMINATING
+            elif was_built(session, found.id):
+                found.state = InfrastructureState.UPGRADING
+            else:
+                found.state = InfrastructureState.PROVISIONING
+            found.updated_at = now()
+            activity = recorded(found, {"state": found.state})
+            enqueue(session, found, operation, activity.actor_id)
+            session.add(activity)
+        return found
+
     def private_endpoint(self, infrastructure: Infrastructure) -> PrivateEndpoint:
         """Asks the engine, which takes a second or two."""
         domain = self.facts(infrastructure).private_link_domain
@@ -172,7 +199,8 @@ class Infrastructures:
             raise NotFoundError("Private link is not ready yet.")
         return PrivateEndpoint(service=found["serviceName"], hostname=domain)
 
-    def _refuse_second(self, request: NewInfrastructure, name: str) -> None:
+    def refuse_second(self, request: NewInfrastructure) -> None:
+        name = self.projects.settings.provisioning.deployment
         same = select(Infrastructure.region_id).where(
             Infrastructure.cloud_provider == request.cloud,
             Infrastructure.account_id == request.account,

@@ -6,7 +6,9 @@ from datetime import datetime
 from uuid import UUID
 
 from clickhouse_byoc.server.api.answers.base import Added, Answer
-from clickhouse_byoc.server.database.tables.infrastructure import InfrastructureState
+from clickhouse_byoc.server.database.tables.infrastructure import InfrastructureState, RunOperation
+from clickhouse_byoc.infra.preflight.account_check import Outcome
+from clickhouse_byoc.server.provisioning.draft_choices import Choices
 from clickhouse_byoc.server.provisioning.stages import Status
 
 
@@ -33,6 +35,8 @@ class Infrastructure(InfrastructureSummary):
     byo_vpc_shared_vpc_host_project_id: str | None = None
     keeps_data: Added[bool]
     """Whether its buckets stay in the account when it is deleted."""
+    maintained_stack: Added[str | None] = None
+    """The name of its stack, if people change it in a stack file and not through this API."""
 
 
 class Stage(Answer):
@@ -45,12 +49,22 @@ class Stage(Answer):
     """Single resources."""
 
 
+class Run(Answer):
+    operation: RunOperation
+    """`up` creates or changes the infrastructure."""
+    started_at: datetime | None = None
+    """Absent while it waits for a worker."""
+    error: str | None = None
+
+
 class InfrastructureProgress(Answer):
     id: UUID
     status: Status
     updated_at: datetime
     stages: list[Stage]
     """Empty for a stack that people maintain."""
+    run: Added[Run | None] = None
+    """The current or last change."""
 
 
 class InfrastructureTags(Answer):
@@ -86,6 +100,52 @@ class TemplateAvailability(Answer):
     available: bool
     reason: str | None = None
     """The setting of the server that is missing."""
+
+
+class Region(Answer):
+    region_id: str
+    availability_zone_suffixes: list[str]
+    """The letters of its zones."""
+
+
+class DraftProblem(Answer):
+    field: str
+    message: str
+
+
+class DeniedPermission(Answer):
+    action: str
+    reason: str
+
+
+class Finding(Answer):
+    area: str
+    subject: str
+    outcome: Outcome
+    """`unknown` if it could not be checked."""
+    found: str
+    remedy: str | None = None
+    denied_permissions: list[DeniedPermission]
+
+
+class AccountCheck(Answer):
+    passed: bool
+    """Whether the infrastructure can be built."""
+    checked_at: datetime
+    findings: list[Finding]
+
+
+class Draft(Answer):
+    id: UUID
+    """The infrastructure gets the same."""
+    choices: Choices
+    problems: list[DraftProblem]
+    """Choices that are missing or invalid. They are found without access to the account."""
+    last_check: AccountCheck | None = None
+    """A change of the choices removes it."""
+    created_by: str
+    created_at: datetime
+    updated_at: datetime
 
 
 class AccessLogEntry(Answer):

@@ -27,6 +27,7 @@ PARAMETERS = {
     "organizationId": "The ID of the organization. `GET /v1/organizations` lists yours.",
     "serviceId": "The ID of the service.",
     "infrastructureId": "The ID of the infrastructure, as in `byocConfig` of the organization.",
+    "draftId": "The ID of the draft.",
     "backupId": "The ID of the backup.",
     "pipeId": "The ID of the pipe.",
     "keyId": "The `id` of the key, not the user name that it signs in with.",

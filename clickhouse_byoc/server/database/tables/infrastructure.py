@@ -83,6 +83,24 @@ class Infrastructure(Table):
     updated_at: Mapped[datetime] = mapped_column(default=now)
 
 
+class InfrastructureDraft(Table):
+    """The choices for an infrastructure that is not built yet. It gets the same id."""
+
+    __tablename__ = "infrastructure_drafts"
+
+    id: Mapped[uuid.UUID] = mapped_column(primary_key=True, default=uuid.uuid4)
+    organization_id: Mapped[uuid.UUID] = mapped_column(
+        ForeignKey(ORGANIZATION, ondelete="CASCADE"), index=True
+    )
+    choices: Mapped[dict[str, Any]] = mapped_column(default=dict)
+    """By their names in the API. They may be incomplete or invalid."""
+    last_check: Mapped[dict[str, Any]] = mapped_column(default=dict)
+    """Of the account, with these choices. Empty if there was none."""
+    created_by: Mapped[str]
+    created_at: Mapped[datetime] = mapped_column(default=now)
+    updated_at: Mapped[datetime] = mapped_column(default=now)
+
+
 class Run(Table):
     """One run of Pulumi on a stack. Never two of them at a time."""
 

@@ -40,6 +40,7 @@ def progress_of(database: Database, infrastructure: Infrastructure) -> dict[str,
         "status": STATUSES[RunState(run.state)],
         "updatedAt": run.finished_at or run.started_at or run.created_at,
         "stages": stages_of(run),
+        "run": {"operation": run.operation, "startedAt": run.started_at, "error": run.error},
     }
 
 

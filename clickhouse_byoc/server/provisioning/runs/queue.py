@@ -91,6 +91,11 @@ def newest_run(session: Session, infrastructure_id: UUID) -> Run | None:
     return next(running, runs[0] if runs else None)
 
 
+def was_built(session: Session, infrastructure_id: UUID) -> bool:
+    succeeded = (Run.infrastructure_id == infrastructure_id, Run.state == RunState.SUCCEEDED)
+    return session.scalar(select(Run.id).where(*succeeded).limit(1)) is not None
+
+
 def claim(database: Database, limits: Provisioning, machine: str | None = None) -> Lease | None:
     """Starts the next run, if this machine has memory for it."""
     machine = machine or socket.gethostname()

@@ -1,0 +1,102 @@
+"""Not in the cloud's API: drafts of infrastructures, which the console's wizard fills in."""
+
+from __future__ import annotations
+
+from typing import Any
+from uuid import UUID
+
+from fastapi import APIRouter, Response
+
+from clickhouse_byoc.server.api.access import OrganizationAccess
+from clickhouse_byoc.server.api.answers import infrastructures as answers
+from clickhouse_byoc.server.api.describing import describe
+from clickhouse_byoc.server.api.infrastructures import Manager, recorder
+from clickhouse_byoc.server.api.organizations import summary
+from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.database.tables.infrastructure import InfrastructureDraft
+from clickhouse_byoc.server.database.tables.organization import Activity
+from clickhouse_byoc.server.provisioning.draft_choices import Choices
+from clickhouse_byoc.server.provisioning.drafts import Drafts, RecordedDraft
+
+router = APIRouter(prefix="/organizations/{organization_id}/byocInfrastructureDrafts")
+
+
+@router.get("")
+@describe("List drafts of infrastructures", list[answers.Draft], added=True)
+def list_drafts(access: Manager) -> Response:
+    """The one that was changed last comes first."""
+    return success(access.request, [document(access, each) for each in drafts_of(access).all()])
+
+
+@router.post("")
+@describe("Start a draft of an infrastructure", answers.Draft, added=True)
+def create(access: Manager, body: Choices) -> Response:
+    """Only `cloudProvider` is required. Nothing is created in the account."""
+    by = access.caller.email or access.caller.name
+    recorded = draft_recorder(access, "byoc_infrastructure_draft_create")
+    return success(access.request, document(access, drafts_of(access).create(body, by, recorded)))
+
+
+@router.get("/{draft_id}")
+@describe("Get a draft", answers.Draft, added=True)
+def draft(access: Manager, draft_id: UUID) -> Response:
+    return success(access.request, document(access, drafts_of(access).find(draft_id)))
+
+
+@router.patch("/{draft_id}")
+@describe("Change a draft", answers.Draft, added=True)
+def change(access: Manager, draft_id: UUID, body: Choices) -> Response:
+    """Absent fields stay, and empty ones are removed. Another cloud keeps only name and tags."""
+    return success(access.request, document(access, drafts_of(access).change(draft_id, body)))
+
+
+@router.delete("/{draft_id}")
+@describe("Delete a draft", added=True)
+def delete(access: Manager, draft_id: UUID) -> Response:
+    """Access roles that were created for it stay in the account."""
+    drafts_of(access).delete(draft_id, draft_recorder(access, "byoc_infrastructure_draft_delete"))
+    return success(access.request)
+
+
+@router.post("/{draft_id}/check")
+@describe("Check the account of a draft", answers.Draft, added=True)
+def check(access: Manager, draft_id: UUID) -> Response:
+    """The result is kept in `lastCheck`. Nothing changes in the account."""
+    return success(access.request, document(access, drafts_of(access).check(draft_id)))
+
+
+@router.post("/{draft_id}/build")
+@describe("Build a draft", answers.InfrastructureSummary, added=True)
+def build(access: Manager, draft_id: UUID) -> Response:
+    """Checks the account again, and replaces the draft by an infrastructure with the same ID.
+    Repeating the request builds nothing twice."""
+    built = drafts_of(access).build(draft_id, recorder(access, "byoc_infrastructure_create"))
+    return success(access.request, summary(built))
+
+
+def drafts_of(access: OrganizationAccess) -> Drafts:
+    return Drafts(
+        infrastructures=access.plane.infrastructures, organization_id=access.organization_id
+    )
+
+
+def draft_recorder(access: OrganizationAccess, type_: str) -> RecordedDraft:
+    def record(found: InfrastructureDraft) -> Activity:
+        shown = ("cloudProvider", "displayName", "accountId", "regionId")
+        values = {name: found.choices[name] for name in shown if name in found.choices}
+        return access.activity(type_, after=values)
+
+    return record
+
+
+def document(access: OrganizationAccess, found: InfrastructureDraft) -> dict[str, Any]:
+    problems = drafts_of(access).problems(found)
+    return {
+        "id": found.id,
+        "choices": found.choices,
+        "problems": [{"field": name, "message": text} for name, text in problems.items()],
+        "lastCheck": found.last_check or None,
+        "createdBy": found.created_by,
+        "createdAt": found.created_at,
+        "updatedAt": found.updated_at,
+    }
