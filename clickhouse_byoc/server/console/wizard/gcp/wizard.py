@@ -1,6 +1,6 @@
 from __future__ import annotations
 
-from clickhouse_byoc.server.console.wizard.steps import Question, Template, Wizard
+from clickhouse_byoc.server.console.wizard.questions import Question, Template, Wizard
 
 WIZARD = Wizard(
     title="Google Cloud",
