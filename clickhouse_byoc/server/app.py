@@ -36,6 +36,7 @@ from clickhouse_byoc.server.api import (
 )
 from clickhouse_byoc.server.api.bodies import describe_errors
 from clickhouse_byoc.server.api.openapi import routes as openapi
+from clickhouse_byoc.server.api.openapi.document import ApiDescription
 from clickhouse_byoc.server.api.pipes import routes as pipes
 from clickhouse_byoc.server.api.problems import ApiError, Problem, to_api_error
 from clickhouse_byoc.server.api.rate_limit import RateLimiter
@@ -84,6 +85,7 @@ ROUTERS = (
 UNVERSIONED = (health.router, queries.router, sign_in.router)
 SERVED = (*(("/v1", each) for each in ROUTERS), *(("", each) for each in UNVERSIONED))
 """Each router with its prefix."""
+DESCRIPTION = ApiDescription(SERVED)
 API_PREFIXES = ("/v1", "/auth", "/service", health.PATH)
 """All other paths belong to the console, which answers in HTML."""
 EVERY_METHOD = [each.value for each in HTTPMethod]
@@ -101,7 +103,7 @@ def create_app(plane: ControlPlane) -> FastAPI:
     app = FastAPI(lifespan=lifespan, openapi_url=None, redirect_slashes=False)
     app.state.plane = plane
     app.state.rate_limiter = RateLimiter(plane.settings.rate_limit)
-    app.state.routers, app.state.openapi = SERVED, None
+    app.state.description = DESCRIPTION
     for prefix, router in SERVED:
         app.include_router(router, prefix=prefix)
     app.add_middleware(BodyLimit)

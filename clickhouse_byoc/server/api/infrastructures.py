@@ -11,8 +11,8 @@ from pydantic import Field, model_validator
 from pydantic.alias_generators import to_camel
 
 from clickhouse_byoc.common.clouds import Cloud
-from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.operations.cluster import SERVICE
 from clickhouse_byoc.operations.deployments.preflight import Check, Preflight
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization

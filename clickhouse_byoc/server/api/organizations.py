@@ -106,6 +106,7 @@ def organization(
 
 
 @router.get("/organizations/{organization_id}/permissions")
+@describe("List your permissions", answers.Permissions, added=True)
 def own_permissions(access: Annotated[OrganizationAccess, on_organization()]) -> Response:
     """What the caller may do. The key `*` stands for every service that is not listed."""
 

@@ -86,7 +86,10 @@ def problems_of(choices: Choices, settings: Provisioning) -> dict[str, str]:
         "network": choices.network,
     }
     if choices.network == "existing":
-        required |= {"vpcId": choices.vpc_id, "privateSubnetIds": " ".join(choices.private_subnet_ids or ())}
+        required |= {
+            "vpcId": choices.vpc_id,
+            "privateSubnetIds": " ".join(choices.private_subnet_ids or ()),
+        }
     found = {name: REQUIRED for name, value in required.items() if not value}
     regions = support_of(choices.cloud_provider).stack_form().regions
     if choices.region_id and choices.region_id not in regions:
@@ -119,5 +122,6 @@ def invalid_values(
     except ConfigError as error:
         for problem in error.problems:
             for key, name in FIELDS_BY_KEY.items():
-                if re.match(rf"byoc:({key})\b", problem.field):
-                    yield name, str(problem).removeprefix(f"{problem.field}: ")
+                if found := re.match(rf"byoc:(?:{key})\b(?:\.(.+))?", problem.field):
+                    tag = f"{found[1]}=" if found[1] else ""
+                    yield name, tag + str(problem).removeprefix(f"{problem.field}: ")

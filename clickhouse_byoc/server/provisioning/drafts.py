@@ -78,6 +78,10 @@ class Drafts:
         with self.infrastructures.database.write() as session:
             draft = self._require(session, draft_id, lock=True)
             merged = merge_choices(draft.choices, changes, self.settings)
+            if changes.external_id:  # an invalid one must not take the place of a valid one
+                problems = problems_of(Choices.model_validate(merged), self.settings)
+                if "externalId" in problems:
+                    raise InvalidRequestError(f"externalId: {problems['externalId']}")
             if what_is_checked(merged) != what_is_checked(draft.choices):
                 draft.last_check = {}
             if merged != draft.choices:
@@ -126,7 +130,9 @@ class Drafts:
 
     def _complete_request(self, draft: InfrastructureDraft) -> NewInfrastructure:
         if problems := self.problems(draft):
-            raise InvalidRequestError("; ".join(f"{name}: {text}" for name, text in problems.items()))
+            raise InvalidRequestError(
+                "; ".join(f"{name}: {text}" for name, text in problems.items())
+            )
         return request_of(Choices.model_validate(draft.choices))
 
     def _all(self, session: Session) -> list[InfrastructureDraft]:

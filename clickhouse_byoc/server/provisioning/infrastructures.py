@@ -41,7 +41,13 @@ from clickhouse_byoc.server.provisioning.new_infrastructure import (
     unsupported_region_error,
 )
 from clickhouse_byoc.server.provisioning.projects import Projects
-from clickhouse_byoc.server.provisioning.runs.queue import cancel, enqueue, newest_run, open_runs, was_built
+from clickhouse_byoc.server.provisioning.runs.queue import (
+    cancel,
+    enqueue,
+    newest_run,
+    open_runs,
+    was_built,
+)
 from clickhouse_byoc.server.provisioning.stack_file import Changes, changed_stack_file
 
 ENDING_STATES = (InfrastructureState.TERMINATING, InfrastructureState.TERMINATED)

@@ -31,6 +31,12 @@ class Caller(Answer):
     """The organizations of a person."""
 
 
+class Permissions(Answer):
+    organization: list[str]
+    services: dict[str, list[str]]
+    """By the ID of the service, or `*`."""
+
+
 class Capabilities(Answer):
     snapshots: bool
     """Always false."""

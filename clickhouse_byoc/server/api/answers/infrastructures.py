@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import datetime
 from uuid import UUID
 
+from clickhouse_byoc.infra.preflight.account_check import Outcome
 from clickhouse_byoc.server.api.answers.base import Added, Answer
 from clickhouse_byoc.server.database.tables.infrastructure import InfrastructureState, RunOperation
-from clickhouse_byoc.infra.preflight.account_check import Outcome
 from clickhouse_byoc.server.provisioning.draft_choices import Choices
 from clickhouse_byoc.server.provisioning.stages import Status
 

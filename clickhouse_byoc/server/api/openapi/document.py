@@ -10,6 +10,7 @@ import inspect
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from importlib.metadata import version
 from typing import Any
 
@@ -29,6 +30,7 @@ from clickhouse_byoc.server.api.answers.base import ADDITION, IS_ANSWER, Raw
 from clickhouse_byoc.server.api.describing import DESCRIPTIONS, JSON, Description
 from clickhouse_byoc.server.api.openapi import common
 from clickhouse_byoc.server.api.openapi.common import KEY, SESSION
+from clickhouse_byoc.server.api.openapi.examples import EXAMPLES
 from clickhouse_byoc.server.api.openapi.vocabulary import (
     FIELDS,
     OTHER_TOPIC,
@@ -59,32 +61,44 @@ class Operation:
         return DESCRIPTIONS.get(self.route.endpoint, unknown)
 
 
-def openapi_document(routers: Routers, settings: Settings) -> dict[str, Any]:
-    operations = list(offered_operations(routers))
-    derived = derive(operations)
-    paths: dict[str, dict[str, Any]] = {}
-    for each in operations:
-        path = re.sub(r"\{(\w+)\}", lambda name: f"{{{to_camel(name[1])}}}", each.path)
-        found = derived["paths"][each.path][each.method]
-        paths.setdefault(path, {})[each.method] = operation_object(each, path, found)
-    schemas = derived["components"]["schemas"]
-    return {
-        "openapi": "3.1.0",
-        "info": {
-            "title": "Control plane API",
-            "version": version("clickhouse-byoc"),
-            "description": common.introduction(settings),
-        },
-        "servers": [{"url": settings.public_url}],
-        "tags": [{"name": each} for each in (OTHER_TOPIC, *TOPICS)],
-        "paths": paths,
-        "components": {
-            "schemas": {"Error": common.ERROR}
-            | {name: tidy(each) for name, each in schemas.items() if name not in OF_THE_FRAMEWORK},
-            "responses": common.ERRORS,
-            "securitySchemes": common.security_schemes(settings),
-        },
-    }
+@dataclass(frozen=True)
+class ApiDescription:
+    routers: Routers
+
+    def document(self, settings: Settings) -> dict[str, Any]:
+        paths, schemas = self._paths_and_schemas
+        return {
+            "openapi": "3.1.0",
+            "info": {
+                "title": "Control plane API",
+                "version": version("clickhouse-byoc"),
+                "description": common.introduction(settings),
+            },
+            "servers": [{"url": settings.public_url}],
+            "tags": [{"name": each} for each in (OTHER_TOPIC, *TOPICS)],
+            "paths": paths,
+            "components": {
+                "schemas": {"Error": common.ERROR, **schemas},
+                "responses": common.ERRORS,
+                "securitySchemes": common.security_schemes(settings),
+            },
+        }
+
+    @cached_property
+    def _paths_and_schemas(self) -> tuple[dict[str, Any], dict[str, Any]]:
+        operations = list(offered_operations(self.routers))
+        derived = derive(operations)
+        paths: dict[str, dict[str, Any]] = {}
+        for each in operations:
+            path = re.sub(r"\{(\w+)\}", lambda name: f"{{{to_camel(name[1])}}}", each.path)
+            found = derived["paths"][each.path][each.method]
+            paths.setdefault(path, {})[each.method] = operation_object(each, path, found)
+        schemas = {
+            name: tidy(each) | ({"examples": [EXAMPLES[name]]} if name in EXAMPLES else {})
+            for name, each in derived["components"]["schemas"].items()
+            if name not in OF_THE_FRAMEWORK
+        }
+        return paths, schemas
 
 
 def offered_operations(routers: Routers) -> Iterator[Operation]:

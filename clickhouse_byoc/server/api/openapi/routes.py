@@ -9,7 +9,6 @@ from fastapi import APIRouter, Request, Response
 from clickhouse_byoc.server.api.access import plane_of
 from clickhouse_byoc.server.api.answers.base import Raw
 from clickhouse_byoc.server.api.describing import JSON, describe
-from clickhouse_byoc.server.api.openapi.document import openapi_document
 from clickhouse_byoc.server.api.responses import json_response
 
 router = APIRouter()
@@ -19,8 +18,4 @@ router = APIRouter()
 @describe("Get the OpenAPI document", Raw(JSON, dict[str, Any]), added=True)
 def document(request: Request) -> Response:
     """Describes the operations of this server, in OpenAPI 3.1."""
-    state = request.app.state
-    if state.openapi is None:
-        found = openapi_document(state.routers, plane_of(request).settings)
-        state.openapi = json_response(found).body
-    return Response(state.openapi, media_type=JSON)
+    return json_response(request.app.state.description.document(plane_of(request).settings))

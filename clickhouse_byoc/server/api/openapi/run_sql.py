@@ -27,7 +27,7 @@ RUN_OPERATION: dict[str, Any] = {
     "requestBody": {
         "required": True,
         "content": {
-            JSON: {"schema": STATEMENT, "example": {"sql": "SELECT version()"}},
+            JSON: {"schema": STATEMENT | {"examples": [{"sql": "SELECT version()"}]}},
             "application/octet-stream": {},
         },
     },

@@ -1,6 +1,7 @@
 """The templates for the owner of an account."""
 
 import json
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -36,6 +37,11 @@ def test_a_role_admits_the_operator_with_the_agreed_text_only() -> None:
 def test_terraform_gets_the_same_roles() -> None:
     template = onboarding_template(ASKED, "terraform", SETTINGS)
     assert {"aws_iam_role", "aws_iam_policy"} <= template["resource"].keys()
+
+
+def test_a_region_without_a_zone_c_has_a_template() -> None:
+    asked = replace(ASKED, region="ca-central-1")
+    assert onboarding_template(asked, "cloudformation", SETTINGS)["Resources"]
 
 
 def test_an_operator_without_an_account_is_told_which_setting_is_missing() -> None:
