@@ -32,6 +32,7 @@ MAIN = (
     Link(text="Members and roles", path="/members", icon="users", group="Security", needs="VIEW"),
     Link(text="API keys", path="/keys", icon="key-round", group="Security", needs="VIEW_KEYS"),
     Link(text="Access requests", path="/access", icon="shield-check", group="Security", needs="VIEW"),
+    Link(text="API reference", path="/api", icon="book-open", group="Help"),
 )
 SERVICE_TABS = (
     Link(text="Overview", path="", icon="layout-dashboard"),

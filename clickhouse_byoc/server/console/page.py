@@ -25,6 +25,7 @@ from clickhouse_byoc.server.identity.permissions import Permission
 NOTICES = {
     "saved": "Saved.",
     "created": "Created.",
+    "drafted": "Your choices are saved. Any administrator can continue the setup from here.",
     "deleted": "The deletion has started.",
     "started": "The service is starting.",
     "stopped": "The service is stopping. Its data is kept.",

@@ -1,7 +1,8 @@
-"""Regions of customers' accounts: progress, switches and deletion."""
+"""Infrastructures: their list, and the progress, settings and deletion of each."""
 
 from __future__ import annotations
 
+from collections import Counter
 from datetime import UTC, datetime, timedelta
 from typing import Any
 from uuid import UUID
@@ -9,10 +10,16 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
+from clickhouse_byoc.server.console.build_progress import BUSY_STATES, build_progress
 from clickhouse_byoc.server.console.charts import RANGES, by_topic, charts
 from clickhouse_byoc.server.console.forms import Sent, tags
 from clickhouse_byoc.server.console.page import Opened, Page
+from clickhouse_byoc.server.console.pages.infrastructure_wizard import (
+    administrators,
+    started_drafts,
+)
 from clickhouse_byoc.server.console.public_api import RefusedError
+from clickhouse_byoc.server.console.wizard.clouds import WIZARDS
 
 router = APIRouter(prefix="/organizations/{organization_id}/infrastructure")
 BOARDS = {
@@ -22,21 +29,24 @@ BOARDS = {
     "keeper": "Keeper",
 }
 SWITCHES = {
-    "enablePublicLoadBalancer": "Public load balancer",
-    "enablePrivateLoadBalancer": "Private load balancer",
-    "enablePrivateLink": "PrivateLink",
+    "enablePublicLoadBalancer": ("Public load balancer", "For clients on the internet."),
+    "enablePrivateLoadBalancer": ("Private load balancer", "For this network and its peers."),
+    "enablePrivateLink": ("Private link", "For private endpoints in other networks."),
 }
 
 
 @router.get("")
 async def infrastructures(page: Opened) -> Response:
-    organization = await page.get("")
-    services = await page.get("/services")
-    counts: dict[str, int] = {}
-    for each in services:
-        counts[each.get("byocId", "")] = counts.get(each.get("byocId", ""), 0) + 1
-    found = organization.get("byocConfig") or []
-    return page.render("infrastructures.html", infrastructures=found, counts=counts)
+    found = (await page.get(""))["byocConfig"]
+    return page.render(
+        "infrastructures.html",
+        infrastructures=found,
+        counts=Counter(each["byocId"] for each in await page.get("/services")),
+        is_busy=any(each["state"] in BUSY_STATES for each in found),
+        drafts=await started_drafts(page),
+        wizards=WIZARDS,
+        administrators=[] if found else await administrators(page),
+    )
 
 
 @router.get("/{infrastructure_id}")
@@ -63,29 +73,62 @@ async def health(
     )
 
 
-async def show(page: Page, infrastructure_id: UUID, **values: Any) -> Response:
-    path = f"/byocInfrastructure/{infrastructure_id}"
-    return page.render(
+async def show(page: Page, infrastructure_id: UUID, **more: Any) -> Response:
+    values = await live_values(page, infrastructure_id)
+    services = await page.get("/services")
+    labels = (await page.get(f"/byocInfrastructure/{infrastructure_id}/tags"))["tags"]
+    return reload_when_settled(page, values) or page.render(
         "infrastructure.html",
         path=f"{page.home}/infrastructure/{infrastructure_id}",
-        infrastructure=await page.get(path),
-        progress=await page.find(f"{path}/progress"),
-        labels=(await page.find(f"{path}/tags") or {}).get("tags", {}),
+        services=[each for each in services if each["byocId"] == str(infrastructure_id)],
+        labels=labels,
         switches=SWITCHES,
         **values,
+        **more,
     )
+
+
+async def live_values(page: Page, infrastructure_id: UUID) -> dict[str, Any]:
+    """What build_parts.html shows."""
+    path = f"/byocInfrastructure/{infrastructure_id}"
+    found = await page.get(path)
+    return {
+        "infrastructure": found,
+        "wizard": WIZARDS[found["cloudProvider"]],
+        "is_busy": found["state"] in BUSY_STATES,
+        "progress": build_progress(await page.get(f"{path}/progress"), datetime.now(UTC)),
+    }
+
+
+def reload_when_settled(page: Page, values: dict[str, Any]) -> Response | None:
+    """The end of a run changes the whole page, not only the part that asks for it."""
+    if "HX-Request" in page.request.headers and not values["is_busy"]:
+        return Response(status_code=204, headers={"HX-Refresh": "true"})
+    return None
 
 
 @router.post("/{infrastructure_id}")
 async def change(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
-    body: dict[str, Any] = {name: name in form for name in SWITCHES}
-    body["displayName"] = form.get("name", "")
-    body["tags"] = {each["key"]: each["value"] for each in tags(form.get("tags", ""))}
+    """The form of a stack that people maintain has only the name."""
+    body: dict[str, Any] = {"displayName": form.get("name", "")}
+    if "tags" in form:
+        body |= {name: name in form for name in SWITCHES}
+        body["tags"] = {each["key"]: each["value"] for each in tags(form["tags"])}
     try:
         await page.api.patch(f"{page.home}/byocInfrastructure/{infrastructure_id}", body)
     except RefusedError as refused:
-        return await show(page, infrastructure_id, error=refused.text, status=refused.status)
+        return await show(
+            page, infrastructure_id, typed=body, error=refused.text, status=refused.status
+        )
     return page.redirect(f"/infrastructure/{infrastructure_id}", "saved")
+
+
+@router.post("/{infrastructure_id}/retry")
+async def retry(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
+    await page.api.post(f"{page.home}/byocInfrastructure/{infrastructure_id}/retry")
+    if form.get("from") == "wizard":
+        return page.redirect(f"/infrastructure/new/{infrastructure_id}/build")
+    return page.redirect(f"/infrastructure/{infrastructure_id}")
 
 
 @router.post("/{infrastructure_id}/delete")

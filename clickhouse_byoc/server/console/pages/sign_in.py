@@ -15,10 +15,15 @@ router = APIRouter()
 
 @router.get("/")
 async def home(request: Request) -> Response:
-    me = await api_of(request).get("/whoami")
+    """An organization without infrastructure starts in the wizard."""
+    api = api_of(request)
+    me = await api.get("/whoami")
     if not me["organizations"]:
         raise RefusedError(403, "You are not a member of an organization. Ask for an invitation.")
-    return RedirectResponse(f"/organizations/{me['organizations'][0]['organizationId']}/services")
+    path = f"/organizations/{me['organizations'][0]['organizationId']}"
+    organization = await api.find(path)
+    is_new = organization is not None and not organization["byocConfig"]
+    return RedirectResponse(f"{path}/infrastructure/new" if is_new else f"{path}/services")
 
 
 @router.get("/sign-in")

@@ -1,4 +1,4 @@
-"""What the wizard asks for on each cloud. The API knows the rules."""
+"""What the wizard asks for and explains on each cloud. The API knows the rules."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ class Question:
     field: str
     label: str
     hint: str = ""
+    example: str = ""
     is_list: bool = False
 
 
@@ -23,23 +24,29 @@ class Template:
     tool: str
     label: str
     file: str
+    instruction: str
+    commands: tuple[str, ...]
+    """With {file}, {account} and {region}."""
+
+    def script(self, account: str, region: str) -> str:
+        return "\n".join(self.commands).format(file=self.file, account=account, region=region)
 
 
 @dataclass(frozen=True, kw_only=True)
 class Wizard:
     title: str
+    offer: str
+    """What is built, in the cloud's own words."""
+    account_noun: str
     account: Question
-    account_pattern: str
-    usual: Mapping[str, str]
-    """Values that the form begins with."""
+    places: Mapping[str, Mapping[str, str]]
+    """By part of the world, where each region is. The API decides which ones are offered."""
+    tags_noun: str
     range_hint: str
     own_network: tuple[Question, ...]
     access: str
     """Explains what the account's owner creates."""
-    secrets: tuple[Question, ...] = ()
-    """A value agreed with the account's owner."""
     templates: tuple[Template, ...]
 
-    @property
-    def questions(self) -> tuple[Question, ...]:
-        return (self.account, *self.own_network, *self.secrets)
+    def place_of(self, region: str) -> str:
+        return next((each[region] for each in self.places.values() if region in each), "")

@@ -85,9 +85,9 @@ def test_an_invited_person_with_an_account_is_asked_for_its_password(browser: Fa
     ("cloud", "setting"),
     [("aws", "provisioning.defaults.access.operatorAccount"), ("gcp", "provisioning.operators")],
 )
-def test_the_wizard_names_a_missing_setting_before_its_first_step(
+def test_the_wizard_names_a_missing_setting_before_its_first_question(
     browser: FakeBrowser, cloud: str, setting: str
 ) -> None:
-    page = browser.open(f"/infrastructure/new?cloud={cloud}")
-    assert page.text.index(setting) < page.text.index("1. Account and region")
-    assert "disabled" in page.form_with("Template for Terraform")[1].attributes
+    browser.open(f"/infrastructure/new?cloud={cloud}")
+    page = browser.press("Continue")
+    assert page.text.index(setting) < page.text.index("and region?")

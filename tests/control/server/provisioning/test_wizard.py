@@ -40,7 +40,7 @@ PATIENCE_MS = 600_000
 
 @dataclass(frozen=True, kw_only=True)
 class Place:
-    tab: str
+    cloud: str
     account_label: str
     account: str
     region: str
@@ -52,7 +52,11 @@ def on_aws(folder: Path, cli: Path) -> Iterator[Place]:
     with started_local_aws(folder) as aws:
         tools = aws_project(folder / "tools", cli, aws, aws.user_key("operator"))
         yield Place(
-            tab="AWS", account_label="AWS account", account=CUSTOMER, region=REGION, tools=tools
+            cloud="AWS",
+            account_label="AWS account ID",
+            account=CUSTOMER,
+            region=REGION,
+            tools=tools,
         )
 
 
@@ -62,8 +66,8 @@ def on_google_cloud(folder: Path, cli: Path) -> Iterator[Place]:
     with started_local_gcp(folder, "--operations-take=0.02", nobody) as gcp:
         enable_services(gcp)
         yield Place(
-            tab="Google Cloud",
-            account_label="Project",
+            cloud="Google Cloud",
+            account_label="Project ID",
             account=DEFAULT_PROJECT,
             region="europe-west4",
             tools=gcp_project(folder / "tools", cli, gcp),
@@ -141,20 +145,25 @@ def sign_in(page: Page) -> None:
 
 
 def set_up(page: Page, place: Place) -> None:
-    page.get_by_role("link", name="Infrastructure").click()
-    page.get_by_role("link", name="Set up the first region").click()
-    page.get_by_role("link", name=place.tab, exact=True).click()
+    page.get_by_role("radio", name=place.cloud).check()
+    page.get_by_role("button", name="Continue").click()
     page.get_by_label("Name", exact=True).fill("production")
-    page.get_by_label(place.account_label, exact=True).fill(place.account)
-    page.get_by_label("Region").fill(place.region)
-    page.get_by_role("button", name="Check the account").click()
-    expect(page.locator("#check .note")).to_have_text("Everything is allowed.")
+    page.get_by_label(place.account_label).fill(place.account)
+    page.get_by_label("Region").select_option(place.region)
+    page.get_by_role("button", name="Continue").click()
+    page.wait_for_url("**/network")
+    page.get_by_role("button", name="Continue").click()
+    page.get_by_role("button", name="Check the").click()
+    expect(page.locator("#check .verdict")).to_contain_text("is ready")
+    page.get_by_role("link", name="Continue").click()
     page.get_by_role("button", name="Build").click()
-    expect(page.locator("#state")).to_have_text("ready")
+    expect(page.locator(".verdict")).to_contain_text("The infrastructure is ready")
+    page.get_by_role("navigation", name="Main").get_by_role("link", name="Infrastructure").click()
+    page.get_by_role("link", name="production").click()
+    expect(page.locator("#state")).to_have_text("ready", ignore_case=True)
 
 
 def delete(page: Page, *, with_data: bool) -> None:
-    page.reload()
     page.get_by_role("button", name="Delete infrastructure").click()
     dialog = page.get_by_role("dialog")
     expect(dialog.get_by_label("Keep them in the account")).to_be_checked()
@@ -162,7 +171,7 @@ def delete(page: Page, *, with_data: bool) -> None:
         dialog.get_by_label("Delete them too").check()
     dialog.get_by_role("textbox").fill("production")
     dialog.get_by_role("button", name="Delete infrastructure").click()
-    expect(page.locator("#state")).to_have_text("terminated")
+    expect(page.locator("#state")).to_have_text("terminated", ignore_case=True)
     kept = expect(page.locator("#progress"))
     if with_data:
         kept.not_to_contain_text("were kept")
