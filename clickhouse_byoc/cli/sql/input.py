@@ -10,7 +10,7 @@ from typing import IO
 
 from clickhouse_byoc.cli.errors import CliError, UsageError
 from clickhouse_byoc.cli.output import say
-from clickhouse_byoc.cli.sql.statements import Rows, Statement, statements
+from clickhouse_byoc.sql.script import Rows, Statement, statements
 
 STDIN = "-"
 CHUNK_BYTES = 1 << 16

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.output import say
 from clickhouse_byoc.cli.sql.request import Request, send
-from clickhouse_byoc.cli.sql.statements import Rows, Statement
 from clickhouse_byoc.sql.databases import on_all_replicas
 from clickhouse_byoc.sql.refusals import SCHEMA_VERBS, Form, next_form
+from clickhouse_byoc.sql.script import Rows, Statement
 from clickhouse_byoc.sql.statement import first_word
 
 if TYPE_CHECKING:

@@ -6,8 +6,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clickhouse_byoc.cli.sql.statements import Rows, split, statements
 from clickhouse_byoc.sql.lexer import tokens
+from clickhouse_byoc.sql.script import Rows, split, statements
 
 PIECES = (
     *("'", '"', "`", "\\", "$", "$a$", "$$", "--", "//", "/*", "*/", "# ", "#!", "#", "-", "/"),

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
 
-from clickhouse_byoc.cli.sql.insert import RowsPlace, rows_place
+from clickhouse_byoc.sql.insert import RowsPlace, rows_place
 from clickhouse_byoc.sql.lexer import SEMICOLON, TokenKind, semicolon, tokens
 
 ENDED = re.compile(rb";|[ \t\f]+;[ \t\f]*(?=\r?\n|\Z)")
