@@ -6,3 +6,5 @@ NAMED_LEVEL = (
 )
 """In the syntax that Python and ClickHouse share."""
 SHORT = {"information": "info", "warn": "warning"}
+LEVELS = ("trace", "debug", "info", "notice", "warning", "error", "critical", "fatal")
+"""By their short names, from the least to the most severe."""

@@ -27,6 +27,7 @@ WHERE source = '{CONTAINER}' AND namespace = {{namespace:String}} AND container 
     AND startsWith(pod, {{prefix:String}}) AND match(pod, {{pods:String}})
     AND stored.time > now64(9) - toIntervalSecond({{seconds:UInt32}})
     AND text ILIKE {{pattern:String}}
+    AND ({{levels:String}} = '' OR has(splitByChar(',', {{levels:String}}), toString(level)))
 ORDER BY stored.time DESC LIMIT {{most:UInt32}}
 FORMAT JSONEachRow
 """
@@ -61,6 +62,7 @@ def parameters_of(view: ServiceView, query: LogQuery) -> dict[str, str]:
         "pods": f"^{re.escape(prefix)}({replica})-0$",
         "seconds": str(int(query.since.total_seconds())),
         "pattern": f"%{like_text(query.text)}%",
+        "levels": ",".join(query.levels),
         "most": str(query.most),
     }
 

@@ -28,6 +28,8 @@ class LogQuery:
     text: str = ""
     """Text that lines must contain, ignoring case."""
     replica: str | None = None
+    levels: tuple[str, ...] = ()
+    """If any are given, lines must have one of them."""
     most: int
     """The newest lines are kept if there are more."""
 
@@ -98,8 +100,9 @@ def timed_lines(
     )
     for line in lines:
         time, _, text = line.partition(" ")
-        if wanted in text.lower():
-            yield LogLine(time=time, replica=rid, text=text)
+        found = LogLine(time=time, replica=rid, text=text)
+        if wanted in text.lower() and (not query.levels or found.level in query.levels):
+            yield found
 
 
 def merge_streams(streams: Sequence[Iterator[Item]]) -> Iterator[Item]:

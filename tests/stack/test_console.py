@@ -37,7 +37,8 @@ def page(stack: Checkout, tmp_path_factory: pytest.TempPathFactory) -> Iterator[
     errors: list[str] = []
 
     def note(message: ConsoleMessage) -> None:
-        if message.type == "error":
+        is_refused_statement = "/run?" in message.location["url"] and " 400 " in message.text
+        if message.type == "error" and not is_refused_statement:
             errors.append(message.text)
 
     program = browser(tmp_path_factory.mktemp("browser"))
@@ -87,10 +88,10 @@ def test_a_service_created_with_a_click_answers_sql(stack: Checkout, page: Page)
     assert "made-by-click" in stack.byoc("service", "list").ok().out
 
     page.get_by_role("link", name="SQL", exact=True).click()
-    page.get_by_label("SQL").fill("SELECT 6 * 7 AS answer")
+    page.get_by_role("textbox", name="SQL").fill("SELECT 6 * 7 AS answer")
     page.get_by_role("button", name="Run").click()
     expect(page.get_by_role("region", name="Rows")).to_contain_text("42")
-    page.get_by_label("SQL").fill("CREATE TABLE refused (n Int8) ORDER BY n")
+    page.get_by_role("textbox", name="SQL").fill("CREATE TABLE refused (n Int8) ORDER BY n")
     page.get_by_role("button", name="Run").click()
     expect(page.get_by_role("alert")).to_contain_text("ACCESS_DENIED")
 

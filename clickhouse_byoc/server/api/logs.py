@@ -8,6 +8,7 @@ from typing import Annotated
 
 from fastapi import APIRouter, Query, Response
 
+from clickhouse_byoc.contract.log_levels import LEVELS
 from clickhouse_byoc.operations.pod_logs import LogQuery
 from clickhouse_byoc.operations.services.logs import ServiceLogs
 from clickhouse_byoc.operations.services.view import service_view
@@ -32,11 +33,18 @@ def logs(
     minutes: Annotated[int, Query(ge=1, le=MAX_MINUTES)] = 60,
     text: Annotated[str, Query(max_length=MAX_TEXT_LENGTH)] = "",
     replica: Annotated[str | None, Query(pattern="^[a-z0-9]{1,20}$")] = None,
+    level: Annotated[str | None, Query(pattern=f"^({'|'.join(LEVELS)})$")] = None,
     limit: Annotated[int, Query(ge=1, le=MAX_LINES)] = 200,
 ) -> Response:
     """Lines can contain parts of queries, so this needs the permission to read data."""
     cluster = access.plane.clusters.cluster(access.service.infrastructure)
-    query = LogQuery(since=timedelta(minutes=minutes), text=text, replica=replica, most=limit)
+    query = LogQuery(
+        since=timedelta(minutes=minutes),
+        text=text,
+        replica=replica,
+        levels=LEVELS[LEVELS.index(level) :] if level else (),
+        most=limit,
+    )
     view, notices = service_view(access.service.document), list[str]()
     found = ServiceLogs(cluster=cluster, view=view).search(query, notices.append)
     lines = [asdict(line) | {"level": line.level} for line in found]

@@ -2,7 +2,7 @@
 
 The statement is in the body, as JSON. Or it is in the parameter `sql`, and the body has the rows of
 an INSERT, which are passed on as they arrive. `role=sql_console_read_only` asks for fewer rights
-than the caller has, and `most_rows` for the beginning of a result.
+than the caller has, `most_rows` for the beginning of a result, and `download` for a file.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from uuid import UUID, uuid4
 
 from fastapi import APIRouter, Request, Response
-from pydantic import ValidationError
+from pydantic import Field, ValidationError
 from starlette.concurrency import run_in_threadpool
 from starlette.requests import ClientDisconnect
 
@@ -25,6 +25,7 @@ from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.openapi.run_sql import RUN_OPERATION
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.query_exchange import Query, QueryResponse
+from clickhouse_byoc.server.api.query_files import FILE_KINDS, FileKind
 from clickhouse_byoc.server.api.responses import json_response
 from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.database.tables.organization import ActorKind
@@ -32,6 +33,7 @@ from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.server.services.service_state import ServiceState, state_inputs, state_of
 from clickhouse_byoc.sql.databases import on_all_replicas
+from clickhouse_byoc.sql.session import only_reads
 
 RUN = "/service/{service_id}/run"
 WAKE = "wake-service"
@@ -43,6 +45,11 @@ ASLEEP = {
 }
 """Clients match on these texts."""
 NEVER_SERVES = (ServiceState.PROVISIONING, ServiceState.FAILED, ServiceState.TERMINATING)
+NOT_SETTINGS = re.compile(
+    "query|query_id|user|password|role|quota_key|database|default_format|(de)?compress"
+    "|session_(id|check|timeout)|close_session"
+)
+"""Other parameters of ClickHouse's HTTP interface."""
 
 router = APIRouter()
 
@@ -51,8 +58,9 @@ class RunBody(Body):
     sql: str
     database: str | None = None
     run_id: str | None = None
+    settings: dict[str, str] = Field(default_factory=dict)
 
-    verbatim = ("sql",)
+    verbatim = ("sql", "settings")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -74,7 +82,8 @@ async def run(request: Request, service_id: UUID) -> Response:
     endpoint must list an API key."""
     access = await run_in_threadpool(unlimited_access, request)
     endpoint = await run_in_threadpool(endpoint_of, request, service_id)
-    allowed = cors(request, endpoint)
+    # A session works only from the console's own pages, under whichever name it was opened.
+    allowed = cors(request, endpoint) if access.caller.kind is ActorKind.KEY else {}
     admission = await run_in_threadpool(admit, access, service_id, endpoint)
     if request.query_params.get("role") == ConsoleRole.READ_ONLY:
         admission = replace(admission, role=ConsoleRole.READ_ONLY)
@@ -115,7 +124,9 @@ def admit(access: Access, service_id: UUID, endpoint: QueryEndpoint | None) -> A
     else:
         if not caller.may(Permission.VIEW_SERVICE, organization_id, service_id):
             raise ApiError(Problem.FORBIDDEN, f"You have no access to the service {service_id}.")
-        writes = caller.may(Permission.MANAGE_SERVICE, organization_id, service_id)
+        if not caller.may(Permission.SQL_READ, organization_id, service_id):
+            raise ApiError(Problem.FORBIDDEN, f"The permission {Permission.SQL_READ} is required.")
+        writes = caller.may(Permission.SQL_ADMIN, organization_id, service_id)
     return Admission(service=service, role=ConsoleRole.ADMIN if writes else ConsoleRole.READ_ONLY)
 
 
@@ -141,17 +152,38 @@ async def read_query(request: Request) -> Query:
     given = request.query_params
     in_url = given.get("sql")
     asked = RunBody(sql=in_url) if in_url is not None else await read_body(request)
-    parameters = {"default_format": given.get("format", "JSONEachRow")}
+    if other := next(filter(NOT_SETTINGS.fullmatch, asked.settings), None):
+        raise ApiError(Problem.BAD_REQUEST, f"settings: {other!r} is not a setting of queries.")
+    parameters = asked.settings | {"default_format": given.get("format", "JSONEachRow")}
     if database := given.get("database") or asked.database:
         parameters["database"] = database
     if most_rows := given.get("most_rows"):
         parameters |= cut_to(most_rows)
+    file = file_kind(given["download"], asked.sql) if "download" in given else None
     return Query(
         sql=on_all_replicas(asked.sql.encode()),
-        parameters=parameters,
-        query_id=str(uuid4()),
+        parameters=parameters | file.parameters if file else parameters,
+        query_id=query_id(given.get("query_id")),
         rows=in_url is not None,
+        file=file,
     )
+
+
+def file_kind(name: str, sql: str) -> FileKind:
+    if name not in FILE_KINDS:
+        problem = f"download: {name!r} is not one of {', '.join(FILE_KINDS)}."
+        raise ApiError(Problem.BAD_REQUEST, problem)
+    if not only_reads(sql.encode()):
+        problem = "sql: Only the result of a statement that reads can be downloaded."
+        raise ApiError(Problem.BAD_REQUEST, problem)
+    return FILE_KINDS[name]
+
+
+def query_id(chosen: str | None) -> str:
+    try:
+        return str(uuid4() if chosen is None else UUID(chosen))
+    except ValueError:
+        raise ApiError(Problem.BAD_REQUEST, f"query_id: {chosen!r} is not a UUID.") from None
 
 
 def cut_to(most_rows: str) -> dict[str, str]:

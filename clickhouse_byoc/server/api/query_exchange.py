@@ -22,6 +22,7 @@ from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.sql.console import Console, post
 from clickhouse_byoc.operations.sql.target import Target, client_for
 from clickhouse_byoc.server.api.problems import ApiError, Problem, to_api_error
+from clickhouse_byoc.server.api.query_files import FileKind
 from clickhouse_byoc.server.api.responses import failure
 from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, Form, next_form
 
@@ -49,6 +50,7 @@ class Query:
     query_id: str
     rows: bool = False
     """The body of the request follows the statement."""
+    file: FileKind | None = None
 
 
 class ClientLeftError(Exception):
@@ -68,6 +70,7 @@ class QueryResponse(Response):
     _found: tuple[Cluster, Console] | None = field(default=None, init=False)
     _answered: bool = field(default=False, init=False)
     """The client has the complete response and may disconnect."""
+    _abandoned: bool = field(default=False, init=False)
     _in_use: threading.Lock = field(default_factory=threading.Lock, init=False)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
@@ -102,6 +105,7 @@ class QueryResponse(Response):
             continue
         if self._answered:
             return
+        self._abandoned = True
         with anyio.CancelScope(shield=True):
             await in_thread(self.kill)
         exchange.cancel()
@@ -109,7 +113,7 @@ class QueryResponse(Response):
     async def exchange(self, scope: Scope, send: Send) -> None:
         try:
             answer = await self.use_connection(self.open)
-            refusal = None
+            refusal = format_error(answer, self.query.file)
             if not answer.is_success:
                 refusal = await self.use_connection(lambda: query_error(answer))
         except ClientLeftError:
@@ -128,11 +132,13 @@ class QueryResponse(Response):
         headers = {
             name: answer.headers[name] for name in FORWARDED_HEADERS if name in answer.headers
         }
+        chunks = answer.iter_raw()
+        if file := self.query.file:
+            headers, chunks = headers | file.headers, file.rewrite(chunks)
         raw = [
             (name.lower().encode(), text.encode()) for name, text in (headers | self.cors).items()
         ]
         await send({"type": "http.response.start", "status": 200, "headers": raw})
-        chunks = answer.iter_raw()
         try:
             while chunk := await self.use_connection(lambda: next(chunks, b"")):
                 await send({"type": "http.response.body", "body": chunk, "more_body": True})
@@ -163,6 +169,8 @@ class QueryResponse(Response):
         body: bytes | Iterator[bytes],
         settings: Mapping[str, str],
     ) -> httpx.Response:
+        if self._abandoned:  # while the service woke up, so there was no query to kill
+            raise ClientLeftError
         parameters = ENDS_WITH_CLIENT | self.query.parameters | {"query_id": self.query.query_id}
         parameters.update(settings)
         request = client.build_request(
@@ -175,8 +183,10 @@ class QueryResponse(Response):
 
     @property
     def encodings(self) -> bytes:
-        """The service compresses for the client."""
-        return self.request.headers.get("accept-encoding", "identity").encode()
+        """The service compresses for the client, but not a file that is rewritten here. It also
+        compresses errors, which httpx could not read in the zstd that browsers prefer."""
+        accepted = self.request.headers.get("accept-encoding", "")
+        return b"gzip" if "gzip" in accepted and not self.query.file else b"identity"
 
     def rows(self) -> Iterator[bytes]:
         """Runs in the query's thread, and reads the request as fast as the service takes it."""
@@ -195,16 +205,16 @@ class QueryResponse(Response):
         return await self.receive()
 
     def kill(self) -> None:
-        """Uses a separate connection."""
+        """Uses a separate connection. Clients may choose the id, so the user has to match too."""
         if self._found is None:
             return
         cluster, operator = self._found[0], self._found[1].operator
-        statement = f"KILL QUERY WHERE query_id = '{self.query.query_id}' ASYNC"
+        own = f"query_id = '{self.query.query_id}' AND user = '{self._found[1].target.user}'"
         with (
             contextlib.suppress(httpx.HTTPError, OperationError),
             client_for(cluster, operator) as client,
         ):
-            post(client, operator, statement)
+            post(client, operator, f"KILL QUERY WHERE {own} ASYNC")
 
     def close(self) -> None:
         if self._client is not None:
@@ -223,6 +233,14 @@ def limiter_of(request: Request) -> CapacityLimiter:
         state.query_limiter = CapacityLimiter(MAX_QUERIES)
     limiter: CapacityLimiter = state.query_limiter
     return limiter
+
+
+def format_error(answer: httpx.Response, file: FileKind | None) -> ApiError | None:
+    used = answer.headers.get("x-clickhouse-format")
+    if file is None or used == file.format:
+        return None
+    text = f"The statement asks for the format {used}. Remove its FORMAT clause to download it."
+    return ApiError(Problem.BAD_REQUEST, text)
 
 
 def query_error(answer: httpx.Response) -> ApiError:

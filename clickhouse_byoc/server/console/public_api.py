@@ -14,8 +14,6 @@ FORWARDED_HEADERS = ("cookie", "user-agent", "sec-fetch-site", "x-forwarded-for"
 INSIDE = "http://console"
 TIMEOUT_S = 60
 FORM_HEADER = "X-Form-Token"
-WAKE = "wake-service"
-ASLEEP_STATUS = 206
 
 
 class RefusedError(Exception):
@@ -82,18 +80,9 @@ class PublicApi:
     async def delete(self, path: str) -> Any:
         return await self._send("DELETE", path)
 
-    async def run_sql(self, service_id: str, sql: str, **options: str) -> tuple[str, bytes]:
-        """Returns the format that ClickHouse used, and its output."""
-        response = await self._request(
-            "POST",
-            f"/service/{service_id}/run",
-            params=options,
-            json={"sql": sql},
-            headers={WAKE: "true", FORM_HEADER: await self._form_token()},
-        )
-        if response.status_code == ASLEEP_STATUS:
-            raise RefusedError(ASLEEP_STATUS, "The service is stopped. Start it to run queries.")
-        return response.headers.get("x-clickhouse-format", ""), response.content
+    async def change_headers(self) -> dict[str, str]:
+        """For a request that bypasses this client: see relay.py."""
+        return {**self._client.headers, FORM_HEADER: await self._form_token()}
 
     async def sign_in(self, email: str, password: str) -> list[str]:
         """Returns the cookies to set."""

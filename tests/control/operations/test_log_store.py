@@ -25,5 +25,6 @@ def test_a_query_takes_text_literally_and_names_only_pods_of_the_service() -> No
         "pods": r"^main\-primary\-([a-z0-9]+)-0$",
         "seconds": "7200",
         "pattern": "%100\\%\\_a\\\\b\n%",
+        "levels": "",
         "most": "10",
     }

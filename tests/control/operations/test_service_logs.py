@@ -69,6 +69,7 @@ FOUND = {
     "all, in order of time": ({}, ["Ready", "too MANY", "parts", "slow", "end"]),
     "ignoring case": ({"text": "Too many"}, ["too MANY", "parts"]),
     "of one replica": ({"replica": "b2"}, ["too MANY", "slow"]),
+    "of some levels": ({"levels": ("warning",)}, ["too MANY", "slow"]),
     "the newest": ({"most": 2}, ["slow", "end"]),
     "none": ({"most": 0}, []),
 }

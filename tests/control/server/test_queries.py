@@ -27,6 +27,8 @@ from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.database.tables.organization import Key
 from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
 from tests.control.server.conftest import Api
+from tests.control.server.identity.holders import new_role, policy
+from tests.control.server.identity.test_members import JOIN, invite, token_of
 from tests.waiting import wait_for
 
 SERVICE = UUID(int=7)
@@ -214,6 +216,47 @@ def test_the_role_is_a_database_user(
     assert (asked["database"], asked["default_format"]) == (["shop"], ["CSV"])
 
 
+PEOPLE = {
+    "Member": (403, set()),
+    "Reader": (200, {"sql_console_read_only"}),
+    "Developer": (200, {"sql_console_admin"}),
+}
+
+
+@pytest.mark.parametrize(("role", "expected"), PEOPLE.items(), ids=PEOPLE.keys())
+def test_a_person_needs_a_sql_permission(
+    api: Api, service: httpx.Client, upstream: Upstream, role: str, expected: tuple[int, set[str]]
+) -> None:
+    manages = policy(api, "control-plane:service:manage", on="instance/*")
+    new_role(api, "Reader", manages | {"tags": {"roleV2": "sql-console-readonly"}})
+    token = token_of(invite(api, "grace@example.com", role))
+    service.auth = None
+    joined = service.post(service.base_url.join("/auth/join"), json=JOIN | {"token": token})
+    assert joined.is_success
+    session = service.get(service.base_url.join("/auth/session")).json()["result"]
+    headers = {"X-Form-Token": session["formToken"]}
+    answer = service.post("/run", json={"sql": "SELECT 2"}, headers=headers)
+    assert (answer.status_code, upstream.users) == expected
+
+
+REFUSED = {
+    "a write as a file": ("download=csv", {"sql": "INSERT INTO t SELECT 1"}, "sql: Only"),
+    "an unknown file": ("download=xls", {"sql": "SELECT 2"}, "csv, json, parquet"),
+    "an id": ("query_id=1'", {"sql": "SELECT 2"}, "is not a UUID"),
+    "another user": ("", {"sql": "SELECT 2", "settings": {"user": "x"}}, "settings: 'user'"),
+}
+
+
+@pytest.mark.parametrize(("query", "body", "text"), REFUSED.values(), ids=REFUSED.keys())
+def test_bad_options_never_reach_the_service(
+    api: Api, service: httpx.Client, upstream: Upstream, query: str, body: dict, text: str
+) -> None:
+    admit(api, "sql_console_admin")
+    answer = service.post(f"/run?{query}", json=body)
+    assert (answer.status_code, upstream.seen) == (400, [])
+    assert text in answer.json()["error"]
+
+
 def test_an_error_has_the_servers_text(api: Api, service: httpx.Client) -> None:
     admit(api, "sql_console_admin")
     answer = service.post("/run", json={"sql": "wrong"})
@@ -308,6 +351,24 @@ def test_a_query_ends_when_its_client_leaves(
     assert upstream.killed.wait(PATIENCE_S)
     [kill] = [each for each in upstream.seen if "KILL" in each]
     assert upstream.parameters["query_id"][0] in kill
+
+
+def test_a_statement_is_not_sent_if_its_client_left_while_the_service_woke(
+    api: Api, service: httpx.Client, upstream: Upstream, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    waking, closed = threading.Event(), threading.Event()
+
+    def wake(*_: object) -> bool:
+        waking.set()
+        return upstream.killed.wait(PATIENCE_S)
+
+    monkeypatch.setattr(Console, "is_known", wake)
+    monkeypatch.setattr(QueryResponse, "close", lambda _: closed.set())
+    leaving = start_query(api, service, "INSERT")
+    assert waking.wait(PATIENCE_S)
+    leaving.close()
+    assert closed.wait(PATIENCE_S)
+    assert "INSERT" not in upstream.seen
 
 
 SLEEPING = {

@@ -16,9 +16,13 @@ def test_logs_are_searched_by_time_and_text_and_shown(
     def search(logs: ServiceLogs, query: LogQuery, notice: Notice) -> list[LogLine]:
         asked.append(query)
         notice("Some are missing.")
-        return [
-            LogLine(time="2026-01-02T03:04:05Z", replica="a1", text="<Error> of " + logs.view.name)
-        ]
+        first = LogLine(
+            time="2026-01-02T03:04:05Z", replica="a1", text=f"<Error> of {logs.view.name}"
+        )
+        later = LogLine(
+            time="2026-01-02T03:04:06Z", replica="a1", text="2026.01.02 03:04:06.1 later"
+        )
+        return [first, later] if query.levels else [first]
 
     monkeypatch.setattr(ServiceLogs, "search", search)
     client, path = cluster_api.client, create_warehouse(cluster_api, "logged")["primary"]
@@ -39,7 +43,8 @@ def test_logs_are_searched_by_time_and_text_and_shown(
     browser = TestClient(client.app, base_url="https://testserver")
     browser.headers["Sec-Fetch-Site"] = "same-origin"
     browser.post("/auth/sign-in", json={"email": "ada@Acme.example", "password": PASSWORD})
-    page = browser.get(f"{path.removeprefix('/v1')}/logs")
+    page = browser.get(f"{path.removeprefix('/v1')}/logs?level=error")
+    assert asked[-1].levels == ("error", "critical", "fatal")
     assert page.status_code == 200
     assert "Some are missing." in page.text
-    assert "&lt;Error&gt; of logged-primary" in page.text
+    assert page.text.index(">later<") < page.text.index("&lt;Error&gt; of logged-primary")

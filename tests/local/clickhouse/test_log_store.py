@@ -84,6 +84,8 @@ def test_every_line_of_a_file_is_stored_once_whatever_is_killed(
         *(f"<Error> Application: first {number}" for number in range(70, 80)),
     ]
     assert searched(server, "first_7") == []
+    assert searched(server, "first 7", "info", "error") == searched(server, "first 7")
+    assert searched(server, "first 7", "fatal") == []
     assert logged_inserts(server) == 0
 
 
@@ -106,9 +108,9 @@ def test_inserts_of_agents_do_not_fill_the_query_log(server: Server) -> None:
     assert logged_inserts(server) > 0
 
 
-def searched(server: Server, text: str) -> list[str]:
+def searched(server: Server, text: str, *levels: str) -> list[str]:
     """As `byoc service logs` does, with the same SQL and parameters."""
-    query = LogQuery(since=timedelta(hours=1), text=text, replica="b1c2d3", most=100)
+    query = LogQuery(since=timedelta(hours=1), text=text, replica="b1c2d3", levels=levels, most=100)
     console = Console(
         role=ConsoleRole.READ_ONLY,
         target=Target(base=f"http://{server.address}:8123/", user=OPERATOR_USER,

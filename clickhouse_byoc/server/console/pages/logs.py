@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 from fastapi import APIRouter
@@ -19,13 +20,24 @@ RANGES = {
     7 * 24 * 60: "1 week",
 }
 """By minutes."""
+LEVELS = {
+    "": "All levels",
+    "info": "Info and above",
+    "warning": "Warnings and errors",
+    "error": "Errors",
+}
 MAX_LINES = 500
+OWN_TIME = re.compile(r"^\d{4}\.\d\d\.\d\d \d\d:\d\d:\d\d\.\d+ ")
+"""ClickHouse starts each line with the time, which the page has in a column."""
 
 
 @router.get("")
-async def logs(shown: Shown, text: str = "", minutes: int = 60, replica: str = "") -> Response:
+async def logs(
+    shown: Shown, text: str = "", minutes: int = 60, replica: str = "", level: str = ""
+) -> Response:
     chosen = minutes if minutes in RANGES else 60
     asked = {"minutes": chosen, "text": text, "replica": replica or None, "limit": MAX_LINES}
+    asked["level"] = level if level and level in LEVELS else None
     found: dict[str, Any] = {"result": []}
     error = ""
     try:
@@ -34,12 +46,16 @@ async def logs(shown: Shown, text: str = "", minutes: int = 60, replica: str = "
         error = refused.text
     return await shown.render(
         "logs.html",
-        lines=found["result"],
+        lines=[
+            each | {"text": OWN_TIME.sub("", each["text"])} for each in reversed(found["result"])
+        ],
         missing=found.get("notice"),
         most=MAX_LINES,
         failure=error,
         text=text,
         chosen=chosen,
         replica=replica,
+        level=level,
+        levels=LEVELS.items(),
         ranges=RANGES.items(),
     )

@@ -14,11 +14,11 @@ from clickhouse_byoc.server.console.public_api import RefusedError
 router = APIRouter(prefix="/organizations/{organization_id}/services/{service_id}/queries")
 ORDERS = {
     "time": "Total time",
-    "slowest": "Slowest runs",
-    "runs": "Number of runs",
-    "failures": "Failures",
-    "memory": "Memory",
-    "read": "Bytes read",
+    "slowest": "Latency",
+    "runs": "Runs",
+    "failures": "Errors",
+    "memory": "Peak memory",
+    "read": "Data read",
 }
 
 

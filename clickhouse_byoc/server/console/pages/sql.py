@@ -1,70 +1,71 @@
-"""Runs SQL through the query endpoint of a service."""
+"""The SQL workspace. Its script, in static/sql, sends statements to the API itself."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import Any
 
-from fastapi import APIRouter
-from starlette.responses import Response
+from fastapi import APIRouter, Request
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import JSONResponse, Response
 
 from clickhouse_byoc.server.console.forms import Sent
-from clickhouse_byoc.server.console.pages.service import ServicePage, Shown
-from clickhouse_byoc.server.console.public_api import RefusedError
-from clickhouse_byoc.server.console.sql_result import (
-    MAX_ROWS,
-    TABLE_FORMAT,
-    Row,
-    TableResult,
-    TextResult,
-    read_result,
-)
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, Shown
+from clickhouse_byoc.server.console.relay import Relay
+from clickhouse_byoc.sql.script import begin, split
+from clickhouse_byoc.sql.session import assigned_settings, only_reads, used_database
+from clickhouse_byoc.sql.statement import first_word
 
-router = APIRouter(prefix="/organizations/{organization_id}/services/{service_id}/sql")
-READ_ONLY, READ_WRITE = "sql_console_read_only", "sql_console_admin"
-ASLEEP = ("idle", "stopping", "stopped", "starting")
-RESENT = "This statement was already sent, so it did not run again. Press Run to repeat it."
-TABLES = """SELECT database, name, total_rows FROM system.tables
-WHERE database NOT IN ('system', 'INFORMATION_SCHEMA', 'information_schema') AND NOT is_temporary
-ORDER BY database, name LIMIT 500"""
+MAX_FILE_BYTES = 100 * 1024**2
+"""The browser holds a file while it checks it, and the service while it inserts it."""
+
+router = APIRouter(prefix=f"{SERVICE_PATH}/sql")
 
 
 @router.get("")
-async def console(shown: Shown) -> Response:
-    return await show(shown, "SELECT version()")
-
-
 @router.post("")
-async def run(shown: Shown, form: Sent) -> Response:
-    sql = form.get("sql", "")
-    writes = "writes" in form
-    if writes and shown.page.is_resent:
-        return await show(shown, sql, problem=RESENT, writes=writes)
-    try:
-        result = await query(shown, sql, READ_WRITE if writes else READ_ONLY)
-    except RefusedError as refused:
-        return await show(shown, sql, problem=refused.text, writes=writes)
-    return await show(shown, sql, result=result, has_run=True, writes=writes)
+async def workspace(shown: Shown, form: Sent) -> Response:
+    """A statement that a form sends is put into the editor, and not run."""
+    return await shown.render("sql.html", sql=form.get("sql", ""), max_file_bytes=MAX_FILE_BYTES)
 
 
-async def show(shown: ServicePage, sql: str, **values: Any) -> Response:
-    """Lists tables only while the service runs, so that opening the page never wakes it."""
-    service = await shown.page.get(shown.path)
-    tables: Sequence[Row] = ()
-    if service["state"] not in ASLEEP:
-        try:
-            found = await query(shown, TABLES)
-            tables = found.rows if isinstance(found, TableResult) else ()
-        except RefusedError as refused:
-            values.setdefault("problem", refused.text)
-    given = {"result": None, "problem": None, "writes": False} | values
-    asleep = service["state"] in ASLEEP
-    return await shown.render("sql.html", sql=sql, tables=tables, asleep=asleep, **given)
+@router.post("/statements")
+async def statements(_: Shown, request: Request) -> Response:
+    """Splits the script in the body as `byoc sql` does."""
+    script = (await request.body()).decode(errors="replace").encode()
+    return JSONResponse(await run_in_threadpool(describe_statements, script))
 
 
-async def query(
-    shown: ServicePage, sql: str, role: str = READ_ONLY
-) -> TableResult | TextResult | None:
-    """Asks for one row more than is shown, to know whether there are more."""
-    options = {"role": role, "format": TABLE_FORMAT, "most_rows": str(MAX_ROWS + 1)}
-    return read_result(*await shown.page.api.run_sql(shown.service_id, sql, **options))
+@router.post("/download")
+async def download(shown: Shown, form: Sent) -> Response:
+    """Browsers stream a download only from a form, which cannot send the headers of the API."""
+    query = shown.page.request.query_params
+    return Relay(
+        path=f"/service/{shown.service_id}/run",
+        query={"download": query.get("download", ""), "role": query.get("role", "")},
+        request_headers=await shown.page.api.change_headers() | {"wake-service": "true"},
+        content=form.get("body", "").encode(),
+    )
+
+
+def describe_statements(script: bytes) -> list[dict[str, Any]]:
+    """`start` is the place of `sql` in the script."""
+    found, start = [], 0
+    for each in split(script):
+        if text := each.text[begin(each.text, 0) :]:
+            found.append(
+                {
+                    "sql": text.decode(),
+                    "start": start + editor_length(each.source[: begin(each.source, 0)]),
+                    "verb": first_word(text).decode(),
+                    "reads": only_reads(text),
+                    "database": used_database(text),
+                    "settings": assigned_settings(text),
+                }
+            )
+        start += editor_length(each.source)
+    return found
+
+
+def editor_length(text: bytes) -> int:
+    """JavaScript counts units of UTF-16."""
+    return len(text.decode().encode("utf-16-le")) // 2
