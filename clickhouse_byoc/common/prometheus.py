@@ -57,6 +57,14 @@ class Prometheus:
         for each in result_of(found, "vector"):
             yield each["metric"], float(each["value"][1])
 
+    def alerts(self) -> list[Any]:
+        """Those that fire or are pending, with their annotations filled in."""
+        try:
+            found: list[Any] = self.ask("/api/v1/alerts")["data"]["alerts"]
+        except (KeyError, TypeError) as error:
+            raise MetricsError(f"a Prometheus response has no {error}") from error
+        return found
+
     def latest(self, selector: str) -> str:
         """The newest sample of each series, in Prometheus' text format."""
         url = f"{self.url}/federate"
@@ -88,9 +96,10 @@ class Prometheus:
                 log.warning("the Thanos querier is not used", error=str(error))
         return self.ask(path, form)
 
-    def ask(self, path: str, form: Mapping[str, str]) -> Any:
+    def ask(self, path: str, form: Mapping[str, str] | None = None) -> Any:
+        method = "GET" if form is None else "POST"
         try:
-            with self.client.stream("POST", f"{self.url}{path}", data=dict(form)) as reply:
+            with self.client.stream(method, f"{self.url}{path}", data=form) as reply:
                 body = read_limited(reply)
                 code = reply.status_code
         except httpx.HTTPError as error:

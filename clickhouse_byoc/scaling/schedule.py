@@ -61,6 +61,12 @@ def latest_begun(entries: Sequence[Entry], since: datetime, now: datetime) -> Oc
     return max(begun, key=lambda occurrence: occurrence.begins, default=None)
 
 
+def next_occurrence(entries: Sequence[Entry], now: datetime) -> Occurrence | None:
+    coming = all_occurrences(entries, first_day(now), days=11)
+    later = (each for each in coming if each.begins > now)
+    return min(later, key=lambda each: each.begins, default=None)
+
+
 def lasts_until(entries: Sequence[Entry], due: Occurrence) -> datetime | None:
     """Its end, or the start of the next entry with another target. None if there is neither."""
     if due.entry.end is not None:

@@ -33,6 +33,7 @@ from clickhouse_byoc.server.api import (
     sign_in,
     storage,
     unavailable,
+    verdicts,
 )
 from clickhouse_byoc.server.api.bodies import describe_errors
 from clickhouse_byoc.server.api.openapi import routes as openapi
@@ -47,6 +48,7 @@ from clickhouse_byoc.server.api.services import lifecycle as services
 from clickhouse_byoc.server.api.services import queries as service_queries
 from clickhouse_byoc.server.api.services import scaling as service_scaling
 from clickhouse_byoc.server.api.services import settings as service_settings
+from clickhouse_byoc.server.api.services import status as service_status
 from clickhouse_byoc.server.body_limit import BodyLimit
 from clickhouse_byoc.server.console.console import create_console
 from clickhouse_byoc.server.control_plane import ControlPlane
@@ -70,6 +72,8 @@ ROUTERS = (
     storage.router,
     pipes.router,
     metrics.router,
+    verdicts.router,
+    service_status.router,
     logs.router,
     service_queries.router,
     costs.router,

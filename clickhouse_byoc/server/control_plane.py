@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 
 from clickhouse_byoc.costs.prices import Prices, read_prices
 from clickhouse_byoc.server.clusters.clusters import Clusters
+from clickhouse_byoc.server.clusters.shared_readings import SharedReadings
 from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.metrics.connections import MetricsConnections
 from clickhouse_byoc.server.provisioning.infrastructures import Infrastructures
@@ -24,6 +25,7 @@ class ControlPlane:
     workers: Workers
     rendered: RenderedServices = field(default_factory=RenderedServices)
     metrics: MetricsConnections = field(default_factory=MetricsConnections)
+    readings: SharedReadings = field(default_factory=SharedReadings)
     prices: Prices = field(default_factory=read_prices)
     usage: UsageCollector | None = None
     """None in tests: nothing runs in the background."""

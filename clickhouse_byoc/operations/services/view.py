@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
+from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.serving_state import EndpointView, serving_state
@@ -33,6 +34,11 @@ class ReplicaView:
     address: str
     reason: str
     copy: CopyView | None = None
+
+    @property
+    def memory_gib(self) -> int | None:
+        units = self.size.partition("u")[0]
+        return int(units) * UNIT_GIB if units.isdecimal() else None
 
 
 @dataclass(frozen=True, kw_only=True)

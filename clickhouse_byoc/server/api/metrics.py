@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from operator import methodcaller
@@ -40,6 +40,7 @@ from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.identity.permissions import Permission
+from clickhouse_byoc.server.metrics.connections import Answer
 from clickhouse_byoc.server.metrics.exposition import Exposition, ServiceLabels
 from clickhouse_byoc.server.services.service_state import state_inputs, state_of
 from clickhouse_byoc.telemetry.service_samples import selector
@@ -156,8 +157,23 @@ def chart_response(
             for each in board.panels
         ]
 
-    panels = access.plane.metrics.ask(access.plane.clusters, infrastructure, read)
+    panels = ask_shared(access, infrastructure, ("charts", board, *scope.values(), period), read)
     return success(access.request, {"from": start, "to": end, "step": seconds, "panels": panels})
+
+
+def ask_shared(
+    access: OrganizationAccess,
+    infrastructure: Infrastructure,
+    subject: Hashable,
+    question: Callable[[Prometheus], Answer],
+) -> Answer:
+    """All who ask about the same subject between two scrapes get the same answer."""
+    plane = access.plane
+    return plane.readings.read(
+        (infrastructure.id, subject),
+        lambda: plane.metrics.ask(plane.clusters, infrastructure, question),
+        max_age=SCRAPE_INTERVAL,
+    )
 
 
 def panels_named(names: Sequence[str]) -> Sequence[Panel]:
@@ -206,6 +222,7 @@ def panel_document(
         "topic": panel.topic,
         "unit": panel.unit,
         "limit": panel.limit.value if panel.limit else None,
+        "limitIsMinimum": panel.limit.below if panel.limit else None,
         "series": [
             {
                 "name": line.name,

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from datetime import timedelta
 from itertools import groupby
 from typing import Any
 
-RANGES = {1: "1 hour", 6: "6 hours", 24: "1 day", 168: "1 week", 720: "30 days"}
+RANGES = {0.25: "15 min", 1: "1 hour", 6: "6 hours", 24: "1 day", 168: "1 week", 720: "30 days"}
 """By hours."""
+USUAL_RANGE = timedelta(hours=6)
+MIN_LENGTH = timedelta(minutes=5)
 LIMITS = ("allocated", "wanted")
 """Drawn as one dashed line each, whatever the number of replicas."""
 UNITS: dict[str, tuple[tuple[str, float], ...]] = {
@@ -25,6 +28,36 @@ the title explains."""
 REPLICA = re.compile(r"\S+-([b-df-hj-np-tv-xz0-9]{6})-0$")
 
 Series = Mapping[str, Any]
+
+
+def offered_ranges(age: timedelta) -> dict[float, str]:
+    """Up to the first that covers the whole life of the subject."""
+    longest = covering_range(age)
+    return {hours: text for hours, text in RANGES.items() if hours <= longest}
+
+
+def choose_range(
+    asked: float | None, age: timedelta = timedelta.max, resting_for: timedelta = timedelta()
+) -> float:
+    """In hours. By default it reaches back to when a resting service last had replicas."""
+    usual = covering_range(max(USUAL_RANGE, resting_for + timedelta(hours=1)))
+    return min(next((each for each in RANGES if each == asked), usual), covering_range(age))
+
+
+def covering_range(length: timedelta) -> float:
+    return next((hours for hours in RANGES if timedelta(hours=hours) >= length), max(RANGES))
+
+
+def chart_length(hours: float, age: timedelta) -> timedelta:
+    """A chart starts with its subject, so that the lines of a new one fill it."""
+    return min(timedelta(hours=hours), max(age, MIN_LENGTH))
+
+
+def from_first_value(metrics: Mapping[str, Any]) -> Mapping[str, Any]:
+    """For a subject whose age is not known."""
+    series = (each for panel in metrics["panels"] for each in panel["series"])
+    first = min((each["points"][0][0] for each in series if each["points"]), default=metrics["to"])
+    return {**metrics, "from": min(first, metrics["to"] - metrics["step"])}
 
 
 def by_topic(panels: Sequence[Mapping[str, Any]]) -> list[tuple[str, list[Mapping[str, Any]]]]:
@@ -46,7 +79,7 @@ def chart(panel: Mapping[str, Any], times: Sequence[int]) -> dict[str, Any]:
             "dashed": each["name"] in LIMITS,
             "values": align_points(each["points"], times, size),
         }
-        for each in one_per_limit(panel["series"])
+        for each in one_per_limit([each for each in panel["series"] if each["points"]])
     ]
     return {
         "name": panel["name"],
@@ -54,9 +87,16 @@ def chart(panel: Mapping[str, Any], times: Sequence[int]) -> dict[str, Any]:
         "question": panel["question"],
         "topic": panel["topic"],
         "unit": unit,
+        "flat": is_flat(panel),
         "times": list(times),
         "series": [*series, *limit_line(panel.get("limit"), size, series, len(times))],
     }
+
+
+def is_flat(panel: Mapping[str, Any]) -> bool:
+    """Empty, or always zero where that is no problem."""
+    values = [value for each in panel["series"] for _, value in each["points"]]
+    return not values or not (any(values) or panel.get("limitIsMinimum"))
 
 
 def readable_unit(unit: str, series: Sequence[Series]) -> tuple[str, float]:
@@ -78,8 +118,14 @@ def limit_line(
 
 
 def one_per_limit(series: Sequence[Series]) -> list[Series]:
-    limits = {each["name"]: {**each, "of": ""} for each in series if each["name"] in LIMITS}
-    return [*(each for each in series if each["name"] not in LIMITS), *limits.values()]
+    """The highest at each time, because replicas come and go."""
+    limits: dict[str, dict[int, float]] = {}
+    for each in series:
+        if each["name"] in LIMITS:
+            known = limits.setdefault(each["name"], {})
+            known |= {at: max(value, known.get(at, value)) for at, value in each["points"]}
+    merged = ({"name": name, "points": list(points.items())} for name, points in limits.items())
+    return [*(each for each in series if each["name"] not in LIMITS), *merged]
 
 
 def label(series: Series, *, alone: bool) -> str:

@@ -13,10 +13,11 @@ from secrets import token_urlsafe
 from typing import Any
 
 from jinja2 import ChainableUndefined, Environment, FileSystemLoader, Undefined
-from markupsafe import Markup, escape
+from markupsafe import Markup
 
 from clickhouse_byoc.contract import limits
 from clickhouse_byoc.operations.backups.view import format_bytes
+from clickhouse_byoc.operations.services.copy_progress import rough_duration
 from clickhouse_byoc.operations.units import amount
 from clickhouse_byoc.server.console.field_errors import FieldErrors
 from clickhouse_byoc.server.console.grants import Grants
@@ -142,14 +143,6 @@ def money(value: float | Undefined | None, currency: str = "USD") -> str:
     return f"{'-' if round(value, 2) < 0 else ''}${abs(value):,.2f}"
 
 
-def chart(data: Mapping[str, Any]) -> Markup:
-    """Data for charts.js, which draws it."""
-    text = json.dumps(data).replace("<", "\\u003c")
-    return Markup('<div class="chart" data-chart><template>{}</template></div>').format(
-        escape(text)
-    )
-
-
 def environment() -> Environment:
     made = Environment(
         loader=FileSystemLoader(TEMPLATES),
@@ -161,7 +154,8 @@ def environment() -> Environment:
     made.filters |= {
         "state": state, "moment": moment, "size": size, "duration": duration, "money": money,
         "seconds": seconds, "words": words, "day": day, "options": options,
-        "chart": chart, "to_json": lambda value: json.dumps(value, indent=2, ensure_ascii=False),
+        "rough": rough_duration,
+        "to_json": lambda value: json.dumps(value, indent=2, ensure_ascii=False),
     }  # fmt: skip
     made.tests["past"] = is_past
     made.globals |= {

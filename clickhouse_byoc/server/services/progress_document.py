@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.operations.backups.view import restore_view
+from clickhouse_byoc.operations.services.change_steps import current_change
 from clickhouse_byoc.operations.services.copy_progress import describe_slowest
 from clickhouse_byoc.operations.services.view import ServiceView
 from clickhouse_byoc.server.services.service_state import ServiceState
@@ -16,13 +16,15 @@ AT_REST = (ServiceState.IDLE, ServiceState.STOPPING, ServiceState.STOPPED)
 def progress_document(service: Service, view: ServiceView, state: ServiceState) -> Document:
     """The state stays `running` during a resize, as clients of the cloud's API expect."""
     wants_replicas = state not in (*AT_REST, ServiceState.TERMINATING)
-    units = [each.size.partition("u")[0] for each in view.replicas if each.phase == "Serving"]
+    sizes = [each.memory_gib for each in view.replicas if each.phase == "Serving"]
     found: Document = {
         "readyReplicas": view.ready_replicas or 0,
-        "readyMemoryGb": sorted(int(each) * UNIT_GIB for each in units if each.isdecimal()),
+        "readyMemoryGb": sorted(filter(None, sizes)),
         "wantedReplicas": view.wanted_replicas if wants_replicas else 0,
         "wantedMemoryGb": service.size.memory_gib,
     }
+    if wants_replicas and (change := current_change(view, service.size.memory_gib)):
+        found["change"] = {"kind": change.kind, "steps": list(change.steps), "step": change.step}
     return found if state in AT_REST else found | activity(view, state)
 
 

@@ -6,7 +6,8 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.cli.errors import CliError
-from clickhouse_byoc.cli.services.explain import explanation, print_explanation, sparkline
+from clickhouse_byoc.cli.services.explain import print_explanation, sparkline
+from clickhouse_byoc.operations.services.explanation import explanation
 
 DOCUMENT: dict[str, Any] = {
     "metadata": {"name": "main"},

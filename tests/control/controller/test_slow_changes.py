@@ -5,10 +5,11 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.cli.services.explain import explanation, print_explanation
+from clickhouse_byoc.cli.services.explain import print_explanation
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.operations.services.estimates import duration_of_new_replicas
+from clickhouse_byoc.operations.services.explanation import explanation
 from tests.control.controller.memory_prometheus import minute
 from tests.control.controller.test_autoscaler import NOW, Scene
 

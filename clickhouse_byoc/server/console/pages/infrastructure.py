@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 from typing import Any
 from uuid import UUID
 
@@ -11,7 +11,6 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from clickhouse_byoc.server.console.build_progress import BUSY_STATES, build_progress
-from clickhouse_byoc.server.console.charts import RANGES, by_topic, charts
 from clickhouse_byoc.server.console.forms import Sent, tags
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.pages.infrastructure_wizard import (
@@ -22,12 +21,6 @@ from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.wizard.clouds import WIZARDS
 
 router = APIRouter(prefix="/organizations/{organization_id}/infrastructure")
-BOARDS = {
-    "deployment": "Platform",
-    "nodes": "Nodes",
-    "warehouses": "Warehouses",
-    "keeper": "Keeper",
-}
 SWITCHES = {
     "enablePublicLoadBalancer": ("Public load balancer", "For clients on the internet."),
     "enablePrivateLoadBalancer": ("Private load balancer", "For this network and its peers."),
@@ -52,25 +45,6 @@ async def infrastructures(page: Opened) -> Response:
 @router.get("/{infrastructure_id}")
 async def infrastructure(page: Opened, infrastructure_id: UUID) -> Response:
     return await show(page, infrastructure_id)
-
-
-@router.get("/{infrastructure_id}/health")
-async def health(
-    page: Opened, infrastructure_id: UUID, board: str = "deployment", hours: int = 6
-) -> Response:
-    path = f"/byocInfrastructure/{infrastructure_id}"
-    chosen = hours if hours in RANGES else 6
-    start = (datetime.now(UTC) - timedelta(hours=chosen)).isoformat()
-    metrics = await page.find(f"{path}/metrics", **{"board": board, "from": start})
-    return page.render(
-        "infrastructure_health.html",
-        infrastructure=await page.get(path),
-        panels=by_topic(charts(metrics)) if metrics else [],
-        boards=BOARDS,
-        board=board,
-        ranges=RANGES,
-        chosen=chosen,
-    )
 
 
 async def show(page: Page, infrastructure_id: UUID, **more: Any) -> Response:

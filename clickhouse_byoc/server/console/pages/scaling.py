@@ -1,22 +1,21 @@
-"""Size, sleep and schedule of a service."""
+"""Size and idling of a service."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
-from datetime import timedelta
+from collections.abc import Mapping
 from typing import Any
 
 from fastapi import APIRouter
-from starlette.responses import Response
+from starlette.responses import HTMLResponse, Response
 
-from clickhouse_byoc.server.console.forms import Form, Sent, SentLists, number
-from clickhouse_byoc.server.console.pages.service import WEEKDAYS, ServicePage, Shown
+from clickhouse_byoc.server.console.forms import Form, Sent, number
+from clickhouse_byoc.server.console.pages.overview import show_overview
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
 from clickhouse_byoc.server.console.public_api import RefusedError
 
-router = APIRouter(prefix="/organizations/{organization_id}/services/{service_id}")
-Entry = Mapping[str, Any]
-SIZES = ("cpu", "memory", "replicas")
+router = APIRouter(prefix=SERVICE_PATH)
+PRICED = ("minReplicaMemoryGb", "maxReplicaMemoryGb", "minReplicas", "maxReplicas")
+SIZES = ("cpu", "memory", "replicas", "size")
 """Panels that show what was used beside what was allocated."""
 
 
@@ -28,7 +27,6 @@ async def scaling(shown: Shown) -> Response:
 async def show_scaling(shown: ServicePage, typed: Form, **more: Any) -> Response:
     service = await shown.page.get(shown.path)
     profiles = await shown.page.find("/serviceProfiles", byoc_id=service.get("byocId"))
-    panels = await shown.panels(timedelta(days=1), *SIZES)
     saved = {
         "least": service["minReplicaMemoryGb"],
         "most": service["maxReplicaMemoryGb"],
@@ -39,8 +37,23 @@ async def show_scaling(shown: ServicePage, typed: Form, **more: Any) -> Response
     }
     values = saved | changed_fields(typed)
     return await shown.render(
-        "scaling.html", profiles=profiles or [], panels=panels, saved=saved, values=values, **more
+        "scaling.html",
+        profiles=profiles or [],
+        price=await hourly_price(shown, {}),
+        saved=saved,
+        values=values,
+        **more,
     )
+
+
+@router.get("/scaling/autoscaler")
+async def autoscaler(shown: Shown) -> Response:
+    return await show_overview(shown, "overview/autoscaler.html", on_scaling_page=True)
+
+
+@router.get("/scaling/charts")
+async def size_charts(shown: Shown) -> Response:
+    return shown.page.render("scaling_charts.html", panels=await shown.panels(24, *SIZES))
 
 
 @router.post("/scaling")
@@ -54,13 +67,29 @@ async def change_scaling(shown: Shown, form: Sent) -> Response:
 
 @router.post("/scaling/estimate")
 async def estimate_scaling(shown: Shown, form: Sent) -> Response:
-    """Part of the form: how long the change would take. Saving reports what is wrong with it."""
-    duration = None
-    with suppress(RefusedError):
-        if body := scaling_body(form):
-            found = await shown.page.api.post(f"{shown.api_path}/replicaScaling/estimate", body)
-            duration = found.get("duration")
-    return shown.page.render("duration.html", duration=duration)
+    """Part of the form: what the change would cost, and how long it would take."""
+    try:
+        if not (body := scaling_body(form)):
+            return HTMLResponse("")
+        found = await shown.page.api.post(f"{shown.api_path}/replicaScaling/estimate", body)
+    except RefusedError as refused:
+        return shown.page.render("scaling_estimate.html", problem=refused.text)
+    return shown.page.render(
+        "scaling_estimate.html",
+        duration=found.get("duration"),
+        before=await hourly_price(shown, {}),
+        after=await hourly_price(shown, body),
+    )
+
+
+async def hourly_price(shown: ServicePage, change: Mapping[str, Any]) -> Any | None:
+    """While the service is awake. None if its cloud has no prices, or the visitor may not ask."""
+    sizes = {name: change[name] for name in PRICED if name in change}
+    body = {"serviceId": shown.service_id, "idleScaling": False, **sizes}
+    try:
+        return await shown.page.api.post(f"{shown.page.home}/estimate", body)
+    except RefusedError:
+        return None
 
 
 def changed_fields(form: Form) -> Form:
@@ -85,61 +114,3 @@ def scaling_body(form: Form) -> dict[str, Any]:
     if "idle" in changed:
         body["idleTimeoutMinutes"] = number(form, "idle")
     return body
-
-
-@router.get("/schedule")
-async def schedule(shown: Shown) -> Response:
-    return await show_schedule(shown)
-
-
-async def show_schedule(shown: ServicePage, **values: Any) -> Response:
-    found = await shown.page.find(f"{shown.path}/scalingSchedule")
-    entries = (found or {}).get("entries", [])
-    return await shown.render(
-        "schedule.html", entries=entries, cells=week(entries), weekdays=WEEKDAYS, **values
-    )
-
-
-@router.post("/schedule")
-async def change_schedule(shown: Shown, sent: SentLists) -> Response:
-    """The API replaces the whole schedule, so this sends the other entries along."""
-    form = {name: values[-1] for name, values in sent.items()}
-    found = await shown.page.find(f"{shown.path}/scalingSchedule")
-    kept = [
-        {name: value for name, value in each.items() if name not in ("id", "isActiveNow")}
-        for each in (found or {}).get("entries", [])
-        if each["id"] != form.get("remove")
-    ]
-    try:
-        if "remove" not in form:
-            kept.append(entry(form, sent.get("weekdays", [])))
-        await shown.page.api.post(f"{shown.api_path}/scalingSchedule", {"entries": kept})
-    except RefusedError as refused:
-        return await show_schedule(shown, error=refused.text, status=refused.status)
-    return shown.page.redirect(f"{shown.path}/schedule", "saved")
-
-
-def entry(form: Form, weekdays: Sequence[str]) -> dict[str, Any]:
-    memory = number(form, "memory")
-    body = {
-        "name": form.get("name", ""),
-        "weekdays": [int(each) for each in weekdays],
-        "startHourUtc": number(form, "start"),
-        "endHourUtc": number(form, "end"),
-        "numReplicas": number(form, "replicas"),
-        "minReplicaMemoryGb": memory,
-        "maxReplicaMemoryGb": memory,
-    }
-    return {name: value for name, value in body.items() if value is not None}
-
-
-def week(entries: Sequence[Entry]) -> list[list[list[str]]]:
-    """By hour and weekday in UTC: the names of the entries that apply."""
-    cells: list[list[list[str]]] = [[[] for _ in range(7)] for _ in range(24)]
-    for each in entries:
-        start, end = each["startHourUtc"], each["endHourUtc"]
-        hours = range(start, end if end > start else end + 24)
-        for weekday in each["weekdays"]:
-            for hour in hours:
-                cells[hour % 24][(weekday + hour // 24) % 7].append(each["name"])
-    return cells

@@ -9,7 +9,7 @@ from uuid import UUID
 from fastapi import Depends
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.charts import charts
+from clickhouse_byoc.server.console.charts import chart_length, charts
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.terraform import service_resource
 
@@ -35,11 +35,17 @@ class ServicePage:
             **values,
         )
 
-    async def panels(self, length: timedelta, *names: str) -> list[dict[str, Any]]:
-        """Charts of the time until now. Empty if the metrics cannot be read."""
-        asked = {"from": (datetime.now(UTC) - length).isoformat(), "panel": names or None}
+    async def panels(self, hours: float, *names: str) -> list[dict[str, Any]] | None:
+        """Charts of the time until now. None if the metrics cannot be read."""
+        created = (await self.page.get(self.path))["createdAt"]
+        start = datetime.now(UTC) - chart_length(hours, age_of(created))
+        asked = {"from": start.isoformat(), "panel": names or None}
         metrics = await self.page.find(f"{self.path}/metrics", **asked)
-        return charts(metrics) if metrics else []
+        return charts(metrics) if metrics else None
+
+
+def age_of(moment: str) -> timedelta:
+    return datetime.now(UTC) - datetime.fromisoformat(moment)
 
 
 async def open_service_page(page: Opened, service_id: UUID) -> ServicePage:

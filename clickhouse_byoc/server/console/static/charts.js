@@ -1,46 +1,98 @@
-"use strict";
+// Draws each element with data-chart (charts.py), and follows the changes of that attribute.
+(() => {
+  "use strict";
 
-function drawCharts(root) {
-  const style = getComputedStyle(document.documentElement);
-  const colors = ["--accent", "--good", "--busy", "--bad", "--quiet"].map((name) => style.getPropertyValue(name));
-  for (const element of root.querySelectorAll("[data-chart]:not([data-drawn])")) {
-    element.dataset.drawn = "";
-    const chart = JSON.parse(element.querySelector("template").content.textContent);
-    const axis = { stroke: resolved(colors[4], element), grid: { stroke: resolved("var(--line)", element), width: 1 } };
+  const HEIGHT = 170;
+  const COLORS = 6;
+  const drawn = new Map();
+  const clock = new Intl.DateTimeFormat(undefined, { dateStyle: "short", timeStyle: "short" });
+  const compact = new Intl.NumberFormat(undefined, { notation: "compact", maximumSignificantDigits: 3 });
+  const resizes = new ResizeObserver((entries) => entries.forEach(({ target }) => fit(target)));
+
+  function drawAll() {
+    for (const element of drawn.keys()) if (!element.isConnected) erase(element);
+    for (const element of document.querySelectorAll("[data-chart]")) {
+      if (drawn.get(element)?.text !== element.dataset.chart) draw(element);
+    }
+  }
+
+  function draw(element) {
+    const text = element.dataset.chart;
+    const chart = JSON.parse(text);
+    const data = [chart.times, ...chart.series.map((each) => each.values)];
+    const lines = JSON.stringify([chart.unit, chart.series.map((each) => each.label)]);
+    let plot = drawn.get(element)?.plot;
+    // New values of the same lines keep the pointer's position, and the lines that were turned off.
+    if (drawn.get(element)?.lines === lines) plot.setData(data);
+    else {
+      erase(element);
+      plot = new uPlot(options(chart, element), data, element);
+    }
+    drawn.set(element, { text, lines, plot });
+    resizes.observe(element);
+  }
+
+  function erase(element) {
+    drawn.get(element)?.plot.destroy();
+    drawn.delete(element);
+    resizes.unobserve(element);
+  }
+
+  function fit(element) {
+    if (element.clientWidth) drawn.get(element)?.plot.setSize({ width: element.clientWidth, height: HEIGHT });
+  }
+
+  function options(chart, element) {
+    const color = (name) => resolve(`var(--${name})`, element);
+    const axis = { stroke: color("quiet"), font: `11px ${getComputedStyle(element).fontFamily}`, ticks: { show: false } };
+    // Without a pointer the legend has the end of the chart. A line that ended earlier has no value there.
+    const at = (plot, series, index) => plot.data[series].at(index ?? -1);
+    const shown = (value) => (value == null ? "–" : `${compact.format(value)} ${chart.unit}`.trim());
     const series = chart.series.map((each, index) => ({
       label: each.label,
-      stroke: resolved(colors[index % 4], element),
-      width: 1.5,
-      dash: each.dashed ? [6, 4] : undefined,
-      // Without a pointer there is no index: the legend has the latest value.
-      value: (_, value, __, index) => shown(index == null ? latest(each.values) : value, chart.unit),
+      stroke: color(each.dashed ? "quiet" : `series-${(index % COLORS) + 1}`),
+      width: each.dashed ? 1 : 1.75,
+      dash: each.dashed ? [5, 4] : undefined,
+      points: { show: false, filter: lonePoints, size: 5 },
+      value: (plot, _, series, index) => shown(at(plot, series, index)),
     }));
-    const options = {
+    return {
       width: element.clientWidth || 300,
-      height: 190,
-      series: [{ label: "Time", value: (_, at) => (at == null ? "latest" : clock.format(at * 1000)) }, ...series],
-      axes: [axis, { ...axis, size: 56, values: (_, ticks) => ticks.map(number) }],
+      height: HEIGHT,
+      series: [{ label: "At", value: (plot, _, series, index) => clock.format(at(plot, series, index) * 1000) }, ...series],
+      axes: [
+        { ...axis, size: 24, space: 70, grid: { show: false }, values: timeLabels },
+        { ...axis, size: 48, grid: { stroke: color("line"), width: 1 }, values: (_, ticks) => ticks.map(compact.format) },
+      ],
       scales: { y: { range: (_, low, high) => [Math.min(0, low), high > 0 ? high * 1.1 : 1] } },
-      cursor: { sync: { key: "time" } },
+      cursor: { sync: { key: "time" }, y: false },
     };
-    const plot = new uPlot(options, [chart.times, ...chart.series.map((each) => each.values)], element);
-    new ResizeObserver(() => plot.setSize({ width: element.clientWidth, height: 190 })).observe(element);
   }
-}
 
-// The canvas does not understand light-dark(), so an element resolves the color.
-function resolved(color, element) {
-  const probe = document.createElement("span");
-  probe.style.color = color;
-  element.append(probe);
-  const found = getComputedStyle(probe).color;
-  probe.remove();
-  return found;
-}
+  function timeLabels(_, ticks, __, ___, step) {
+    const parts = step >= 86400 ? { month: "short", day: "numeric" } : { timeStyle: step < 60 ? "medium" : "short" };
+    const format = new Intl.DateTimeFormat(undefined, parts);
+    return ticks.map((each) => format.format(each * 1000));
+  }
 
-const latest = (values) => values.findLast((value) => value != null);
-const shown = (value, unit) => (value == null ? "–" : number(value) + (unit ? ` ${unit}` : ""));
-const clock = new Intl.DateTimeFormat(undefined, { dateStyle: "short", timeStyle: "short" });
-const number = (value) => new Intl.NumberFormat(undefined, { notation: "compact", maximumFractionDigits: 2 }).format(value);
+  // A value between two gaps has no line.
+  function lonePoints(plot, series) {
+    const values = plot.data[series];
+    return [...values.keys()].filter((at) => values[at] != null && values[at - 1] == null && values[at + 1] == null);
+  }
 
-onContent(drawCharts);
+  // The canvas does not understand light-dark(), so an element resolves the color.
+  function resolve(color, element) {
+    const probe = element.appendChild(document.createElement("span"));
+    probe.style.color = color;
+    const found = getComputedStyle(probe).color;
+    probe.remove();
+    return found;
+  }
+
+  onContent(drawAll);
+  document.addEventListener("themechange", () => {
+    for (const element of drawn.keys()) erase(element);
+    drawAll();
+  });
+})();

@@ -11,11 +11,12 @@ function onContent(prepare) {
 // Instants are rendered in UTC. People see their own time, and UTC when they point at it.
 function showLocalTimes(root) {
   const long = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
+  const precise = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
   for (const element of root.querySelectorAll("time[datetime]:not([data-local])")) {
     const moment = new Date(element.dateTime);
     if (Number.isNaN(moment.getTime())) continue;
     element.title = element.dateTime.replace("T", " ").replace(/(\.\d+)?Z$/, " UTC");
-    element.textContent = long.format(moment);
+    element.textContent = ("precise" in element.dataset ? precise : long).format(moment);
     element.dataset.local = "";
   }
 }

@@ -1,8 +1,16 @@
 """Series of the API become charts that people can read."""
 
+from datetime import timedelta
 from typing import Any
 
-from clickhouse_byoc.server.console.charts import by_topic, charts
+from clickhouse_byoc.server.console.charts import (
+    by_topic,
+    chart_length,
+    charts,
+    choose_range,
+    is_flat,
+    offered_ranges,
+)
 
 GIB = 1024**3
 
@@ -46,3 +54,24 @@ def test_a_limit_is_drawn_when_values_come_near() -> None:
 def test_charts_are_below_the_question_that_they_answer() -> None:
     found = charts({"from": 0, "to": 0, "step": 60, "panels": [panel("parts"), panel("parts")]})
     assert by_topic(found) == [("Is it healthy?", found)]
+
+
+def test_the_limit_covers_old_and_new_replicas() -> None:
+    resized = panel("cores", ("allocated", "old", 2), ("allocated", "new", 4))
+    resized["series"][1]["points"] = [[60, 4]]
+    assert drawn(resized)[1] == {"allocated": [2, 4]}
+
+
+def test_zero_is_folded_unless_it_is_a_problem() -> None:
+    assert is_flat(panel("kills")) and is_flat(panel("kills", ("all", "", 0)))
+    assert not is_flat(panel("replicas", ("ready", "", 0), ("wanted", "", 2)))
+    assert not is_flat(panel("days", ("days", "", 0), limit=14, limitIsMinimum=True))
+
+
+def test_the_time_range_fits_the_age_and_reaches_back_to_before_a_sleep() -> None:
+    young, old = timedelta(minutes=20), timedelta(days=90)
+    assert list(offered_ranges(young)) == [0.25, 1]
+    assert [choose_range(asked, young) for asked in (None, 0.25, 24)] == [1, 0.25, 1]
+    assert [choose_range(asked, old) for asked in (None, 5, 24)] == [6, 6, 24]
+    assert choose_range(None, old, resting_for=timedelta(days=2)) == 168
+    assert (chart_length(1, young), chart_length(1, old)) == (young, timedelta(hours=1))

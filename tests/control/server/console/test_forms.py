@@ -1,7 +1,7 @@
 import pytest
 
 from clickhouse_byoc.server.console.forms import access_list, difference, number, tags
-from clickhouse_byoc.server.console.pages.scaling import week
+from clickhouse_byoc.server.console.pages.schedule import week
 from clickhouse_byoc.server.console.pages.services import matches, warehouses
 from clickhouse_byoc.server.console.pages.sign_in import own_path
 from clickhouse_byoc.server.console.public_api import RefusedError

@@ -275,7 +275,7 @@ def test_the_form_and_the_command_say_how_long_a_change_takes(ways: Ways) -> Non
         return browser.client.post(path, data=form.values | typed).text.strip()
 
     wait_for(lambda: sentence in note(least="64", most="64"), within_s=30, what="the estimate")
-    assert note() == note(least="64", most="8") == ""
+    assert note() == "" and "minimum memory exceeds" in note(least="64", most="8")
     scale = ("service", "scale", "shop", "--replicas", "5", "--json")
     assert json.loads(ways.byoc(*scale, "--dry-run").ok().out)["duration"]["seconds"] == 52609
     assert ways.specs() == before

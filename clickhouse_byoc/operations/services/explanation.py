@@ -1,0 +1,200 @@
+"""Why a service has its current size: what the autoscaler measured and decided."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
+from clickhouse_byoc.contract.limits import UNIT_GIB
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.services import held_back
+from clickhouse_byoc.operations.services.estimates import Duration
+from clickhouse_byoc.scaling.horizontal import HIGH, LOW
+from clickhouse_byoc.scaling.sizing import UNIT_MILLICORES, edges
+from clickhouse_byoc.scaling.thresholds import OOM_HEADROOM, PER_MILLE, STEADY_HEADROOM
+
+MIB_IN_GIB = 1024
+
+
+@dataclass(frozen=True, kw_only=True)
+class Shares:
+    """Of what one replica has."""
+
+    measured: float | None
+    grows_above: float
+    shrinks_below: float | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Figure:
+    """A measured value and the thresholds for resizing."""
+
+    name: str
+    measured: str
+    grows_above: str
+    shrinks_below: str
+    shares: Shares
+    """The same three as numbers."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Explanation:
+    service: str
+    mode: str
+    policy: str
+    size: str
+    bounds: str
+    recommended: str
+    reason: str
+    message: str
+    written_at: datetime | None
+    advice: str
+    held: str
+    figures: tuple[Figure, ...]
+    known: str
+    hourly_cpu_millicores: tuple[int, ...]
+    hourly_memory_mib: tuple[int, ...]
+    duration: Duration | None = None
+    """Of a change that creates replicas."""
+    held_back: str = ""
+    skipped_rule: str = ""
+    remedy: str = ""
+
+
+def explanation(document: ReadOnlyDocument, duration: Duration | None = None) -> Explanation:
+    service, status = service_from(document), document.get("status") or {}
+    name, scaling = service.name, service.autoscaling
+    recommendation = status.get("recommendation")
+    if not recommendation:
+        raise OperationError(
+            f"Service {name!r} has no autoscaling result: its scaling.mode is"
+            f" {scaling.mode.value!r} and no scheduled rule has run.",
+            f"Run `byoc service autoscale {name} --mode recommend`, and wait a minute.",
+        )
+    figures = recommendation.get("figures") or {}
+    units = (service.asked_size or service.smallest).units
+    return Explanation(
+        service=name,
+        mode=recommendation["mode"],
+        policy="horizontal" if scaling.horizontal else scaling.policy.value,
+        size=f"{replicas_text(service.replicas)} of {size_text(units)}",
+        bounds=bounds_text(service),
+        recommended=replicas_text(recommendation["replicas"])
+        if recommendation.get("replicas")
+        else size_text(recommendation["units"]),
+        reason=recommendation["reason"],
+        message=recommendation.get("message", ""),
+        written_at=optional_moment(recommendation.get("at")),
+        advice=size_text(recommendation["advisoryUnits"])
+        if recommendation.get("advisoryUnits")
+        else "",
+        held=held_text(status.get("scaling") or {}),
+        figures=tuple(figures_of(service, units, figures)) if figures else (),
+        known=known_text(figures),
+        hourly_cpu_millicores=tuple(recommendation.get("hourlyCpuMillicores") or ()),
+        hourly_memory_mib=tuple(recommendation.get("hourlyMemoryMib") or ()),
+        duration=duration,
+        held_back=held_back.describe_delay(recommendation),
+        skipped_rule=held_back.describe_skipped_rule(status),
+        remedy=held_back.describe_remedy(name, status, duration),
+    )
+
+
+def figures_of(service: Service, units: int, figures: Mapping[str, Any]) -> list[Figure]:
+    if service.autoscaling.horizontal:
+        return [utilisation_figure(figures.get("utilisationPercent"))]
+    return [cpu_figure(service, units, figures), *memory_figures(units, figures)]
+
+
+def utilisation_figure(percent: int | None) -> Figure:
+    return Figure(
+        name="busiest replica",
+        measured=UNKNOWN if percent is None else f"{percent} %",
+        grows_above=f"{HIGH * 100} %",
+        shrinks_below=f"{LOW * 100} %",
+        shares=Shares(
+            measured=None if percent is None else percent / 100,
+            grows_above=float(HIGH),
+            shrinks_below=float(LOW),
+        ),
+    )
+
+
+def cpu_figure(service: Service, units: int, figures: Mapping[str, Any]) -> Figure:
+    band = edges(service.autoscaling.policy, units=units, replicas=service.replicas)
+    allocated = units * UNIT_MILLICORES
+    return Figure(
+        name="CPU per replica",
+        measured=cores(figures["cpuPeakMillicores"]),
+        grows_above=cores(band.high_millicores),
+        shrinks_below=cores(band.low_millicores),
+        shares=Shares(
+            measured=figures["cpuPeakMillicores"] / allocated,
+            grows_above=band.high_millicores / allocated,
+            shrinks_below=band.low_millicores / allocated,
+        ),
+    )
+
+
+def memory_figures(units: int, figures: Mapping[str, Any]) -> list[Figure]:
+    """Headroom depends on how steady memory use is; this shows the value for steady use."""
+    rows = [
+        ("memory per replica", "memoryPeakMib", STEADY_HEADROOM),
+        ("memory of queries", "queryPeakMib", STEADY_HEADROOM),
+        ("memory at OOM", "outOfMemoryMib", OOM_HEADROOM),
+    ]
+    size_mib = units * UNIT_GIB * MIB_IN_GIB
+    return [
+        Figure(
+            name=name,
+            measured=gib(figures[key]),
+            grows_above=gib(size_mib * PER_MILLE // headroom),
+            shrinks_below="-",
+            shares=Shares(measured=figures[key] / size_mib, grows_above=PER_MILLE / headroom),
+        )
+        for name, key, headroom in rows
+        if figures.get(key)
+    ]
+
+
+def bounds_text(service: Service) -> str:
+    counted = service.autoscaling.horizontal
+    if counted:
+        return f"{counted.min_replicas} to {counted.max_replicas} replicas"
+    return f"{service.smallest.memory_gib} to {service.largest.memory_gib} GiB"
+
+
+def held_text(memory: Mapping[str, Any]) -> str:
+    if not memory.get("askedBy") or not memory.get("heldUntil"):
+        return ""
+    who = f"the rule {memory['rule']!r}" if memory["askedBy"] == "schedule" else "a user"
+    return f"by {who}, kept until {memory['heldUntil']}"
+
+
+def known_text(figures: Mapping[str, Any]) -> str:
+    if not figures:
+        return "no load data"
+    hours = figures["windowMinutes"] / 60
+    return f"{figures['samples']} of {figures['expectedSamples']} minutes in a {hours:g} h window"
+
+
+def replicas_text(count: int) -> str:
+    return f"{count} replica{'' if count == 1 else 's'}"
+
+
+def size_text(units: int) -> str:
+    return f"{units} CPU, {units * UNIT_GIB} GiB"
+
+
+def cores(millicores: int) -> str:
+    return f"{millicores / 1000:.2f} CPU"
+
+
+def gib(mib: int) -> str:
+    return f"{mib / MIB_IN_GIB:.1f} GiB"

@@ -1,0 +1,126 @@
+"""What the autoscaler saw, decided and will do next. The cloud's API has no such document."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.limits import UNIT_GIB
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.costs.estimates import Size, cost_of_service
+from clickhouse_byoc.costs.prices import Rates
+from clickhouse_byoc.operations.services.estimates import duration_of_new_replicas
+from clickhouse_byoc.operations.services.explanation import Figure, explanation
+from clickhouse_byoc.scaling.profiles import profiles
+from clickhouse_byoc.scaling.schedule import next_occurrence
+from clickhouse_byoc.server.clusters.clusters import KnownService
+from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_for
+
+Shape = tuple[int, int]
+"""Replicas, and the memory of each in GiB."""
+
+
+def autoscaling_document(
+    service: KnownService, cloud: Rates | None, fee: Rates, now: datetime
+) -> Document:
+    """Without the cloud's rates, sizes have no price."""
+    spec, status = service.spec, service.status
+    recommendation, kept = status.get("recommendation") or {}, status.get("scaling") or {}
+    current = spec.replicas, spec.size.memory_gib
+    recommended = recommended_shape(spec, recommendation)
+    held_until = optional_moment(kept.get("heldUntil"))
+    return {
+        "mode": recommendation.get("mode") or spec.autoscaling.mode.value,
+        "decision": decision_document(service) if recommendation else None,
+        "heldUntil": held_until if held_until and held_until > now else None,
+        "nextScheduled": next_scheduled(spec, kept, now),
+        "currency": "USD",
+        "sizes": [
+            {
+                "replicas": shape[0],
+                "memoryGb": shape[1],
+                "pricePerHour": hourly_price(shape, cloud, fee) if cloud else None,
+                "current": shape == current,
+                "recommended": shape == recommended,
+            }
+            for shape in sorted({current, recommended or current, *allowed_shapes(spec)})
+        ],
+    }
+
+
+def recommended_shape(service: Service, recommendation: ReadOnlyDocument) -> Shape | None:
+    if not recommendation:
+        return None
+    return recommendation.get("replicas") or service.replicas, recommendation["units"] * UNIT_GIB
+
+
+def allowed_shapes(service: Service) -> list[Shape]:
+    """Every number of replicas. Of the many sizes, only the bounds and the usual ones between."""
+    if band := service.autoscaling.horizontal:
+        counts = range(band.min_replicas, band.max_replicas + 1)
+        return [(count, service.size.memory_gib) for count in counts]
+    least, most = service.smallest.memory_gib, service.largest.memory_gib
+    usual = [each.memory_gib for each in profiles(most) if each.memory_gib > least]
+    return [(service.replicas, gib) for gib in (least, *usual)]
+
+
+def hourly_price(shape: Shape, cloud: Rates, fee: Rates) -> float:
+    replicas, gib = shape
+    size = Size(min_gib=gib, max_gib=gib, min_replicas=replicas, max_replicas=replicas)
+    return round(cost_of_service(size, cloud, fee).total[0], 6)
+
+
+def decision_document(service: KnownService) -> Document:
+    found = explanation(service.document, duration_of_new_replicas(service.spec, service.warehouse))
+    return {
+        "at": found.written_at,
+        "policy": found.policy,
+        "reason": found.reason,
+        "message": found.message,
+        "coverage": found.known,
+        "figures": [figure_document(each) for each in found.figures],
+        "hourlyCpuMillicores": found.hourly_cpu_millicores,
+        "hourlyMemoryMib": found.hourly_memory_mib,
+        "longWindow": found.advice or None,
+        "heldBack": found.held_back or None,
+        "skippedRule": found.skipped_rule or None,
+        "remedy": found.remedy or None,
+    }
+
+
+def figure_document(figure: Figure) -> Document:
+    shares = figure.shares
+    return {
+        "name": figure.name,
+        "peak": figure.measured,
+        "peakShare": shares.measured,
+        "growsAbove": figure.grows_above,
+        "growsAboveShare": shares.grows_above,
+        "shrinksBelow": None if shares.shrinks_below is None else figure.shrinks_below,
+        "shrinksBelowShare": shares.shrinks_below,
+    }
+
+
+def next_scheduled(service: Service, kept: ReadOnlyDocument, now: datetime) -> Document | None:
+    """The end of the active rule, or the start of the next one."""
+    coming = next_occurrence([entry_for(each) for each in service.schedule], now)
+    ends = optional_moment(kept.get("ruleEnds"))
+    if ends and ends > now and (coming is None or ends < coming.begins):
+        return {
+            "name": kept.get("rule", ""),
+            "at": ends,
+            "ends": True,
+            "replicas": kept.get("replicasBefore"),
+            "memoryGb": kept.get("gibBefore"),
+        }
+    if coming is None:
+        return None
+    target = coming.entry.target
+    return {
+        "name": coming.entry.name,
+        "at": coming.begins,
+        "ends": False,
+        "replicas": target.replicas,
+        "memoryGb": target.units * UNIT_GIB if target.units else None,
+    }
