@@ -66,6 +66,7 @@ def usage_cost(
 
 
 @router.get(PATH + "/usageCost/summary")
+@describe("Get a summary of costs", answers.CostSummary, added=True)
 def usage_cost_summary(
     access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)],
     from_date: date,

@@ -21,8 +21,10 @@ from clickhouse_byoc.operations.backups.drills import (
 from clickhouse_byoc.operations.backups.view import restore_view
 from clickhouse_byoc.operations.cluster import WAREHOUSE
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import data as answers
 from clickhouse_byoc.server.api.backups import backups_of, require_backup
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.lifecycle import SERVICE, require_primary, warehouses_of
@@ -41,6 +43,7 @@ class NewDrill(Body):
 
 
 @router.get(DRILL)
+@describe("Get the drill of a backup", answers.Drill, added=True)
 def drill(access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)]) -> Response:
     """The drill that is running, or else the last one."""
     found = None
@@ -53,6 +56,7 @@ def drill(access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)])
 
 
 @router.post(DRILL)
+@describe("Start a drill", answers.Drill, added=True)
 def start_drill(
     access: Annotated[
         ServiceAccess, on_service(Permission.MANAGE_BACKUPS, Permission.CREATE_SERVICE)
@@ -72,6 +76,7 @@ def start_drill(
 
 
 @router.delete(DRILL)
+@describe("Cancel a drill", added=True)
 def cancel_drill(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS)],
 ) -> Response:
@@ -97,6 +102,7 @@ def drill_document(found: Drill) -> dict[str, Any]:
 
 
 @router.get(ACTIVATION)
+@describe("List what a restore left inactive", answers.Activation, added=True)
 def activation(access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]) -> Response:
     """The queues, refreshable views and external tables that a restore has left inactive."""
     if access.service.warehouse_spec.restore_from is None:
@@ -105,6 +111,7 @@ def activation(access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVI
 
 
 @router.post(ACTIVATION)
+@describe("Activate a restored warehouse", answers.Activation, added=True)
 def activate(access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)]) -> Response:
     """They use the same topics, buckets and databases as the original, so stop that first."""
     require_primary(access, "The activation belongs")

@@ -75,6 +75,7 @@ def change(
 
 
 @router.post(PATH + "/refresh")
+@describe("Measure the storage now", answers.Storage, added=True)
 def refresh(access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)]) -> Response:
     """Starts a pass of the collector. With `garbage: delete` it may delete, like any other."""
     require_primary(access, "Storage belongs")

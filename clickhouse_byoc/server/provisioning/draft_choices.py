@@ -124,4 +124,5 @@ def invalid_values(
             for key, name in FIELDS_BY_KEY.items():
                 if found := re.match(rf"byoc:(?:{key})\b(?:\.(.+))?", problem.field):
                     tag = f"{found[1]}=" if found[1] else ""
-                    yield name, tag + str(problem).removeprefix(f"{problem.field}: ")
+                    text = str(problem).removeprefix(f"{problem.field}: ")
+                    yield name, tag + text.replace(" in quotes", "")  # only YAML needs them

@@ -8,7 +8,7 @@ from uuid import UUID
 
 from pydantic import Field
 
-from clickhouse_byoc.server.api.answers.base import Answer
+from clickhouse_byoc.server.api.answers.base import Added, Answer
 
 
 class BackupBucket(Answer):
@@ -16,6 +16,32 @@ class BackupBucket(Answer):
     bucket_path: str
     iam_role_arn: str
     iam_role_session_name: str | None = None
+
+
+class BackupTable(Answer):
+    name: str
+    rows: int | None = None
+    size_in_bytes: int | None = None
+
+
+class BackupDetails(Answer):
+    phase: str
+    message: str
+    trigger: str
+    """What has started it."""
+    base: str | None = None
+    """The backup that it builds on."""
+    files_written: int | None = None
+    total_size_in_bytes: int | None = None
+    """With the files of the backups that it builds on."""
+    rows: int | None = None
+    expires_at: datetime | None = None
+    dependents: list[str] | None = None
+    """The backups that need its files. Lists leave out this field and the following ones."""
+    not_included: list[str] | None = None
+    tables: list[BackupTable] | None = None
+    tables_omitted: int | None = None
+    """The number of further tables."""
 
 
 class Backup(Answer):
@@ -30,12 +56,14 @@ class Backup(Answer):
     size_in_bytes: int | None = None
     bucket: BackupBucket | None = None
     """Only for a bucket of your own that is accessed with a role."""
+    details: Added[BackupDetails]
 
 
 class BackupSchedule(Answer):
     backup_period_in_hours: int
     backup_retention_period_in_hours: int
     backup_start_time: str | None = None
+    next_backup_at: Added[datetime | None] = None
 
 
 class Sweep(Answer):
@@ -75,3 +103,27 @@ class Storage(Answer):
     pass_: str | None = Field(default=None, alias="pass")
     """What the collector is doing or waiting for."""
     next_pass_at: datetime | None = None
+    is_refreshing: bool | None = None
+    """True until a requested pass has finished."""
+
+
+class Drill(Answer):
+    state: Literal["in_progress", "passed", "unverified", "failed"]
+    """`unverified` if the backup has no statistics to compare with."""
+    backup_name: str | None = None
+    step: str | None = None
+    message: str
+    started_at: datetime
+    finished_at: datetime | None = None
+    compared_tables: int
+    differing_tables: list[str]
+    not_restored: list[str]
+
+
+class Activation(Answer):
+    inactive_count: int
+    inactive: list[str]
+    is_drill: bool
+    is_pending: bool
+    """Whether an activation was requested and has not finished."""
+    error: str | None = None

@@ -99,6 +99,28 @@ class CostReport(Answer):
     costs: list[DailyCost]
 
 
+class DayTotal(Answer):
+    date: datetime.date
+    total: float = Field(alias="totalCHC")
+
+
+class EntityTotal(Answer):
+    entity_type: Literal["service", "datawarehouse"]
+    entity_id: UUID
+    entity_name: str
+    metrics: dict[str, float]
+    total: float = Field(alias="totalCHC")
+
+
+class CostSummary(Answer):
+    total: float = Field(alias="grandTotalCHC")
+    """In USD."""
+    days: list[DayTotal]
+    entity_count: int
+    """Of all pages."""
+    entities: list[EntityTotal]
+
+
 class PriceRange(Answer):
     min: float
     max: float

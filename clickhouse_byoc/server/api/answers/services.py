@@ -51,6 +51,8 @@ class Restore(Answer):
     """The result of the comparison with the backup."""
     differing_tables: list[str]
     not_restored: list[str]
+    inactive_count: int
+    """Queues, views and external tables that wait for the activation."""
 
 
 class CurrentScaling(Answer):
@@ -109,6 +111,10 @@ class Service(Answer):
     region: str
     byoc_id: UUID
     data_warehouse_id: UUID | None = None
+    warehouse_name: Added[str]
+    """The name of the warehouse in the cluster."""
+    keeps_data: Added[bool]
+    """Whether the data stays in the bucket when the warehouse is deleted."""
     is_primary: bool
     """The first service of its warehouse. Backups and storage belong to it."""
     is_readonly: bool

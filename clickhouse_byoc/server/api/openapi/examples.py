@@ -33,6 +33,8 @@ EXAMPLES: dict[str, Any] = {
         ]
     },
     "PasswordBody": {},
+    "NewDrill": {},
+    "VersionChange": {"version": "26.8"},
     "SettingsBody": {"settings": {"max_execution_time": 60}},
     "Configuration": {"backupPeriodInHours": 24, "backupRetentionPeriodInHours": 168},
     "EstimateBody": {"deployment": {"provider": "aws", "region": "eu-central-1"}},

@@ -43,7 +43,7 @@ router = APIRouter()
 def change_password(
     access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVICE)], asked: PasswordBody
 ) -> Response:
-    """All services of a warehouse share it. The old one stops working at once."""
+    """All services of a warehouse share it."""
     warehouses, name = warehouses_of(access), access.service.warehouse_name
     overlap = timedelta(minutes=asked.old_valid_for_minutes)
     result: dict[str, Any] = {}

@@ -20,6 +20,7 @@ from clickhouse_byoc.contract.schemas.service import MAX_TAGS, TAG_KEY, TAG_VALU
 from clickhouse_byoc.operations.services.allowlist import Network, cidr_of
 from clickhouse_byoc.operations.services.scaling import Scaling
 from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry
+from clickhouse_byoc.server.api.answers.base import Added
 from clickhouse_byoc.server.api.bodies import Body
 
 WORKERS = 3
@@ -161,8 +162,8 @@ class PasswordBody(Body):
     """The raw SHA-256 hash in base64."""
     new_double_sha1_hash: str | None = Field(default=None, pattern="^[0-9a-fA-F]{40}$")
     """For the MySQL protocol. Ignored without the other hash."""
-    old_valid_for_minutes: int = Field(default=0, ge=0, le=MAX_OLD_PASSWORD_MINUTES)
-    """Not in the cloud's API. By default the old one is revoked, because it may have leaked."""
+    old_valid_for_minutes: Added[int] = Field(default=0, ge=0, le=MAX_OLD_PASSWORD_MINUTES)
+    """How long the old password still works. By default not at all, because it may have leaked."""
 
 
 class EntryBody(ScalingBody):

@@ -19,6 +19,8 @@ from clickhouse_byoc.operations.services.connectivity import (
     routes_to,
 )
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import maintenance as answers
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.lifecycle import SERVICE
 from clickhouse_byoc.server.identity.permissions import Permission
@@ -27,6 +29,7 @@ router = APIRouter()
 
 
 @router.get(SERVICE + "/connection")
+@describe("Get the addresses of a service", answers.Connection, added=True)
 def connection(access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]) -> Response:
     """Every host name of the service, with the networks from which it works. `caller` compares the
     address of this request with the first of them. It does not wake the service."""

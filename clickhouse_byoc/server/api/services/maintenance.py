@@ -9,6 +9,9 @@ from fastapi import APIRouter, Response
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.operations.services.estimates import duration_of_new_replicas
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import services as answers
+from clickhouse_byoc.server.api.answers.maintenance import DataKey
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.lifecycle import (
     SERVICE,
@@ -26,6 +29,7 @@ Viewer = Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]
 
 
 @router.post(SERVICE + "/restart")
+@describe("Restart a service", answers.RescaledService, added=True)
 def restart(access: Manager) -> Response:
     """Replaces every replica without downtime. Each request starts a new restart."""
     services_of(access).restart(access.service.name)
@@ -34,6 +38,7 @@ def restart(access: Manager) -> Response:
 
 
 @router.get(SERVICE + "/restart/estimate")
+@describe("Estimate the duration of a restart", answers.DurationEstimate, added=True)
 def estimate_restart(access: Viewer) -> Response:
     """Without `duration` until the data has been measured."""
     return success(access.request, restart_duration(access))
@@ -45,6 +50,7 @@ def restart_duration(access: ServiceAccess) -> Document:
 
 
 @router.post(SERVICE + "/sleep")
+@describe("Put a service to sleep", answers.Service, added=True)
 def sleep(access: Manager) -> Response:
     """Takes effect at once, unless a query or other work keeps the service awake."""
     services_of(access).sleep(access.service.name)
@@ -53,6 +59,7 @@ def sleep(access: Manager) -> Response:
 
 
 @router.post(SERVICE + "/dataKeys")
+@describe("Rotate the data key", DataKey, added=True)
 def rotate_data_key(access: Manager) -> Response:
     """Creates a data key for an encrypted warehouse, and replaces all its replicas to use it."""
     require_primary(access, "Data keys belong")

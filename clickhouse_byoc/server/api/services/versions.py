@@ -25,7 +25,9 @@ from clickhouse_byoc.operations.warehouses.upgrade import (
 )
 from clickhouse_byoc.scaling.upgrading import version_key
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import maintenance as answers
 from clickhouse_byoc.server.api.bodies import Body
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.lifecycle import (
@@ -68,6 +70,7 @@ class VersionChange(Body):
 
 
 @router.get(PATH)
+@describe("Get the ClickHouse version", answers.Version, added=True)
 def version(access: Viewer) -> Response:
     """With the progress of an upgrade, and the releases that the deployment lists."""
     warehouse = access.service.warehouse or {"metadata": {"name": access.service.warehouse_name}}
@@ -75,6 +78,7 @@ def version(access: Viewer) -> Response:
 
 
 @router.post(PATH + "/estimate")
+@describe("Preview an upgrade", answers.UpgradeEstimate, added=True)
 def estimate_upgrade(access: Viewer, asked: VersionChange) -> Response:
     """What that change would mean for the warehouse. It changes nothing."""
     require_warehouse(access)
@@ -92,6 +96,7 @@ def estimate_upgrade(access: Viewer, asked: VersionChange) -> Response:
 
 
 @router.patch(PATH)
+@describe("Change the ClickHouse version", answers.Version, added=True)
 def upgrade(access: Manager, asked: VersionChange) -> Response:
     """Applies to all services of the warehouse and to its Keeper, without downtime."""
     require_primary(access, "The version belongs")

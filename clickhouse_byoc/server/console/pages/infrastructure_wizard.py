@@ -102,7 +102,7 @@ async def template(page: Opened, form: Sent) -> Response:
     }
     found = await page.api.post(f"{page.home}/byocInfrastructure/onboardingTemplate", body)
     commands = found.get("commands")
-    text = "\n".join(["set -e", *commands, ""]) if commands else json.dumps(found, indent=2)
+    text = "\n".join([*commands, ""]) if commands else json.dumps(found, indent=2)
     headers = {"Content-Disposition": f'attachment; filename="{wanted.file}"'}
     return Response(text, media_type="application/octet-stream", headers=headers)
 

@@ -25,7 +25,7 @@ from tests.control.server.provisioning.fake_account import (
     fake_account,
 )
 
-AWS = {"displayName": "production", "accountId": "111111111111", "regionId": "ca-central-1"}
+AWS = {"displayName": "production", "accountId": "111111111111", "regionId": "us-west-2"}
 
 
 @pytest.fixture
@@ -83,7 +83,7 @@ def test_going_back_keeps_what_was_entered(visitor: FakeBrowser) -> None:
     go_to_access(visitor)
     visitor.press("Back")
     visitor.press("Back", network="existing", vpcId="vpc-1", availabilityZoneSuffixes=["a", "d"])
-    assert visitor.page.form_with("Continue")[0].values["regionId"] == ["ca-central-1"]
+    assert visitor.page.form_with("Continue")[0].values["regionId"] == ["us-west-2"]
     values = visitor.press("Continue").form_with("Continue")[0].values
     assert (values["network"], values["vpcId"]) == (["existing"], ["vpc-1"])
     assert values["availabilityZoneSuffixes"] == ["a", "d"]

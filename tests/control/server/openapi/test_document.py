@@ -80,14 +80,15 @@ def test_operations_are_marked_unless_clickhouse_publishes_them() -> None:
     assert marked == operations().keys() - PUBLISHED.keys()
 
 
-def test_fields_of_results_are_marked_unless_clickhouse_publishes_them() -> None:
+def test_fields_are_marked_unless_clickhouse_publishes_them() -> None:
     wrong = {
         field
         for name, ours in operations().items()
         if name in PUBLISHED
-        for field in wrongly_marked(result_of(ours), result_of(PUBLISHED[name]), ())
+        for part in (result_of, body_of)
+        for field in wrongly_marked(part(ours), part(PUBLISHED[name]), (ours["operationId"],))
     }
-    assert wrong == set()
+    assert not wrong, f"Use `Added[...]` for exactly the additions: {sorted(wrong)}"
 
 
 def result_of(operation: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -95,6 +96,10 @@ def result_of(operation: Mapping[str, Any]) -> Mapping[str, Any]:
         operation["responses"].get("200", {}).get("content", {}).get(JSON, {}).get("schema", {})
     )
     return schema.get("properties", {}).get("result", {})
+
+
+def body_of(operation: Mapping[str, Any]) -> Mapping[str, Any]:
+    return operation.get("requestBody", {}).get("content", {}).get(JSON, {}).get("schema", {})
 
 
 def wrongly_marked(ours: Any, published: Any, place: tuple[str, ...]) -> Iterator[str]:

@@ -52,7 +52,7 @@ WIZARD = Wizard(
     account=Question(
         field="accountId",
         label="AWS account ID",
-        hint="12 digits. An account can have one infrastructure in each region.",
+        hint="12 digits. Use one account for each infrastructure.",
         example="123456789012",
     ),
     places=PLACES,
@@ -81,11 +81,14 @@ WIZARD = Wizard(
             label="CloudFormation",
             file="clickhouse-access.json",
             instruction="Run this in the folder with the file, with credentials that may create"
-            " IAM roles and policies. Or upload the file as a new stack in the AWS console.",
+            " IAM roles and policies. CloudFormation reads a template of this size from a bucket."
+            " Or upload the file as a new stack in the AWS console.",
             commands=(
+                "bucket=clickhouse-access-{account}-{region}",
+                "aws s3 mb s3://$bucket --region {region}",
                 "aws cloudformation deploy --region {region} \\",
                 "  --stack-name clickhouse-access-{region} \\",
-                "  --template-file {file} \\",
+                "  --template-file {file} --s3-bucket $bucket \\",
                 "  --capabilities CAPABILITY_NAMED_IAM",
             ),
         ),

@@ -59,7 +59,7 @@ def test_from_the_first_sign_in_to_the_first_query(
     cloud, label, account_id, region, size, scheme = case
     with signed_in(chromium, account.api) as page:
         page.set_viewport_size(size)
-        page.emulate_media(color_scheme=scheme)
+        page.emulate_media(color_scheme=scheme, reduced_motion="reduce")
         page.goto("/")
         look_at(page, "Where should ClickHouse run?")
         page.get_by_role("radio", name=cloud).check()
