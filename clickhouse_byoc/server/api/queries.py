@@ -79,7 +79,8 @@ def preflight(request: Request, service_id: UUID) -> Response:
 @describe("Run SQL", added=True, more=RUN_OPERATION)
 async def run(request: Request, service_id: UUID) -> Response:
     """Runs one statement, and sends the result as ClickHouse produces it. The service's query
-    endpoint must list an API key."""
+    endpoint must list an API key. People need `sql-console-readonly`, and to write
+    `sql-console-admin`."""
     access = await run_in_threadpool(unlimited_access, request)
     endpoint = await run_in_threadpool(endpoint_of, request, service_id)
     # A session works only from the console's own pages, under whichever name it was opened.

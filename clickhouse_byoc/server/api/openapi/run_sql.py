@@ -6,6 +6,7 @@ from typing import Any
 
 from clickhouse_byoc.server.api.describing import JSON
 from clickhouse_byoc.server.api.openapi.common import KEY, SESSION
+from clickhouse_byoc.server.api.query_files import FILE_KINDS
 
 TEXT = {"type": "string"}
 QUERY = {
@@ -13,10 +14,17 @@ QUERY = {
     "database": "The default database.",
     "sql": "An INSERT whose rows are the body of the request.",
     "role": "`sql_console_read_only` runs the statement with fewer rights than the caller has.",
+    "download": f"Sends the result as a file: {', '.join(FILE_KINDS)}.",
+    "query_id": "A UUID for the query, with which you can follow it in `system.processes`.",
     "most_rows": "Ends the result after about this many rows.",
 }
 HEADERS = {"wake-service": "`true` wakes a sleeping service, and waits for it."}
-STATEMENT = {"type": "object", "required": ["sql"], "properties": {"sql": TEXT, "database": TEXT}}
+SETTINGS = {"type": "object", "additionalProperties": TEXT, "description": "Of ClickHouse."}
+STATEMENT = {
+    "type": "object",
+    "required": ["sql"],
+    "properties": {"sql": TEXT, "database": TEXT, "settings": SETTINGS},
+}
 RUN_OPERATION: dict[str, Any] = {
     "security": [{KEY: []}, {SESSION: []}],
     "parameters": [

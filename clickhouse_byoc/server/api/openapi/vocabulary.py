@@ -53,6 +53,7 @@ PARAMETERS = {
     "minutes": "How far to look back.",
     "text": "Only lines with this text.",
     "replica": "Only lines of this replica.",
+    "level": "Only lines of this level or a more severe one.",
     "sort": "The figure to sort by, largest first.",
     "service_id": "Only those of this service.",
     "byoc_id": "The ID of the infrastructure.",
