@@ -22,6 +22,8 @@ from tests.control.server.conftest import Api
 from tests.control.server.openapi.answer_check import differences, document
 
 ORGANIZATION = "/v1/organizations/{organizationId}"
+SHARED_BODIES = re.compile("clickpipes|[sS]caling")
+"""One class serves several operations, of which ClickHouse gives each only some fields."""
 
 
 def operations() -> dict[str, dict[str, Any]]:
@@ -85,7 +87,7 @@ def test_fields_are_marked_unless_clickhouse_publishes_them() -> None:
         field
         for name, ours in operations().items()
         if name in PUBLISHED
-        for part in (result_of, body_of)
+        for part in ((result_of,) if SHARED_BODIES.search(name) else (result_of, body_of))
         for field in wrongly_marked(part(ours), part(PUBLISHED[name]), (ours["operationId"],))
     }
     assert not wrong, f"Use `Added[...]` for exactly the additions: {sorted(wrong)}"
