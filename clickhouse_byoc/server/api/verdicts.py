@@ -31,6 +31,8 @@ from clickhouse_byoc.server.api.access import (
     on_organization,
     on_service,
 )
+from clickhouse_byoc.server.api.answers import status as answers
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.metrics import (
     BOARDS,
     INFRASTRUCTURE_PATH,
@@ -74,6 +76,7 @@ router = APIRouter()
 
 
 @router.get(SERVICE_PATH + "/health")
+@describe("Get the health of a service", answers.HealthVerdict, added=True)
 def service_health(
     access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)],
 ) -> Response:
@@ -102,6 +105,7 @@ def service_health(
 
 
 @router.get(INFRASTRUCTURE_PATH + "/health")
+@describe("Get the health of an infrastructure", answers.HealthVerdict, added=True)
 def infrastructure_health(
     access: Annotated[OrganizationAccess, on_organization(Permission.VIEW)], infrastructure_id: UUID
 ) -> Response:

@@ -48,7 +48,9 @@ def replica_document(replica: ReplicaView) -> Document:
         "memoryGb": gib,
         "cpuCores": gib // UNIT_GIB if gib else None,
         "reason": replica.reason or None,
-        "copy": {to_camel(name): each for name, each in asdict(copy).items()} if copy else None,
+        "copyProgress": {to_camel(name): each for name, each in asdict(copy).items()}
+        if copy
+        else None,
     }
 
 

@@ -34,6 +34,7 @@ class Panel(Answer):
     unit: str
     limit: float | None = None
     """The value that needs attention."""
+    limit_is_minimum: bool | None = None
     series: list[Series]
 
 

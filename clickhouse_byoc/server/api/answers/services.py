@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Literal
 from uuid import UUID
 
+from clickhouse_byoc.operations.services.change_steps import ChangeKind, ChangeStep
 from clickhouse_byoc.server.api.answers.base import Added, Answer
 from clickhouse_byoc.server.services.service_state import ServiceState
 
@@ -30,12 +31,21 @@ class Endpoint(Answer):
     username: str
 
 
+class ChangeProgress(Answer):
+    kind: ChangeKind
+    steps: list[ChangeStep]
+    step: ChangeStep
+    """The current one."""
+
+
 class ServiceProgress(Answer):
     ready_replicas: int
     ready_memory_gb: list[int]
     """The size of each replica that serves."""
     wanted_replicas: int
     wanted_memory_gb: int
+    change: ChangeProgress | None = None
+    """While replicas come or go."""
     reason: str | None = None
     """During a change: what it waits for, as one word."""
     message: str | None = None

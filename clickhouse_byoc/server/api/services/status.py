@@ -11,6 +11,8 @@ from fastapi import APIRouter, Query, Response
 from clickhouse_byoc.errors import UnreachableError
 from clickhouse_byoc.operations.services.events import service_events
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
+from clickhouse_byoc.server.api.answers import status as answers
+from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.lifecycle import SERVICE
 from clickhouse_byoc.server.database.tables.base import now
@@ -26,6 +28,7 @@ Viewer = Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]
 
 
 @router.get(SERVICE + "/status")
+@describe("Get the replicas and warehouse of a service", answers.ServiceStatus, added=True)
 def service_status(access: Viewer) -> Response:
     """Each replica with the progress of its copy, the last change, and the warehouse's services."""
     service = access.service
@@ -39,6 +42,7 @@ def service_status(access: Viewer) -> Response:
 
 
 @router.get(SERVICE + "/autoscaling")
+@describe("Explain the size of a service", answers.Autoscaling, added=True)
 def autoscaling(access: Viewer) -> Response:
     """What the autoscaler measured and decided, what comes next, and the price of each size."""
     prices, place = access.plane.prices, access.service.infrastructure
@@ -47,6 +51,7 @@ def autoscaling(access: Viewer) -> Response:
 
 
 @router.get(SERVICE + "/events")
+@describe("List the events of a service", list[answers.ServiceEvent], added=True)
 def events(access: Viewer, limit: Annotated[int, Query(ge=1, le=1000)] = 100) -> Response:
     """What the controller did in the last hour, newest first."""
     service, plane = access.service, access.plane

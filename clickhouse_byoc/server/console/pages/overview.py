@@ -56,7 +56,8 @@ def lanes(replicas: Sequence[Document]) -> dict[str, list[Document]]:
 
 def clocks(status: Document) -> dict[str, Any]:
     """Seconds. A copy's end is known only while all copies move."""
-    left = [each["copy"].get("remainingSeconds") for each in status["replicas"] if "copy" in each]
+    copies = (each.get("copyProgress") for each in status["replicas"])
+    left = [each.get("remainingSeconds") for each in copies if each]
     return {
         "elapsed_s": max(age_of(status["since"]).total_seconds(), 0) if "since" in status else None,
         "remaining_s": max(left) if left and None not in left else None,
