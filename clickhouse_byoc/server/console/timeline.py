@@ -8,11 +8,18 @@ from datetime import datetime
 from typing import Any
 
 from clickhouse_byoc.scaling.steps import Action, Reason
-from clickhouse_byoc.server.console.activity_rows import changes_of
+from clickhouse_byoc.server.console.activity_rows import ActivityRow, changes_of
 from clickhouse_byoc.server.console.rendering import words
 
 Document = Mapping[str, Any]
-MAX_ENTRIES = 50
+MAX_ENTRIES, MAX_CHANGES = 50, 4
+REQUESTS = {
+    "service_update_autoscaling_memory": "Memory changed",
+    "service_update_autoscaling_replicas": "Replicas changed",
+    "service_update_autoscaling_idling": "Idling changed",
+    "service_update_autoscaling_schedule": "Schedule changed",
+}
+"""By the type of an activity. Others have the title that the page Activity gives them."""
 BOOKKEEPING = frozenset(
     {
         Action.ENSURE_OBJECTS,
@@ -87,11 +94,25 @@ def event_entries(events: Sequence[Document]) -> Iterator[Entry]:
 
 
 def activity_entry(activity: Document) -> Entry:
-    changes = (str(each).replace("->", "→") for each in changes_of(activity))
+    sides = {side: flatten(activity.get(side, {})) for side in ("before", "after")}
+    changes = tuple(changes_of(sides))
+    title = ActivityRow(activity=activity, subject="", link=None, changes=changes).title
     return Entry(
         id=activity["id"],
         at=datetime.fromisoformat(activity["createdAt"]),
         kind="person",
-        title=activity["type"].removeprefix("service_").replace("_", " ").capitalize(),
-        details=(*changes, f"by {activity['actorDetails']}"),
+        title=REQUESTS.get(activity["type"], title),
+        details=(
+            *(str(each).replace("->", "→") for each in changes[:MAX_CHANGES]),
+            f"by {activity['actorDetails']}",
+        ),
     )
+
+
+def flatten(values: Document) -> Document:
+    """So that only the parts of a section that changed are listed."""
+    found: dict[str, Any] = {}
+    for name, value in values.items():
+        parts = value if isinstance(value, dict) else {"": value}
+        found |= {f"{name} {part}".strip(): each for part, each in parts.items()}
+    return found

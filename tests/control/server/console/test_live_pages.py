@@ -62,6 +62,15 @@ def test_viewers_share_one_reading_of_events_until_the_service_changes(
     assert text.index("Clients admitted new111 new222") < text.index("New replicas requested")
 
 
+def test_the_timeline_says_who_asked_for_what(
+    shop: PlayedService, cluster_browser: FakeBrowser
+) -> None:
+    cluster_browser.open(f"{shop.path}/scaling")
+    cluster_browser.press("Save", idle="45")
+    text = cluster_browser.open(f"{shop.path}/timeline").text
+    assert "Idling changed idle timeout minutes: 15 → 45 by " in text and "enabled" not in text
+
+
 def test_the_autoscaler_explains_itself_with_prices(
     shop: PlayedService, cluster_browser: FakeBrowser
 ) -> None:
