@@ -53,7 +53,7 @@ STEP_OF_STATE: dict[str, ChangeStep] = {
     State.SYNC: ChangeStep.SYNC,
     State.ADMIT: ChangeStep.ADMIT,
     State.DRAIN: ChangeStep.DRAIN,
-    State.SYNC_OUT: ChangeStep.REMOVE,
+    State.SYNC_OUT: ChangeStep.DRAIN,  # the two states alternate
     State.REMOVE: ChangeStep.REMOVE,
 }
 

@@ -37,7 +37,7 @@ def activity(view: ServiceView, state: ServiceState) -> Document:
         return {"reason": accepted.reason, "message": accepted.message, "failed": True}
     if op and op.state != "Done" and state is not ServiceState.TERMINATING:
         message = op.message + describe_slowest(view.copies)
-        found: Document = {"reason": op.reason, "message": message.removeprefix(", ")}
+        found: Document = {"reason": op.reason, "message": message.removeprefix("; ")}
         if op.state in ("Abort", "Failed"):
             found["failed"] = True
         return found | ({"retryAt": op.retry_at.isoformat()} if op.retry_at else {})

@@ -34,7 +34,7 @@ CHANGES = {
     "the first replicas": (("Creating", "Start", "2Starting"), ("create", "start")),
     "waking": (("Waking", "Sync", "2Syncing"), ("start", "sync")),
     "another size": (("Scaling", "Sync", "4Serving 2Syncing 2Syncing"), ("resize", "sync")),
-    "its end": (("Scaling", "SyncOut", "4Draining 2Serving 2Serving"), ("resize", "remove")),
+    "its end": (("Scaling", "Remove", "4Removing 2Serving 2Serving"), ("resize", "remove")),
     "a size that is no longer wanted is discarded first": (
         ("Scaling", "Remove", "4Serving 4Serving 8Removing"),
         ("resize", "schedule"),

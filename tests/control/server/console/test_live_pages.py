@@ -28,6 +28,7 @@ def test_a_resize_shows_its_step_and_copy_and_then_its_failure(
     shop.begin_resize()
     text = cluster_browser.open(shop.path).text
     assert "Resizing to 2 × 16 GiB" in text and "Copy data : current" in text  # noqa: RUF001
+    assert "catching up. Copied 1.0 GiB" in text
     assert "1.0 GiB of 4.0 GiB" in text and "about 5 min left" in text
     assert text.index("new222") < text.index("Serving clients") < text.index("old111")
     assert "Resizing to" in cluster_browser.open(f"{shop.path}/header?tab=/logs").text
