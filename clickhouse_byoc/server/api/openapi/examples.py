@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from clickhouse_byoc.common.clouds import DEFAULT_CLOUD
+
 OFFICE = {"source": "192.0.2.0/24", "description": "office"}
 PLACE = {"regionId": "eu-central-1", "accountId": "123456789012", "externalId": "EXTERNAL_ID"}
 NETWORK = PLACE | {"vpcCidrRange": "10.0.0.0/16"}
@@ -12,11 +14,11 @@ FILES = {
     "objectStorage": {
         "type": "s3",
         "format": "JSONEachRow",
-        "url": "https://acme-events.s3.eu-central-1.amazonaws.com/2026/*.json",
+        "url": "s3://acme-events/2026/*.json",
     }
 }
 EXAMPLES: dict[str, Any] = {
-    "NewServiceBody": {"name": "shop", "provider": "aws", "region": "eu-central-1"}
+    "NewServiceBody": {"name": "shop", "provider": DEFAULT_CLOUD, "region": "eu-central-1"}
     | SIZE
     | {"ipAccessList": [OFFICE]},
     "ServiceChange": {"ipAccessList": {"add": [OFFICE]}},
@@ -37,7 +39,7 @@ EXAMPLES: dict[str, Any] = {
     "VersionChange": {"version": "26.8"},
     "SettingsBody": {"settings": {"max_execution_time": 60}},
     "Configuration": {"backupPeriodInHours": 24, "backupRetentionPeriodInHours": 168},
-    "EstimateBody": {"deployment": {"provider": "aws", "region": "eu-central-1"}},
+    "EstimateBody": {"deployment": {"provider": DEFAULT_CLOUD, "region": "eu-central-1"}},
     "ValidationBody": NETWORK,
     "CreationBody": NETWORK | {"displayName": "production"},
     "Onboarding": PLACE | {"tool": "cloudformation"},

@@ -97,7 +97,7 @@ WIZARD = Wizard(
             file="clickhouse-access.sh",
             instruction="Run this in the folder with the file, as an owner of the project. It also"
             " works in Cloud Shell.",
-            commands=("gcloud config set project {account}", "sh {file}"),
+            commands=("sh {file}",),
         ),
         Template(
             tool="terraform",
