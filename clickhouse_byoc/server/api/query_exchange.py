@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import contextlib
+import json
+import re
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -37,6 +39,7 @@ FORWARDED_HEADERS = (
     "x-clickhouse-format",
     "x-clickhouse-summary",
 )
+JSON_EXCEPTION = re.compile(r'"exception": ?("Code: (?:[^"\\\n]|\\.)*+")\s*}\s*]?$')
 ENDS_WITH_CLIENT = {"cancel_http_readonly_queries_on_client_close": "1"}
 
 log = structlog.get_logger("server")
@@ -246,5 +249,13 @@ def format_error(answer: httpx.Response, file: FileKind | None) -> ApiError | No
 def query_error(answer: httpx.Response) -> ApiError:
     text = answer.read().decode(errors="replace").strip() or answer.reason_phrase
     # Without the header, the activator answers: the service did not wake in time.
-    problem = Problem.BAD_REQUEST if EXCEPTION_CODE in answer.headers else Problem.FAILED_DEPENDENCY
-    return ApiError(problem, text)
+    if EXCEPTION_CODE not in answer.headers:
+        return ApiError(Problem.FAILED_DEPENDENCY, text)
+    return ApiError(Problem.BAD_REQUEST, exception_in(text, answer.headers[EXCEPTION_CODE]))
+
+
+def exception_in(text: str, code: str) -> str:
+    """The server may send it after the rows that it had so far, or in the format of those."""
+    if found := JSON_EXCEPTION.search(text):
+        return str(json.loads(found[1]))
+    return text[max(0, text.find(f"Code: {code}. ")) :]

@@ -64,7 +64,7 @@ def handler_of(upstream: Upstream) -> type[BaseHTTPRequestHandler]:
             elif text != "SELECT 1":
                 upstream.parameters = parameters
             if "wrong" in text:
-                return self.reply(400, "Code: 62. DB::Exception: Syntax error", code="62")
+                return self.reply(400, "1\nCode: 62. DB::Exception: Syntax error", code="62")
             if "hang" in text:
                 upstream.killed.wait(PATIENCE_S)
             if "broken" in text:
@@ -261,7 +261,7 @@ def test_an_error_has_the_servers_text(api: Api, service: httpx.Client) -> None:
     admit(api, "sql_console_admin")
     answer = service.post("/run", json={"sql": "wrong"})
     assert answer.status_code == 400
-    assert "Code: 62. DB::Exception: Syntax error" in answer.json()["error"]
+    assert answer.json()["error"] == "BAD_REQUEST: Code: 62. DB::Exception: Syntax error"
 
 
 def test_a_body_that_is_not_a_statement_is_refused(api: Api, service: httpx.Client) -> None:

@@ -67,25 +67,35 @@ def test_ambiguous_and_late_values_stay_text(workspace: Workspace, running: Serv
 def test_values_that_clickhouse_would_change_are_refused(
     workspace: Workspace, running: Server
 ) -> None:
-    running.query("CREATE TABLE data (n UInt8, d Date, p Decimal(4, 1), u UUID) ENGINE = Log")
+    running.query(
+        "CREATE TABLE data (n UInt8, d Date, p Decimal(4, 1), u IPv4, b Bool) ENGINE = Log"
+    )
     workspace.button("Refresh the tables").click()
     workspace.page.locator("#tables").get_by_text("data", exact=True).wait_for()
-    good = "255,2024-02-29,1.50,00000000-0000-0000-0000-000000000001\n"
+    good = "255,2024-02-29,1.50,10.0.0.1,TRUE\n"
 
     def add(rows: str) -> str:
-        workspace.choose(f"N,d,p,u\n{rows}".encode())
+        workspace.choose(f"N,d,p,u,b\n{rows}".encode())
         workspace.page.get_by_label("Load into").select_option("existing")
-        workspace.page.get_by_label("Column for u").get_by_text("UUID").wait_for(state="attached")
+        workspace.page.get_by_label("Column for u").get_by_text("IPv4").wait_for(state="attached")
         return workspace.load()
 
     for old, new in (("255", "256"), ("02-29", "02-30"), ("1.50", "1.55"), ("255", "")):
         message = add(good + good.replace(old, new))
         assert message.startswith("Line 3"), message
         assert message.endswith("Nothing was loaded.")
-    message = add(good * 70_000 + good.replace("-0000-", "?"))
-    assert "The load failed. `default`.data had 0 rows before, and has 0 now." in message
+    message = add(good + good.replace("10.0.", "?"))
+    assert "The load failed. default.data had 0 rows before, and has 0 now." in message
     assert add(good).startswith("Loaded 1 row.")
-    assert contents(running).endswith("\n255\t2024-02-29\t1.5\t" + good[-37:-1])
+    assert contents(running).endswith("\n255\t2024-02-29\t1.5\t10.0.0.1\ttrue")
+
+
+def test_a_late_failure_leaves_no_rows(workspace: Workspace, running: Server) -> None:
+    """The file has more rows than the server puts into one block by default."""
+    workspace.choose(b"address\n" + b"::\n" * 1_200_000 + b"wrong\n")
+    workspace.page.get_by_label("Type of address").fill("IPv6")
+    assert "had 0 rows before, and has 0 now" in workspace.load()
+    assert running.query("SELECT count() FROM data") == "0"
 
 
 def test_parquet_loads_under_other_names_and_types(workspace: Workspace, running: Server) -> None:

@@ -20,7 +20,7 @@ VALUES = {
     "'ä💡' || unhex('FF0A')": "ä💡\\xFF\\n",
 }
 ENDLESS = "SELECT sum(sleepEachRow(0.01)) FROM system.numbers SETTINGS max_block_size = 5"
-LATE_FAILURE = "SELECT repeat('x', 200) AS x, throwIf(number = {}) AS t FROM numbers(1000000)"
+LATE_FAILURE = "SELECT repeat('x', 20) AS x, throwIf(number = {}) AS t FROM numbers(1000000)"
 
 
 def running_queries(server: Server) -> int:
@@ -98,7 +98,8 @@ def test_cancel_ends_the_query_on_the_server(workspace: Workspace, running: Serv
 
 
 def test_downloads_have_all_rows_and_no_formulas(workspace: Workspace) -> None:
-    workspace.run("SELECT '=1+1' AS `@a`, -5 AS n, NULL AS z, ('-x', 1) AS t FROM numbers(100001)")
+    columns = "'=1+1' AS `@a`, -5 AS n, nullIf(1, 1) AS z, ('-x', 1) AS t"
+    workspace.run(f"SELECT {columns} FROM numbers(100001)")
     lines = workspace.download("CSV").path().read_text(encoding="utf-8-sig").splitlines()
     assert lines[:2] == ['"\'@a","n","z","t"', '"\'=1+1",-5,,"(\'-x\',1)"']
     assert len(lines) == 100_002
@@ -110,7 +111,7 @@ def test_downloads_have_all_rows_and_no_formulas(workspace: Workspace) -> None:
 def test_a_download_that_fails_does_not_become_a_file(
     workspace: Workspace, running: Server
 ) -> None:
-    workspace.run(LATE_FAILURE.format(900_000))
+    workspace.run(LATE_FAILURE.format(500_000))
     for kind in ("CSV", "JSON"):
         assert workspace.download(kind).failure()
     running.query("CREATE TABLE gone ENGINE = Memory AS SELECT 1")

@@ -34,10 +34,15 @@ export async function readCsv(file, { chosen, options, describe, signal }) {
   const inferred = await describe("CSV", literal(sampleText(sample, columns, options)));
   columns.forEach((column, index) => {
     const type = plainType(inferred[index].type);
-    column.type = isNumber(type) || isTime(type) || type === "Bool" ? type.replace("DateTime64(9)", "DateTime") : "String";
+    // A column of mostly numbers is checked as one, so that the remark names the value that makes it text.
+    const hasNumbers = sample.filter((fields) => /^-?[\d.]+$/.test(fields[index])).length > sample.length / 2;
+    column.type = isNumber(type) || isTime(type) || type === "Bool" ? type.replace("DateTime64(9)", "DateTime") : hasNumbers ? "Int64" : "String";
   });
   const { rows, blanks } = await fitTypes(columns, options, eachRow);
   remarkOnText(columns, sample, options);
+  if (options.header && first.fields.filter((each) => !each.trim()).length > columns.length / 2) {
+    columns[0].remark = `Line ${first.line} has few names. If it is a title, skip the lines above the table.`;
+  }
   const remarks = [count(rows, "row"), blanks && `${count(blanks, "empty line")} skipped`];
   return { columns, rows, remarks, insert: (targets) => insert(targets, columns, options, eachRow) };
 }
@@ -124,6 +129,7 @@ async function insert(targets, columns, options, eachRow) {
   const writers = targets.map(({ index, type, defaultKind }) => {
     const convert = converter(type, options);
     const isText = plainType(type) === "String";
+    const isBool = plainType(type) === "Bool"; // the only type that cannot be quoted
     return ({ line, fields }) => {
       const text = fields[index];
       if (isText ? isNullable(type) && (!text || text === "\\N") : isMissing(text)) {
@@ -132,7 +138,7 @@ async function insert(targets, columns, options, eachRow) {
       }
       const plain = convert(text);
       if (plain === null) throw new FileProblem(`Line ${line}, column ${columns[index].name}: ${shown(text)} does not fit ${type}. Correct the value, or choose another type or format.`);
-      return quoted(plain);
+      return isBool ? plain : quoted(plain);
     };
   });
   const parts = [];

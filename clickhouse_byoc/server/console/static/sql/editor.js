@@ -24,7 +24,7 @@ const THEME = cm.EditorView.theme({
   "&.cm-focused": { outline: "none" },
   ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "1.6" },
   ".cm-content": { padding: "10px 0", caretColor: "var(--text)" },
-  ".cm-gutters": { background: "var(--card)", color: "var(--quiet)", border: "none", paddingLeft: "8px" },
+  ".cm-gutters": { background: "none", color: "var(--quiet)", border: "none", paddingLeft: "8px" },
   ".cm-placeholder, .cm-completionDetail": { color: "var(--quiet)", fontStyle: "normal" },
   ".cm-tooltip": { background: "var(--card)", border: "1px solid var(--line-strong)", borderRadius: "6px", overflow: "hidden", maxWidth: "40rem" },
   ".cm-tooltip.cm-tooltip-autocomplete > ul": { fontFamily: "var(--mono)", "& > li": { padding: "3px 10px" } },

@@ -60,13 +60,7 @@ async function checked(response) {
   token = undefined;
   if (response.status === 401) throw signedOut();
   const answer = await response.json().catch(() => ({ error: `The server responded with status ${response.status}.` }));
-  throw new Refusal(exceptionIn(answer.error.replace(/^[A-Z_]+: /, "")), response.status);
-}
-
-// ClickHouse may write the exception in the format of the result.
-function exceptionIn(text) {
-  const found = /"exception": ?("(?:[^"\\]|\\.)*")\s*}\s*$/.exec(text);
-  return found ? JSON.parse(found[1]) : text;
+  throw new Refusal(answer.error.replace(/^[A-Z_]+: /, ""), response.status);
 }
 
 // crypto.randomUUID() exists only with HTTPS.
