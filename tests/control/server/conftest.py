@@ -2,7 +2,7 @@
 
 import shutil
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from uuid import UUID, uuid4
@@ -139,13 +139,11 @@ def api(tmp_path: Path, empty_database: Path) -> Iterator[Api]:
 def cluster_api(tmp_path: Path, empty_database: Path, kube_client: Client) -> Iterator[Api]:
     """Every infrastructure has the genuine API server of the tests as its cluster, without a
     controller."""
-    with opened_on_cluster(tmp_path, empty_database, kube_client) as made:
-        yield made
+    yield from opened(tmp_path, empty_database, lambda _: Cluster(kube_client))
+    delete_objects(kube_client)
 
 
-@contextmanager
-def opened_on_cluster(folder: Path, empty_database: Path, kube_client: Client) -> Iterator[Api]:
-    yield from opened(folder, empty_database, lambda _: Cluster(kube_client))
+def delete_objects(kube_client: Client) -> None:
     for kind in (PIPE, BACKUP, SERVICE, WAREHOUSE):  # other tests use this API server too
         kube_client.deletecollection(kind.resource(), namespace="clickhouse")
     for secret in kube_client.list(SECRET.resource(), namespace="clickhouse"):

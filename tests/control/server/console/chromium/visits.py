@@ -19,7 +19,9 @@ def signed_in(chromium: Browser, api: Api) -> Iterator[Page]:
     errors: list[Exception] = []
     with listening(api) as url:
         home = f"{url}{api.organization.removeprefix('/v1')}/"
-        with chromium.new_context(base_url=home, viewport=DESKTOP) as context:
+        with chromium.new_context(
+            base_url=home, viewport=DESKTOP, reduced_motion="reduce"
+        ) as context:
             page = context.new_page()
             page.set_default_timeout(PATIENCE_MS)
             page.on("pageerror", lambda error: errors.append(error))
