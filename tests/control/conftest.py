@@ -31,7 +31,7 @@ def prepared_client(kube_api: KubeApi) -> Client:
     client = Client(KubeConfig.from_file(kube_api.kubeconfig))
     for document in crd_documents():
         client.apply(Definition.from_dict(document), field_manager="tests", force=True)
-    for name in ("clickhouse", "byoc-system"):
+    for name in ("clickhouse", "byoc-system", "byoc-ingress"):
         client.apply(Namespace(metadata=ObjectMeta(name=name)), field_manager="tests")
     # As the platform makes it: other tests of this process may have done so on the same server.
     priority = PriorityClass(metadata=ObjectMeta(name="byoc-data"), value=1_000_000)
