@@ -5,30 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import ConsoleMessage, Page, expect, sync_playwright
 
 from clickhouse_byoc.local.control_plane import EMAIL
 from clickhouse_byoc.local.instance import find_instance
 from tests.browser import OPTIONS, browser
+from tests.control.server.console.chromium.inspection import findings
 from tests.stack.checkout import Checkout
 
 PATIENCE_MS = 120_000
-PAGES = ("infrastructure", "infrastructure/new", "access", "usage", "activity", "keys", "members")
-TABS = (
-    "Health",
-    "Queries",
-    "Logs",
-    "SQL",
-    "Scaling",
-    "Schedule",
-    "Storage",
-    "Backups",
-    "Network",
-    "Settings",
-    "Overview",
-)
-PHONE = {"width": 390, "height": 844}
+LIVE_PAGES = ("Health", "Queries", "Logs", "Scaling", "Overview")
+"""They show what only a running service has. The suite `console` checks all pages."""
 
 
 @pytest.fixture(scope="module")
@@ -45,7 +32,7 @@ def page(stack: Checkout, tmp_path_factory: pytest.TempPathFactory) -> Iterator[
     instance = find_instance(stack.folder)
     with sync_playwright() as playwright:
         chromium = playwright.chromium.launch(executable_path=program, args=list(OPTIONS))
-        page = chromium.new_page(base_url=instance.control_plane_url)
+        page = chromium.new_page(base_url=instance.control_plane_url, reduced_motion="reduce")
         page.set_default_timeout(PATIENCE_MS)
         page.on("console", note)
         page.on("pageerror", lambda error: errors.append(str(error)))
@@ -65,23 +52,12 @@ def open_services(page: Page) -> None:
     page.get_by_role("navigation", name="Main").get_by_role("link", name="Services").click()
 
 
-def check(page: Page) -> None:
-    """The page can be used with a screen reader, and fits on a phone."""
-    found = Axe().run(page).response["violations"]
-    assert [(each["id"], each["nodes"][0]["html"]) for each in found] == []
-    usual = page.viewport_size
-    page.set_viewport_size(PHONE)
-    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"], page.url
-    page.set_viewport_size(usual)
-
-
 def test_a_service_created_with_a_click_answers_sql(stack: Checkout, page: Page) -> None:
     open_services(page)
     page.get_by_role("link", name="Create service").click()
-    check(page)
     page.get_by_label("Name").fill("Made by click")
-    page.get_by_label("Data", exact=True).select_option(label="the data of primary")
-    page.get_by_label("Replicas").fill("1")
+    page.get_by_label("Data", exact=True).select_option(label="The data of primary")
+    page.get_by_label("Replicas", exact=True).fill("1")
     page.get_by_role("button", name="Create service").click()
     page.get_by_role("link", name="Watch its progress").click()
     expect(page.locator("#state")).to_have_text("running", timeout=PATIENCE_MS)
@@ -91,26 +67,20 @@ def test_a_service_created_with_a_click_answers_sql(stack: Checkout, page: Page)
     page.get_by_role("textbox", name="SQL").fill("SELECT 6 * 7 AS answer")
     page.get_by_role("button", name="Run").click()
     expect(page.get_by_role("region", name="Rows")).to_contain_text("42")
+    assert findings(page, "stack-sql") == []
     page.get_by_role("textbox", name="SQL").fill("CREATE TABLE refused (n Int8) ORDER BY n")
     page.get_by_role("button", name="Run").click()
     expect(page.get_by_role("alert")).to_contain_text("ACCESS_DENIED")
 
 
-def test_every_page_opens_and_is_accessible(page: Page) -> None:
+def test_the_pages_of_a_running_service_have_no_finding(page: Page) -> None:
     open_services(page)
-    check(page)
     page.get_by_role("link", name="primary", exact=True).click()
-    for tab in TABS:
-        page.get_by_role("link", name=tab, exact=True).click()
-        expect(page.get_by_role("link", name=tab, exact=True)).to_have_attribute(
-            "aria-current", "page"
-        )
-        check(page)
-    home = page.url.split("/services/")[0]
-    for path in PAGES:
-        response = page.goto(f"{home}/{path}")
-        assert response is not None and response.ok, path
-        check(page)
+    for name in LIVE_PAGES:
+        link = page.get_by_role("navigation", name="Service").get_by_role("link", name=name)
+        link.click()
+        expect(link).to_have_attribute("aria-current", "page")
+        assert findings(page, f"stack-{name.lower()}") == []
 
 
 def test_a_service_is_deleted_after_its_name_was_typed(stack: Checkout, page: Page) -> None:

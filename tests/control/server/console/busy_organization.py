@@ -1,10 +1,13 @@
-"""An organization with something on every page, on an API server without a controller."""
+"""An organization with something on every page, on an API server without a controller.
+
+Metrics, logs, queries and the cloud account are fakes.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -17,10 +20,22 @@ from sqlalchemy import insert
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.operations.cluster import BACKUP, PIPE, SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.pod_logs import LogLine
+from clickhouse_byoc.operations.services.logs import ServiceLogs
+from clickhouse_byoc.operations.services.query_shapes import QueryShape
+from clickhouse_byoc.server.api.services import queries
 from clickhouse_byoc.server.database.tables.usage import DailyCost
 from tests.control.cli.play import Play
 from tests.control.server.conftest import PASSWORD, Api, delete_objects
 from tests.control.server.console.fake_prometheus import FakePrometheus
+from tests.control.server.console.played_service import (
+    COPY,
+    OLD,
+    WATCHDOG,
+    alert,
+    operation,
+    replica,
+)
 from tests.control.server.identity.holders import SERVICE as ON_SERVICES
 from tests.control.server.identity.holders import new_key, new_role, policy, result, role_id
 from tests.control.server.pipes.test_api import BUCKET
@@ -38,6 +53,34 @@ LONG_NAME = "customer_facing_analytics_for_europe_without_space"
 FIXED_SIZE = {"minReplicaMemoryGb": 8, "maxReplicaMemoryGb": 8, "numReplicas": 2, "tags": []}
 VERSION = {"image": "clickhouse/clickhouse-server:26.8.2.1", "version": "26.8.2.1"}
 COSTED_DAYS = 31
+SHAPE = QueryShape(
+    hash="1",
+    text="SELECT country, count() FROM visits WHERE day >= ? GROUP BY country ORDER BY ? DESC",
+    kind="Select",
+    runs=18_240,
+    failures=0,
+    total_seconds=2210.5,
+    median_seconds=0.08,
+    p95_seconds=1.9,
+    earlier_p95_seconds=0.3,
+    read_rows=91_000_000_000,
+    read_bytes=340 << 30,
+    peak_memory_bytes=210 << 20,
+    last_error="",
+)
+FAILING_SHAPE = replace(
+    SHAPE, hash="2", text="INSERT INTO visits VALUES", failures=3, last_error="Too many parts"
+)
+LOG_LINES = tuple(
+    LogLine(time=f"2026-05-04T12:00:0{n}.000000000Z", replica="bcdfg0", text=f"<{level}> {text}")
+    for n, (level, text) in enumerate(
+        (
+            ("Information", "Application: Ready for connections."),
+            ("Warning", f"default.{LONG_NAME}: Delaying inserting block by 10 ms"),
+            ("Error", "executeQuery: Code: 252. DB::Exception: Too many parts (3001)."),
+        )
+    )
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -52,6 +95,8 @@ def busy_organization(
     folder: Path, empty_database: Path, client: Client
 ) -> Iterator[BusyOrganization]:
     with pytest.MonkeyPatch.context() as patch, requesters_role(client):
+        patch.setattr(queries, "service_queries", lambda *_, **__: [SHAPE, FAILING_SHAPE])
+        patch.setattr(ServiceLogs, "search", lambda *_: list(LOG_LINES))
         opening = contextmanager(fake_account)
         with (
             opening(folder, empty_database, lambda _: Cluster(client), patch) as account,
@@ -63,7 +108,6 @@ def busy_organization(
 
 def fill(account: FakeAccount, client: Client) -> BusyOrganization:
     api = account.api
-    api.plane.metrics.connect = lambda _: FakePrometheus()
     infrastructure_id = api.add_infrastructure()
     play = Play(client=client)
     shop = add_service(api, play, "Running")
@@ -74,10 +118,16 @@ def fill(account: FakeAccount, client: Client) -> BusyOrganization:
         add_service(api, play, "Stopped", name=LONG_NAME, **FIXED_SIZE),
     ]
     add_costs(api, infrastructure_id, services)
+    ingest = add_service(api, play, "Running", name="Ingest", **readers | {"isReadonly": False})
+    begin_resize(play, ingest["objectName"])
+    warehouse = play.read(shop["objectName"])["spec"]["warehouse"]
+    firing = alert("MemoryHigh", warehouse=warehouse, service=shop["objectName"])
+    api.plane.metrics.connect = lambda _: FakePrometheus(WATCHDOG, firing)
     ids = {
         "organization_id": str(api.founded.organization_id),
         "infrastructure_id": str(infrastructure_id),
         "service_id": shop["id"],
+        "resizing_id": ingest["id"],
         "backup_id": add_data(api, play, shop),
     }
     new_key(api, "Developer", name="Terraform")
@@ -110,7 +160,9 @@ def add_service(api: Api, play: Play, phase: str, **fields: Any) -> Document:
     [name] = [each["metadata"]["name"] for each in found if each["metadata"]["uid"] == made["id"]]
     if phase == "Stopped":
         play.change(name, {"desired": "Stopped"})
-    play.reach(name, **service_status(phase))
+    sizes = [made["minReplicaMemoryGb"]] * made["numReplicas"] if phase == "Running" else []
+    replicas = [replica(f"bcdfg{number}", int(gib)) for number, gib in enumerate(sizes)]
+    play.reach(name, replicas=replicas, **service_status(phase))
     path = f"{api.organization}/services/{made['id']}"
     wait_for(
         lambda: result(api.client.get(path))["state"] == phase.lower(), within_s=30, what=phase
@@ -121,6 +173,12 @@ def add_service(api: Api, play: Play, phase: str, **fields: Any) -> Document:
 def service_status(phase: str) -> Document:
     asleep = {} if phase == "Running" else {"readyReplicas": 0, "wantedReplicas": 0}
     return {"phase": phase, "version": VERSION["version"], "endpoints": ENDPOINTS, **asleep}
+
+
+def begin_resize(play: Play, name: str) -> None:
+    play.change(name, {"memory": {"minGib": 16, "maxGib": 16, "gib": 16}})
+    new = [replica("new111", 16, "Syncing", copy=COPY), replica("new222", 16, "Pending")]
+    play.reach(name, phase="Scaling", replicas=[*OLD, *new], op=operation("Sync", "Syncing"))
 
 
 def add_data(api: Api, play: Play, service: Document) -> str:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
 from typing import get_args
 
 import pytest
 from lightkube import Client
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Browser, Page, Route, expect
 
 from clickhouse_byoc.server.api.openapi.document import operation_id
 from clickhouse_byoc.server.console.pages import ROUTERS
@@ -38,6 +39,7 @@ VARIANTS = {
     "/join": ["/join?token={token}"],
     HOME + "/api/{operation_id}": [HOME + "/api/{operation}"],
     HOME + "/services": [HOME + "/services?notice=saved", HOME + "/services?search=nothing"],
+    SERVICE: [SERVICE, HOME + "/services/{resizing_id}"],
     SERVICE + "/pipes/new": [f"{SERVICE}/pipes/new?source={each}" for each in SOURCES],
     SERVICE + "/settings/upgrade": [SERVICE + "/settings/upgrade?version=26.9"],
     WIZARD + "/{draft_id}/{step}": [
@@ -78,9 +80,21 @@ def test_a_page_has_no_finding(visitor: Page, busy: BusyOrganization, address: s
     assert answer.status == REFUSED[address] if address in REFUSED else answer.status < 400
     if not answer.body().startswith(b"<!doctype html>") or address in REFUSED:
         return  # a redirect, a download, or a part that its page loads
-    with browser_errors(visitor, answer.url) as errors:
+    with browser_errors(visitor, answer.url) as errors, ExitStack() as stack:
+        if address.endswith("/sql"):  # a route turns the browser's cache off
+            visitor.route("**/run?*", fake_clickhouse)
+            stack.callback(visitor.unroute_all)
         visitor.goto(path)
         assert findings(visitor, name_of(address)) + errors == []
+
+
+def fake_clickhouse(route: Route) -> None:
+    """It has one table. tests/stack/test_console.py checks the page with a result."""
+    rows = {
+        "system.databases": '["default"]',
+        "system.tables": '["default", "visits", "MergeTree", 1000000]',
+    }
+    route.fulfill(body=next((rows[each] for each in rows if each in route.request.post_data), ""))
 
 
 @pytest.mark.parametrize("path", ["/nothing", "services/00000000-0000-0000-0000-000000000000"])
