@@ -8,7 +8,12 @@ from dataclasses import dataclass
 from typing import Any
 
 Activity = Mapping[str, Any]
-ACRONYMS = {"api": "API", "ip": "IP", "sql": "SQL", "mysql": "MySQL", "clickhouse": "ClickHouse"}
+VERBS = {
+    "create": "created", "update": "changed", "delete": "deleted", "start": "started",
+    "stop": "stopped", "awaken": "woken", "restart": "restarted", "reset": "reset",
+    "join": "joined", "remove": "removed", "approve": "approved", "deny": "denied", "end": "ended",
+}  # fmt: skip
+NOUNS = {"ip": "IP", "mysql": "MySQL", "clickhouse": "ClickHouse", "clickpipe": "pipe"}
 SUBJECT_PAGES = {
     "serviceId": "/services/{}",
     "infrastructureId": "/infrastructure/{}",
@@ -37,10 +42,11 @@ class ActivityRow:
 
     @property
     def title(self) -> str:
-        """service_update_name becomes Service update name."""
-        text = str(self.activity["type"]).removeprefix("byoc_").replace("openapi_", "api_")
-        words = (ACRONYMS.get(each, each) for each in text.split("_"))
-        title = " ".join(words)
+        """service_update_name becomes "Service name changed"."""
+        parts = str(self.activity["type"]).removeprefix("byoc_").split("_")
+        verb = next((each for each in parts if each in VERBS), "")
+        nouns = [NOUNS.get(each, each) for each in parts if each != verb]
+        title = " ".join([*nouns, VERBS[verb]] if verb else nouns)
         return title[:1].upper() + title[1:]
 
     @property

@@ -59,11 +59,11 @@ def test_rows_name_their_service_and_link_only_to_an_existing_one(
     [path] = [e for e in browser.press("Create service", name="shop").links if "/services/" in e]
     result(api.client.patch(f"/v1{path}", json={"tags": {"add": [{"key": "a", "value": "b"}]}}))
     page = browser.open("/activity")
-    assert "Service update tags shop" in page.text
+    assert "Service tags changed shop" in page.text
     assert path in page.links
     result(api.client.delete(f"/v1{path}"))
     page = browser.open("/activity")
-    assert "Service delete shop" in page.text
+    assert "Service deleted shop" in page.text
     assert path not in page.links
     browser.open("/activity.csv?search=tags+shop")
     [row] = csv.DictReader(io.StringIO(browser.response.text))
