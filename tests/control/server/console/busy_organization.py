@@ -24,6 +24,7 @@ from clickhouse_byoc.operations.pod_logs import LogLine
 from clickhouse_byoc.operations.services.logs import ServiceLogs
 from clickhouse_byoc.operations.services.query_shapes import QueryShape
 from clickhouse_byoc.server.api.services import queries
+from clickhouse_byoc.server.database.tables.infrastructure import RunState
 from clickhouse_byoc.server.database.tables.usage import DailyCost
 from tests.control.cli.play import Play
 from tests.control.server.conftest import PASSWORD, Api, delete_objects
@@ -108,7 +109,8 @@ def busy_organization(
 
 def fill(account: FakeAccount, client: Client) -> BusyOrganization:
     api = account.api
-    infrastructure_id = api.add_infrastructure()
+    infrastructure_id = UUID(start_build(account, "production", "eu-central-1"))
+    account.end_run(RunState.SUCCEEDED)
     play = Play(client=client)
     shop = add_service(api, play, "Running")
     readers = {"dataWarehouseId": shop["dataWarehouseId"], "isReadonly": True, **FIXED_SIZE}
@@ -139,12 +141,17 @@ def fill(account: FakeAccount, client: Client) -> BusyOrganization:
     asked = ACCESS_REQUEST | {"infrastructureId": ids["infrastructure_id"]}
     path = f"{api.organization}/accessRequests"
     wait_for(lambda: api.client.post(path, json=asked).is_success, within_s=30, what="a request")
-    ids |= {"building_id": add_draft(api, "staging", "eu-west-1")}
-    result(api.client.post(f"{drafts(api)}/{ids['building_id']}/build"))
-    account.start_run()
+    ids |= {"building_id": start_build(account, "staging", "eu-west-1")}
     ids |= {"draft_id": add_draft(api, "america", "us-east-2")}
     ids |= {"token": invite(api, "alan@acme.example")}
     return BusyOrganization(api=api, ids=ids)
+
+
+def start_build(account: FakeAccount, name: str, region: str) -> str:
+    draft_id = add_draft(account.api, name, region)
+    result(account.api.client.post(f"{drafts(account.api)}/{draft_id}/build"))
+    account.start_run()
+    return draft_id
 
 
 def add_draft(api: Api, name: str, region: str) -> str:

@@ -24,6 +24,12 @@ VIEWS = {
 }
 PAINTED = """() => document.fonts.ready.then(
   () => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done))))"""
+PARTS_LOADED = """async () => {
+  for (let calm = 0; calm < 3; calm += 1) {
+    await new Promise(done => setTimeout(done, 50));
+    if (document.querySelector(".htmx-request:not([hx-trigger^=every][hx-trigger$=s])")) calm = -1;
+  }
+}"""
 VIOLATIONS = """async runOnly =>
   (await axe.run({resultTypes: ["violations"], ...runOnly && {runOnly}})).violations"""
 COLOR_RULES = ["color-contrast", "link-in-text-block"]
@@ -66,17 +72,23 @@ def browser_errors(page: Page, own_url: str) -> Iterator[list[str]]:
 
 def findings(page: Page, name: str) -> list[str]:
     """Also of each dialog that a button of the page opens."""
-    page.wait_for_load_state("networkidle")
+    wait_for_parts(page)
     found = [f"{each} is not in vendor/icons.txt" for each in page.evaluate(UNKNOWN_ICONS)]
     for view in VIEWS:
         found += findings_in_view(page, name, view)
     for number, dialog in enumerate(distinct_dialogs(page)):
         page.locator(f"[data-opens='{dialog}']:visible").first.click()
-        page.wait_for_load_state("networkidle")
+        wait_for_parts(page)
         for view in ("phone-dark", "desktop-light"):
             found += findings_in_view(page, f"{name}-dialog{number}", view)
         page.keyboard.press("Escape")
     return found
+
+
+def wait_for_parts(page: Page) -> None:
+    """The network itself is never idle on a slow machine, because parts refresh themselves."""
+    page.wait_for_load_state()
+    page.evaluate(PARTS_LOADED)
 
 
 def distinct_dialogs(page: Page) -> list[str]:
