@@ -59,7 +59,7 @@ async def restore(shown: Shown, backup_id: UUID, form: Sent) -> Response:
         body = await request_body(shown, backup_id, form) | {"ipAccessList": chosen_allowlist(form)}
         answer = await page.api.post(f"{page.home}/services", body)
     except RefusedError as refused:
-        text = f"name: {refused.text}" if "is already called" in refused.text else refused.text
+        text = refused.about({409: "name"})
         return await show_form(shown, backup_id, form, error=text, status=refused.status)
     created = {"service": answer["service"], "password": answer.get("password"), "body": body}
     return page.render("service_created.html", **created)
