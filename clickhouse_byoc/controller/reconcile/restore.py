@@ -259,7 +259,8 @@ def compare_with_backup(
     if seen.differing:
         text = f"{len(seen.differing)} of {count} tables differ from the backup"
         return ended.because(RestoreReason.DIFFERENT, text)
-    text = f"{count} tables match the rows and checksums in the backup"
+    matching = "1 table matches" if count == 1 else f"{count} tables match"
+    text = f"{matching} the rows and checksums in the backup"
     if not source.tables:
         text = "the backup has no rows to compare"
     if seen.written:

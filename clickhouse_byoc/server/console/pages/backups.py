@@ -12,12 +12,15 @@ from starlette.responses import Response
 from clickhouse_byoc.contract.limits import PERIOD_HOURS, RETENTION_HOURS
 from clickhouse_byoc.server.console.forms import Sent, number
 from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
-from clickhouse_byoc.server.console.pages.submitting import submit
+from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 
 router = APIRouter(prefix=SERVICE_PATH + "/backups")
 PERIODS = [(hours, f"Every {hours} hours") for hours in PERIOD_HOURS]
 STARTS = [("", "Any time"), *((f"{hour:02}:00", f"{hour:02}:00") for hour in range(24))]
 RETENTIONS = [(each, f"{each // 24} day{'s' if each > 24 else ''}") for each in RETENTION_HOURS]
+lead_back(
+    router, "/new", "/plan", "/drill", "/cancel-drill", "/activate", "/{_}/delete", to="/backups"
+)
 
 
 @router.get("")

@@ -12,10 +12,11 @@ from clickhouse_byoc.contract.mysql import mysql_user
 from clickhouse_byoc.server.console.connecting import CA_FILE, snippets
 from clickhouse_byoc.server.console.forms import Sent, one_line
 from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
-from clickhouse_byoc.server.console.pages.submitting import submit
+from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix=SERVICE_PATH + "/connect")
+lead_back(router, "/allow", to="/connect")
 
 
 @router.get("")

@@ -11,9 +11,10 @@ from starlette.responses import Response
 from clickhouse_byoc.server.console.allowlist import allowlist_change, allowlist_fields
 from clickhouse_byoc.server.console.forms import Sent
 from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
-from clickhouse_byoc.server.console.pages.submitting import submit
+from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 
 router = APIRouter(prefix=SERVICE_PATH + "/network")
+lead_back(router, "/mysql", to="/network")
 
 
 @router.get("")

@@ -37,6 +37,7 @@ async def show_form(shown: ServicePage, backup_id: UUID, values: Form, **more: A
     page = shown.page
     source = await page.get(shown.path)
     profiles = await page.find("/serviceProfiles", byoc_id=source["byocId"]) or ()
+    caller = (await page.get(f"{shown.path}/connection")).get("caller", {})
     own = (source["minReplicaMemoryGb"], source["maxReplicaMemoryGb"])
     sizes = sorted({*own, *(each["memoryGi"] for each in profiles)})
     return await shown.render(
@@ -44,7 +45,7 @@ async def show_form(shown: ServicePage, backup_id: UUID, values: Form, **more: A
         backup=await page.get(f"{shown.path}/backups/{backup_id}"),
         sizes=[(each, f"{each} GiB") for each in sizes],
         values=values,
-        own_address=await page.api.own_address(),
+        own_address=caller.get("address") if caller.get("isComparable") else None,
         **more,
     )
 

@@ -11,10 +11,12 @@ from starlette.responses import Response
 
 from clickhouse_byoc.server.console.forms import Form, Sent, difference, number, tags
 from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, WEEKDAYS, ServicePage, Shown
-from clickhouse_byoc.server.console.pages.submitting import submit
+from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix=SERVICE_PATH)
+FORMS = ("/password", "/delete", "/settings/restart", "/settings/sleep", "/settings/data-key")
+lead_back(router, *FORMS, to="/settings")
 
 
 @router.get("/settings")

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.pages.service import ServicePage
+from clickhouse_byoc.server.console.pages.service import ServicePage, Shown
 from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.resending import remember_form
 
@@ -35,3 +36,13 @@ async def submit(
     if page.fingerprint:
         remember_form(page.request, response, page.fingerprint)
     return response
+
+
+def lead_back(router: APIRouter, *form_paths: str, to: str) -> None:
+    """The answer of a form stays at the form's address, which people reload or open again."""
+
+    async def redirect(shown: Shown) -> Response:
+        return shown.page.redirect(shown.path + to)
+
+    for path in form_paths:
+        router.add_api_route(path, redirect)

@@ -75,6 +75,8 @@ def test_a_form_that_is_sent_twice_acts_once(lake: Lake) -> None:
             first = browser.submit(*form).text
             assert browser.response.is_success and "already sent" not in first, first
             assert "already sent" in browser.submit(*form).text
+            browser.open(form[0].attributes["action"])
+            assert browser.response.is_success
     assert lake.activities() == [activity for _, activity in ONCE.values()]
 
 
