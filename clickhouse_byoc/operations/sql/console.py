@@ -62,7 +62,8 @@ class Console:
         return client
 
     def is_known(self, client: httpx.Client) -> bool:
-        answer = post(client, self.target, "SELECT 1")
+        unlogged = replace(self.target, base=f"{self.target.base}?log_queries=0")
+        answer = post(client, unlogged, "SELECT 1")
         if answer.headers.get(EXCEPTION_CODE) == AUTHENTICATION_FAILED:
             return False
         check(answer)

@@ -23,6 +23,7 @@ const THEME = cm.EditorView.theme({
   "&": { height: "100%", fontSize: "13.5px" },
   "&.cm-focused": { outline: "none" },
   ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "1.6" },
+  ".cm-line": { paddingRight: "10px" },
   ".cm-content": { padding: "10px 0", caretColor: "var(--text)" },
   ".cm-gutters": { background: "none", color: "var(--quiet)", border: "none", paddingLeft: "8px" },
   ".cm-placeholder, .cm-completionDetail": { color: "var(--quiet)", fontStyle: "normal" },
