@@ -15,12 +15,9 @@
   });
 
   // A refresh leaves open what the person opened, and leaves times in their own zone.
-  document.addEventListener("htmx:before:morph:attr", (event) => {
-    if (event.detail.attrName === "open") event.preventDefault();
-  });
-  document.addEventListener("htmx:before:morph:node", (event) => {
-    const { oldNode, newNode } = event.detail;
-    if (oldNode instanceof HTMLTimeElement && oldNode.dateTime === newNode.dateTime) event.preventDefault();
+  htmx.config.morphIgnore.push("open");
+  htmx.registerExtension("local-times", {
+    htmx_before_morph_node: (_, { oldNode, newNode }) => !(oldNode.dateTime && oldNode.dateTime === newNode.dateTime),
   });
 
   document.addEventListener("htmx:before:request", ({ target }) => {

@@ -10,7 +10,13 @@ from lightkube import Client
 from clickhouse_byoc.operations.cluster import EVENT, SERVICE, Cluster
 from clickhouse_byoc.server.clusters.watched_cluster import WatchedCluster
 from tests.control.server.console.fake_browser import FakeBrowser
-from tests.control.server.console.played_service import OLD, PlayedService, alert, operation
+from tests.control.server.console.played_service import (
+    OLD,
+    PlayedService,
+    alert,
+    operation,
+    replica,
+)
 from tests.control.server.console.ways import SIDE, memory
 from tests.control.server.identity.holders import new_key, new_role, policy, result
 
@@ -38,6 +44,15 @@ def test_a_resize_shows_its_step_and_copy_and_then_its_failure(
     text = cluster_browser.open(f"{shop.path}/live").text
     assert "The change failed, and the service is unchanged" in text and "<b>" in text
     assert "Next attempt: 2026-05-04 13:00 UTC" in text and "Copy data" not in text
+
+
+def test_a_waking_service_shows_its_stopped_replicas(
+    shop: PlayedService, cluster_browser: FakeBrowser
+) -> None:
+    stopped = [replica("old111", 8, "Stopped")]
+    shop.report(phase="Waking", replicas=stopped, op=operation("Start", "WasStopped"))
+    text = cluster_browser.open(f"{shop.path}/live").text
+    assert "Getting ready 8 GiB 2 CPUs old111" in text and "Leaving" not in text
 
 
 def test_viewers_share_one_reading_of_events_until_the_service_changes(

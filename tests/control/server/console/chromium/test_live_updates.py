@@ -1,5 +1,7 @@
 """Pages follow a service without a reload, and leave alone what the person is doing."""
 
+import re
+
 import pytest
 from axe_playwright_python.sync_playwright import Axe
 from lightkube import Client
@@ -12,6 +14,7 @@ from tests.control.server.console.played_service import PlayedService, operation
 from tests.control.server.console.ways import SIDE
 
 pytestmark = pytest.mark.cluster
+HEADER = re.compile("/header")
 
 
 @pytest.fixture
@@ -62,12 +65,12 @@ def test_the_header_changes_around_input_and_an_open_dialog(
 def test_a_page_says_when_it_is_stale_and_recovers(page: Page, shop: PlayedService) -> None:
     page.clock.install()
     page.goto(f"{shop.path[1:]}/schedule")
-    page.route("**/header*", lambda route: route.abort())
+    page.route(HEADER, lambda route: route.abort())
     with page.expect_event("requestfailed"):
         page.clock.fast_forward(3000)
     page.clock.fast_forward(10_000)
     wait_for_text(page, "#stale", "Not updated since")
-    page.unroute("**/header*")
+    page.unroute(HEADER)
     expect(page.locator("#stale")).to_have_count(0, timeout=PATIENCE_MS)
 
 
