@@ -54,9 +54,11 @@ def chart_length(hours: float, age: timedelta) -> timedelta:
 
 
 def from_first_value(metrics: Mapping[str, Any]) -> Mapping[str, Any]:
-    """For a subject whose age is not known."""
+    """For a subject whose age is not known. Some lines are zero also before it existed."""
     series = (each for panel in metrics["panels"] for each in panel["series"])
-    first = min((each["points"][0][0] for each in series if each["points"]), default=metrics["to"])
+    first = min(
+        (at for each in series for at, value in each["points"] if value), default=metrics["from"]
+    )
     return {**metrics, "from": min(first, metrics["to"] - metrics["step"])}
 
 

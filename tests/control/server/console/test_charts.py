@@ -8,6 +8,7 @@ from clickhouse_byoc.server.console.charts import (
     chart_length,
     charts,
     choose_range,
+    from_first_value,
     is_flat,
     offered_ranges,
 )
@@ -75,3 +76,9 @@ def test_the_time_range_fits_the_age_and_reaches_back_to_before_a_sleep() -> Non
     assert [choose_range(asked, old) for asked in (None, 5, 24)] == [6, 6, 24]
     assert choose_range(None, old, resting_for=timedelta(days=2)) == 168
     assert (chart_length(1, young), chart_length(1, old)) == (young, timedelta(hours=1))
+
+
+def test_charts_of_an_infrastructure_start_with_its_first_measurement() -> None:
+    measured = panel("nodes", ("alerts", "", 0), ("nodes", "", 4))
+    measured["series"][1]["points"] = [[120, 4]]
+    assert from_first_value({"from": 0, "to": 600, "step": 60, "panels": [measured]})["from"] == 120
