@@ -283,7 +283,6 @@ def schedule_change(before: Mapping[str, Any], given: Mapping[str, Any]) -> dict
     if change.get("periodHours") is not None:
         raise ApiError(
             Problem.BAD_REQUEST,
-            "backupStartTime: requires a backupPeriodInHours of 24 or 48. Set it to null for"
-            " another period.",
+            "backupStartTime: A start time needs a period of 24 or 48 hours. Remove it for others.",
         )
     return {**change, "periodHours": None}

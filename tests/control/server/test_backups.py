@@ -55,7 +55,7 @@ def test_a_change_of_the_schedule(
 
 
 def test_a_start_time_and_a_period_that_does_not_fit_are_refused() -> None:
-    with pytest.raises(ApiError, match="requires a backupPeriodInHours of 24 or 48"):
+    with pytest.raises(ApiError, match="needs a period of 24 or 48 hours"):
         schedule_change({"startTime": "03:00"}, {"backup_period_in_hours": 12})
 
 
