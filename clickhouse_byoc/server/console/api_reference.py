@@ -6,7 +6,7 @@ from __future__ import annotations
 import json
 import re
 import shlex
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 from uuid import UUID
@@ -64,16 +64,14 @@ class Operation:
         """Without the beginning that most paths share."""
         return re.sub(r"^/v1/organizations/\{\w+\}(?=/)", "…", self.path)
 
-    def matches(self, search: str) -> bool:
-        """Every word occurs in it, or in the name of a field."""
-        words = search.lower().split()
+    def mentions(self, words: Sequence[str]) -> bool:
         texts = [self.method, self.path, self.id, *self.spec["tags"], self.spec["summary"]]
         text = " ".join([*texts, self.spec.get("description", "")]).lower()
-        if missing := [word for word in words if word not in text]:
-            fields = (*self.parameters(), *self.body(), *self.answer())
-            names = {each.name.lower() for each in flatten(fields)}
-            return names.issuperset(missing)
-        return True
+        return all(word in text for word in words)
+
+    def has_fields(self, names: Sequence[str]) -> bool:
+        fields = flatten((*self.parameters(), *self.body(), *self.answer()))
+        return {each.name.lower() for each in fields}.issuperset(names)
 
     def parameters(self) -> tuple[Field, ...]:
         return tuple(
@@ -86,7 +84,8 @@ class Operation:
         )
 
     def body(self) -> tuple[Field, ...]:
-        return self._fields(self._body_schema() or {})
+        fields = self._fields(self._body_schema() or {})
+        return tuple(sorted(fields, key=lambda each: not each.is_required))
 
     def answer(self) -> tuple[Field, ...]:
         return self._fields(json_schema(self.spec["responses"].get("200", {})) or {})
@@ -192,6 +191,13 @@ def operations_of(document: Schema) -> list[Operation]:
         for method, spec in operations.items()
     )
     return sorted(found, key=lambda each: topics.index(each.spec["tags"][0]))
+
+
+def search_operations(document: Schema, search: str) -> list[Operation]:
+    """Names of fields count only if no operation mentions the words: most answers have many."""
+    operations, words = operations_of(document), search.lower().split()
+    found = [each for each in operations if each.mentions(words)]
+    return found or [each for each in operations if each.has_fields(words)]
 
 
 def operation_at(document: Schema, method: str, path: str) -> Operation | None:

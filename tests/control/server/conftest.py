@@ -122,6 +122,8 @@ def serving(plane: ControlPlane) -> Iterator[Api]:
         yield Api(plane=plane, client=client, founded=founded)
         with plane.database.read() as session:
             recorded = set(session.scalars(select(Activity.type)))
+    if differences := client.app.state.differences:
+        pytest.fail("\n".join(sorted(set(differences))), pytrace=False)
     assert recorded <= activity_types(), "List new types of activities in docs/services-api.md."
 
 

@@ -84,6 +84,7 @@ class Activity(Answer):
     """The key that was changed."""
     key_update_type: str | None = None
     target_role_ids: list[UUID] | None = None
+    target_role_names: list[str] | None = None
     service_name: Added[str | None] = None
     """The name at that time."""
     infrastructure_id: Added[UUID | None] = None

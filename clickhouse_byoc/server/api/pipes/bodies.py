@@ -7,9 +7,16 @@ object has the required ones.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, NoReturn
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal
 
-from pydantic import AfterValidator, ConfigDict, Field, SecretStr, create_model
+from pydantic import (
+    AfterValidator,
+    ConfigDict,
+    Field,
+    GetJsonSchemaHandler,
+    SecretStr,
+    create_model,
+)
 from pydantic_core import PydanticOmit
 
 from clickhouse_byoc.contract.pipes import postgres, schema
@@ -28,10 +35,12 @@ class Choice(AfterValidator):
 
 
 class Unsupported(AfterValidator):
-    """Leaves its field out of the OpenAPI document."""
+    """The OpenAPI document does not offer its field. Answers repeat it if a client has sent it."""
 
-    def __get_pydantic_json_schema__(self, *_: Any) -> NoReturn:
-        raise PydanticOmit
+    def __get_pydantic_json_schema__(self, _: Any, handler: GetJsonSchemaHandler) -> dict[str, Any]:
+        if handler.mode == "validation":
+            raise PydanticOmit
+        return {"description": "Not supported. It repeats the empty value of the request."}
 
 
 def one_of(*values: str) -> AfterValidator:

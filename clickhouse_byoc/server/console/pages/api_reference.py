@@ -7,7 +7,12 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.api_reference import Operation, operation_at, operations_of
+from clickhouse_byoc.server.console.api_reference import (
+    Operation,
+    operation_at,
+    operations_of,
+    search_operations,
+)
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.public_api import RefusedError
 
@@ -18,8 +23,8 @@ router = APIRouter(prefix="/organizations/{organization_id}/api")
 async def operations(page: Opened, search: str = "", added: bool = False) -> Response:
     document = await document_of(page)
     topics: dict[str, list[Operation]] = {}
-    for each in operations_of(document):
-        if each.matches(search) and (each.is_added or not added):
+    for each in search_operations(document, search):
+        if each.is_added or not added:
             topics.setdefault(each.spec["tags"][0], []).append(each)
     return page.render("api.html", document=document, topics=topics, search=search, added=added)
 
