@@ -141,8 +141,10 @@ def api(tmp_path: Path, empty_database: Path) -> Iterator[Api]:
 def cluster_api(tmp_path: Path, empty_database: Path, kube_client: Client) -> Iterator[Api]:
     """Every infrastructure has the genuine API server of the tests as its cluster, without a
     controller."""
-    yield from opened(tmp_path, empty_database, lambda _: Cluster(kube_client))
-    delete_objects(kube_client)
+    try:
+        yield from opened(tmp_path, empty_database, lambda _: Cluster(kube_client))
+    finally:
+        delete_objects(kube_client)
 
 
 def delete_objects(kube_client: Client) -> None:

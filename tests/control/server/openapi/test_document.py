@@ -107,6 +107,8 @@ def body_of(operation: Mapping[str, Any]) -> Mapping[str, Any]:
 def wrongly_marked(ours: Any, published: Any, place: tuple[str, ...]) -> Iterator[str]:
     theirs = fields_of(published, DOCUMENT)
     for name, field in fields_of(ours, document()).items() if theirs else ():
+        if field.get("description", "").startswith("Not supported."):
+            continue
         if field.get(ADDITION, False) == (name in theirs):
             yield ".".join((*place, name))
         elif name in theirs and name not in place:

@@ -12,8 +12,9 @@ from lightkube import Client
 from lightkube.types import PatchType
 from playwright.sync_api import Browser, Page, expect
 
-from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.cluster import SERVICE, Cluster
 from clickhouse_byoc.server.database.tables.infrastructure import RunState
+from tests.control.server.conftest import delete_objects
 from tests.control.server.console.chromium.visits import DESKTOP, PATIENCE_MS, PHONE, signed_in
 from tests.control.server.provisioning.fake_account import (
     DENIED,
@@ -37,8 +38,7 @@ def account(
     tmp_path: Path, empty_database: Path, monkeypatch: pytest.MonkeyPatch, kube_client: Client
 ) -> Iterator[FakeAccount]:
     yield from fake_account(tmp_path, empty_database, lambda _: Cluster(kube_client), monkeypatch)
-    for kind in (SERVICE, WAREHOUSE):
-        kube_client.deletecollection(kind.resource(), namespace="clickhouse")
+    delete_objects(kube_client)
 
 
 def look_at(page: Page, heading: str) -> None:
