@@ -148,6 +148,7 @@ function followState() {
   showButtons();
 }
 
+byId("asleep").textContent = "This service is asleep. Running a statement wakes it, which usually takes less than a minute.";
 byId("run").onclick = () => run();
 byId("cancel").onclick = () => {
   running.isCancelled = true;
