@@ -20,7 +20,7 @@ from tests.local.clickhouse.workspace.workspace import Workspace
 
 IMAGE = Path(__file__).parents[2] / "docs/console.webp"
 WIDTH, HEIGHT, SCALE = 1280, 760, 1.5
-PATIENCE_MS = 300_000
+PATIENCE_MS = 120_000
 QUERY = """SELECT toDate(time) AS day,
     countIf(device = 'phone') AS phone, countIf(device = 'desktop') AS desktop,
     countIf(device = 'tablet') AS tablet
@@ -60,10 +60,14 @@ def show_chart(page: Page) -> None:
         workspace.run(script, writes=True)
     if problem := workspace.run(QUERY):
         sys.exit(problem)
-    page.locator("#tables summary", has_text="sample_visits").click()
-    page.locator("#tables").get_by_text("revenue").wait_for()
+    page.locator("#tables summary", has_text="sample_visits").first.click()
+    page.locator("#tables").get_by_text("revenue").first.wait_for()
+    for database in page.locator("#tables > details[open] > summary").all()[::-1]:
+        if not database.inner_text().startswith("default"):
+            database.click()
     workspace.button("Chart").click()
     page.locator("#result canvas").wait_for()
+    page.locator("#last-seen").wait_for(state="detached")
     page.mouse.move(0, 0)
 
 

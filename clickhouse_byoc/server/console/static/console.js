@@ -82,6 +82,7 @@ function showRefusedField() {
   problem?.closest("details")?.setAttribute("open", "");
   problem?.closest("dialog")?.showModal();
   problem?.parentElement.querySelector("input, select, textarea")?.focus();
+  problem?.scrollIntoView({ block: "center" });
 }
 
 // A button with data-confirm sends its form only after the person has answered that question.

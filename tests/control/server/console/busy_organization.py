@@ -53,6 +53,7 @@ MEMBER = "grace@acme.example"
 LONG_NAME = "customer_facing_analytics_for_europe_without_space"
 FIXED_SIZE = {"minReplicaMemoryGb": 8, "maxReplicaMemoryGb": 8, "numReplicas": 2, "tags": []}
 VERSION = {"image": "clickhouse/clickhouse-server:26.8.2.1", "version": "26.8.2.1"}
+NIGHT = {"name": "night", "at": "22:00", "until": "06:00", "replicas": 2}
 COSTED_DAYS = 31
 SHAPE = QueryShape(
     hash="1",
@@ -120,6 +121,8 @@ def fill(account: FakeAccount, client: Client) -> BusyOrganization:
         add_service(api, play, "Stopped", name=LONG_NAME, **FIXED_SIZE),
     ]
     add_costs(api, infrastructure_id, services)
+    play.change(shop["objectName"], {"schedule": [NIGHT]})
+    play.reach(shop["objectName"])
     ingest = add_service(api, play, "Running", name="Ingest", **readers | {"isReadonly": False})
     begin_resize(play, ingest["objectName"])
     warehouse = play.read(shop["objectName"])["spec"]["warehouse"]
