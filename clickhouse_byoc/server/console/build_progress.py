@@ -77,7 +77,7 @@ def stage_row(stage: Stage, *, is_running: bool) -> StageRow:
     inner = stage.get("subStages", ())
     mark = MARKS.get(stage["status"], "waiting")
     return StageRow(
-        title=STAGE_TITLES.get(stage["name"], stage["name"]),
+        title=STAGE_TITLES.get(stage["name"]) or stage["name"],
         mark="waiting" if mark == "current" and not is_running else mark,
         message="" if mark == "failed" else stage.get("message", ""),
         finished=tuple(each for each in inner if each["status"] == "ready"),

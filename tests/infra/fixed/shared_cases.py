@@ -93,6 +93,9 @@ VALUES: Mapping[str, Sequence[Any]] = {
     "warehouses[].services[].memoryGib": [12],
     "warehouses[].services[].maxMemoryGib": [12],
     "warehouses[].services[].allowedCidrs": [["10.0.0.0/8"]],
+    "warehouses[].services[].mysql": [
+        Edits({"warehouses.0.services.0.mysql": True, "endpoints.mysql": True})
+    ],
     "warehouses[].services[].tls.secret": ["other"],
     "warehouses[].services[].tls.hosts": [["etl.example.com"]],
     **{
