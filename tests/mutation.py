@@ -60,6 +60,7 @@ PACKAGES = (
             for name in (
                 "test_rendering", "test_names", "test_ci_roles", "test_reading", "test_onboarding",
                 "test_deployment_roles", "test_gcp_accounts", "test_gcp_ci", "test_operator",
+                "test_own_buckets",
             )
         ),
         left_out=frozenset({"test_cloudformation_is_clean"}),
@@ -82,7 +83,7 @@ SHARED_BY_RULES = frozenset(
     f"clickhouse_byoc.policies.{name}"
     for name in (
         "cidrs", "shapes", "pods", "documents", "trusts", "rights", "rbac", "security_groups",
-        "searching", "tailscale", "tagging", "gcp_firewalls", "secrets",
+        "searching", "tailscale", "tagging", "gcp_firewalls", "secrets", "destinations",
     )
 )  # fmt: skip
 

@@ -6,9 +6,12 @@ import shlex
 from dataclasses import replace
 
 from clickhouse_byoc.permissions.gcp.deployment import (
+    BUCKET_ROLES,
     DEPLOYMENT_ACCOUNTS,
+    REGISTRY_ROLE,
     IdentityKind,
     Needs,
+    collector_condition,
     created_accounts,
     needed_accounts,
 )
@@ -154,3 +157,15 @@ def test_gcloud_removes_only_the_accounts_that_are_no_longer_wanted() -> None:
     lines = [line for line in gcloud(accounts, SCOPE)["commands"] if line.startswith("retry rem")]
     removed = {shlex.split(line)[2].partition("@")[0] for line in lines}
     assert removed == {"acme-provision", "acme-deprovision", "acme-ci-preview", "acme-ci-apply"}
+
+
+def test_only_the_collectors_role_for_objects_has_a_condition() -> None:
+    assert [bool(collector_condition(role)) for role in BUCKET_ROLES] == [True, False]
+
+
+def test_no_account_reads_a_registry_that_the_deployment_lacks() -> None:
+    def has_role(*features: Needs) -> bool:
+        accounts = needed_accounts(frozenset(features))
+        return any(REGISTRY_ROLE in each.project_roles for each in accounts)
+
+    assert (has_role(), has_role(Needs.REGISTRY)) == (False, True)

@@ -7,7 +7,7 @@ import ssl
 
 from lightkube.resources.core_v1 import Service
 
-from clickhouse_byoc.local import add_ons
+from clickhouse_byoc.local import add_ons, catalog
 from clickhouse_byoc.local.instance import Cloud
 from clickhouse_byoc.local.internet.acme import root_certificate
 from clickhouse_byoc.local.pki import INGRESS_DOMAIN
@@ -24,7 +24,8 @@ SCRAPE_TOKEN = "a-token-for-the-scrapers-of-the-stack-tests"
 def get_add_ons() -> None:
     """No pod should wait for a compiler while a test counts the time."""
     for add_on in add_ons.ADD_ONS:
-        program(add_on.tool.name)
+        if add_on.tool is not catalog.DEBEZIUM:  # only pipes from PostgreSQL start it
+            program(add_on.tool.name)
 
 
 def enable_all(stack: Checkout, *settings: str) -> None:

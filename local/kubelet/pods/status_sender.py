@@ -32,6 +32,10 @@ class StatusSender:
         if self._task is None or self._task.done():
             self._task = asyncio.create_task(self._send())
 
+    def forget(self) -> None:
+        """Someone else has changed the status, so the same one has to be written again."""
+        self._sent = None
+
     async def flush(self) -> None:
         """Wait until the last offer has been written, or refused."""
         if self._task is not None:

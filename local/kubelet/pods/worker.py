@@ -95,6 +95,8 @@ class PodWorker:
             self._is_stale = True
         if pod.deletion_grace_s is not None and pod.deletion_grace_s != old.deletion_grace_s:
             self._ending.shorten(pod.deletion_grace_s)
+        if ready_condition(pod.status) != ready_condition(self._status):
+            self._sender.forget()  # Kubernetes marks the pods of a silent node as not ready
         self.wake()
 
     def forget(self) -> None:
@@ -290,6 +292,10 @@ class PodWorker:
         )
         self._status = status_of(view, merge_status(self.pod.status, self._status), time.time())
         self._sender.offer(self._status)
+
+
+def ready_condition(status: Json) -> list[str]:
+    return [one["status"] for one in status.get("conditions") or () if one["type"] == "Ready"]
 
 
 def merge_status(known: Json, reported: Json) -> Json:
