@@ -127,3 +127,12 @@ signal.sigwait({signal.SIGTERM})
     cluster.run("bad", python(script, env=POD_IP, readinessProbe=bad))
     cluster.wait_ready("good")
     cluster.wait_event("bad", "Unhealthy", "service unhealthy")
+
+
+def test_a_pod_that_kubernetes_marked_as_not_ready_is_reported_again(cluster):
+    """As after its node was silent for a while."""
+    cluster.run("pod", shell(FOREVER))
+    cluster.wait_ready("pod")
+    marked = {"status": {"conditions": [{"type": "Ready", "status": "False"}]}}
+    cluster.patch("Pod", "pod/status", marked)
+    cluster.wait_ready("pod")
