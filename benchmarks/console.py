@@ -17,6 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from functools import partial
 from pathlib import Path
+from unittest import mock
 from urllib.parse import urlsplit
 from uuid import UUID
 
@@ -37,10 +38,12 @@ from tests.control.server.console.busy_organization import (
     busy_organization,
     service_status,
 )
+from tests.control.server.console.chromium.inspection import wait_for_parts
 from tests.control.server.console.chromium.visits import signed_in
 from tests.control.server.console.conftest import signed_in as fake_browser_of
 from tests.control.server.console.fake_browser import FakeBrowser
 from tests.control.server.identity.holders import result
+from tests.control.server.openapi import answer_check
 from tests.kube_api import started_kube_api
 from tests.waiting import wait_for
 
@@ -82,6 +85,8 @@ def large_organization(folder: Path) -> Iterator[BusyOrganization]:
     for name in ("kube", "empty"):
         (folder / name).mkdir()
     with ExitStack() as stack:
+        # The fixtures compare every answer with the OpenAPI document, which a server does not do.
+        stack.enter_context(mock.patch.object(answer_check, "documented_path", lambda *_: None))
         client = prepared_client(stack.enter_context(started_kube_api(folder / "kube", "master")))
         database = create_database(folder / "empty")
         busy = stack.enter_context(busy_organization(folder, database, client))
@@ -129,6 +134,7 @@ def visit(page: Page, path: str) -> tuple[list[tuple[str, str, str]], int]:
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
     page.on("requestfinished", note)
     answer = page.goto(path, wait_until="networkidle")
+    wait_for_parts(page)
     page.remove_listener("requestfinished", note)
     assert answer is not None and answer.ok, path
     sizes = [each.sizes() for url, each in requests.items() if EDITOR not in url]
