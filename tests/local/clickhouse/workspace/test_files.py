@@ -111,3 +111,8 @@ def test_parquet_loads_under_other_names_and_types(workspace: Workspace, running
     workspace.page.get_by_label("Name of a b").fill("texts")
     assert workspace.load().startswith("Loaded 2 rows")
     assert contents(running, "other") == "n\ttexts\nInt16\tArray(String)\n0\t['0']\n300\t['1']"
+
+
+def test_only_lasting_databases_are_offered(workspace: Workspace) -> None:
+    workspace.choose(PLAIN.encode())
+    assert workspace.page.locator("#import-database option").all_inner_texts() == ["default"]

@@ -109,7 +109,7 @@ function showSource() {
   part("target").hidden = part("load").disabled = !source;
   if (!source) return;
   current.database ??= workspace.database();
-  part("database").replaceChildren(...schema.databases.filter((name) => name !== "system").map((name) => new Option(name, name, false, name === current.database)));
+  part("database").replaceChildren(...schema.targets.map((name) => new Option(name, name, false, name === current.database)));
   showColumns();
 }
 

@@ -7,9 +7,9 @@ import { ask } from "./service.js";
 const SHOWN_TABLES = 100;
 const TABLES = `SELECT database, name, engine, total_rows FROM system.tables
 WHERE lower(database) != 'information_schema' AND NOT is_temporary AND NOT startsWith(name, '.inner') ORDER BY database = 'system', database, name`;
-const DATABASES = "SELECT name FROM system.databases WHERE lower(name) != 'information_schema' ORDER BY name = 'system', name";
+const DATABASES = "SELECT name, engine FROM system.databases WHERE lower(name) != 'information_schema' ORDER BY name = 'system', name";
 
-export const schema = { databases: [], tables: [], functions: [] };
+export const schema = { databases: [], targets: [], tables: [], functions: [] };
 const opened = new Map();
 
 export async function loadSchema() {
@@ -18,8 +18,13 @@ export async function loadSchema() {
     ask(TABLES),
     schema.functions.length ? null : ask("SELECT name FROM system.functions UNION DISTINCT SELECT name FROM system.table_functions"),
   ]);
-  schema.databases = databases.flat();
   schema.tables = tables.map(([database, name, engine, rows]) => ({ database, name, engine, rows }));
+  // The local engine always has an Overlay database, which belongs to one process.
+  const shown = databases.filter(([name, engine]) => engine !== "Overlay" || schema.tables.some((each) => each.database === name));
+  schema.databases = shown.map(([name]) => name);
+  // Beside replicated databases, a file in any other would reach one replica, and go with it.
+  const replicated = shown.filter(([, engine]) => engine === "Replicated");
+  schema.targets = (replicated.length ? replicated : shown).map(([name]) => name).filter((name) => name !== "system");
   schema.functions = functions?.flat().filter((name) => !name.startsWith("_")) ?? schema.functions;
 }
 
