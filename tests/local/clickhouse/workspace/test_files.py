@@ -116,3 +116,16 @@ def test_parquet_loads_under_other_names_and_types(workspace: Workspace, running
 def test_only_lasting_databases_are_offered(workspace: Workspace) -> None:
     workspace.choose(PLAIN.encode())
     assert workspace.page.locator("#import-database option").all_inner_texts() == ["default"]
+
+
+def test_a_german_list_of_birthdays_needs_no_choices(workspace: Workspace, running: Server) -> None:
+    content = "name;born\r\n„Groß“;17.05.1950\r\nMüller;01.02.1985\r\n"
+    workspace.choose(content.encode("cp1252"), "Gäste (1).csv")
+    workspace.load()
+    assert contents(running, "gaste_1").splitlines()[1:] == [
+        "String\tDate32",
+        "Müller\t1985-02-01",
+        "„Groß“\t1950-05-17",
+    ]
+    workspace.choose(b"")
+    assert workspace.page.locator("#import-load").inner_text() == "Load"

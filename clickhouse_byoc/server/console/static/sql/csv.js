@@ -11,9 +11,10 @@ export function detectEncoding(bytes) {
   if ((bytes[0] === 0xff && bytes[1] === 0xfe) || zeros(1) > start.length / 4) return "utf-16le";
   if ((bytes[0] === 0xfe && bytes[1] === 0xff) || zeros(0) > start.length / 4) return "utf-16be";
   // A file with some valid characters of several bytes is damaged UTF-8, not another encoding.
+  // N'Ko does not count: those are the bytes of "ß" before a quote or a dash in Windows-1252.
   const text = new TextDecoder().decode(bytes);
   const isMarked = bytes[0] === 0xef && bytes[1] === 0xbb;
-  return isMarked || !text.includes("\ufffd") || /[^\0-\x7f\ufffd]/.test(text) ? "utf-8" : "windows-1252";
+  return isMarked || !text.includes("\ufffd") || /[^\0-\x7f\u07c0-\u07ff\ufffd]/.test(text) ? "utf-8" : "windows-1252";
 }
 
 export function decodeText(bytes, encoding) {

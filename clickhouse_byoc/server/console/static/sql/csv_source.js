@@ -36,6 +36,8 @@ export async function readCsv(file, { chosen, options, describe, signal }) {
     const type = plainType(inferred[index].type);
     // A column of mostly numbers is checked as one, so that the remark names the value that makes it text.
     const hasNumbers = sample.filter((fields) => /^-?[\d.]+$/.test(fields[index])).length > sample.length / 2;
+    // ClickHouse infers a time for days before 1970.
+    if (isTime(type) && !sample.some((fields) => fields[index]?.includes(":"))) return void (column.type = "Date");
     column.type = isNumber(type) || isTime(type) || type === "Bool" ? type.replace("DateTime64(9)", "DateTime") : hasNumbers ? "Int64" : "String";
   });
   const { rows, blanks } = await fitTypes(columns, options, eachRow);

@@ -68,7 +68,7 @@ function open(files) {
   current = { file, chosen: {} };
   part("form").reset();
   part("name").textContent = file.name;
-  part("table").value = file.name.replace(/\.\w+$/, "").replace(/[^\p{L}\w]+/gu, "_").toLowerCase();
+  part("table").value = suggestedName(file);
   part("options").hidden = part("query").hidden = true;
   part("load").hidden = part("fields").hidden = false;
   part("close").textContent = "Cancel";
@@ -78,6 +78,12 @@ function open(files) {
   const other = "Load larger files with byoc sql, or from a bucket with a pipe.";
   if (file.size > page.maxFileBytes) return say(note("bad", `The file has ${size(file.size)}, and this page takes up to ${size(page.maxFileBytes)}. ${other}`));
   read();
+}
+
+// Without accents, because a name that has them needs quotes in every query.
+function suggestedName(file) {
+  const plain = file.name.toLowerCase().normalize("NFD").replace(/(?<=[a-z])\p{M}+/gu, "").replaceAll("ß", "ss").normalize();
+  return plain.replace(/\.\w+$/, "").replace(/[^\p{L}\w]+/gu, "_").replace(/_$/, "");
 }
 
 async function read() {
@@ -107,7 +113,7 @@ function showSource() {
   const { file, source } = current;
   part("facts").textContent = [size(file.size), ...source?.remarks ?? []].filter(Boolean).join(" · ");
   part("target").hidden = part("load").disabled = !source;
-  if (!source) return;
+  if (!source) return void (part("load").textContent = "Load");
   current.database ??= workspace.database();
   part("database").replaceChildren(...schema.targets.map((name) => new Option(name, name, false, name === current.database)));
   showColumns();
