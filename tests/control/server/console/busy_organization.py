@@ -27,7 +27,7 @@ from clickhouse_byoc.server.api.services import queries
 from clickhouse_byoc.server.database.tables.infrastructure import RunState
 from clickhouse_byoc.server.database.tables.usage import DailyCost
 from tests.control.cli.play import Play
-from tests.control.server.conftest import PASSWORD, Api, delete_objects
+from tests.control.server.conftest import PASSWORD, Api
 from tests.control.server.console.fake_prometheus import FakePrometheus
 from tests.control.server.console.played_service import (
     COPY,
@@ -105,7 +105,6 @@ def busy_organization(
             Lake(account.api, client).ingress("0.0.0.0/0"),
         ):
             yield fill(account, client)
-    delete_objects(client)
 
 
 def fill(account: FakeAccount, client: Client) -> BusyOrganization:

@@ -16,6 +16,7 @@ from clickhouse_byoc.server.api.openapi.document import operation_id
 from clickhouse_byoc.server.console.pages import ROUTERS
 from clickhouse_byoc.server.console.pages.infrastructure_wizard import DraftStep
 from clickhouse_byoc.server.console.pipe_form import SOURCES
+from tests.control.server.conftest import delete_objects
 from tests.control.server.console.busy_organization import (
     MEMBER,
     BusyOrganization,
@@ -64,6 +65,7 @@ def busy(
 ) -> Iterator[BusyOrganization]:
     with busy_organization(tmp_path_factory.mktemp("busy"), empty_database, kube_client) as filled:
         yield filled
+    delete_objects(kube_client)
 
 
 @pytest.fixture(scope="module")
