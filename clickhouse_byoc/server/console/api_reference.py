@@ -30,6 +30,8 @@ SAMPLES: Mapping[str, Any] = {
     "object": {},
     "uuid": str(UUID(int=0)),
 }
+SYNONYMS = {"Start": "create", "Create": "add", "Change": "update", "Delete": "remove"}
+"""What people also search for, by the first word of a summary."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -66,7 +68,8 @@ class Operation:
 
     def mentions(self, words: Sequence[str]) -> bool:
         texts = [self.method, self.path, self.id, *self.spec["tags"], self.spec["summary"]]
-        text = " ".join([*texts, self.spec.get("description", "")]).lower()
+        synonym = SYNONYMS.get(self.spec["summary"].split()[0], "")
+        text = " ".join([*texts, synonym, self.spec.get("description", "")]).lower()
         return all(word in text for word in words)
 
     def has_fields(self, names: Sequence[str]) -> bool:

@@ -35,6 +35,7 @@ def test_a_search_finds_words_and_fields(browser: FakeBrowser) -> None:
         return {each.rpartition("/")[2] for each in links if "/api/" in each}
 
     assert found("search=delete+BACKUP") >= {"deleteBackup"}
+    assert found("search=create+backup") >= {"startBackup"}
     assert "listServices" not in found("search=backup")
     assert found("search=keySecret") == {"createApiKey"}
     assert "listBackups" in found("search=backup") - found("search=backup&added=true")
