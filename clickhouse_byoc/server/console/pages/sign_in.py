@@ -9,6 +9,7 @@ from clickhouse_byoc.server.console.forms import Sent
 from clickhouse_byoc.server.console.page import api_of
 from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.rendering import render_template
+from clickhouse_byoc.server.identity.passwords import SHORTEST_PASSWORD
 
 router = APIRouter()
 
@@ -73,6 +74,7 @@ async def join_form(request: Request, token: str, name: str = "", error: str = "
         "options": await api.auth("options"),
         "token": token,
         "name": name,
+        "shortest": SHORTEST_PASSWORD,
         "error": error,
     }
     return HTMLResponse(render_template("join.html", **shown), 400 if error else 200)
