@@ -89,6 +89,9 @@ def chart(panel: Mapping[str, Any], times: Sequence[int]) -> dict[str, Any]:
         "question": panel["question"],
         "topic": panel["topic"],
         "unit": unit,
+        "smallerUnits": [
+            (name, each / size) for name, each in UNITS.get(panel["unit"], ()) if each < size
+        ],
         "flat": is_flat(panel),
         "times": list(times),
         "series": [*series, *limit_line(panel.get("limit"), size, series, len(times))],

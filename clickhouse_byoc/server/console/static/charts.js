@@ -47,7 +47,13 @@
     const axis = { stroke: color("quiet"), font: `11px ${getComputedStyle(element).fontFamily}`, ticks: { show: false } };
     // Without a pointer the legend has the end of the chart. A line that ended earlier has no value there.
     const at = (plot, series, index) => plot.data[series].at(index ?? -1);
-    const shown = (value) => (value == null ? "–" : `${compact.format(value)} ${chart.unit}`.trim());
+    // One peak decides the unit of the axis, but the legend still says 15 ms and not 0.00025 min.
+    const units = [...chart.smallerUnits, [chart.unit, 1]];
+    const shown = (value) => {
+      if (value == null) return "–";
+      const [unit, size] = units.findLast(([, size]) => !value || value >= size) ?? units[0];
+      return `${compact.format(value / size)} ${unit}`.trim();
+    };
     const series = chart.series.map((each, index) => ({
       label: each.label,
       stroke: color(each.dashed ? "quiet" : `series-${(index % COLORS) + 1}`),

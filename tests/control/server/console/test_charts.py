@@ -38,6 +38,11 @@ def test_units_fit_the_values() -> None:
     assert drawn(panel("queries/s", ("all", "", 3))) == ("", {"all": [3, None]})
 
 
+def test_the_legend_gets_the_units_below_that_of_the_axis() -> None:
+    [chart] = charts({"from": 0, "to": 60, "step": 60, "panels": [panel("s", ("p99", "", 3))]})
+    assert (chart["unit"], chart["smallerUnits"]) == ("s", [("ms", 0.001)])
+
+
 def test_replicas_are_named_by_their_id_and_share_their_limit() -> None:
     pods = ("main-primary-q5ktbs-0", "main-primary-d23lj9-0")
     used = [("used", pod, 1) for pod in pods]
