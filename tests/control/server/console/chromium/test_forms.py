@@ -38,8 +38,9 @@ def test_a_double_click_and_a_reload_create_one_key(page: Page, cluster_api: Api
     with page.expect_navigation():
         page.get_by_role("button", name="Create key").dblclick(delay=10)
     expect(page.get_by_text("is shown only once")).to_be_visible()
-    page.reload()
-    expect(page.get_by_role("status")).to_contain_text("already sent")
+    page.reload()  # a GET or a POST: htmx may have replaced the entry in the history
+    expect(page.get_by_role("row", name="pipeline")).to_be_visible()
+    expect(page.get_by_text("The secret of")).to_have_count(0)
     keys = result(cluster_api.client.get(f"{cluster_api.organization}/keys"))
     assert [each["name"] for each in keys].count("pipeline") == 1
 
