@@ -82,6 +82,9 @@ def in_two_groups(other: Mapping[str, Any]) -> Change:
 
 
 EDGES = {
+    "byoc-destination-ports": Edge(
+        passes=({"metadata.namespace": "byoc-system", "spec.egress.0.ports": [{"port": 22}]},)
+    ),
     "kubernetes-namespace-pod-security": Edge(
         passes=(
             {

@@ -67,6 +67,12 @@ def answers(client: Client) -> dict[str, Any]:
     return {query: client.query(query).result_rows[0][0] for query in ANSWERS}
 
 
+def has_rows(client: Client, table: str) -> bool:
+    return bool(
+        client.command(f"EXISTS {table}") and client.command(f"SELECT count() FROM {table}")
+    )
+
+
 def objects(stack: Checkout) -> dict[str, str]:
     """Names of objects that hold something, with the uid that a replaced one would lose.
 

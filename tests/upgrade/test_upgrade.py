@@ -6,6 +6,7 @@ import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from typing import Any
 
 import pytest
@@ -17,7 +18,7 @@ from tests.stack.checkout import Checkout, clone
 from tests.stack.deployed import processes_below
 from tests.stack.load import SERVICES, every_row_is_there_once, steady_load
 from tests.stack.operating import controllers, edit_service, edit_warehouse, rids, settle
-from tests.stack.sql import connect, service_address
+from tests.stack.sql import connect, replica_addresses, service_address
 from tests.stack.traffic import Traffic
 from tests.upgrade.holdings import (
     ANSWERS,
@@ -25,6 +26,7 @@ from tests.upgrade.holdings import (
     clickhouse_images,
     cloud,
     create,
+    has_rows,
     objects,
     prometheus_image,
 )
@@ -57,6 +59,10 @@ def old(
         turn_off_debug_log(checkout.state_dir / "pulumi")
         checkout.byoc("up", "--stack", "local", "--yes").ok()
         create(connect(checkout, service_address(checkout, "primary")))
+        for address in replica_addresses(checkout, "primary"):  # old backups did not wait for rows
+            client = connect(checkout, address)
+            for table in ("notes.pages", "orders", "daily"):
+                wait_for(partial(has_rows, client, table), within_s=60, what=f"{table} has rows")
         checkout.byoc("backup", "create", "main", "--name", BACKUP).ok()
         set_window(checkout, datetime.now(UTC) + timedelta(days=3))
         yield Deployed(
