@@ -67,7 +67,7 @@ function options(area, { x, series, label, data }, hasBars) {
   };
   const axis = { font: `12px ${getComputedStyle(area).fontFamily}`, stroke: color("--quiet"), grid: { stroke: color("--line"), width: 1 }, ticks: { show: false } };
   const short = (index) => label(index)?.slice(0, 12) ?? "";
-  const labels = { incrs: [1, 2, 5, 10, 20, 50, 100], size: 30, space: 16 + 7 * Math.max(...data[0].slice(0, MAX_LABELS).map((_, index) => short(index).length)), grid: { show: false }, values: (_, ticks) => ticks.map(short) };
+  const labels = { incrs: [1, 2, 5, 10, 20, 50, 100], size: 30, space: 8 + 7 * Math.max(...data[0].slice(0, MAX_LABELS).map((_, index) => short(index).length)), grid: { show: false }, values: (_, ticks) => ticks.map(short) };
   const step = data[0].reduce((least, at, index) => Math.min(least, at - data[0][index - 1] || Infinity), Infinity);
   const gap = Number.isFinite(step) ? step : 1;
   const margin = hasBars || data[0].length < 2 ? gap / 2 : 0;
