@@ -123,7 +123,9 @@ def test_a_download_that_fails_does_not_become_a_file(
 
 def test_sample_data_is_charted_browsed_and_completed(workspace: Workspace) -> None:
     page = workspace.page
-    workspace.button("Create sample data").click()
+    expect(workspace.button("Create sample data")).to_be_visible()
+    workspace.run("SELECT version()")
+    workspace.button("Sample data").click()
     workspace.wait()
     assert not page.get_by_label("Allow changes").is_checked()
     workspace.button("Chart").click()

@@ -20,6 +20,7 @@ const COLORS = cm.HighlightStyle.define([
   { tag: cm.tags.comment, color: "var(--quiet)", fontStyle: "italic" },
 ]);
 const THEME = cm.EditorView.theme({
+  "& ::selection": { background: "color-mix(in srgb, var(--accent) 20%, transparent)" },
   "&": { height: "100%", fontSize: "13.5px" },
   "&.cm-focused": { outline: "none" },
   ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "1.6" },

@@ -132,6 +132,7 @@ async function refresh() {
     showSchema(actions);
     noTables.hidden = schema.tables.some((each) => each.database !== "system");
     noResult.hidden = !noTables.hidden;
+    byId("sample-again")?.toggleAttribute("hidden", noTables.hidden); // the first result replaces the other offer
   } catch (error) {
     byId("tables").replaceChildren(remark(error.isAsleep ? "Tables are shown while the service runs." : error.message));
   }
@@ -156,7 +157,7 @@ byId("cancel").onclick = () => {
 };
 byId("refresh").onclick = refresh;
 byId("table-filter").oninput = () => schema.databases.length && showSchema(actions);
-byId("sample")?.addEventListener("click", () => actions.run(byId("sample-script").content.textContent.trim(), { writes: true }));
+for (const id of ["sample", "sample-again"]) byId(id)?.addEventListener("click", () => actions.run(byId("sample-script").content.textContent.trim(), { writes: true }));
 addEventListener("beforeunload", (event) => running?.execution?.mayWrite && event.preventDefault());
 document.addEventListener("htmx:after:swap", followState);
 if (byId("import")) offerImport({ database: () => byId("database").value, refresh, query: actions.run });
