@@ -82,7 +82,7 @@ function options(area, { x, series, label, data }, hasBars) {
       x: { time: isTime(x.type), range: (_, low, high) => [low - margin, high + margin] },
       y: { range: (_, low, high) => [Math.min(0, low * 1.05), Math.max(0, high * 1.05) || (low < 0 ? 0 : 1)] },
     },
-    axes: [isScale(x) ? axis : { ...axis, ...labels }, { ...axis, size: 60, values: (_, ticks) => ticks.map((at) => (Math.abs(at) < 10_000 ? String(at) : compact(at))) }],
+    axes: [isScale(x) ? axis : { ...axis, ...labels }, { ...axis, size: 60, values: (_, ticks) => ticks.map((at) => (ticks.every((each) => Math.abs(each) < 10_000) ? String(at) : compact(at))) }],
     series: [
       { label: x.name, value: (_, __, ___, index) => label(index) ?? "–" },
       ...series.map(({ name, text }, index) => ({
