@@ -186,6 +186,7 @@ class Informer:
                 if line:
                     self.handle_event(json.loads(line))
                     self.heard_at_s = self.seconds()
+            self.heard_at_s = self.seconds()
 
     @contextmanager
     def open_stream(self) -> Iterator[Iterator[str]]:

@@ -173,6 +173,22 @@ def test_a_day_has_one_cost_for_each_service_and_warehouse(records: Records) -> 
     }
 
 
+def test_the_summary_has_the_sums_of_the_report(records: Records) -> None:
+    for day in (DAY, DAY + 24 * HOUR):
+        records.write_day(day)
+    records.collect(50 * HOUR)
+    report, api = records.report(), records.api
+    path = f"{api.organization}/usageCost/summary?from_date=2026-05-01&to_date=2026-05-31&limit=1"
+    summary = api.client.get(path).json()["result"]
+    assert report["grandTotalCHC"] > 0
+    days = [each["totalCHC"] for each in summary["days"]]
+    assert (len(days), sum(days)) == (31, pytest.approx(report["grandTotalCHC"], abs=0.01))
+    [first] = summary["entities"]
+    own = [each["totalCHC"] for each in report["costs"] if each["entityId"] == first["entityId"]]
+    assert (first["totalCHC"], len(own)) == (pytest.approx(sum(own), abs=0.01), 2)
+    assert summary["entityCount"] == 2
+
+
 def test_an_hour_counts_once_and_late_records_count(records: Records) -> None:
     records.write(DAY, minutes=30)
     records.collect(after=2 * HOUR)
