@@ -27,14 +27,10 @@ class Operator:
 
 def operator_trust(operator: Operator, partition: str) -> Document:
     """Trusts one account, only its roles that match the pattern, and only with the agreed
-    external ID. Session tags are allowed, because pods have them."""
-    return _trust(
-        {"AWS": f"arn:{partition}:iam::{operator.account}:root"},
-        ["sts:AssumeRole", "sts:TagSession"],
-        {
-            "StringLike": {"aws:PrincipalArn": operator.principal_arn(partition)},
-            "StringEquals": {"sts:ExternalId": operator.external_id},
-        },
+    external ID."""
+    roles = {"StringLike": {"aws:PrincipalArn": operator.principal_arn(partition)}}
+    return _guarded_trust(
+        f"arn:{partition}:iam::{operator.account}:root", roles, operator.external_id
     )
 
 
@@ -94,15 +90,18 @@ def chained_trust(scope: Scope, suffix: str) -> Document:
 
 
 def guarded_chained_trust(scope: Scope, suffix: str, external_id: str) -> Document:
-    """The same, with an external ID. Only sts:AssumeRole has that condition key, so sts:TagSession
-    needs a statement without it. By itself, that one admits nobody."""
-    account = {"AWS": f"arn:{scope.partition}:iam::{scope.account}:root"}
+    """The same, with an external ID."""
     role = {"ArnEquals": {"aws:PrincipalArn": scope.role_arn(suffix)}}
+    return _guarded_trust(f"arn:{scope.partition}:iam::{scope.account}:root", role, external_id)
+
+
+def _guarded_trust(account: str, roles: Document, external_id: str) -> Document:
+    """Sessions of pods have tags. Only sts:AssumeRole has the condition key sts:ExternalId, so
+    sts:TagSession needs a statement without it. By itself, that one admits nobody."""
+    guard = {"StringEquals": {"sts:ExternalId": external_id}}
     return combine_trust(
-        _trust(
-            account, ["sts:AssumeRole"], role | {"StringEquals": {"sts:ExternalId": external_id}}
-        ),
-        _trust(account, ["sts:TagSession"], role),
+        _trust({"AWS": account}, ["sts:AssumeRole"], {**roles, **guard}),
+        _trust({"AWS": account}, ["sts:TagSession"], roles),
     )
 
 

@@ -109,8 +109,9 @@ def test_a_pods_session_may_take_its_tags_into_every_role_that_it_assumes(row: G
 
 def test_the_operators_pods_may_bring_their_tags_along() -> None:
     operator = Operator(account="222222222222", principal="*", external_id="agreed-upon")
-    [statement] = operator_trust(operator, "aws")["Statement"]
-    assert statement["Action"] == ["sts:AssumeRole", "sts:TagSession"]
+    assuming, tagging = operator_trust(operator, "aws")["Statement"]
+    assert assuming["Condition"]["StringEquals"] == {"sts:ExternalId": "agreed-upon"}
+    assert tagging["Action"] == ["sts:TagSession"] and "ExternalId" not in str(tagging)
     assert [role.suffix for role in DEPLOYMENT_ROLES if isinstance(role.taken_on_by, Outside)]
 
 

@@ -82,6 +82,8 @@ class LocalTokenResponse(TokenResponse):
         actions = ["sts:AssumeRole", *(["sts:TagSession"] if tagged else [])]
         context = self.context(caller, tags)
         for action in actions:
+            if action == "sts:TagSession":  # it lacks this condition key
+                context = {key: value for key, value in context.items() if key != "sts:ExternalId"}
             if role is None or not role_trusts(role, iam_principal(caller), context, [action]):
                 raise AwsRefusalError(
                     "AccessDenied",

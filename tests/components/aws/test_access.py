@@ -61,8 +61,10 @@ def test_roles_follow_what_the_deployment_has() -> None:
 def test_the_operator_comes_in_by_external_id_and_role_name(phase: str) -> None:
     role = onboarding().one(ROLE, f"access-operator-{phase}")
     assert role.inputs["permissionsBoundary"].endswith("policy/acme-us-east-1-operator-boundary")
-    assert trust(role)["Principal"] == {"AWS": "arn:aws:iam::222222222222:root"}
-    assert trust(role)["Condition"] == {
+    assuming, tagging = json.loads(role.inputs["assumeRolePolicy"])["Statement"]
+    assert tagging["Action"] == ["sts:TagSession"]
+    assert assuming["Principal"] == {"AWS": "arn:aws:iam::222222222222:root"}
+    assert assuming["Condition"] == {
         "StringLike": {
             "aws:PrincipalArn": "arn:aws:iam::222222222222:role/*-CrossplaneWorkloadRole"
         },
@@ -137,7 +139,7 @@ def test_pipelines_have_roles_of_their_own_under_a_ceiling_of_their_own() -> Non
         assert seen.outputs["ciRoleArns"][f"ci-{role}"].endswith(made_role.inputs["name"])
     subjects = trust(seen.one(ROLE, "access-pipelines-ci-apply"))["Condition"]["StringLike"]
     assert list(subjects.values()) == [["repo:acme/clickhouse:environment:prod"]]
-    for phase, statements in {"provision": 2, "operate": 2, "deprovision": 1}.items():
+    for phase, statements in {"provision": 3, "operate": 3, "deprovision": 2}.items():
         document = json.loads(seen.one(ROLE, f"access-operator-{phase}").inputs["assumeRolePolicy"])
         assert len(document["Statement"]) == statements
 

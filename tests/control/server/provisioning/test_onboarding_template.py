@@ -30,7 +30,8 @@ def test_a_role_admits_the_operator_with_the_agreed_text_only() -> None:
     ]
     admitting = [each for each in roles if OPERATOR in json.dumps(each)]
     assert admitting
-    for [statement] in admitting:
+    for statement, tagging in admitting:
+        assert tagging["Action"] == ["sts:TagSession"]
         assert statement["Condition"]["StringEquals"]["sts:ExternalId"] == "agreed-text"
 
 
