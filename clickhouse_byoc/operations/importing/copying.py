@@ -1,11 +1,11 @@
 """Copies partitions into a staging table, from which each replaces its target in one step.
 
-REPLACE PARTITION can be repeated, and triggers no materialized view.
+That triggers no materialized view. An empty partition is attached instead, which removes nothing.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from clickhouse_byoc.errors import OperationError
@@ -16,6 +16,7 @@ from clickhouse_byoc.operations.importing.partitions import (
     count_rows,
     digest,
     fingerprint,
+    has_gap,
     mark,
     pieces,
     version,
@@ -202,7 +203,9 @@ class Copier:
             return
         self.workspace.write_records(transfer.target, intents)
         commands = (
-            f"REPLACE PARTITION ID {literal(n)} FROM {work_table(staging)}" for n in intents
+            f"{'REPLACE' if name in now.ours else 'ATTACH'} PARTITION ID {literal(name)}"
+            f" FROM {work_table(staging)}"
+            for name in intents
         )
         statement = f"ALTER TABLE {transfer.target.quoted} {', '.join(commands)}"
         self.session.run(statement, {**UNCHECKED_DROP, "alter_sync": 1})
@@ -214,6 +217,7 @@ class Copier:
             if count_rows(ours.get(name, [])) <= count_rows(staged[name])
         }
         self.workspace.write_records(transfer.target, done)
+        check_gaps({name: intents[name] for name in done}, ours)
 
 
 def settle(transfer: Transfer, partitions: Collection[str]) -> Snapshot:
@@ -233,7 +237,17 @@ def settle(transfer: Transfer, partitions: Collection[str]) -> Snapshot:
             if staged == present:
                 settled[name] = replace(record, staging="", mark=now)
     transfer.workspace.write_records(transfer.target, settled)
+    check_gaps({name: seen.records[name] for name in settled}, seen.ours)
     return replace(seen, records={**seen.records, **settled})
+
+
+def check_gaps(intents: Mapping[str, Record], ours: Partitions) -> None:
+    """ClickHouse has no conditional REPLACE, so a write just before one is noticed only later."""
+    if hit := [name for name, intent in intents.items() if has_gap(intent, ours.get(name, []))]:
+        raise TableError(
+            f"a client may have written to partition {', '.join(hit)} just before the import"
+            " replaced it. Such a write is lost: repeat it after the last import"
+        )
 
 
 def is_unchanged(part: Part, earlier: Sequence[Part], now: Sequence[Part]) -> bool:

@@ -52,6 +52,13 @@ def decide(
     return State.COPIED if record.version == version(table, theirs) else State.OUTDATED
 
 
+def has_gap(intent: Record, ours: Sequence[Part]) -> bool:
+    """Whether a replacement has removed a write that came after the intent. Each write takes the
+    partition's next block number; a replacement takes one, and then one for each of its parts."""
+    first = min((each.first_block for each in ours), default=-1)
+    return intent.mark >= 0 and first > intent.mark + 2
+
+
 def mark(parts: Sequence[Part]) -> int:
     return max((each.version for each in parts), default=-1)
 

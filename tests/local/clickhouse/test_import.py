@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import replace
+from functools import partial
 
 import httpx
 import pytest
@@ -15,14 +16,14 @@ from clickhouse_byoc.operations.importing.access import password_clauses
 from clickhouse_byoc.operations.importing.comparing import Verdict
 from clickhouse_byoc.operations.importing.run import Result
 from clickhouse_byoc.operations.importing.survey import Scope
-from tests.local.clickhouse.imports import PASSWORD, USER, Hook, Site, import_site
+from tests.local.clickhouse.imports import PASSWORD, USER, Hook, Site, ignore, import_site
 from tests.local.clickhouse.processes import DEFAULT_PASSWORD, QueryError
 from tests.waiting import wait_for
 
 EVENTS = "CREATE TABLE t (p UInt8, n UInt64) PARTITION BY p ORDER BY n"
 COPY = "INSERT INTO `byoc_import`.`staging_"
 PINNED = "s3_allow_server_credentials_in_user_queries"
-REPLACE = "REPLACE PARTITION"
+REPLACE = " PARTITION ID "
 
 
 @pytest.fixture(scope="module")
@@ -33,6 +34,10 @@ def site(engine: Engine, network: str, tmp_path_factory: pytest.TempPathFactory)
 
 class Killed(BaseException):
     """The command ends, and sends nothing more."""
+
+
+def kill() -> None:
+    raise Killed
 
 
 def once(text: str, act: Callable[[], object], skip: int = 0) -> Hook:
@@ -258,6 +263,26 @@ def test_rows_of_the_warehouse_are_never_replaced(site: Site) -> None:
     assert verdicts(result) == dict.fromkeys(["t/0", "t/1", "t/2"], Verdict.OWN_ROWS)
     counts = site.query("SELECT count() FROM mine.t GROUP BY p ORDER BY p")
     assert counts.split() == ["1", "9", "11", "20"]
+
+
+@pytest.mark.parametrize("killed", [False, True])
+def test_a_write_just_before_a_replacement_is_reported(site: Site, killed: bool) -> None:
+    database = f"racing_{killed}"
+    site.fill(database, EVENTS, "INSERT INTO t VALUES (0, 1), (1, 1)")
+    assert verdicts(site.run(database)) == {}
+    site.fill(database, "INSERT INTO t VALUES (0, 2), (1, 2), (2, 2)")
+    write = partial(site.replicas[1].query, f"INSERT INTO {database}.t VALUES (1, 99), (2, 99)")
+    if killed:
+        with pytest.raises(Killed):
+            site.run(database, before=once(REPLACE, write), after=once(REPLACE, kill))
+    [failure] = site.run(database, before=ignore if killed else once(REPLACE, write)).failures
+    assert "written to partition 1 just before" in failure.text
+    result = site.run(database)
+    assert (result.failures, verdicts(result)) == ([], {"t/2": Verdict.OWN_ROWS})
+    assert site.query(f"SELECT n FROM {database}.t WHERE p = 2 ORDER BY n").split() == ["2", "99"]
+
+    site.query(f"ALTER TABLE {database}.t DROP PARTITION 2")
+    assert verdicts(site.run(database)) == {}
 
 
 def test_without_its_records_an_import_takes_over_only_equal_partitions(site: Site) -> None:
