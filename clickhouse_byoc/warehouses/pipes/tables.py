@@ -42,7 +42,7 @@ ERROR_COLUMNS = {
     "error": ("String", "_error"),
 }
 ERROR_DAYS = 7
-BATCH_WAIT_MS, MAX_BATCH_ROWS = 1000, 100_000
+BATCH_WAIT_MS = 1000
 POLL_MS, MIN_POLL_MS = 10_000, 1000
 KEEPER_ROOT = "/clickhouse/pipes"
 
@@ -161,7 +161,6 @@ def kafka_tables(pipe: Pipe, digest: str) -> list[str]:
     names, columns = Names(pipe), pipe.destination.columns
     settings: Settings = {
         "kafka_handle_error_mode": "stream",
-        "kafka_max_block_size": MAX_BATCH_ROWS,
         "kafka_flush_interval_ms": dict(pipe.settings).get(
             "streaming_max_insert_wait_ms", BATCH_WAIT_MS
         ),
