@@ -47,6 +47,12 @@ class StateMetrics:
             labels,
             registry=registry,
         )
+        self.failures = Gauge(
+            "byoc_service_change_failures",
+            "Failed attempts of the present change.",
+            labels,
+            registry=registry,
+        )
         self.sent = Counter("byoc_state_sent_total", "State reports sent.", registry=registry)
 
     def show(self, state: Mapping[str, Any]) -> None:
@@ -60,13 +66,14 @@ class StateMetrics:
                 self.phase.labels(*names, service["phase"]).set(1)
 
     def show_changes(self, services: Sequence[Mapping[str, Any]]) -> None:
-        self.copying.clear()
-        self.given_up.clear()
+        for gauge in (self.copying, self.given_up, self.failures):
+            gauge.clear()
         for service in services:
             names = (warehouse_name_of(service), service["metadata"]["name"])
             status = service.get("status") or {}
             op = status.get("op") or {}
             self.given_up.labels(*names).set(op.get("state") == "Failed" and not op.get("retryAt"))
+            self.failures.labels(*names).set(op.get("failures", 0))
             for replica in status.get("replicas") or ():
                 if copy := replica.get("copy"):
                     self.copying.labels(*names, replica["rid"]).set(not copy.get("stoppedSeconds"))

@@ -77,6 +77,7 @@ WITHOUT_FAULT = {
     "ControllerDeaf": ("> 300", "> 0"),
     "WakeUpFails": ("> 0", ">= 0"),
     "ChangeGivenUp": ("> 0", ">= 0"),
+    "ChangeKeepsFailing": (">= 3", ">= 0"),
     "ObjectsMissing": ("> 0", ">= 0"),
     "CollectorStalled": ("> 66 * 3600", "> 1"),
     "BackupTooOld": ("+ 7200", "* 0"),

@@ -202,8 +202,18 @@ SERVICE_ALERTS = (
         expression="max by (warehouse, service) (byoc_service_change_given_up) > 0",
         lasting=0 * MINUTE,
         severity=Severity.WARNING,
-        summary="A change of {{ $labels.service }} failed three times and is not tried again.",
+        summary="A change of {{ $labels.service }} has failed and is not tried again.",
         remedy="`byoc service show {{ $labels.service }}` shows the reason. Remove the cause, then"
         " restart the service.",
+    ),
+    Alert(
+        name="ChangeKeepsFailing",
+        expression="max by (warehouse, service) (byoc_service_change_failures) >= 3"
+        " unless max by (warehouse, service) (byoc_service_change_given_up) > 0",
+        lasting=0 * MINUTE,
+        severity=Severity.WARNING,
+        summary="New replicas of {{ $labels.service }} have failed {{ $value }} times.",
+        remedy="`byoc service show {{ $labels.service }}` shows the reason. Remove the cause, or"
+        " undo the change.",
     ),
 )

@@ -332,13 +332,16 @@ CASES = {
         at="11m",
         firing={"ReplicationLag": 1, "ReplicationQueueLong": 1},
     ),
-    "a change that was given up": Case(
+    "changes that fail": Case(
         series={
             'byoc_service_change_given_up{service="main"}': "1x60",
+            'byoc_service_change_failures{service="main"}': "3x60",
             'byoc_service_change_given_up{service="other"}': "0x60",
+            'byoc_service_change_failures{service="other"}': "3x60",
+            'byoc_service_change_failures{service="third"}': "2x60",
         },
         at="1m",
-        firing={"ChangeGivenUp": 1},
+        firing={"ChangeGivenUp": 1, "ChangeKeepsFailing": 1},
     ),
     "tables that refuse writes": Case(
         series={f"ClickHouseMetrics_ReadonlyReplica{{{R1}}}": "2x60"},

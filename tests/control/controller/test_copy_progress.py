@@ -102,6 +102,7 @@ def test_alerts_can_tell_a_moving_copy_from_a_stopped_one(lake: Stage) -> None:
         lake.one_round()
         lake.kube.tick(300)
     assert (lake.serving("main"), lake.status("main")["op"]["costlyFailures"]) == (set(OLD), 3)
+    assert value("byoc_service_change_failures") == 3
 
 
 class Watched:
