@@ -1,4 +1,4 @@
-"""The first phase of `byoc destroy`: deletes services, warehouses and backups while their
+"""The first phase of `byoc destroy`: deletes pipes, services, warehouses and backups while their
 controller still runs and can remove their finalizers.
 
 The engine knows only the ones created with the deployment. Any other would block the deletion of
@@ -30,15 +30,20 @@ RELEASE_TIMEOUT_S = 60.0
 
 def delete_services(deployment: Deployment, listener: Listener) -> None:
     """Can be repeated at any time. Does nothing without a cluster."""
-    from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE
+    from clickhouse_byoc.operations.cluster import BACKUP, PIPE, SERVICE, WAREHOUSE
 
     cluster = reachable_cluster(deployment, listener)
     if cluster is None:
         return
+    # A replication slot that nobody reads fills the disk of its database.
+    with_slot = [
+        each for each in list_objects(cluster, PIPE) if "postgres" in each["spec"]["source"]
+    ]
+    remove(cluster, PIPE, names(with_slot), listener)
     services = list_objects(cluster, SERVICE)
     found = parse_readable(outline_from, services)
     remove(cluster, SERVICE, sorted(each.name for each in found if not each.is_primary), listener)
-    for kind in (SERVICE, WAREHOUSE, BACKUP):
+    for kind in (SERVICE, WAREHOUSE, PIPE, BACKUP):
         remove(cluster, kind, names(list_objects(cluster, kind)), listener)
 
 

@@ -19,7 +19,7 @@ from lightkube.types import PatchType
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.contract.names import FINALIZER, KEEP_FILES, NAMESPACE
 from clickhouse_byoc.operations import waiting
-from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster, Kind
+from clickhouse_byoc.operations.cluster import BACKUP, PIPE, SERVICE, WAREHOUSE, Cluster, Kind
 from clickhouse_byoc.operations.deployments import service_removal
 from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.service_removal import (
@@ -28,12 +28,16 @@ from clickhouse_byoc.operations.deployments.service_removal import (
     delete_services,
 )
 from tests.control.cli.play import Play, play_on
+from tests.control.warehouses.samples import POSTGRES
 from tests.kube_api import KubeApi
 
 pytestmark = [pytest.mark.cluster]
 MEMORY = {"minGib": 8, "maxGib": 8}
 PRIMARY = {"warehouse": "lake", "memory": MEMORY, "role": "primary", "replicas": 2}
 SECONDARY = {**PRIMARY, "role": "secondary", "access": "readOnly", "replicas": 1}
+KINDS = (SERVICE, WAREHOUSE, PIPE, BACKUP)
+KAFKA = {"kafka": {"brokers": ["broker:9093"], "topics": ["clicks"]}}
+CLICKS = {"table": "clicks", "columns": [{"name": "id", "type": "UInt64"}]}
 
 
 @dataclass
@@ -65,12 +69,22 @@ def play(kube_api: KubeApi, folder: Path, monkeypatch: pytest.MonkeyPatch) -> It
         (WAREHOUSE, "lake", {}),
         (SERVICE, "boats", PRIMARY),
         (SERVICE, "shore", SECONDARY),
+        (PIPE, "clicks", {"service": "boats", "source": KAFKA, "destination": CLICKS}),
+        (
+            PIPE,
+            "shop",
+            {
+                "service": "boats",
+                "source": {"postgres": POSTGRES | {"disableTls": True}},
+                "credentialsSecret": "pipe-shop",
+            },
+        ),
         (BACKUP, "first", {"warehouse": "lake"}),
     ):
         made.make(kind, name, spec)
         finalizers(made, kind, name, [FINALIZER])
     yield made
-    for kind in (SERVICE, WAREHOUSE, BACKUP):
+    for kind in KINDS:
         for name in left(made, kind):
             made.client.delete(kind.resource(), name, namespace=NAMESPACE)
         for name in left(made, kind):
@@ -129,15 +143,16 @@ def test_all_go_in_their_order_and_backups_keep_their_files(
     told: list[tuple[str, bool]] = []
     monkeypatch.setattr(service_removal, "list_objects", acting(play, told))
     take_down(play)
-    assert told == [("shore", False), ("boats", False), ("lake", False), ("first", True)]
-    assert [left(play, kind) for kind in (SERVICE, WAREHOUSE, BACKUP)] == [[], [], []]
+    assert [name for name, _ in told] == ["shop", "shore", "boats", "lake", "clicks", "first"]
+    assert [name for name, keeps_files in told if keeps_files] == ["first"]
+    assert [left(play, kind) for kind in KINDS] == [[], [], [], []]
     take_down(play)
 
 
 def test_without_a_controller_nothing_is_waited_for(play: Play) -> None:
     """As after a destroy that was broken off: else its namespace would never go."""
     told = take_down(play)
-    assert [left(play, kind) for kind in (SERVICE, WAREHOUSE, BACKUP)] == [[], [], []]
+    assert [left(play, kind) for kind in KINDS] == [[], [], [], []]
     assert "Removing their finalizers" in told[-1]
 
 
@@ -145,6 +160,10 @@ def test_a_controller_that_does_not_get_on_is_no_reason_to_drop_services(
     play: Play, controller: None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(service_removal, "REMOVAL_TIMEOUT_S", 0.2)
+    with pytest.raises(CliError, match="shop") as refused:
+        take_down(play)
+    assert "byoc pipe show shop" in refused.value.remedy
+    finalizers(play, PIPE, "shop", None)
     with pytest.raises(CliError, match="shore") as refused:
         take_down(play)
     assert "byoc service show shore" in refused.value.remedy
