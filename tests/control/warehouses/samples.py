@@ -55,5 +55,8 @@ POSTGRES = {
     "tableMappings": [{"sourceTable": "t", "targetTable": "t"}],
 }
 POSTGRES_PIPE = pipe_from(
-    {"metadata": {"name": "shop"}, "spec": {"service": "main", "source": {"postgres": POSTGRES}}}
+    {
+        "metadata": {"name": "shop", "namespace": "clickhouse"},
+        "spec": {"service": "main", "source": {"postgres": POSTGRES}},
+    }
 )
