@@ -58,7 +58,7 @@ class BucketDriver:
         written = self.written.of(pipe.uid, queues.digest, site.now, FIGURES_INTERVAL, measure)
         reading = Reading(
             in_place=queues.are_in_place(mark_of(queues)),
-            failure=find_failure([text for _, text in errors]),
+            failure=queues.mismatch(readers) or find_failure([text for _, text in errors]),
             trouble=Problem(reason="InsertFailing", message=summary(failing[-1]))
             if failing
             else None,

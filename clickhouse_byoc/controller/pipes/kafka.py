@@ -38,7 +38,8 @@ class KafkaDriver:
             in_place=queues.are_in_place(queues.digest),
             starting=None if any(each.partitions for each in consumers) else kafka.JOINING,
             trouble=self.find_trouble(site, consumers),
-            failure=find_failure([text for _, text in kafka.errors_of(consumers)]),
+            failure=queues.mismatch(readers)
+            or find_failure([text for _, text in kafka.errors_of(consumers)]),
             figures=replace(
                 written, replicas=len(readers), lag_messages=kafka.total_lag(consumers)
             ),

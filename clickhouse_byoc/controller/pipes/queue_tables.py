@@ -12,7 +12,8 @@ from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.pipes.source import PipeRefusedError, Site, StepPendingError
 from clickhouse_byoc.warehouses.pipes import surveys, tables
 from clickhouse_byoc.warehouses.pipes.connection import create_collection, drop_collection
-from clickhouse_byoc.warehouses.pipes.failures import is_passing, summary
+from clickhouse_byoc.warehouses.pipes.failures import find_mismatch, is_passing, summary
+from clickhouse_byoc.warehouses.pipes.reading import Problem
 
 Present = Mapping[str, str]
 """The parts that a replica has, with their comments."""
@@ -81,6 +82,15 @@ class QueueTables:
             peer for peer, parts in self.present.items() if parts or peer in self.site.serving
         ]
         return bool(current) and wanted == current
+
+    def mismatch(self, readers: Sequence[Peer]) -> Problem | None:
+        """Only if all agree: one replica can be behind, or be attaching the table again."""
+        place, problem = self.site.pipe.destination, None
+        for peer in readers:
+            rows = self.rows(peer, tables.column_names_query(place))
+            if (problem := find_mismatch(place, {row["name"] for row in rows})) is None:
+                break
+        return problem
 
     def prepare(self, connection: Mapping[str, str], shared: Mapping[str, str]) -> None:
         """Creates the collection, and those tables of `shared` that the warehouse lacks."""

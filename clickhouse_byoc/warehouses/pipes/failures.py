@@ -5,9 +5,9 @@ source delivers them again. That repeats for as long as the view fails.
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
-from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE
+from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE, Destination
 from clickhouse_byoc.warehouses.pipes.reading import Problem
 
 MAX_FAILED_INSERTS = 2
@@ -41,6 +41,18 @@ def find_failure(errors: Sequence[str]) -> Problem | None:
         advice = f"view {view} fails, and every further attempt could repeat rows"
         return Problem(reason="ViewFailed", message=f"{advice}: {summary(lasting[-1])}")
     return Problem(reason="InsertFailed", message=summary(lasting[-1]))
+
+
+def find_mismatch(place: Destination, columns: Collection[str]) -> Problem | None:
+    """`columns` are those of the table. A queue whose table is gone waits without an error."""
+    table = f"{place.database}.{place.table}"
+    if not columns:
+        advice = "Rename it back or create it; rows that were loaded are not loaded again"
+        return Problem(reason="NoTable", message=f"table {table} does not exist. {advice}")
+    if missing := ", ".join(each.name for each in place.columns if each.name not in columns):
+        message = f"table {table} lacks columns that the pipe fills: {missing}"
+        return Problem(reason="NoColumn", message=f"{message}. Add them, or rename them back")
+    return None
 
 
 def is_lasting_insert_error(error: str) -> bool:

@@ -149,7 +149,8 @@ def bucket_tables(pipe: Pipe, source: BucketSource, digest: str, mark: str) -> l
     }
     return [
         create_queue(pipe, "S3Queue", BUCKET_FIELDS, settings, digest) + comment(mark),
-        create_view(names, FEED, names.destination, mapped_fields(pipe), QUEUE),
+        create_view(names, FEED, names.destination, mapped_fields(pipe), QUEUE)
+        + f" WHERE {require_columns(pipe)}",
     ]
 
 
@@ -172,7 +173,8 @@ def kafka_tables(pipe: Pipe, digest: str) -> list[str]:
     bad += [f"source._pipe_{name} AS {identifier(name)}" for name in ERROR_COLUMNS]
     return [
         f"CREATE TABLE {names.full(INBOX)} ({structure([*columns, *extra])}) ENGINE = Null",
-        create_view(names, ROWS, names.destination, good, INBOX) + " WHERE _pipe_error = ''",
+        create_view(names, ROWS, names.destination, good, INBOX)
+        + f" WHERE {require_columns(pipe)} AND _pipe_error = ''",
         create_view(names, ERRORS, names.error_table, bad, INBOX) + " WHERE _pipe_error != ''",
         create_queue(pipe, "Kafka", KAFKA_FIELDS, settings, digest) + comment(digest),
         create_view(names, FEED, names.full(INBOX), [*mapped_fields(pipe), *origin], QUEUE),
@@ -201,6 +203,21 @@ def create_view(names: Names, part: str, target: str, selected: Iterable[str], r
     return (
         f"CREATE MATERIALIZED VIEW {names.full(part)} TO {target}"  # noqa: S608 - quoted
         f" AS SELECT {', '.join(selected)} FROM {names.full(read)} AS source"
+    )
+
+
+def require_columns(pipe: Pipe) -> str:
+    """A view discards the values of a column that its target has lost. With this it fails."""
+    place = pipe.destination
+    among = ", ".join(literal(each.name) for each in place.columns)
+    found = f"SELECT count() FROM ({column_names_query(place)}) WHERE name IN ({among})"  # noqa: S608
+    return f"NOT throwIf(({found}) < {len(place.columns)}, 'the table lacks a column of the pipe')"
+
+
+def column_names_query(place: Destination) -> str:
+    return (
+        "SELECT name FROM system.columns"  # noqa: S608 - quoted
+        f" WHERE database = {literal(place.database)} AND table = {literal(place.table)}"
     )
 
 

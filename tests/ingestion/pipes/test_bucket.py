@@ -126,6 +126,25 @@ def test_a_failing_view_stops_the_pipe_and_neither_repeats_nor_skips_a_row(lab: 
     assert lab.reach("shown", "Running").bad_files == ()
 
 
+def test_files_wait_while_a_column_or_the_table_has_another_name(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="moved")
+    folder.add("1.json")
+    lab.create("moved", folder.source(isContinuous=True), KEYS, settings=HASTY)
+    lab.reach("moved", "Running", files_loaded=1)
+    with lab.lock:  # the file is there before the controller looks
+        lab["a"].query("ALTER TABLE moved RENAME COLUMN text TO body")
+        folder.add("2.json")
+        lab.until(lambda: any("of the pipe: while" in lab[r].log() for r in "ab"), "an error")
+    assert lab.reach("moved", "Failed").reason == "NoColumn"
+    lab["a"].query("ALTER TABLE moved RENAME COLUMN body TO text")
+    lab.start("moved")
+    assert lab.await_ids("moved", 20) == 20
+    assert lab["a"].query("SELECT countIf(text = '') FROM moved") == "0"
+
+    lab["a"].query("RENAME TABLE moved TO elsewhere")
+    assert lab.reach("moved", "Failed").reason == "NoTable"
+
+
 def test_files_are_not_loaded_again_when_keeper_has_lost_their_list(lab: Lab) -> None:
     folder = Folder(lab=lab, name="lost")
     folder.add("1.json")

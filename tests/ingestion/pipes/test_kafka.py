@@ -232,3 +232,19 @@ def test_a_pipe_that_cannot_work_says_why(
         lab.edit("refused", **change)
     status = lab.reach("refused", "Failed")
     assert (status.reason, words in status.message) == (reason, True), status.message
+
+
+def test_messages_wait_while_a_column_has_another_name(lab: Lab, broker: Broker) -> None:
+    topic = new_topic(lab, broker, "renamed")
+    lab.create("renamed", topic.source())
+    lab.reach("renamed", "Running")
+    with lab.lock:  # the messages are read before the controller looks
+        lab["a"].query("ALTER TABLE renamed RENAME COLUMN text TO body")
+        topic.send(100)
+        errors = "SELECT exceptions.text FROM system.kafka_consumers"
+        lab.until(lambda: any("lacks a column" in lab[r].query(errors) for r in "ab"), "an error")
+    assert lab.reach("renamed", "Failed").reason == "NoColumn"
+    lab["a"].query("ALTER TABLE renamed RENAME COLUMN body TO text")
+    lab.start("renamed")
+    assert lab.await_ids("renamed", topic.sent) >= topic.sent
+    assert lab["a"].query("SELECT countIf(text = '') FROM renamed") == "0"
