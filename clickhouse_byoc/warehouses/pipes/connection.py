@@ -3,6 +3,7 @@
 Tables name only the collection, so no definition contains a credential.
 """
 
+import re
 from collections.abc import Mapping
 from urllib.parse import quote
 
@@ -20,6 +21,8 @@ from clickhouse_byoc.warehouses.server.statements import identifier, literal
 STATISTICS_INTERVAL_MS = 3000
 SESSION_TIMEOUT_MS = 20_000
 """The partitions of a killed replica wait this long for another one."""
+END_OF_NAME = re.compile(r"(?<!%)(?<!%.)[-.\w]{2}$")
+"""A choice in braces needs two characters. A longer one would widen the prefix that is listed."""
 MIN_HIDDEN_CHARS = 4
 NAMES = (Credential.USERNAME, Credential.REGISTRY_USERNAME)
 """Not secret, and often equal to a word that a message needs, such as the name of a database."""
@@ -34,8 +37,15 @@ def bucket_connection(
         BucketAuthentication.KEYS: {key.value: credentials[key] for key in source.credentials},
         BucketAuthentication.ROLE: {"role_arn": source.role_arn, "external_id": external_id},
     }
-    files = {"url": source.url, "format": source.format, "compression_method": source.compression}
-    return files | identities[source.authentication]
+    files = {"format": source.format, "compression_method": source.compression}
+    return {"url": as_pattern(source.url)} | files | identities[source.authentication]
+
+
+def as_pattern(url: str) -> str:
+    """A queue refuses the address of one file, and a listing that of a folder."""
+    if url.endswith("/"):
+        return f"{url}*"
+    return url if set(url) & set("*?{") else END_OF_NAME.sub(r"{\g<0>}", url)
 
 
 def kafka_connection(

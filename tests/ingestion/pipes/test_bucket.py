@@ -159,6 +159,17 @@ def test_files_are_not_loaded_again_when_keeper_has_lost_their_list(lab: Lab) ->
     assert lab.reach("lost", "Failed").reason == "ProgressLost"
 
 
+def test_the_url_can_name_one_file_or_a_folder(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="named")
+    folder.add("1.json", "1.json.old", "deeper/1.json")
+    base = folder.source()["bucket"]["url"].removesuffix("*")
+    lab.create("file", folder.source(url=f"{base}1.json"), KEYS)
+    lab.create("folder", folder.source(url=base), KEYS)
+    lab.reach("file", "Completed", files_loaded=1)
+    lab.reach("folder", "Completed", files_loaded=2)
+    assert (lab.counts("file"), lab.counts("folder")) == ((10, 10), (20, 20))
+
+
 def test_a_source_without_files_says_so(lab: Lab) -> None:
     source = Folder(lab=lab, name="nothing").source()
     lab.create("nothing", source, KEYS)
