@@ -15,6 +15,7 @@ from clickhouse_byoc.contract.credentials import OPERATOR_USER, PASSWORD_KEYS
 from clickhouse_byoc.contract.pipes.model import BucketSource, Column, KafkaSource, Pipe
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.cluster import WAREHOUSE, Cluster
+from clickhouse_byoc.operations.pipes.columns import check_names, new_table_columns
 from clickhouse_byoc.operations.services.services import Services
 from clickhouse_byoc.operations.sql.reading import connection_errors
 from clickhouse_byoc.operations.sql.target import Target, client_for, find_target, kept_password
@@ -79,12 +80,19 @@ def destination_columns(replica: Replica, draft: Pipe) -> tuple[Column, ...]:
     if not existing and not draft.destination.managed:
         raise InvalidRequestError(f"Table {tables.Names(draft).destination} does not exist.")
     if not existing:
-        return discover(replica, draft).columns
-    filled = {column for _, column in draft.field_mappings}
-    if any(row["has_default"] and row["name"] not in filled for row in existing):
-        filled |= {each.name for each in discover(replica, draft).columns}
-    chosen = (row for row in existing if not row["has_default"] or row["name"] in filled)
-    return tuple(Column(name=row["name"], type=row["type"]) for row in chosen)
+        return new_table_columns(draft, discover(replica, draft).columns)
+    mapped = {column for _, column in draft.field_mappings}
+    optional = {row["name"] for row in existing if row["has_default"]} - mapped
+    try:
+        fields = [each.name for each in discover(replica, draft).columns]
+    except InvalidRequestError:
+        if optional:
+            raise
+        fields = []  # the source may still be empty
+    chosen = (row for row in existing if row["name"] not in optional or row["name"] in fields)
+    columns = tuple(Column(name=row["name"], type=row["type"]) for row in chosen)
+    check_names(draft, columns, fields)
+    return columns
 
 
 def discover(replica: Replica, draft: Pipe) -> Discovery:

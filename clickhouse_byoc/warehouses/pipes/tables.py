@@ -28,12 +28,23 @@ CREATE_DATABASE = f"CREATE DATABASE IF NOT EXISTS {LOCAL_DATABASE} ENGINE = Memo
 QUEUE, FEED, INBOX, ROWS, ERRORS = PARTS = ("queue", "feed", "inbox", "rows", "errors")
 """In the order in which they are removed. A queue that outlives its view can skip a batch."""
 
-KAFKA_FIELDS = (
-    *("_topic", "_partition", "_offset", "_key", "_timestamp", "_timestamp_ms"),
-    *("_headers.name", "_headers.value"),
-)
-BUCKET_FIELDS = ("_path", "_file", "_size", "_time")
-"""Virtual columns of the engines."""
+KAFKA_FIELDS = {
+    "_topic": "LowCardinality(String)",
+    "_partition": "UInt64",
+    "_offset": "UInt64",
+    "_key": "String",
+    "_timestamp": "Nullable(DateTime)",
+    "_timestamp_ms": "Nullable(DateTime64(3))",
+    "_headers.name": "Array(String)",
+    "_headers.value": "Array(String)",
+}
+BUCKET_FIELDS = {
+    "_path": "LowCardinality(String)",
+    "_file": "LowCardinality(String)",
+    "_size": "Nullable(UInt64)",
+    "_time": "Nullable(DateTime)",
+}
+"""Virtual columns of the engines, with their types."""
 ERROR_COLUMNS = {
     "topic": ("String", "_topic"),
     "partition": ("UInt64", "_partition"),

@@ -10,7 +10,7 @@ from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.pipes.discovery import destination_columns
-from clickhouse_byoc.warehouses.pipes.tables import KEEPER_ROOT, Names
+from clickhouse_byoc.warehouses.pipes.tables import BUCKET_FIELDS, KEEPER_ROOT, Names
 from tests.ingestion.pipes.files import KEYS, Folder
 from tests.ingestion.pipes.lab import Lab
 
@@ -183,7 +183,8 @@ def test_columns_come_from_the_table_or_the_files(lab: Lab) -> None:
     folder = Folder(lab=lab, name="typed")
     source = folder.source(format="CSVWithNames", delimiter=";")
     spec = {"service": "main", "source": source, "destination": {"table": "typed"}}
-    draft = pipe_from({"metadata": {"name": "draft", "uid": "2"}, "spec": spec})
+    mapped = {"fieldMappings": [{"sourceField": "_file", "destinationField": "file"}]}
+    draft = pipe_from({"metadata": {"name": "draft", "uid": "2"}, "spec": spec | mapped})
 
     def columns() -> dict[str, str]:
         with lab.replica(KEYS) as replica:
@@ -192,7 +193,12 @@ def test_columns_come_from_the_table_or_the_files(lab: Lab) -> None:
     with pytest.raises(InvalidRequestError, match="cannot be read"):
         columns()
     folder.put("1.csv.gz", gzip.compress(b"id;day;text\n1;2026-01-05;a,b\n"))
-    assert columns() == {"id": "Int64", "day": "Date", "text": "String"}
+    assert columns() == {
+        "id": "Int64",
+        "day": "Date",
+        "text": "String",
+        "file": BUCKET_FIELDS["_file"],
+    }
     lab["a"].query(
         "CREATE TABLE typed (id UInt8, text String DEFAULT 'x', file String, n UInt8 DEFAULT 7,"
         " twice UInt8 MATERIALIZED 2 * id) ORDER BY id"
@@ -204,7 +210,7 @@ def test_columns_come_from_the_table_or_the_files(lab: Lab) -> None:
         source,
         KEYS,
         destination={"columns": [{"name": n, "type": t} for n, t in columns().items()]},
-        fieldMappings=[{"sourceField": "_file", "destinationField": "file"}],
+        **mapped,
     )
     lab.reach("typed", "Completed")
     lab.counts("typed")

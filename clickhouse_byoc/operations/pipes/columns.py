@@ -1,0 +1,46 @@
+"""The columns of a pipe whose request names none."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from clickhouse_byoc.contract.pipes.model import BucketSource, Column, Pipe
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.warehouses.pipes.tables import BUCKET_FIELDS, KAFKA_FIELDS
+
+BY_POSITION = ("CSV", "TabSeparated", "JSONAsObject")
+"""Formats whose fields have no names."""
+
+
+def new_table_columns(draft: Pipe, fields: Sequence[Column]) -> tuple[Column, ...]:
+    """The inferred fields under their mapped names, and then the mapped virtual fields."""
+    inferred = {each.name: each.type for each in fields}
+    types = inferred | (BUCKET_FIELDS if isinstance(draft.source, BucketSource) else KAFKA_FIELDS)
+    if unknown := [field for field, _ in draft.field_mappings if field not in types]:
+        raise InvalidRequestError(
+            f"The source has no field {unknown[0]}.", f"Its fields: {', '.join(types)}."
+        )
+    columns: dict[str, str] = {}
+    for field, kind in types.items():
+        mapped = [column for source, column in draft.field_mappings if source == field]
+        columns |= dict.fromkeys(mapped, kind)
+        if not mapped and field in inferred:
+            columns.setdefault(field, kind)
+    return tuple(Column(name=name, type=kind) for name, kind in columns.items())
+
+
+def check_names(draft: Pipe, columns: Sequence[Column], fields: Collection[str]) -> None:
+    """A field without a column, beside a column without a field, is probably the same thing under
+    two names. Its values would be lost without an error."""
+    if isinstance(draft.source, BucketSource) and draft.source.format in BY_POSITION:
+        return
+    mapped = {column: field for field, column in draft.field_mappings}
+    read = {mapped.get(each.name, each.name) for each in columns}
+    empty = [each.name for each in columns if each.name not in (*mapped, *fields)]
+    ignored = [field for field in fields if field not in read]
+    if empty and ignored:
+        raise InvalidRequestError(
+            f"Table {draft.destination.table} has no column for the fields {', '.join(ignored)},"
+            f" and the source has no field for the columns {', '.join(empty)}.",
+            f"Map them, such as {ignored[0]}={empty[0]}, or name the columns to fill.",
+        )
