@@ -29,6 +29,8 @@ def table_spec(
     order_by: Sequence[str] | None,
 ) -> Document:
     """The destination and the field mappings of a spec."""
+    if "." in table and database == "default":
+        database, _, table = table.partition(".")
     named = [split_pair("--column", each, ":", "id:UInt64") for each in columns or ()]
     mapped = [split_pair("--map", each, "=", "_offset=position") for each in mappings or ()]
     destination = {
@@ -97,6 +99,8 @@ def refuse_failed(pipe: Pipe) -> None:
     name, status = pipe.name, pipe.status
     if status.phase == "Failed":
         remedy = f"Remove the cause and run `byoc pipe start {name}`, or delete the pipe."
+        if status.reason == "DefinitionRefused":
+            remedy += " To correct an option, delete it and create it again."
         raise CliError(f"Pipe {name} has failed: {status.message}", remedy)
     if status.phase == "Degraded":
         remedy = f"It keeps trying: `byoc pipe show {name}`."

@@ -62,6 +62,12 @@ def test_credentials_are_only_in_a_secret_that_the_pipe_owns(byoc: Byoc, pipes: 
     assert secrets_of(pipes) == []
 
 
+def test_the_table_can_be_named_with_its_database(byoc: Byoc, pipes: Pipes):
+    byoc(*BUCKET, "--table", "shop.orders").ok()
+    place = pipes.get("events").destination
+    assert (place.database, place.table) == ("shop", "orders")
+
+
 def test_stop_start_and_delete(byoc: Byoc, pipes: Pipes, play: Play):
     byoc(*BUCKET, "--continuous").ok()
     byoc("pipe", "stop", "events", "--no-wait").ok()
