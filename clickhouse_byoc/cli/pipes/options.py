@@ -15,7 +15,9 @@ DatabaseOption = Annotated[
 ]
 TableOption = Annotated[
     str,
-    typer.Option("--table", metavar="[DATABASE.]NAME", help="Destination. Created if it does not exist."),
+    typer.Option(
+        "--table", metavar="[DATABASE.]NAME", help="Destination. Created if it does not exist."
+    ),
 ]
 ColumnsOption = Annotated[
     list[str] | None,

@@ -15,7 +15,7 @@ from operator import attrgetter
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.pipes.model import BucketSource, Pipe
 from clickhouse_byoc.contract.pipes.status import MAX_BAD_FILES, Figures
-from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql
+from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Peer
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession
 from clickhouse_byoc.controller.pipes.queue_tables import QueueTables
@@ -46,10 +46,12 @@ class BucketDriver:
     def observe(self, site: Site) -> Reading:
         queues, pipe = QueueTables(sql=self.sql, site=site), site.pipe
         readers = queues.current(mark_of(queues)) if any(queues.present.values()) else []
-        if not readers:
+        # A pipe has to stop also while its bucket does not answer.
+        if not readers or pipe.deleting or pipe.stop_wanted or pipe.has_ended:
             before = pipe.status.figures
             kept = Figures(files_loaded=before.files_loaded, files_failed=before.files_failed)
-            return Reading(halted=queues.halted, figures=kept)
+            notes = {TRACKED: "true"} if readers else {}
+            return Reading(halted=queues.halted, figures=kept, notes=notes)
         query = files.errors_query(pipe, site.now)
         rows = [row for peer in readers for row in queues.logged(peer, query)]
         errors = sorted(((row["age_s"], row["message"]) for row in rows), reverse=True)
@@ -82,6 +84,11 @@ class BucketDriver:
             [listing] = self.slow_sql.rows(queues.login, readers[0].address, query)
         except RejectedError as error:
             return Problem(reason="SourceUnreachable", message=summary(str(error)))
+        except SqlError as error:
+            if not isinstance(error.__cause__, TimeoutError):
+                raise
+            late = f"the bucket was not listed within {files.LISTING_TIMEOUT_S} seconds"
+            return Problem(reason="SourceUnreachable", message=late)
         return files.count_files(listing, progress, warehouse.keeper.memory_gib)
 
     def start(self, site: Site) -> None:

@@ -75,12 +75,12 @@ def hopeless_files(progress: Progress) -> dict[str, bytes]:
 
 def listing_query(pipe: Pipe, digest: str) -> str:
     """The format One lists the files without reading them. The queue passes over empty files
-    without a record."""
+    without a record. The time limit does not end the retries of a request."""
     return f"""
 SELECT count() AS listed, groupArray({MAX_COMPARED_FILES})(
     (sipHash64({FILE_KEY}), ifNull(dateDiff('second', _time, now()), 0))) AS ages
 FROM s3({identifier(Names(pipe).collection(digest))}, format = 'One', structure = 'dummy UInt8')
-WHERE _size > 0 SETTINGS max_execution_time = {LISTING_TIMEOUT_S}
+WHERE _size > 0 SETTINGS max_execution_time = {LISTING_TIMEOUT_S}, s3_retry_attempts = 2
 """  # noqa: S608 - the names are quoted
 
 
