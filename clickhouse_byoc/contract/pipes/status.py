@@ -49,6 +49,7 @@ class Figures:
     files_loaded: int | None = None
     files_waiting: int | None = None
     files_failed: int | None = None
+    files_identical: int | None = None
 
 
 FIGURES = {
@@ -62,6 +63,10 @@ FIGURES = {
     "files_loaded": ("filesLoaded", "Files in the bucket that have been loaded or skipped."),
     "files_waiting": ("filesWaiting", "Files that have not been loaded yet."),
     "files_failed": ("filesFailed", "Files that could not be loaded."),
+    "files_identical": (
+        "filesIdentical",
+        "Files with the same bytes as another, which deduplication may drop.",
+    ),
 }
 """For each attribute, its field in the status and its meaning."""
 

@@ -49,7 +49,11 @@ class BucketDriver:
         # A pipe has to stop also while its bucket does not answer.
         if not readers or pipe.deleting or pipe.stop_wanted or pipe.has_ended:
             before = pipe.status.figures
-            kept = Figures(files_loaded=before.files_loaded, files_failed=before.files_failed)
+            kept = Figures(
+                files_loaded=before.files_loaded,
+                files_failed=before.files_failed,
+                files_identical=before.files_identical,
+            )
             notes = {TRACKED: "true"} if readers else {}
             return Reading(halted=queues.halted, figures=kept, notes=notes)
         query = files.errors_query(pipe, site.now)

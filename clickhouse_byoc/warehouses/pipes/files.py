@@ -44,6 +44,8 @@ class Files:
     waiting: int
     oldest_waiting_s: int
     failed: int
+    identical: int = 0
+    """The queue deduplicates by ETag, so the table takes such a file for a repetition."""
     bad: tuple[BadFile, ...] = ()
     overflow: Problem | None = None
     hopeless: bool = False
@@ -77,7 +79,7 @@ def listing_query(pipe: Pipe, digest: str) -> str:
     """The format One lists the files without reading them. The queue passes over empty files
     without a record. The time limit does not end the retries of a request."""
     return f"""
-SELECT count() AS listed, groupArray({MAX_COMPARED_FILES})(
+SELECT count() AS listed, uniqExact(sipHash64(_etag)) AS contents, groupArray({MAX_COMPARED_FILES})(
     (sipHash64({FILE_KEY}), ifNull(dateDiff('second', _time, now()), 0))) AS ages
 FROM s3({identifier(Names(pipe).collection(digest))}, format = 'One', structure = 'dummy UInt8')
 WHERE _size > 0 SETTINGS max_execution_time = {LISTING_TIMEOUT_S}, s3_retry_attempts = 2
@@ -97,6 +99,7 @@ def count_files(listing: Mapping[str, Any], progress: Progress, keeper_gib: int)
         waiting=waiting,
         oldest_waiting_s=max([0, *ages_s.values()]),
         failed=failed,
+        identical=listing["listed"] - listing["contents"],
         bad=progress.bad,
         overflow=keeper_overflow(progress, keeper_gib),
         hopeless=bool(hopeless),
@@ -133,6 +136,7 @@ def with_files(reading: Reading, files: Files, source: BucketSource) -> Reading:
         files_loaded=files.loaded,
         files_waiting=files.waiting,
         files_failed=files.failed,
+        files_identical=files.identical,
         lag_seconds=files.oldest_waiting_s,
     )
     in_place = reading.in_place and not files.hopeless

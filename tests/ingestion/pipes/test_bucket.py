@@ -54,6 +54,16 @@ def test_a_bad_file_is_named_and_can_be_loaded_after_its_repair(lab: Lab) -> Non
     assert "_byoc_pipe" not in lab["a"].query("SELECT name FROM system.named_collections")
 
 
+def test_files_with_the_same_bytes_are_counted(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="twins")
+    folder.add("other.json")
+    for name in ("1.json", "2.json", "3.json"):
+        folder.put(name, '{"id": 99}\n')
+    lab.create("twins", folder.source(), KEYS, settings=HASTY)
+    lab.reach("twins", "Completed", files_loaded=4, files_identical=2)
+    lab.delete("twins")
+
+
 def test_attempts_at_a_large_bad_file_repeat_no_row_and_end(lab: Lab) -> None:
     folder = Folder(lab=lab, name="large")
     rows = "".join(f"{number},x\n" for number in range(1_200_000))
