@@ -33,6 +33,7 @@ class PipeProgress(Answer):
     files_loaded: int | None = None
     files_waiting: int | None = None
     files_failed: int | None = None
+    files_identical: int | None = None
     bad_files: list[BadFile] | None = None
 
 
