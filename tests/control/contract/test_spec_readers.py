@@ -34,6 +34,7 @@ READERS_OF_OTHER_KINDS = {
     "operations/deployments/cluster_state.py",
     "operations/deployments/service_removal.py",
     "operations/pod_logs.py",
+    "operations/services/connectivity.py",
     "operations/sql/target.py",
     "operations/verification/checks/certificate.py",
     "operations/verification/checks/identity.py",

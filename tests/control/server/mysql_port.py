@@ -13,6 +13,12 @@ def mysql_port(cluster: Cluster) -> AbstractContextManager[None]:
     return deployment_fact(cluster, MYSQL_FACT, "true")
 
 
+def remove_mysql_port(cluster: Cluster) -> None:
+    """Tests of the platform may have left facts with it on the same API server."""
+    if cluster.find(CONFIG_MAP, FACTS, SYSTEM_NAMESPACE):
+        cluster.patch(CONFIG_MAP, FACTS, SYSTEM_NAMESPACE, {"data": {MYSQL_FACT: None}})
+
+
 @contextmanager
 def deployment_fact(cluster: Cluster, name: str, value: str) -> Iterator[None]:
     meta = {"name": FACTS, "namespace": SYSTEM_NAMESPACE}

@@ -8,7 +8,7 @@ import pytest
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.operations.cluster import SECRET, SERVICE, WAREHOUSE
 from clickhouse_byoc.warehouses.server.passwords import double_sha1_in
-from tests.control.server.mysql_port import mysql_port
+from tests.control.server.mysql_port import mysql_port, remove_mysql_port
 from tests.control.server.test_services import NEW, Client, client  # noqa: F401 - a fixture
 
 pytestmark = pytest.mark.cluster
@@ -19,6 +19,7 @@ SHOWN = {"protocol": "mysql", "host": HTTPS["host"], "port": 3306, "username": "
 
 
 def test_the_endpoint_follows_the_switch_before_the_controller_does(client: Client) -> None:  # noqa: F811
+    remove_mysql_port(client.cluster)
     assert "endpoints.mysql" in client.call("POST", body=NEW | ON, status=400)
     assert (
         client.cluster.list(SERVICE, NAMESPACE) == client.cluster.list(WAREHOUSE, NAMESPACE) == []

@@ -14,7 +14,7 @@ from clickhouse_byoc.server.database.tables.organization import Activity, Assign
 from tests.control.cli.conftest import Byoc, byoc, folder  # noqa: F401 - fixtures
 from tests.control.server.console.fake_browser import FakeBrowser
 from tests.control.server.console.ways import SHOP, SIDE, WAYS, Request, Ways, between, memory
-from tests.control.server.mysql_port import mysql_port
+from tests.control.server.mysql_port import mysql_port, remove_mysql_port
 from tests.kube_api import KubeApi
 from tests.waiting import wait_for
 
@@ -370,6 +370,7 @@ def mysql(word: str, **more: Any) -> Request:
 
 def test_the_mysql_interface_needs_a_port_only_to_be_turned_on(ways: Ways) -> None:
     turn_on, turn_off = mysql("on"), mysql("off", before={"shop": SHOP | {"mysql": True}})
+    remove_mysql_port(ways.cluster)
     for way in WAYS:
         ways.prepare(turn_on)
         assert "byoc:endpoints.mysql: true" in ways.send(way, turn_on), way
