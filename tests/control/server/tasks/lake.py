@@ -120,13 +120,9 @@ class Lake:
 
 @contextmanager
 def temporary(cluster: Cluster, objects: list[tuple[Kind, Document]]) -> Iterator[None]:
-    """Tests of the platform may have left objects of the same names, which come back afterwards."""
-    earlier = []
     for kind, document in objects:
         place = document["metadata"]["name"], document["metadata"]["namespace"]
-        if found := cluster.find(kind, *place):
-            labels = found["metadata"].get("labels")
-            earlier.append((kind, found | {"metadata": meta(*place) | {"labels": labels}}))
+        if cluster.find(kind, *place):  # left by a test of the platform
             cluster.delete(kind, *place)
         cluster.create(kind, document)
     try:
@@ -134,8 +130,6 @@ def temporary(cluster: Cluster, objects: list[tuple[Kind, Document]]) -> Iterato
     finally:
         for kind, document in objects:
             cluster.delete(kind, document["metadata"]["name"], document["metadata"]["namespace"])
-        for kind, document in earlier:
-            cluster.create(kind, document)
 
 
 def meta(name: str, namespace: str = INGRESS_NAMESPACE) -> Document:
