@@ -124,7 +124,7 @@ def test_no_message_is_lost_while_the_table_is_missing(lab: Lab, broker: Broker)
     lab.await_ids("moved", 100)
     lab["a"].query("RENAME TABLE moved TO moved_away")
     topic.send(100)
-    assert lab.reach("moved", "Failed").reason == "InsertFailed"
+    assert lab.reach("moved", "Failed").reason == "NoTable"
     lab["a"].query("RENAME TABLE moved_away TO moved")
     lab.start("moved")
     lab.await_ids("moved", 200)
