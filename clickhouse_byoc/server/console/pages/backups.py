@@ -19,7 +19,14 @@ PERIODS = [(hours, f"Every {hours} hours") for hours in PERIOD_HOURS]
 STARTS = [("", "Any time"), *((f"{hour:02}:00", f"{hour:02}:00") for hour in range(24))]
 RETENTIONS = [(each, f"{each // 24} day{'s' if each > 24 else ''}") for each in RETENTION_HOURS]
 lead_back(
-    router, "/new", "/plan", "/drill", "/cancel-drill", "/activate", "/{backup_id}/delete", to="/backups"
+    router,
+    "/new",
+    "/plan",
+    "/drill",
+    "/cancel-drill",
+    "/activate",
+    "/{backup_id}/delete",
+    to="/backups",
 )
 
 
