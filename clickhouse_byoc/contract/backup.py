@@ -82,6 +82,11 @@ class Place:
         digest = hashlib.sha256(f"{self.bucket}/{self.prefix}".encode()).hexdigest()
         return f"backups_{digest[:8]}"
 
+    @property
+    def warehouse_folder(self) -> str:
+        """Identifies the warehouse that backs up to this place, also among namesakes."""
+        return self.prefix.removesuffix("/backups/").rpartition("/")[2]
+
 
 @dataclass(frozen=True, kw_only=True)
 class OwnBucket:

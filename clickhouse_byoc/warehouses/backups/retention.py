@@ -1,7 +1,7 @@
-"""Choose backups to delete, but never the newest good one, a base that others need, or one being
-restored."""
+"""Choose backups to delete, but never the newest good one, the one from which the retention period
+begins, a base that others need, or one being restored."""
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime
 
 from clickhouse_byoc.contract.backup import Backup, BackupPhase
@@ -25,10 +25,32 @@ def kept_names(backups: Iterable[Backup], restoring: Collection[str], now: datet
     by_name = {backup.name: backup for backup in present}
     done = [backup for backup in present if backup.done]
     kept = [b for b in done if b.expires_at is None or b.expires_at > now or b.name in restoring]
-    good = [backup for backup in done if backup.good]
-    kept += [max(some, key=finish_order) for some in (done, good) if some]
+    for history in histories(done):
+        kept += newest(history) + newest(before_retention(history, now))
     kept += [b for b in present if b.running]
     return {b.name for b in kept} | {base.name for b in kept for base in bases(b, by_name)}
+
+
+def histories(backups: Iterable[Backup]) -> list[list[Backup]]:
+    """A new warehouse with the name of an earlier one has other data, so its backups do not
+    replace those of the earlier one."""
+    by_folder: dict[str, list[Backup]] = {}
+    for backup in backups:
+        folder = backup.place.warehouse_folder if backup.place else ""
+        by_folder.setdefault(folder, []).append(backup)
+    return list(by_folder.values())
+
+
+def newest(backups: Sequence[Backup]) -> list[Backup]:
+    """The newest one, and the newest good one."""
+    good = [backup for backup in backups if backup.good]
+    return [max(some, key=finish_order) for some in (backups, good) if some]
+
+
+def before_retention(backups: Iterable[Backup], now: datetime) -> list[Backup]:
+    """Going back by the whole retention needs a backup that is older than that. One with a
+    retention of its own was asked to last only that long."""
+    return [b for b in backups if b.retention is None and b.expires_at and b.expires_at <= now]
 
 
 def is_stale(backup: Backup, limits: BackupLimits, now: datetime) -> bool:

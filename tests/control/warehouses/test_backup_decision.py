@@ -132,9 +132,13 @@ CASES: dict[str, tuple[BackupsSeen, BackupAction, BackupReason]] = {
         BackupAction.WAIT,
         BackupReason.DONE,
     ),
-    "an old one": (seen(OLD, NEW), BackupAction.EXPIRE, BackupReason.EXPIRED),
+    "an old one": (
+        seen(OLD, done("a day ago", 25), NEW),
+        BackupAction.EXPIRE,
+        BackupReason.EXPIRED,
+    ),
     "an old one that a restore reads": (
-        seen(OLD, NEW, restoring={"old"}),
+        seen(OLD, done("a day ago", 25), NEW, restoring={"old"}),
         BackupAction.WAIT,
         BackupReason.DONE,
     ),
