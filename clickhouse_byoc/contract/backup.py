@@ -62,6 +62,7 @@ class BackupReason(StrEnum):
     CANCELLED = "Cancelled"
     ERASED = "Erased"
     RELEASED = "FilesKept"
+    FOUND = "FoundInBucket"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -148,7 +149,10 @@ class Backup:
     retention: timedelta | None = None
     deleting: bool = False
     finalizing: bool = False
+    deleted_at: datetime | None = None
     keep_files: bool = False
+    erase_files: bool = False
+    found_in: str = ""
     # Recorded by the controller
     phase: BackupPhase = BackupPhase.PENDING
     reason: BackupReason = BackupReason.CREATED
@@ -206,12 +210,22 @@ class Backup:
 
     @property
     def waits(self) -> bool:
-        return self.phase is BackupPhase.PENDING and not self.deleting
+        return self.phase is BackupPhase.PENDING and not self.deleting and not self.found_in
+
+    @property
+    def has_request(self) -> bool:
+        """Whether someone has said what happens to its files when the object is deleted."""
+        return self.keep_files or self.erase_files
+
+    @property
+    def given_up(self) -> bool:
+        """Deleted for good. A finished backup whose object merely disappears is found again."""
+        return self.deleting and (self.has_request or not self.done)
 
     @property
     def folder(self) -> str:
         """Contains all its files, including those of failed attempts."""
-        return f"{self.name}-{self.uid[:8]}"
+        return self.path.partition("/")[0] or f"{self.name}-{self.uid[:8]}"
 
     @property
     def duration(self) -> timedelta | None:

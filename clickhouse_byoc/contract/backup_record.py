@@ -19,7 +19,14 @@ from clickhouse_byoc.contract.backup import (
 )
 from clickhouse_byoc.contract.documents import DRAFT, ReadOnlyDocument
 from clickhouse_byoc.contract.moments import moment_from, moment_text, optional_text
-from clickhouse_byoc.contract.names import API_VERSION, FINALIZER, KEEP_FILES, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.names import (
+    API_VERSION,
+    ERASE_FILES,
+    FINALIZER,
+    FOUND_IN,
+    KEEP_FILES,
+    WAREHOUSE_LABEL,
+)
 from clickhouse_byoc.contract.unreadable import parser
 
 Status = dict[str, Any]
@@ -60,15 +67,20 @@ def backup_from(document: ReadOnlyDocument) -> Backup:
     meta, spec = DRAFT | document["metadata"], document["spec"]
     status: ReadOnlyDocument = document.get("status") or {}
     retention = spec.get("retentionHours")
+    notes = meta.get("annotations") or {}
+    started_at = moment_in(status, "startedAt") if FOUND_IN in notes else None
     return Backup(
         name=meta["name"],
         namespace=meta["namespace"],
         uid=meta["uid"],
         generation=meta.get("generation", 1),
-        created_at=moment_from(meta["creationTimestamp"]),
+        created_at=started_at or moment_from(meta["creationTimestamp"]),
         deleting="deletionTimestamp" in meta,
         finalizing=FINALIZER in meta.get("finalizers", ()),
-        keep_files=KEEP_FILES in (meta.get("annotations") or {}),
+        deleted_at=moment_in(meta, "deletionTimestamp"),
+        keep_files=KEEP_FILES in notes,
+        erase_files=ERASE_FILES in notes,
+        found_in=notes.get(FOUND_IN, ""),
         warehouse=spec["warehouse"],
         requested_type=RequestedType(spec.get("type", Backup.requested_type)),
         trigger=Trigger(spec.get("trigger", Backup.trigger)),
@@ -197,6 +209,17 @@ def backup_document(name: str, namespace: str, spec: Mapping[str, Any]) -> dict[
         },
         "spec": dict(spec),
     }
+
+
+def deletion_request(document: ReadOnlyDocument, *, keep_files: bool) -> dict[str, Any]:
+    """Returns the patch that precedes a deliberate deletion. Its finalizer makes the object wait
+    for the controller."""
+    meta = document["metadata"]
+    wanted, other = (KEEP_FILES, ERASE_FILES) if keep_files else (ERASE_FILES, KEEP_FILES)
+    change: dict[str, Any] = {"annotations": {wanted: "", other: None}}
+    if "deletionTimestamp" not in meta:
+        change["finalizers"] = list(dict.fromkeys([*(meta.get("finalizers") or ()), FINALIZER]))
+    return {"metadata": change}
 
 
 def moment_in(section: ReadOnlyDocument, name: str) -> datetime | None:

@@ -28,6 +28,8 @@ from clickhouse_byoc.controller.autoscaler.load_history import LoadHistory
 from clickhouse_byoc.controller.autoscaler.metrics import AutoscalerMetrics
 from clickhouse_byoc.controller.backups.interfaces import BackupTools
 from clickhouse_byoc.controller.backups.metrics import BackupMetrics
+from clickhouse_byoc.controller.backups.records import BackupRecords
+from clickhouse_byoc.controller.backups.search import BackupSearch, search_forever
 from clickhouse_byoc.controller.clickhouse.access_users import SqlAccess
 from clickhouse_byoc.controller.clickhouse.backups import SqlBackups
 from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
@@ -87,6 +89,7 @@ class Controller:
     query_durations: QueryDurations
     patch_cleanup: PatchCleanup
     passes: Passes
+    backup_search: BackupSearch
     lease: Lease
     cloud: Cloud
     started: bool = False
@@ -126,6 +129,7 @@ class Controller:
                 asyncio.create_task(
                     collect_forever(self.passes, self.kube.listen, lambda: self.lease.is_held)
                 ),
+                asyncio.create_task(search_forever(self.backup_search, self.operator.may_act)),
                 asyncio.create_task(expand_forever(self.kube, self.lease)),
                 asyncio.create_task(keep_draining(self.kube, self.cloud, self.operator.may_act)),
             ]
@@ -225,6 +229,10 @@ def build_controller(
             cluster=cluster, sql=sql, namespace=namespace, ask=ParallelMap()
         ),
         passes=Passes(kube=kube, cluster=cluster, namespace=namespace, clock=now),
+        backup_search=BackupSearch(
+            records=BackupRecords(tools=world.backups, cluster=cluster, namespace=namespace),
+            clock=now,
+        ),
         lease=lease,
         cloud=find_cloud(args.cloud),
     )

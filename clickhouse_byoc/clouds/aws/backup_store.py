@@ -59,6 +59,19 @@ class S3Store:
         with ThreadPoolExecutor(READS_AT_ONCE) as threads:
             return list(threads.map(read, paths))
 
+    def put(self, place: Place, keys: Mapping[str, str], path: str, content: bytes) -> None:
+        key = f"{place.prefix}{path}"
+        with translate_errors(f"write s3://{place.bucket}/{key}"):
+            self.client_of(place, keys).put_object(Bucket=place.bucket, Key=key, Body=content)
+
+    def folders(self, place: Place, keys: Mapping[str, str], start: str) -> list[str]:
+        prefix = f"{place.prefix}{start}"
+        with translate_errors(f"list s3://{place.bucket}/{prefix}"):
+            listing = self.client_of(place, keys).get_paginator("list_objects_v2")
+            pages = listing.paginate(Bucket=place.bucket, Prefix=prefix, Delimiter="/")
+            found = [each["Prefix"] for page in pages for each in page.get("CommonPrefixes") or ()]
+        return [each.removeprefix(place.prefix).removesuffix("/") for each in found]
+
     def erase(self, place: Place, keys: Mapping[str, str], folder: str) -> bool:
         """Requires a folder, because an empty name would match everything."""
         if not folder.strip("/"):

@@ -35,6 +35,15 @@ class BlobStore:
         with store_errors("read", place.bucket, place.prefix):
             return [container.call("GET", place.prefix + path).content for path in paths]
 
+    def put(self, place: Place, keys: Mapping[str, str], path: str, content: bytes) -> None:
+        with store_errors("write", place.bucket, place.prefix + path):
+            Container(place.bucket, self.api).write(place.prefix + path, content)
+
+    def folders(self, place: Place, keys: Mapping[str, str], start: str) -> list[str]:
+        with store_errors("list", place.bucket, place.prefix + start):
+            found = list(Container(place.bucket, self.api).folders(place.prefix + start))
+        return [each.removeprefix(place.prefix).removesuffix("/") for each in found]
+
     def erase(self, place: Place, keys: Mapping[str, str], folder: str) -> bool:
         """Requires a folder, because an empty name would match everything."""
         if not folder.strip("/"):

@@ -97,6 +97,16 @@ class Container:
         found = [listed_object(b) for b in blobs if (b.findtext("Deleted") == "true") == deleted]
         return found, page.findtext("NextMarker", "")
 
+    def folders(self, prefix: str) -> Iterator[str]:
+        """The names of blobs with this prefix, up to the next slash."""
+        query = {"restype": "container", "comp": "list", "prefix": prefix, "delimiter": "/"}
+        while True:
+            page = xml_of(self.api.call("GET", self.url, params=query), "EnumerationResults")
+            yield from (each.findtext("Name", "") for each in page.iterfind("Blobs/BlobPrefix"))
+            query["marker"] = page.findtext("NextMarker", "")
+            if not query["marker"]:
+                return
+
     def delete_blob(self, key: str) -> httpx.Response:
         return self.call("DELETE", key)
 

@@ -43,6 +43,20 @@ class GcsStore:
             blobs = [bucket.blob(f"{place.prefix}{path}") for path in paths]
             return [blob.download_as_bytes(timeout=TIMEOUT_S, retry=RETRIES) for blob in blobs]
 
+    def put(self, place: Place, keys: Mapping[str, str], path: str, content: bytes) -> None:
+        name = f"{place.prefix}{path}"
+        with translate_errors(f"write gs://{place.bucket}/{name}"), self.bucket(place) as bucket:
+            bucket.blob(name).upload_from_string(content, timeout=TIMEOUT_S, retry=RETRIES)
+
+    def folders(self, place: Place, keys: Mapping[str, str], start: str) -> list[str]:
+        prefix = f"{place.prefix}{start}"
+        with translate_errors(f"list gs://{place.bucket}/{prefix}"), self.bucket(place) as bucket:
+            listing = bucket.client.list_blobs(
+                bucket, prefix=prefix, delimiter="/", timeout=TIMEOUT_S, retry=RETRIES
+            )
+            found = [each for page in listing.pages for each in page.prefixes]
+        return [each.removeprefix(place.prefix).removesuffix("/") for each in found]
+
     def erase(self, place: Place, keys: Mapping[str, str], folder: str) -> bool:
         """Requires a folder, because an empty name would match everything."""
         if not folder.strip("/"):

@@ -60,7 +60,7 @@ PLAN = record(
             default=DEFAULT_PERIOD_HOURS,
         ),
         "retentionHours": integer(
-            "Hours to keep a backup, in whole days. The newest good backup is always kept.",
+            "How far back one can restore, in whole days. The newest good backup is always kept.",
             minimum=RETENTION_HOURS[0],
             maximum=RETENTION_HOURS[-1],
             multipleOf=24,
@@ -253,7 +253,7 @@ STATUS = record(
 )
 
 ROOT: Schema = record(
-    "One backup of a warehouse. Deleting it also deletes its files in the bucket.",
+    "One backup of a warehouse. Its files go when it expires, or with `byoc backup delete`.",
     {
         "apiVersion": {"type": "string"},
         "kind": {"type": "string"},

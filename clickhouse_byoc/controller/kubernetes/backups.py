@@ -10,11 +10,15 @@ from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.backup_record import (
     backup_from,
     backup_status,
+    deletion_request,
     scheduled_backup,
 )
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import FINALIZER, WAKE
+from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.restore import RestorePhase
+from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.controller.backups.interfaces import RefusedError
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.client import (
@@ -27,6 +31,7 @@ from clickhouse_byoc.controller.kubernetes.client import (
 from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.controller.kubernetes.indexes import in_restore_phase, of_warehouse
 from clickhouse_byoc.controller.kubernetes.parsed_objects import ParsedObjects
+from clickhouse_byoc.warehouses.backups.bucket_record import found_document
 from clickhouse_byoc.warehouses.backups.decision import Sleeping
 from clickhouse_byoc.warehouses.backups.external_id import new_role_secret, role_secret_name
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
@@ -52,6 +57,7 @@ class KubeBackups:
         self.clock = clock
         self.scheme = scheme
         self.parse = ParsedObjects(backup_from)
+        self.parse_warehouse = ParsedObjects(warehouse_from)
 
     def backups(self, namespace: str) -> Sequence[Backup]:
         return [self.parse(found) for found in self.kube.list(BACKUP, namespace, {})]
@@ -63,6 +69,16 @@ class KubeBackups:
     def create(self, warehouse: str, namespace: str, due: datetime) -> None:
         self.kube.create(scheduled_backup(warehouse, namespace, due))
 
+    def create_found(self, backup: Backup) -> Backup:
+        existing = self.kube.find(BACKUP, backup.namespace, backup.name)
+        if existing is None or self.parse(existing).found_in != backup.folder:
+            self.kube.create(found_document(backup))
+        status = backup_status(backup, self.scheme)
+        return self.parse(self.kube.patch_status(BACKUP, backup.namespace, backup.name, status))
+
+    def warehouses(self, namespace: str) -> Sequence[Warehouse]:
+        return parse_readable(self.parse_warehouse, self.kube.list(WAREHOUSE, namespace, {}))
+
     def report(self, backup: Backup) -> None:
         status = backup_status(backup, self.scheme)
         before = {name: backup.status.get(name) for name in status}
@@ -71,15 +87,22 @@ class KubeBackups:
 
     def set_finalizer(self, backup: Backup, *, present: bool) -> None:
         found = self.kube.find(BACKUP, backup.namespace, backup.name)
-        if found is None:
-            return
+        if found is not None:
+            self.patch_finalizers(found, present=present)
+
+    def release_recorded(self, backup: Backup) -> None:
+        found = self.kube.find(BACKUP, backup.namespace, backup.name)
+        if found is not None and not self.parse(found).has_request:
+            self.patch_finalizers(found, present=False)
+
+    def patch_finalizers(self, found: Document, *, present: bool) -> None:
         meta = found["metadata"]
         others = [name for name in meta.get("finalizers") or () if name != FINALIZER]
         change = {
             "resourceVersion": meta["resourceVersion"],
             "finalizers": [*others, FINALIZER] if present else others,
         }
-        self.kube.patch(BACKUP, backup.namespace, backup.name, {"metadata": change})
+        self.kube.patch(BACKUP, meta["namespace"], meta["name"], {"metadata": change})
 
     def request_wake(self, namespace: str, primary: Sleeping) -> None:
         """Repeated requests count as one for each sleep."""
@@ -87,6 +110,12 @@ class KubeBackups:
         self.kube.patch(SERVICE, namespace, primary.service, call)
 
     def delete(self, backup: Backup) -> None:
+        found = self.kube.find(BACKUP, backup.namespace, backup.name)
+        if found is None:
+            return
+        request = deletion_request(found, keep_files=backup.keep_files)
+        request["metadata"]["resourceVersion"] = found["metadata"]["resourceVersion"]
+        self.kube.patch(BACKUP, backup.namespace, backup.name, request)
         self.kube.delete(BACKUP, backup.namespace, backup.name)
 
     def announce(self, backup: Backup, reason: str, message: str, *, warning: bool) -> None:

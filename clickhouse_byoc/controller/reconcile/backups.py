@@ -14,10 +14,17 @@ from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.schemas.backup import MAX_TABLES
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, keys_of
+from clickhouse_byoc.controller.backups.records import BackupRecords
 from clickhouse_byoc.controller.cluster import Key, Login, Peer, ReplicaObservation
 from clickhouse_byoc.controller.reconcile.activation import (
     is_activation_requested,
     reconcile_activation,
+)
+from clickhouse_byoc.controller.reconcile.backup_records import (
+    finds_more_backups,
+    hand_over_files,
+    record_backups,
+    try_to_record,
 )
 from clickhouse_byoc.controller.reconcile.restore import reconcile_restore
 from clickhouse_byoc.controller.reconcile.service import NOW, World
@@ -91,9 +98,13 @@ def reconcile_backups(key: Key, world: World) -> timedelta | None:
     for backup in backups_to_update(view.seen, now):
         tools.objects.report(backup)
     step = decide_backups(view.seen, now)
-    take_step(step, view, key, tools)
+    records = BackupRecords(tools=tools, cluster=world.cluster, namespace=key.namespace)
+    if finds_more_backups(step, view.seen.place, records):
+        return NOW
+    take_step(step, view, key, records, now)
     apply_patches(step, view, tools, now)
     report_backups(view, key, world, now)
+    record_backups(backups, records)
     if step.acts and step.action not in DELAYED_RECHECK_ACTIONS:
         return NOW
     return step.look_again
@@ -196,8 +207,10 @@ def progress_of(
     )
 
 
-def take_step(step: BackupStep, view: BackupsPass, key: Key, tools: BackupTools) -> None:
-    backup = step.backup
+def take_step(
+    step: BackupStep, view: BackupsPass, key: Key, records: BackupRecords, now: datetime
+) -> None:
+    backup, tools = step.backup, records.tools
     if step.action is BackupAction.SCHEDULE and step.due is not None:
         log.info("backup due", warehouse=str(key), due=moment_text(step.due))
         tools.objects.create(key.name, key.namespace, step.due)
@@ -214,6 +227,7 @@ def take_step(step: BackupStep, view: BackupsPass, key: Key, tools: BackupTools)
             tools.objects.report(backup)
         case BackupAction.FINISH:
             backup = verify_backup(backup, view, tools)
+            try_to_record(backup, records)
             tools.objects.report(backup)
             step = replace(step, reason=backup.reason, message=backup.message)
             tools.metrics.attempts.labels(backup.warehouse, "done").inc()
@@ -229,7 +243,7 @@ def take_step(step: BackupStep, view: BackupsPass, key: Key, tools: BackupTools)
         case BackupAction.ERASE:
             erase(backup, tools)
         case BackupAction.RELEASE:
-            tools.objects.set_finalizer(backup, present=False)
+            hand_over_files(backup, records, now)
         case BackupAction.EXPIRE:
             tools.objects.delete(backup)
     announce(step, backup, tools)

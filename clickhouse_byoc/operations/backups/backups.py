@@ -7,10 +7,10 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from clickhouse_byoc.contract.backup_record import backup_document
+from clickhouse_byoc.contract.backup_record import backup_document, deletion_request
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import MIN_MEMORY_GIB, MIN_PRIMARY_REPLICAS
-from clickhouse_byoc.contract.names import ACTIVATE, KEEP_FILES, NAMESPACE
+from clickhouse_byoc.contract.names import ACTIVATE, NAMESPACE
 from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.contract.outline import outline_from, warehouse_name_of
 from clickhouse_byoc.contract.stored_spec import (
@@ -95,9 +95,10 @@ class Backups:
         return backup_view(self.cluster.create(BACKUP, backup_document(name, self.namespace, spec)))
 
     def delete(self, name: str, *, keep_files: bool) -> None:
-        if keep_files:
-            noted = {"metadata": {"annotations": {KEEP_FILES: ""}}}
-            self.cluster.patch(BACKUP, name, self.namespace, noted)
+        request = deletion_request(
+            self.cluster.get(BACKUP, name, self.namespace), keep_files=keep_files
+        )
+        self.cluster.patch(BACKUP, name, self.namespace, request)
         self.cluster.delete(BACKUP, name, self.namespace)
 
     def refuse_without_good_one(self, warehouse: str) -> None:

@@ -44,8 +44,11 @@ def delete_services(deployment: Deployment, listener: Listener) -> None:
     services = list_objects(cluster, SERVICE)
     found = parse_readable(outline_from, services)
     remove(cluster, SERVICE, sorted(each.name for each in found if not each.is_primary), listener)
-    for kind in (SERVICE, WAREHOUSE, PIPE, BACKUP):
+    for kind in (SERVICE, WAREHOUSE, PIPE):
         remove(cluster, kind, names(list_objects(cluster, kind)), listener)
+    # The others go with the namespace. Until then, the controller would find them again.
+    held = [each for each in list_objects(cluster, BACKUP) if each["metadata"].get("finalizers")]
+    remove(cluster, BACKUP, names(held), listener)
 
 
 def warehouses_in_cluster(deployment: Deployment) -> list[str]:

@@ -11,7 +11,7 @@ from datetime import UTC, datetime
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.keeper_ensemble import FIRST_MEMBER
-from clickhouse_byoc.contract.names import NAMESPACE, SYSTEM_NAMESPACE
+from clickhouse_byoc.contract.names import ERASE_FILES, NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.verification import (
     MARK,
     MARK_LABEL,
@@ -88,7 +88,10 @@ class RunCluster(Cluster):
             return super().create(kind, document)
         self._refuse_foreign(kind, meta["name"])
         labels = {**meta.get("labels", {}), **labels_of(self._run)}
-        return super().create(kind, {**document, "metadata": {**meta, "labels": labels}})
+        meta = {**meta, "labels": labels}
+        if kind == BACKUP:
+            meta["annotations"] = {**meta.get("annotations", {}), ERASE_FILES: ""}
+        return super().create(kind, {**document, "metadata": meta})
 
     def patch(self, kind: Kind, name: str, namespace: str, change: Document) -> Document:
         if (kind, namespace, name) != SEEDING_RESULTS:

@@ -38,12 +38,29 @@ def bases(backup: Backup, by_name: Mapping[str, Backup]) -> list[Backup]:
     """Existing base backups that a restore also reads, nearest first."""
     found: list[Backup] = []
     seen = {backup.name}
-    name = backup.base
-    while name and name in by_name and name not in seen:
-        seen.add(name)
-        found.append(by_name[name])
-        name = by_name[name].base
+    base = base_of(backup, by_name)
+    while base is not None and base.name not in seen:
+        seen.add(base.name)
+        found.append(base)
+        base = base_of(base, by_name)
     return found
+
+
+def base_of(backup: Backup, by_name: Mapping[str, Backup]) -> Backup | None:
+    """A base that was found in the bucket after another backup took its name is named after its
+    folder."""
+    named, started_at = by_name.get(backup.base), backup.started_at or backup.created_at
+    if not backup.base or (named and named.place == backup.place and named.created_at < started_at):
+        return named
+    renamed = [
+        each
+        for each in by_name.values()
+        if each.name == each.found_in
+        and each.name.startswith(f"{backup.base}-")
+        and (each.place, each.chain) == (backup.place, backup.chain - 1)
+        and each.created_at <= started_at
+    ]
+    return max(renamed, key=finish_order, default=named)
 
 
 def dependents(backup: Backup, backups: Iterable[Backup]) -> list[Backup]:

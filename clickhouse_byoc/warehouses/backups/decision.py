@@ -14,9 +14,10 @@ from clickhouse_byoc.contract.backup import (
     BackupType,
     Place,
 )
-from clickhouse_byoc.warehouses.backups.chain import choose_base, dependents
+from clickhouse_byoc.warehouses.backups.chain import choose_base
 from clickhouse_byoc.warehouses.backups.completeness import describe_unapplied
 from clickhouse_byoc.warehouses.backups.limits import BackupLimits
+from clickhouse_byoc.warehouses.backups.removal import needs_finalizer, why_kept
 from clickhouse_byoc.warehouses.backups.retention import expired_backups
 from clickhouse_byoc.warehouses.backups.schedule import next_due
 
@@ -130,14 +131,15 @@ def decide_backups(seen: BackupsSeen, now: datetime) -> BackupStep:
 
 
 def guard(seen: BackupsSeen) -> BackupStep | None:
-    """Without our finalizer, the files would stay in the bucket forever."""
-    bare = next((b for b in seen.backups if not b.finalizing and not b.deleting), None)
+    unguarded = (b for b in seen.backups if not b.finalizing and not b.deleting)
+    bare = next(filter(needs_finalizer, unguarded), None)
     return act(BackupAction.GUARD, BackupReason.CREATED, bare) if bare else None
 
 
 def removal(seen: BackupsSeen) -> BackupStep | None:
     for backup in seen.backups:
-        if not backup.deleting or not backup.finalizing or why_kept(backup, seen):
+        is_due = backup.given_up and backup.finalizing
+        if not is_due or why_kept(backup, seen.backups, seen.restoring):
             continue
         if backup.running and seen.progress and seen.progress.state is OnReplica.WRITING:
             return act(BackupAction.CANCEL, BackupReason.CANCELLED, backup)
@@ -145,18 +147,6 @@ def removal(seen: BackupsSeen) -> BackupStep | None:
             return act(BackupAction.RELEASE, BackupReason.RELEASED, backup)
         return act(BackupAction.ERASE, BackupReason.ERASED, backup)
     return None
-
-
-def why_kept(backup: Backup, seen: BackupsSeen) -> str:
-    """Why a backup that a user deleted has not been erased yet."""
-    users = [b.name for b in dependents(backup, seen.backups)]
-    if users:
-        return (
-            f"other backups are based on this one: {', '.join(sorted(users))}; delete them as well"
-        )
-    if backup.name in seen.restoring:
-        return "a restore is reading it"
-    return ""
 
 
 def follow(seen: BackupsSeen, now: datetime) -> BackupStep | None:
@@ -340,7 +330,7 @@ def backups_to_update(seen: BackupsSeen, now: datetime) -> list[Backup]:
     """Backups whose recorded status is out of date."""
     found = []
     for backup in seen.backups:
-        kept = why_kept(backup, seen) if backup.deleting else ""
+        kept = why_kept(backup, seen.backups, seen.restoring) if backup.given_up else ""
         why = why_waits(backup, seen, now) if backup.waits else None
         if kept:
             found.append(backup.because(BackupReason.NEEDED, kept))

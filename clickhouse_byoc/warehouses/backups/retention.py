@@ -13,9 +13,9 @@ def expired_backups(
     backups: Iterable[Backup], restoring: Collection[str], limits: BackupLimits, now: datetime
 ) -> list[Backup]:
     """Increments come before their bases, so the remaining backups are always complete."""
-    present = [backup for backup in backups if not backup.deleting]
+    present = [backup for backup in backups if not backup.given_up]
     needed = kept_names(present, restoring, now)
-    going = [b for b in present if b.done and b.name not in needed]
+    going = [b for b in present if b.done and not b.deleting and b.name not in needed]
     stale = [b for b in present if b.phase is BackupPhase.FAILED and is_stale(b, limits, now)]
     return [*sorted(going, key=lambda b: (b.chain, finish_order(b)), reverse=True), *stale]
 

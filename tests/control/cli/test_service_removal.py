@@ -17,8 +17,10 @@ from lightkube.resources.core_v1 import Namespace
 from lightkube.types import PatchType
 
 from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.contract.backup_record import backup_from
 from clickhouse_byoc.contract.names import FINALIZER, KEEP_FILES, NAMESPACE
 from clickhouse_byoc.operations import waiting
+from clickhouse_byoc.operations.backups.backups import Backups
 from clickhouse_byoc.operations.cluster import BACKUP, PIPE, SERVICE, WAREHOUSE, Cluster, Kind
 from clickhouse_byoc.operations.deployments import service_removal
 from clickhouse_byoc.operations.deployments.listener import Listener
@@ -180,3 +182,20 @@ def test_a_deployment_without_a_cluster_is_left_to_the_engine(play: Play) -> Non
     delete_services(deployment, notes)
     assert "so the engine deletes the services" in notes.lines[0]
     assert left(play, SERVICE) == ["boats", "shore"]
+
+
+def test_a_backup_that_the_bucket_has_on_record_is_left_to_the_namespace(play: Play) -> None:
+    finalizers(play, BACKUP, "first", None)
+    take_down(play)
+    assert left(play, BACKUP) == ["first"]
+
+
+@pytest.mark.parametrize("keep_files", [False, True])
+def test_deleting_a_backup_says_what_happens_to_its_files(play: Play, keep_files: bool) -> None:
+    finalizers(play, BACKUP, "first", None)
+    cluster = Cluster(play.client)
+    Backups(cluster=cluster).delete("first", keep_files=not keep_files)
+    Backups(cluster=cluster).delete("first", keep_files=keep_files)
+    backup = backup_from(cluster.get(BACKUP, "first", NAMESPACE))
+    assert (backup.deleting, backup.finalizing) == (True, True)
+    assert (backup.keep_files, backup.erase_files) == (keep_files, not keep_files)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import UTC, datetime
 
 import pytest
@@ -44,6 +45,19 @@ def test_a_backup_is_read_and_erased(world: World, cloud: Cloud) -> None:
     while not store.erase(PLACE, {}, "b-1"):
         pass
     assert world.names() == {"lake/backups/b-10/.backup"}
+
+
+def test_a_file_is_written_and_folders_are_listed(world: World, cloud: Cloud) -> None:
+    store, place = cloud.backup_store(), replace(PLACE, prefix="pond/backups/")
+    for path in ("a-1/1/.backup", "a-1/backup.json", "a-2/backup.json", "b-1/1/x", "a-file"):
+        store.put(place, {}, path, b"first")
+    store.put(place, {}, "a-1/backup.json", b"second")
+    assert b"".join(store.read(place, {}, "a-1/backup.json")) == b"second"
+    assert store.folders(place, {}, "") == ["a-1", "a-2", "b-1"]
+    assert store.folders(place, {}, "a-") == ["a-1", "a-2"]
+    assert store.folders(place, {}, "c") == []
+    with pytest.raises(StoreError, match="could not list"):
+        store.folders(MISSING, {}, "")
 
 
 def test_more_objects_than_one_request_deletes(world: World, cloud: Cloud) -> None:

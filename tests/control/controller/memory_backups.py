@@ -36,6 +36,7 @@ class MemoryStore:
     files: dict[str, bytes] = field(default_factory=dict)
     """More files of each backup that is written, by name."""
     denied: bool = False
+    read_only: bool = False
     last_keys: Mapping[str, str] = field(default_factory=dict)
 
     def write(self, place: Place, path: str) -> None:
@@ -56,6 +57,18 @@ class MemoryStore:
     def size(self, place: Place, keys: Mapping[str, str], path: str) -> int | None:
         found = self.objects.get(f"{place.bucket}/{place.prefix}{path}")
         return len(found) if found is not None else None
+
+    def put(self, place: Place, keys: Mapping[str, str], path: str, content: bytes) -> None:
+        if self.denied or self.read_only:
+            raise StoreError(f"could not write {path}: access denied")
+        self.objects[f"{place.bucket}/{place.prefix}{path}"] = content
+
+    def folders(self, place: Place, keys: Mapping[str, str], start: str) -> list[str]:
+        if self.denied:
+            raise StoreError(f"could not list {place.prefix}: access denied")
+        above = f"{place.bucket}/{place.prefix}"
+        below = [key.removeprefix(above) for key in self.objects if key.startswith(above + start)]
+        return sorted({name.partition("/")[0] for name in below if "/" in name})
 
     def erase(self, place: Place, keys: Mapping[str, str], folder: str) -> bool:
         self.last_keys = keys

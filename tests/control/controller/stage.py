@@ -11,6 +11,7 @@ from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.clouds.aws.servers import s3_servers
 from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.contract.backup_record import deletion_request
 from clickhouse_byoc.contract.names import GROUP, REPLICA_LABEL, SERVICE_LABEL, SERVING_LABEL
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
@@ -98,6 +99,15 @@ class Stage:
 
     def delete(self, kind: str, name: str) -> None:
         self.kube.delete(f"{GROUP}/{kind}", "clickhouse", name)
+
+    def delete_backup(self, name: str, *, keep_files: bool = False) -> None:
+        """As `byoc backup delete` does."""
+        kind = f"{GROUP}/Backup"
+        request = deletion_request(
+            self.kube.present(kind, "clickhouse", name), keep_files=keep_files
+        )
+        self.kube.patch(kind, "clickhouse", name, request)
+        self.delete("Backup", name)
 
     def status(self, name: str, kind: str = "Service") -> dict[str, Any]:
         found = self.kube.find(f"{GROUP}/{kind}", "clickhouse", name)

@@ -49,7 +49,7 @@ def test_the_original_and_its_restored_copy_get_the_same_id_from_a_secret(lake: 
 
 def test_a_backup_of_an_earlier_release_is_deleted_with_an_id_too(lake: Stage) -> None:
     lake.kube.delete(*SECRET)
-    lake.delete("Backup", "first")
+    lake.delete_backup("first")
     lake.run(lambda: gone(lake, "first"))
     assert lake.backup_sql.store.last_keys == {"external_id": external_id(lake)}
 

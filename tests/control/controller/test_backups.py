@@ -218,7 +218,7 @@ def test_a_deleted_backup_takes_its_objects_along(lake: Stage) -> None:
     ask(lake, "first")
     finish(lake, "first")
     assert lake.backup_sql.store.objects
-    lake.delete("Backup", "first")
+    lake.delete_backup("first")
     lake.run(lambda: gone(lake, "first"))
     assert lake.backup_sql.store.objects == {}
 
@@ -228,11 +228,11 @@ def test_a_base_waits_for_its_increments(lake: Stage) -> None:
     finish(lake, "first")
     ask(lake, "second")
     finish(lake, "second")
-    lake.delete("Backup", "first")
+    lake.delete_backup("first")
     lake.one_round()
     assert status(lake, "first")["reason"] == "StillNeeded"
     assert "second" in status(lake, "first")["message"]
-    lake.delete("Backup", "second")
+    lake.delete_backup("second")
     lake.run(lambda: gone(lake, "first") and gone(lake, "second"))
 
 
@@ -248,7 +248,7 @@ def test_a_backup_that_is_written_is_cancelled_before_it_is_erased(lake: Stage) 
 
 def test_one_made_by_hand_gets_the_finalizer(lake: Stage) -> None:
     lake.kube.person_makes("Backup", "first", {"warehouse": "lake"})
-    finish(lake, "first")
+    lake.run(lambda: status(lake, "first").get("phase") == "Running")
     assert FINALIZER in backups(lake)[0]["metadata"]["finalizers"]
 
 
@@ -358,7 +358,7 @@ def test_a_backup_that_is_being_restored_is_not_deleted(lake: Stage) -> None:
     lake.backup_sql.takes = 1000
     fill_pond(lake, backup="first")
     lake.run(lambda: restored(lake).get("phase") == "Restoring")
-    lake.delete("Backup", "first")
+    lake.delete_backup("first")
     lake.one_round()
     assert status(lake, "first")["message"] == "a restore is reading it"
     lake.backup_sql.operations = dict.fromkeys(lake.backup_sql.operations, 0)

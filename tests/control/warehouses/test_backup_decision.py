@@ -45,7 +45,7 @@ def seen(*backups: Backup, state: OnReplica | None = None, **change: object) -> 
     return replace(CALM, backups=backups, progress=progress, **change)  # type: ignore[arg-type]
 
 
-DELETING = replace(NEW, deleting=True)
+DELETING = replace(NEW, deleting=True, erase_files=True)
 CASES: dict[str, tuple[BackupsSeen, BackupAction, BackupReason]] = {
     "nothing to do": (seen(), BackupAction.WAIT, BackupReason.DONE),
     "one without our finalizer": (
@@ -148,6 +148,11 @@ CASES: dict[str, tuple[BackupsSeen, BackupAction, BackupReason]] = {
         BackupReason.DONE,
     ),
     "deleted": (seen(DELETING), BackupAction.ERASE, BackupReason.ERASED),
+    "deleted without a request": (
+        seen(replace(DELETING, erase_files=False)),
+        BackupAction.WAIT,
+        BackupReason.DONE,
+    ),
     "forgotten": (
         seen(replace(DELETING, keep_files=True)),
         BackupAction.RELEASE,
@@ -169,7 +174,7 @@ CASES: dict[str, tuple[BackupsSeen, BackupAction, BackupReason]] = {
         BackupReason.DONE,
     ),
     "deleted with its increment, which goes first": (
-        seen(DELETING, replace(CHILD, deleting=True)),
+        seen(DELETING, replace(CHILD, deleting=True, erase_files=True)),
         BackupAction.ERASE,
         BackupReason.ERASED,
     ),

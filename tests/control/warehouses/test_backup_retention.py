@@ -73,7 +73,11 @@ CASES: dict[str, tuple[list[Backup], set[str], list[str]]] = {
     "failures go after their time": ([FAILED, NEW], set(), ["bad"]),
     "a young failure stays": ([replace(FAILED, finished_at=NOW - HOUR), NEW], set(), []),
     "without an end it stays": ([replace(OLD, expires_at=None), DAY_AGO, NEW], set(), []),
-    "what is being deleted is no concern": ([replace(OLD, deleting=True), DAY_AGO, NEW], set(), []),
+    "what is being deleted is no concern": (
+        [replace(OLD, deleting=True, erase_files=True), DAY_AGO, NEW],
+        set(),
+        [],
+    ),
 }
 
 
