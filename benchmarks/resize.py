@@ -25,7 +25,7 @@ from benchmarks.simulated_cluster import (
 )
 from benchmarks.simulated_controller import QUICK
 from benchmarks.watched import WatchCache
-from clickhouse_byoc.contract.names import NAMESPACE, REPLICA_LABEL, SERVICE_LABEL
+from clickhouse_byoc.contract.names import DELETE_ANYWAY, NAMESPACE, REPLICA_LABEL, SERVICE_LABEL
 from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient
 
 SIZES = (1, 3, 6, 10)
@@ -172,6 +172,8 @@ def delete(client: Client, group: Documents) -> None:
         kube.delete(document["kind"], NAMESPACE, meta["name"])
     rid = group[0]["metadata"]["labels"][REPLICA_LABEL]
     for claim in kube.list("PersistentVolumeClaim", NAMESPACE, {REPLICA_LABEL: rid}):
+        anyway = {"metadata": {"annotations": {DELETE_ANYWAY: "true"}}}
+        kube.patch("PersistentVolumeClaim", NAMESPACE, claim["metadata"]["name"], anyway)
         kube.delete("PersistentVolumeClaim", NAMESPACE, claim["metadata"]["name"])
 
 

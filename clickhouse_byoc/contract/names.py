@@ -77,6 +77,13 @@ RECOVER_KEEPER = f"{GROUP}/recover-keeper"
 COLLECT = f"{GROUP}/collect"
 """Another: start a pass of the collector."""
 
+DEPLOYMENT_GUARD, VOLUME_GUARD = "byoc-keep-deployment", "byoc-keep-volumes"
+"""Admission policies that refuse deletions."""
+DELETE_ANYWAY = f"{GROUP}/delete-anyway"
+"""On the volume claim of a replica, or on a copy: its deletion is no accident."""
+COPY_LABEL = f"{GROUP}/copy"
+"""On an object from which the controller creates another one again."""
+
 FINALIZER = f"{GROUP}/removal"
 MANAGER = "clickhouse-byoc-controller"
 

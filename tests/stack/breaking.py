@@ -13,7 +13,12 @@ import psutil
 from lightkube.operators import exists
 from lightkube.resources.core_v1 import Node, PersistentVolumeClaim, Pod
 
-from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.names import (
+    DELETE_ANYWAY,
+    REPLICA_LABEL,
+    SERVICE_LABEL,
+    WAREHOUSE_LABEL,
+)
 from clickhouse_byoc.scaling.time_limits import Limits
 from tests.stack.checkout import Checkout
 from tests.stack.sql import NAMESPACE, WAREHOUSE, cell, connect, replica_addresses, service_address
@@ -168,6 +173,13 @@ def kill_keeper(stack: Checkout) -> None:
     """Its only member, and with it the leader."""
     [pod] = stack.kube().list(Pod, namespace=NAMESPACE, labels=KEEPER)
     kill_servers(uid_of(pod))
+
+
+def lose_volume(stack: Checkout, claim: str) -> None:
+    """An admission policy refuses to delete the claim of a replica without this annotation."""
+    kube, change = stack.kube(), {"metadata": {"annotations": {DELETE_ANYWAY: "true"}}}
+    kube.patch(PersistentVolumeClaim, claim, change, namespace=NAMESPACE)
+    kube.delete(PersistentVolumeClaim, claim, namespace=NAMESPACE)
 
 
 def destroy_keeper(stack: Checkout) -> None:

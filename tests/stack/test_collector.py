@@ -12,10 +12,10 @@ import pytest
 from clickhouse_connect.driver.client import Client
 from lightkube import ApiError
 from lightkube.resources.apps_v1 import StatefulSet
-from lightkube.resources.core_v1 import PersistentVolumeClaim
 
 from clickhouse_byoc.clouds.data_bucket import DataBucket
 from clickhouse_byoc.collector.layout import Layout, layout_of
+from tests.stack.breaking import lose_volume
 from tests.stack.checkout import Checkout
 from tests.stack.drill import names
 from tests.stack.operating import BACKUPS, SERVICES, WAREHOUSES, rids, service, settle
@@ -82,7 +82,7 @@ def garbage(swept: Swept) -> set[str]:
     kube, [rid] = swept.stack.kube(), rids(swept.stack, SLEEPER)
     left = swept.keys_in_use(SLEEPER)
     kube.delete(StatefulSet, f"{NAME}-{SLEEPER}-{rid}", namespace=NAMESPACE)
-    kube.delete(PersistentVolumeClaim, f"data-{NAME}-{SLEEPER}-{rid}-0", namespace=NAMESPACE)
+    lose_volume(swept.stack, f"data-{NAME}-{SLEEPER}-{rid}-0")
     wait_for(lambda: rid not in rids(swept.stack, SLEEPER), within_s=120, what="it is replaced")
     settle(swept.stack, SLEEPER)
     return left

@@ -6,9 +6,10 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from lightkube.resources.core_v1 import PersistentVolumeClaim, Pod
+from lightkube.resources.core_v1 import Pod
 
 from clickhouse_byoc.scaling.time_limits import Limits
+from tests.stack.breaking import lose_volume
 from tests.stack.checkout import Checkout
 from tests.stack.operating import edit_service, own_controller, rids, service, settle
 from tests.stack.seeded import WITHIN_S, Lake, require_seeded
@@ -52,7 +53,7 @@ def test_a_lost_volume(stack: Checkout, lake: Lake) -> None:
     lake.run("INSERT INTO slow VALUES (1, 'one')", "primary")
     [old] = rids(stack, "reports")
     pod = f"{WAREHOUSE}-reports-{old}-0"
-    stack.kube().delete(PersistentVolumeClaim, f"data-{pod}", namespace=NAMESPACE)
+    lose_volume(stack, f"data-{pod}")
     stack.kube().delete(Pod, pod, namespace=NAMESPACE)
     await_replacement(stack, {old})
     assert lake.run("SELECT s FROM slow", "reports") == "one"

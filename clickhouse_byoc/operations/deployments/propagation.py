@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.names import DEPLOYMENT_GUARD
 from clickhouse_byoc.operations.clouds import CLOUDS
 
 PROPAGATION_TIMEOUT = timedelta(minutes=10)
@@ -16,7 +17,10 @@ PAUSE = timedelta(seconds=20)
 OF_CLOUDS = tuple(f"{cloud.name}:" for cloud in CLOUDS)
 PATTERNS = tuple(pattern for cloud in CLOUDS for pattern in cloud.propagation_errors)
 LINGERING_TIMEOUT = timedelta(minutes=5)
-LINGERING_PATTERNS = tuple(pattern for cloud in CLOUDS for pattern in cloud.lingering_errors)
+LINGERING_PATTERNS = (
+    *(pattern for cloud in CLOUDS for pattern in cloud.lingering_errors),
+    f"ValidatingAdmissionPolicy '{DEPLOYMENT_GUARD}'",
+)
 
 
 def is_propagating(

@@ -1,4 +1,4 @@
-"""Admission policies for all pods of the deployment."""
+"""Admission policies of the deployment, with their bindings."""
 
 import pulumi
 import pulumi_kubernetes as k8s

@@ -108,7 +108,7 @@ def create_controller(
     features: frozenset[Feature],
     data_keys: KeyService | None,
     foundation: tuple[pulumi.Resource, ...],
-) -> None:
+) -> pulumi.Resource:
     facts = deployment_facts(deployment, buckets, releases, ingress, data_keys, foundation)
     config_map = k8s.core.v1.ConfigMap(
         f"{children.prefix}-{DEPLOYMENT_CONFIG_MAP}",
@@ -123,7 +123,10 @@ def create_controller(
     account = create_service_account(children, workload)
     bindings = grant(children, workload, controller_rights(features))
     # Stops the old pod first, so that an update does not wait until its lease expires.
-    create_deployment(children, workload, account, config_map, *bindings, recreate=True)
+    controller: pulumi.Resource = create_deployment(
+        children, workload, account, config_map, *bindings, recreate=True
+    )
+    return controller
 
 
 def create_pod_accounts(children: Children, deployment: Deployment) -> None:

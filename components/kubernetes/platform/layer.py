@@ -20,6 +20,7 @@ from clickhouse_byoc.components.kubernetes.platform.cluster_autoscaler import (
 )
 from clickhouse_byoc.components.kubernetes.platform.controller import create_controller
 from clickhouse_byoc.components.kubernetes.platform.custom_resources import create_custom_resources
+from clickhouse_byoc.components.kubernetes.platform.deletion_guard import deletion_guards
 from clickhouse_byoc.components.kubernetes.platform.foundation import create_foundation
 from clickhouse_byoc.components.kubernetes.platform.ingress import create_ingress
 from clickhouse_byoc.components.kubernetes.platform.load_balancers import Exposure
@@ -55,7 +56,7 @@ class Platform(pulumi.ComponentResource):
             create_readers(children, args.deployment, args.readers)
         self.crds = create_custom_resources(root, args.deployment, args.crds)
         informed = Children(prefix=name, parent=self, after=(*self.foundation, *self.crds))
-        create_controller(
+        controller = create_controller(
             informed,
             args.deployment,
             args.buckets,
@@ -66,6 +67,10 @@ class Platform(pulumi.ComponentResource):
             args.data_keys,
             self.foundation,
         )
+        # The API server enforces a deleted policy for about a second. The controller takes longer
+        # to stop, and is deleted between the policies and what they protect.
+        guarding = Children(prefix=name, parent=self, after=(*informed.after, controller))
+        create_admission(guarding, args.deployment, deletion_guards(args.crds))
         create_activator(informed, args.deployment, features(args))
         if args.cluster_autoscaler is not None:
             create_cluster_autoscaler(
