@@ -15,6 +15,7 @@ from clickhouse_byoc.scaling.seeds import Doubt, SeedRecord
 from clickhouse_byoc.seeding.contract_results import Results
 from clickhouse_byoc.warehouses.keeper.members import MemberSeen
 from clickhouse_byoc.warehouses.lifecycle.status import Reported
+from clickhouse_byoc.warehouses.server.credentials import CredentialsSeen
 from clickhouse_byoc.warehouses.server.data_keys import DataKey
 from clickhouse_byoc.warehouses.server.inventory import Check
 
@@ -79,12 +80,20 @@ class WarehouseObservation:
     members: Mapping[int, MemberSeen]
     """Keeper members by number, as Kubernetes reports them."""
     rolling: bool
-    has_credentials: bool
+    credentials: CredentialsSeen
     passwords_differ: bool
     """The servers accept other passwords than those in the credentials Secret."""
     objects_differ: bool
     objects_left: bool
     pods_left: bool
+
+
+class Credentials(Protocol):
+    def generate(self, warehouse: Warehouse) -> None: ...
+
+    def restore(self, warehouse: Warehouse) -> None:
+        """Gives the Secret what it lacks and its copy has."""
+        ...
 
 
 class Seeds(Protocol):
@@ -162,7 +171,12 @@ class Cluster(Protocol):
         """Lists all of them, because the API server cannot select those of one warehouse."""
         ...
 
-    def ensure_credentials(self, warehouse: Warehouse) -> None: ...
+    @property
+    def credentials(self) -> Credentials: ...
+
+    def update_copies(self, warehouse: Warehouse) -> None:
+        """Of its credentials and its catalog. A missing catalog is created from the copy."""
+        ...
 
     def ensure_passwords(self, warehouse: Warehouse) -> None:
         """Makes the servers accept the passwords in the credentials Secret."""

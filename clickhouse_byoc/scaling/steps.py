@@ -121,6 +121,8 @@ class Reason(StrEnum):
     OBJECTS_DIFFER = "ObjectsDiffer"
     NOT_GUARDED = "NotGuarded"
     PASSWORDS_CHANGED = "PasswordsChanged"
+    CREDENTIALS_RESTORED = "CredentialsRestored"
+    CREDENTIALS_LOST = "CredentialsLost"
     KEEPER_NOT_READY = "KeeperNotReady"
     KEEPER_FOUNDED = "KeeperFounded"
     KEEPER_NOT_SYNCED = "KeeperNotSynced"

@@ -11,6 +11,7 @@ from clickhouse_byoc.cli.output import age, heading, print_facts, print_json, pr
 from clickhouse_byoc.cli.server_config import config_command
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.cli.warehouses import bucket_role, create_delete
+from clickhouse_byoc.cli.warehouses import credentials as warehouse_credentials
 from clickhouse_byoc.cli.warehouses import importing as warehouse_importing
 from clickhouse_byoc.cli.warehouses import keys as warehouse_keys
 from clickhouse_byoc.cli.warehouses import members as warehouse_members
@@ -145,6 +146,7 @@ app.command("import")(warehouse_importing.import_database)
 app.command()(warehouse_upgrading.upgrade)
 app.command("scale-keeper")(warehouse_members.scale_keeper)
 app.command("recover-keeper")(warehouse_recovery.recover_keeper)
+app.command("reset-credentials")(warehouse_credentials.reset_credentials)
 app.command("rotate-key")(warehouse_keys.rotate_key)
 app.command("rotate-password")(warehouse_password.rotate_password)
 app.command()(warehouse_storage.storage)

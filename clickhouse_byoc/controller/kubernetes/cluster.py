@@ -28,6 +28,7 @@ from clickhouse_byoc.controller.cluster import (
     ReplicaObservation,
     WarehouseObservation,
 )
+from clickhouse_byoc.controller.kubernetes import database_catalog
 from clickhouse_byoc.controller.kubernetes.awaited_nodes import AwaitedNodes
 from clickhouse_byoc.controller.kubernetes.backups import ensure_role_secret
 from clickhouse_byoc.controller.kubernetes.client import (
@@ -37,7 +38,7 @@ from clickhouse_byoc.controller.kubernetes.client import (
     KubeConflictError,
     KubeNotFoundError,
 )
-from clickhouse_byoc.controller.kubernetes.database_catalog import read_catalog, record_changes
+from clickhouse_byoc.controller.kubernetes.credentials import KubeCredentials
 from clickhouse_byoc.controller.kubernetes.earlier_replicas import record_requests
 from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.controller.kubernetes.indexes import of_warehouse, with_activator_port
@@ -66,7 +67,6 @@ from clickhouse_byoc.warehouses.manifests.own_config import own_secret_name
 from clickhouse_byoc.warehouses.manifests.parts import keeper_selector, service_selector
 from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from clickhouse_byoc.warehouses.manifests.service import service_manifests
-from clickhouse_byoc.warehouses.server.credentials import credentials_manifest
 from clickhouse_byoc.warehouses.server.data_keys import WRAPPED_FILE, DataKey, keyring_from
 
 REPLICA_KINDS = ("StatefulSet", "ConfigMap", "PersistentVolumeClaim")
@@ -95,6 +95,7 @@ class KubernetesCluster:
         self.keeper_manifests = LastResults(keeper_manifests)
         self.awaited_nodes = AwaitedNodes(kube, clock)
         self.passwords = ServerPasswords(kube=kube, clock=clock, services_of=self.services_of)
+        self.credentials = KubeCredentials(kube)
         self.own_configs = KubeOwnConfigs(kube, self.passwords)
         self.seeds = KubeSeeds(kube, clock)
         self.settings = ReplicaSettings(kube=kube, clock=clock)
@@ -192,7 +193,7 @@ class KubernetesCluster:
         return WarehouseObservation(
             members=members_from(name, pods, claims),
             rolling=is_rolling(self.kube.find("StatefulSet", namespace, name)),
-            has_credentials=self.login(warehouse) is not None,
+            credentials=self.credentials.observe(warehouse),
             passwords_differ=self.passwords.differ(warehouse),
             objects_differ=any(True for _ in self.kube.outdated_documents(documents)),
             objects_left=any(self.kube.exists(document) for document in documents),
@@ -210,8 +211,9 @@ class KubernetesCluster:
     def refresh_services(self, namespace: str) -> None:
         self.kube.refresh_cache(SERVICE, namespace, {})
 
-    def ensure_credentials(self, warehouse: Warehouse) -> None:
-        self.kube.create(credentials_manifest(warehouse))
+    def update_copies(self, warehouse: Warehouse) -> None:
+        self.credentials.update_copy(warehouse)
+        database_catalog.repair_catalog(self.kube, warehouse)
 
     def ensure_passwords(self, warehouse: Warehouse) -> None:
         self.passwords.ensure(warehouse)
@@ -236,10 +238,10 @@ class KubernetesCluster:
         self.kube.patch("Secret", warehouse.namespace, keyring_name(warehouse), change)
 
     def catalog(self, warehouse: Warehouse) -> Catalog:
-        return read_catalog(self.kube, warehouse)
+        return database_catalog.read_catalog(self.kube, warehouse)
 
     def record_changes(self, warehouse: Warehouse, made: DatabaseChanges) -> None:
-        record_changes(self.kube, warehouse, made)
+        database_catalog.record_changes(self.kube, warehouse, made)
 
     def keeper_pods(self, warehouse: Warehouse) -> int | None:
         found = self.kube.find("StatefulSet", warehouse.namespace, warehouse.keeper_name)

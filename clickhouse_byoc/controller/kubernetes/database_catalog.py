@@ -1,40 +1,64 @@
-"""The ConfigMap in which a warehouse records dropped and renamed databases."""
+"""The ConfigMap in which a warehouse records dropped and renamed databases, and its copy."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from typing import Any
 
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.contract.names import WAREHOUSE_LABEL
-from clickhouse_byoc.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.contract.names import COPY_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.controller.kubernetes.client import KubeClient, KubeConflictError
 from clickhouse_byoc.scaling.database_catalog import Catalog, Change
 from clickhouse_byoc.scaling.replicas import DatabaseChanges
-from clickhouse_byoc.warehouses.manifests.parts import owner_references
+from clickhouse_byoc.warehouses.manifests.parts import metadata
 
 FILE = "changes.json"
 
 
 def read_catalog(kube: KubeClient, warehouse: Warehouse) -> Catalog:
-    return catalog_from(kube.find("ConfigMap", warehouse.namespace, name_of(warehouse)))
+    return newest(find_both(kube, warehouse).values())
 
 
 def record_changes(kube: KubeClient, warehouse: Warehouse, made: DatabaseChanges) -> None:
     """Fails if the pass of another service writes at the same time."""
-    name, namespace = name_of(warehouse), warehouse.namespace
-    found = kube.find("ConfigMap", namespace, name)
-    changes = catalog_from(found).with_changes(made).changes
-    data = {FILE: json.dumps({uuid: [one.name, one.revision] for uuid, one in changes.items()})}
+    both, name = find_both(kube, warehouse), name_of(warehouse)
+    write(kube, warehouse, name, both[name], newest(both.values()).with_changes(made))
+    repair_catalog(kube, warehouse)
+
+
+def repair_catalog(kube: KubeClient, warehouse: Warehouse) -> None:
+    """Brings the ConfigMap or its copy up to the other. Without the record, a replica that slept
+    would bring dropped databases back."""
+    both = find_both(kube, warehouse)
+    catalog = newest(both.values())
+    for name, found in both.items():
+        if catalog_from(found).revision < catalog.revision:
+            with suppress(KubeConflictError):  # another pass has written it
+                write(kube, warehouse, name, found, catalog)
+
+
+def find_both(kube: KubeClient, warehouse: Warehouse) -> dict[str, Document | None]:
+    names = (name_of(warehouse), f"{name_of(warehouse)}-copy")
+    return {name: kube.find("ConfigMap", warehouse.namespace, name) for name in names}
+
+
+def newest(documents: Iterable[Document | None]) -> Catalog:
+    return max(map(catalog_from, documents), key=lambda catalog: catalog.revision)
+
+
+def write(
+    kube: KubeClient, warehouse: Warehouse, name: str, found: Document | None, catalog: Catalog
+) -> None:
+    changes = {uuid: [one.name, one.revision] for uuid, one in catalog.changes.items()}
+    data = {FILE: json.dumps(changes)}
     if found is not None:
         version = {"resourceVersion": found["metadata"]["resourceVersion"]}
-        kube.patch("ConfigMap", namespace, name, {"metadata": version, "data": data})
+        kube.patch("ConfigMap", warehouse.namespace, name, {"metadata": version, "data": data})
         return
-    metadata = {
-        "name": name,
-        "namespace": namespace,
-        "labels": {WAREHOUSE_LABEL: warehouse.name},
-        "ownerReferences": owner_references(warehouse),
-    }
-    kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})
+    copy = {} if name == name_of(warehouse) else {COPY_LABEL: "true"}
+    described = metadata(name, warehouse, {WAREHOUSE_LABEL: warehouse.name, **copy})
+    kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": described, "data": data})
 
 
 def name_of(warehouse: Warehouse) -> str:

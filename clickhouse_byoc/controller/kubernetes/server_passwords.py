@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.credentials import PASSWORD_KEYS
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.mysql import mysql_user
@@ -18,6 +17,7 @@ from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.controller.kubernetes.earlier_replicas import outdate_fixed_passwords
 from clickhouse_byoc.controller.kubernetes.mounted_files import update_mounted_files
 from clickhouse_byoc.warehouses.manifests.parts import SERVER_APP, Manifest
+from clickhouse_byoc.warehouses.server.credentials import lacking_in
 from clickhouse_byoc.warehouses.server.passwords import (
     CredentialsError,
     accepted_now,
@@ -53,20 +53,17 @@ class ServerPasswords:
         update_mounted_files(self.kube, warehouse.namespace, pods, self.clock())
 
     def desired_secret(self, warehouse: Warehouse) -> Manifest | None:
-        """None if there are no credentials, or if the warehouse is being deleted."""
+        """None if a password is missing, or if the warehouse is being deleted."""
         found = self.secret(warehouse, warehouse.secret_name)
-        if not found.get("data") or warehouse.deleting:
+        lacking = lacking_in(found.get("data") or {})
+        if warehouse.deleting or any(key in lacking for key in PASSWORD_KEYS.values()):
             return None
         credentials = {key: decode_base64(value) for key, value in found["data"].items()}
         overlap = overlap_from(found["metadata"].get("annotations") or {})
         data = self.data(warehouse)
         services = self.services_of(Key(warehouse.namespace, warehouse.name))
         users = [mysql_user(service.name) for service in services if service.mysql]
-        try:
-            accepted = accepted_now(read_accepted(data), credentials, overlap, self.clock(), users)
-        except CredentialsError as error:
-            name = f"{warehouse.namespace}/{warehouse.secret_name}"
-            raise ClusterError(f"Secret {name}: {error}") from error
+        accepted = accepted_now(read_accepted(data), credentials, overlap, self.clock(), users)
         return passwords_manifest(warehouse, accepted, collections_key(data, credentials))
 
     def lasting_key(self, warehouse: Warehouse) -> str:

@@ -36,6 +36,7 @@ WARNING_REASONS = frozenset(
         Reason.SERVICES_EXIST,
         Reason.NO_TDE_KEY,
         Reason.DATA_KEYS_MISSING,
+        Reason.CREDENTIALS_LOST,
         Reason.TDE_KEY_UNAVAILABLE,
     }
 )
@@ -114,7 +115,8 @@ def subject_key(subject: Service | Warehouse) -> tuple[str, str, str]:
 
 
 def is_warning(step: Step) -> bool:
-    return step.action in (Action.ABORT, Action.SEND_BACK) or step.reason is Reason.SEED_DISCARDED
+    causes = (Reason.SEED_DISCARDED, Reason.CREDENTIALS_RESTORED)
+    return step.action in (Action.ABORT, Action.SEND_BACK) or step.reason in causes
 
 
 def describe_step(step: Step) -> str:

@@ -21,6 +21,10 @@ from clickhouse_byoc.controller.reconcile.keeper.membership import (
 )
 from clickhouse_byoc.controller.reconcile.keeper.recovery_pass import RecoveryPass, wants_recovery
 from clickhouse_byoc.controller.reconcile.service import NOW, World
+from clickhouse_byoc.controller.reconcile.warehouse_credentials import (
+    credentials_step,
+    ensure_credentials,
+)
 from clickhouse_byoc.controller.reconcile.warehouse_keys import (
     Keyring,
     encrypted_condition,
@@ -45,6 +49,7 @@ PHASES_BEFORE_READY = (None, "Pending", "Creating")
 SERVING_PHASES = ("Ready", "Scaling")
 NOT_READY = Reason.KEEPER_NOT_READY
 REFUSALS = frozenset({Reason.NO_TDE_KEY, Reason.NO_ENGINE})
+REPAIRS = frozenset({Reason.OBJECTS_DIFFER, Reason.CREDENTIALS_RESTORED})
 DESTRUCTIVE_ACTIONS = frozenset({Action.RECORD_MEMBERS, Action.DELETE_VOLUME})
 """Require fresh state instead of the cache."""
 
@@ -69,6 +74,8 @@ def reconcile_warehouse(key: Key, world: World) -> timedelta | None:
         report(view, reported, world)
         world.journal.step(warehouse, view.step, None)
         take_step(view, world)
+        if warehouse.finalizing and not warehouse.deleting:
+            world.cluster.update_copies(warehouse)
     except ClusterError as error:
         world.journal.report_failure(warehouse, error)
         raise
@@ -177,8 +184,10 @@ def next_warehouse_step(
         return step_of(Action.ADD_FINALIZER, Reason.NOT_GUARDED)
     if keyring is not None and (keyring.is_refused or keyring.action is not Action.WAIT):
         return step_of(keyring.action, keyring.reason, keyring.decision.message)
-    if not observed.has_credentials:
-        return step_of(Action.MAKE, Reason.WAREHOUSE_NOT_READY, "passwords of the warehouse")
+    has_run = warehouse.ensemble.founded or warehouse.recovery is not None
+    credentials = credentials_step(warehouse, observed.credentials, has_run=has_run)
+    if credentials is not None and (credentials.acts or not has_run):
+        return credentials
     if observed.passwords_differ:
         return step_of(Action.ENSURE_PASSWORDS, Reason.PASSWORDS_CHANGED)
     if observed.objects_differ:
@@ -188,6 +197,8 @@ def next_warehouse_step(
         message = f"{readiness_message(warehouse, observed)}; {step.message}".removesuffix("; ")
         reason = Reason.MEMBER_LOST if step.reason is Reason.MEMBER_LOST else NOT_READY
         return replace(step, reason=reason, message=message)
+    if not step.acts and credentials is not None:
+        return replace(credentials, look_again=step.look_again)
     troubled = keyring is not None and keyring.decision.trouble is not None
     if step.reason is Reason.STEADY and keyring is not None and troubled:
         return step_of(Action.WAIT, keyring.reason, keyring.decision.message)
@@ -235,7 +246,7 @@ def take_step(view: WarehousePass, world: World) -> None:
         case Action.ADD_FINALIZER:
             cluster.set_finalizer(warehouse, present=True)
         case Action.MAKE:
-            cluster.ensure_credentials(warehouse)
+            ensure_credentials(view.step, warehouse, world)
         case Action.ENSURE_PASSWORDS:
             cluster.ensure_passwords(warehouse)
         case Action.ENSURE_OBJECTS:
@@ -296,7 +307,7 @@ def phase_of(view: WarehousePass, before: str | None) -> str:
     if has_majority(warehouse, view.observed) and reason is not Reason.MEMBER_LOST:
         if is_resized(view):
             return "Scaling"
-        if before in SERVING_PHASES and reason is Reason.OBJECTS_DIFFER:
+        if before in SERVING_PHASES and reason in REPAIRS:
             return before
     return "Creating" if before in PHASES_BEFORE_READY else "Degraded"
 
