@@ -40,6 +40,7 @@ def carry_out(asked: argparse.Namespace) -> str:
         return f"stored {layout.volume_list(asked.name)}"
     order = SweepOrder(
         lists=tuple(asked.list),
+        resting=tuple(asked.resting),
         replicas=tuple(asked.replica),
         started_at=asked.started_at,
         deletes=asked.delete,
@@ -58,6 +59,7 @@ def parse_arguments(argv: Sequence[str]) -> argparse.Namespace:
     listing.add_argument("--volume", type=Path, required=True)
     sweeping = tasks.add_parser("sweep")
     sweeping.add_argument("--list", action="append", required=True)
+    sweeping.add_argument("--resting", action="append", default=[])
     sweeping.add_argument("--replica", action="append", default=[])
     sweeping.add_argument("--started-at", type=moment_from, required=True)
     sweeping.add_argument("--delete", action="store_true")

@@ -1,7 +1,7 @@
 """Compares the bucket's listing with the lists of all volumes, one key at a time."""
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from enum import StrEnum
@@ -59,6 +59,9 @@ class Comparison:
     """Before the first list of this pass was taken."""
     now: datetime
     """After the last one was."""
+    resting: Mapping[int, datetime] = field(default_factory=dict)
+    """When the lists of volumes without a server were taken, by their position."""
+    resting_holders: set[int] = field(default_factory=set)
     totals: Counter[str] = field(default_factory=Counter)
     """By the names of the fields of StorageReport."""
     volume_bytes: Counter[int] = field(default_factory=Counter)
@@ -74,6 +77,9 @@ class Comparison:
             sizes = {number: int(rows[0][1]) for number, rows in enumerate(volumes) if rows}
             for number, size in sizes.items():
                 self.volume_bytes[number] += size
+            if listed and sizes and sizes.keys() <= self.resting.keys():
+                self.totals["resting_bytes"] += listed[0][1].size_bytes
+                self.resting_holders.update(sizes)
             if listed:
                 found = self.count_stored(listed[0][1], len(sizes), earlier)
             else:
@@ -135,6 +141,8 @@ class Comparison:
             stored_objects=totals["stored_objects"],
             stored_bytes=totals["stored_bytes"],
             shared_bytes=totals["shared_bytes"],
+            resting_bytes=totals["resting_bytes"],
+            resting_since=min((self.resting[n] for n in self.resting_holders), default=None),
             garbage_objects=totals["garbage_objects"],
             garbage_bytes=totals["garbage_bytes"],
             missing_objects=totals["missing_objects"],

@@ -91,6 +91,7 @@ def order_arguments(order: Order) -> list[str]:
         "sweep",
         f"--started-at={moment_text(order.started_at)}",
         *(f"--list={name}" for name in order.lists),
+        *(f"--resting={name}" for name in order.resting),
         *(f"--replica={rid}" for rid in order.replicas),
         *(["--delete"] if order.deletes else []),
     ]

@@ -127,7 +127,9 @@ def plan_lists(status: StorageStatus, current: Pass, state: WarehouseState, now:
 
 
 def plan_sweep(status: StorageStatus, current: Pass, state: WarehouseState, now: datetime) -> Plan:
+    fresh = f"-{sweep_name(current.started_at)}"
     order = SweepOrder(
+        resting=tuple(name for name in current.lists if not name.endswith(fresh)),
         lists=current.lists,
         replicas=tuple(sorted(each.replica for each in state.volumes if each.replica)),
         started_at=current.started_at,

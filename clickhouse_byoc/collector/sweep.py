@@ -33,6 +33,8 @@ class SweepOrder:
     replicas: tuple[str, ...]
     started_at: datetime
     deletes: bool
+    resting: tuple[str, ...] = ()
+    """The lists of volumes on which no server runs."""
     rules: Rules = field(default_factory=Rules)
 
 
@@ -46,6 +48,11 @@ def sweep(bucket: DataBucket, layout: Layout, order: SweepOrder, now: datetime) 
         rules=order.rules,
         replicas=frozenset(order.replicas),
         started_at=order.started_at,
+        resting={
+            number: own[keys[number]].written_at
+            for number, name in enumerate(order.lists)
+            if name in order.resting
+        },
         now=max(now, order.started_at + timedelta(seconds=1)),  # the clock of another node
     )
     with scratch_folder() as folder:

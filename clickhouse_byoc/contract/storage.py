@@ -19,6 +19,7 @@ FIGURES = {
     "storedBytes": "stored_bytes",
     "storedObjects": "stored_objects",
     "sharedBytes": "shared_bytes",
+    "restingBytes": "resting_bytes",
     "garbageBytes": "garbage_bytes",
     "garbageObjects": "garbage_objects",
     "missingObjects": "missing_objects",
@@ -49,6 +50,10 @@ class StorageReport:
     stored_bytes: int = 0
     stored_objects: int = 0
     shared_bytes: int = 0
+    resting_bytes: int = 0
+    """Only volumes without a running server refer to these, so erased rows may stay in them."""
+    resting_since: datetime | None = None
+    """When a pass first listed the one of these volumes that has rested longest."""
     garbage_bytes: int = 0
     garbage_objects: int = 0
     missing_objects: int = 0
@@ -116,6 +121,7 @@ def storage_from(document: Mapping[str, Any] | None) -> StorageStatus:
 def report_from(found: Mapping[str, Any]) -> StorageReport:
     return StorageReport(
         measured_at=moment_from(found["measuredAt"]),
+        resting_since=optional_moment(found.get("restingSince")),
         missing_examples=tuple(found.get("missingExamples", ())),
         kept_because=found.get("keptBecause", ""),
         sweep=sweep_from(found.get("sweep")),
@@ -156,6 +162,7 @@ def report_document(report: StorageReport) -> dict[str, Any]:
     return {
         "measuredAt": moment_text(report.measured_at),
         **{key: getattr(report, name) for key, name in FIGURES.items()},
+        "restingSince": optional_text(report.resting_since),
         "missingExamples": list(report.missing_examples),
         "keptBecause": report.kept_because,
         **({"sweep": sweep_document(report.sweep)} if report.sweep else {}),

@@ -64,10 +64,15 @@ def figures(status: StorageStatus) -> dict[str, str]:
     if report is None:
         return {}
     examples = "".join(f", such as {key}" for key in report.missing_examples[:1])
+    resting = ""
+    if report.resting_since is not None:
+        since = f"{report.resting_since:%Y-%m-%d %H:%M} UTC"
+        resting = f"{format_bytes(report.resting_bytes)}, since {since} or earlier"
     return {
         "data size": format_bytes(report.data_bytes),
         "stored": amount(report.stored_bytes, report.stored_objects),
         "shared": format_bytes(report.shared_bytes),
+        "resting": resting,
         "garbage": amount(report.garbage_bytes, report.garbage_objects),
         "missing": pluralize(report.missing_objects, "object") + examples,
         "measured": f"{age(report.measured_at)} ago",

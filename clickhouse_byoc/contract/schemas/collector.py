@@ -15,6 +15,8 @@ REPORT = record(
         "storedBytes": integer("Bytes in the data bucket, without deleted objects that it keeps."),
         "storedObjects": integer("Number of objects in the data bucket."),
         "sharedBytes": integer("Bytes that more than one volume refers to."),
+        "restingBytes": integer("Bytes that only sleeping, stopped or retained volumes refer to."),
+        "restingSince": moment("Time since which one of those volumes has rested, at least."),
         "garbageBytes": integer("Bytes that no volume refers to."),
         "garbageObjects": integer("Number of objects that no volume refers to."),
         "missingObjects": integer("Number of referenced objects that two passes did not find."),

@@ -81,6 +81,13 @@ def test_the_figures_are_shown(lake: Play, byoc: Byoc) -> None:
     assert answer["report"]["garbageBytes"] == 2 * TIB
 
 
+def test_what_only_resting_volumes_hold_is_shown(lake: Play, byoc: Byoc) -> None:
+    report = StorageReport(measured_at=START, resting_bytes=TIB, resting_since=START)
+    lake.report(WAREHOUSE, "lake", {"collector": storage_document(replace(STATUS, report=report))})
+    shown = " ".join(byoc("warehouse", "storage", "lake").ok().out.split())
+    assert f"resting 1.0 TiB, since {START:%Y-%m-%d %H:%M} UTC or earlier" in shown
+
+
 @pytest.mark.parametrize(("problem", "code"), [("", 0), ("cannot list a volume", 1)])
 def test_refresh_waits_for_its_own_pass(lake: Play, byoc: Byoc, problem: str, code: int) -> None:
     def answer() -> None:

@@ -11,12 +11,21 @@ import pytest
 
 from clickhouse_byoc.clouds.data_bucket import ListedObject
 from clickhouse_byoc.collector import sorted_rows
+from clickhouse_byoc.collector.__main__ import parse_arguments
 from clickhouse_byoc.collector.errors import CollectorError
 from clickhouse_byoc.collector.layout import SHARED, Layout
-from clickhouse_byoc.collector.sweep import SweepOrder, sweep
+from clickhouse_byoc.collector.manifests import order_arguments
+from clickhouse_byoc.collector.plan import WarehouseState, plan_sweep
+from clickhouse_byoc.collector.sweep import SweepOrder, sweep, sweep_name
 from clickhouse_byoc.collector.undo import recorded_sweeps, restore_missing, undo_sweep
 from clickhouse_byoc.collector.volume import store_list
-from clickhouse_byoc.contract.storage import StorageReport, report_document, report_from
+from clickhouse_byoc.contract.storage import (
+    Pass,
+    StorageReport,
+    StorageStatus,
+    report_document,
+    report_from,
+)
 from clickhouse_byoc.seeding.pointers import StoredObject
 from tests.control.collector.fake_bucket import LAYOUT, CrashError, FakeBucket
 
@@ -66,6 +75,28 @@ def test_the_figures(bucket: FakeBucket, monkeypatch: pytest.MonkeyPatch) -> Non
     report = run_pass(bucket, a=[of_a, both, both, of_a, both], b=[both, of_b])
     assert (report.data_bytes, report.stored_bytes, report.stored_objects) == (1100, 1111, 4)
     assert (report.shared_bytes, report.garbage_bytes, report.missing_objects) == (1000, 1, 0)
+
+
+def test_what_only_resting_volumes_hold_is_counted_since_their_list(bucket: FakeBucket) -> None:
+    both, erased, current = bucket.write("a", 1000), bucket.write("a", 100), bucket.write("a", 10)
+    take_lists(bucket, DAY, empty=[])
+    first = take_lists(bucket, DAY, stopped=[both, erased])
+    order = take_lists(bucket, DAY, a=[both, current], asleep=[erased])
+    resting = ("empty", "stopped", "asleep")
+    report = sweep(
+        bucket, LAYOUT, replace(order, lists=("a", *resting), resting=resting), bucket.now
+    )
+    assert (report.resting_bytes, report.resting_since) == (100, first.started_at)
+    assert report_from(report_document(report)) == report
+
+
+def test_the_pod_of_a_sweep_is_told_which_volumes_rest(bucket: FakeBucket) -> None:
+    now = bucket.now
+    current = Pass(started_at=now, volumes=("a", "b"), lists=(f"a-{sweep_name(now)}", "b-set-2"))
+    state = WarehouseState(created_at=now, volumes=())
+    [order] = plan_sweep(StorageStatus(), current, state, now).orders
+    place = [f"--{name}=x" for name in ("cloud", "region", "bucket", "prefix", "folder")]
+    assert parse_arguments([*place, *order_arguments(order)]).resting == ["b-set-2"]
 
 
 @pytest.mark.parametrize(("wait", "stays"), [(DAY - SECOND, True), (DAY, False)])

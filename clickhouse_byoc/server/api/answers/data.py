@@ -81,6 +81,9 @@ class StorageReport(Answer):
     stored_objects: int
     shared_bytes: int
     """In objects that several replicas refer to."""
+    resting_bytes: int
+    """In objects that only sleeping, stopped or retained volumes refer to."""
+    resting_since: datetime | None = None
     garbage_bytes: int
     """In objects that no replica refers to."""
     garbage_objects: int

@@ -13,6 +13,7 @@ from functools import partial
 import pytest
 from lightkube import Client
 
+from clickhouse_byoc.contract.backup_record import backup_document, backup_from
 from clickhouse_byoc.contract.names import NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.verification import DATA_LEFT, labels_of
@@ -99,6 +100,13 @@ def leave_objects(cluster, name="verify-dead00"):
     own = RunCluster(cluster, name)
     with heartbeat(own, name):
         Warehouses(cluster=own).create(name, {})
+
+
+def test_the_backup_of_a_run_takes_its_files_along(cluster):
+    name = "verify-dead00"
+    document = backup_document(name, NAMESPACE, {"warehouse": name})
+    document["metadata"]["finalizers"] = []
+    assert backup_from(RunCluster(cluster, name).create(BACKUP, document)).erase_files
 
 
 def test_a_check_runs_unless_one_that_it_needs_did_not_pass(cluster):
