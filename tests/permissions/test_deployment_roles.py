@@ -145,6 +145,13 @@ def test_listing_is_bound_to_the_prefix_of_warehouses() -> None:
     assert not allows(policy("CH-S3-Role"), "s3:ListBucket", f"{S3}data")
 
 
+def test_the_controller_records_backups_and_finds_them_again() -> None:
+    rights, bucket = policy("controller"), f"{S3}backup"
+    assert allows(rights, "s3:PutObject", f"{bucket}/ch-s3-main-1/backups/first-1/backup.json")
+    assert allows(rights, "s3:ListBucket", bucket, {"s3:prefix": "ch-s3-"})
+    assert not allows(rights, "s3:ListBucket", bucket, {"s3:prefix": ""})
+
+
 def test_the_load_balancer_controller_touches_only_its_clusters_balancers() -> None:
     balancer = "arn:aws:elasticloadbalancing:us-east-1:111111111111:loadbalancer/net/a/b"
     action, key = "elasticloadbalancing:DeleteLoadBalancer", "aws:ResourceTag/elbv2.k8s.aws/cluster"
