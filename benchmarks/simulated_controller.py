@@ -30,6 +30,7 @@ from clickhouse_byoc.scaling.database_catalog import Names
 from clickhouse_byoc.scaling.replicas import Probe
 from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.telemetry.program import cloud_of_pod
+from clickhouse_byoc.warehouses.server.write_check import STATE, WRITE_SETTINGS
 from tests.control.controller.memory_databases import MemoryDatabases
 
 QUICK = replace(Limits(), soak=timedelta(seconds=1), settle=timedelta(seconds=1))
@@ -71,7 +72,7 @@ class FakeSql:
 
     def rows(self, login: Login, address: str, statement: str) -> list[Row]:
         time.sleep(self.query_s)
-        return []
+        return [{"free_bytes": 2**40, "without_keeper": 0}] if statement == STATE else []
 
     def run(
         self,
@@ -80,7 +81,8 @@ class FakeSql:
         statement: str,
         settings: Mapping[str, str | int] | None = None,
     ) -> None:
-        raise AssertionError(f"unexpected statement: {statement}")
+        assert settings == WRITE_SETTINGS, f"unexpected statement: {statement}"
+        time.sleep(self.query_s)
 
 
 @dataclass(frozen=True)

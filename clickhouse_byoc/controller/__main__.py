@@ -8,7 +8,7 @@ import signal
 import socket
 import sys
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 
 from lightkube import Client, KubeConfig
@@ -37,6 +37,8 @@ from clickhouse_byoc.controller.clickhouse.databases.throttling import Throttled
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Sql
 from clickhouse_byoc.controller.collection.metrics import StorageMetrics
 from clickhouse_byoc.controller.collection.passes import Passes, collect_forever
+from clickhouse_byoc.controller.health.rounds import check_forever
+from clickhouse_byoc.controller.health.write_checks import WRITE_TIMEOUT, WriteChecks
 from clickhouse_byoc.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
 from clickhouse_byoc.controller.keeper_recovery.replicas import ReplicaRecovery
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
@@ -88,6 +90,7 @@ class Controller:
     survey: DataSurvey
     query_durations: QueryDurations
     patch_cleanup: PatchCleanup
+    write_checks: WriteChecks
     passes: Passes
     backup_search: BackupSearch
     lease: Lease
@@ -130,6 +133,7 @@ class Controller:
                     collect_forever(self.passes, self.kube.listen, lambda: self.lease.is_held)
                 ),
                 asyncio.create_task(search_forever(self.backup_search, self.operator.may_act)),
+                asyncio.create_task(check_forever(self.write_checks.due, self.operator.may_act)),
                 asyncio.create_task(expand_forever(self.kube, self.lease)),
                 asyncio.create_task(keep_draining(self.kube, self.cloud, self.operator.may_act)),
             ]
@@ -209,6 +213,7 @@ def build_controller(
     query_durations = QueryDurations(
         cluster=cluster, sql=sql, namespace=namespace, clock=now, ask=ParallelMap()
     )
+    quick_sql = replace(sql, statement_timeout=WRITE_TIMEOUT) if isinstance(sql, HttpSql) else sql
     registry.register(WatchMetrics(kube))
     registry.register(query_durations)
     registry.register(StorageMetrics(kube, namespace))
@@ -227,6 +232,12 @@ def build_controller(
         query_durations=query_durations,
         patch_cleanup=PatchCleanup(
             cluster=cluster, sql=sql, namespace=namespace, ask=ParallelMap()
+        ),
+        write_checks=WriteChecks(
+            cluster=cluster,
+            sql=quick_sql,
+            namespace=namespace,
+            clock=now,
         ),
         passes=Passes(kube=kube, cluster=cluster, namespace=namespace, clock=now),
         backup_search=BackupSearch(

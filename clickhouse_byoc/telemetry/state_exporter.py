@@ -15,6 +15,7 @@ from clickhouse_byoc.clouds.destination import Destination, Send
 from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.telemetry.deployment_state import deployment_state, with_timestamp
 from clickhouse_byoc.telemetry.program import Cluster, Loop, cloud_of_pod, run_program
+from clickhouse_byoc.telemetry.wanted_state import WantedState
 
 POLL_INTERVAL, HEARTBEAT_INTERVAL = timedelta(seconds=10), timedelta(minutes=5)
 log = structlog.get_logger("state_exporter")
@@ -54,6 +55,8 @@ class StateMetrics:
             registry=registry,
         )
         self.sent = Counter("byoc_state_sent_total", "State reports sent.", registry=registry)
+        self.wanted_state = WantedState()
+        registry.register(self.wanted_state)
 
     def show(self, state: Mapping[str, Any]) -> None:
         for gauge in (self.wanted, self.ready, self.phase):
@@ -90,9 +93,10 @@ class StateExporter:
     last_sent_at: datetime | None = None
 
     def one_pass(self, now: datetime) -> None:
-        services = self.cluster.services()
-        state = deployment_state(self.cluster.facts(), self.cluster.warehouses(), services)
+        services, warehouses = self.cluster.services(), self.cluster.warehouses()
+        state = deployment_state(self.cluster.facts(), warehouses, services)
         self.metrics.show(state)
+        self.metrics.wanted_state.show(services, warehouses)
         self.metrics.show_changes(services)
         if self.send is None or not self.is_due(state, now):
             return

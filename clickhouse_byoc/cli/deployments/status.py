@@ -37,7 +37,7 @@ SLOW_IMPORTS = (
 
 
 def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
-    """Show the layers, cluster, workloads, warehouses and services.
+    """Show the layers, cluster, workloads, warehouses and services, and their problems.
 
     Warns 90 days before the support for a running version ends.
     """
@@ -130,6 +130,26 @@ def print_cluster(cluster: ClusterState) -> None:
     print_section("Workloads", cluster.workloads, print_workloads)
     print_section("Warehouses", cluster.warehouses, print_warehouses)
     print_section("Services", cluster.services, print_services)
+    print_problems(cluster)
+
+
+def print_problems(cluster: ClusterState) -> None:
+    """Not in a table, whose columns would break the commands in the messages."""
+    found = [
+        *((f"warehouse {each.name}", each.problems) for each in cluster.warehouses or ()),
+        *((f"service {each.name}", each.problems) for each in cluster.services or ()),
+    ]
+    for title, starting in (("Starting", True), ("Problems", False)):
+        lines = [
+            f"{subject}: {each.message}"
+            for subject, problems in found
+            for each in problems
+            if each.starting is starting
+        ]
+        if lines:
+            heading(title)
+        for line in lines:
+            print_line(line)
 
 
 def print_section(title: str, items: Any, print_items: Any) -> None:

@@ -41,6 +41,7 @@ class Sql(Protocol):
 class HttpSql:
     port: int = HTTP_PORT
     query_timeout: timedelta = QUERY_TIMEOUT
+    statement_timeout: timedelta = STATEMENT_TIMEOUT
 
     def rows(self, login: Login, address: str, statement: str) -> list[Row]:
         """Rows of a statement, whose format is JSONEachRow or not set."""
@@ -58,7 +59,7 @@ class HttpSql:
         statement: str,
         settings: Mapping[str, str | int] | None = None,
     ) -> None:
-        self.send(login, address, statement, settings or {}, STATEMENT_TIMEOUT)
+        self.send(login, address, statement, settings or {}, self.statement_timeout)
 
     def send(
         self,

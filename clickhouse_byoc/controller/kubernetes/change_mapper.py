@@ -182,6 +182,7 @@ def shared_fields(document: ReadOnlyDocument) -> object:
         keeper.get("dataLost"),
         (status.get("recovery") or {}).get("phase"),
         status.get("readyReplicas"),
+        status.get("writeFailure"),
         (status.get("restore") or {}).get("phase"),
         (status.get("restore") or {}).get("activationSeen"),
         stored_fields(stored_spec(document), ["mysql"]),  # its user is among the passwords

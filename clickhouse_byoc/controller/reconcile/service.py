@@ -49,6 +49,7 @@ from clickhouse_byoc.warehouses.lifecycle.status import (
     service_status,
     would_change,
 )
+from clickhouse_byoc.warehouses.lifecycle.write_conditions import write_conditions
 from clickhouse_byoc.warehouses.manifests.replica import full_request, settings_digest, spec_hash
 from clickhouse_byoc.warehouses.manifests.request import digest_of, request_of
 
@@ -340,6 +341,7 @@ def report(
     )
     if service.idle.enabled:
         conditions.append(idle_condition(decision.phase, seen.rest.awake))
+    conditions.extend(write_conditions(reported.status))
     conditions.extend(sizing_conditions(reported.status, service.schedule, now))
     conditions.extend(database_conditions(seen.replicas))
     conditions.extend(seed_conditions(seen.replicas))

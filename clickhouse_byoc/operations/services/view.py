@@ -9,6 +9,7 @@ from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.problems import Problem, problems_in
 from clickhouse_byoc.contract.serving_state import EndpointView, serving_state
 from clickhouse_byoc.contract.unreadable import parser
 
@@ -81,6 +82,7 @@ class ServiceView:
     operation: OperationView | None = None
     replicas: tuple[ReplicaView, ...] = ()
     conditions: tuple[ConditionView, ...] = ()
+    problems: tuple[Problem, ...] = ()
 
     @property
     def ready(self) -> str:
@@ -126,6 +128,7 @@ def service_view(document: ReadOnlyDocument) -> ServiceView:
         operation=operation_view(operation) if operation else None,
         replicas=tuple(replica_view(each) for each in status.get("replicas") or ()),
         conditions=conditions_of(status),
+        problems=problems_in(status),
     )
 
 

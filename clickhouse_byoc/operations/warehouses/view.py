@@ -9,6 +9,7 @@ from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_recovery import Recovery, recovery_from
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.objects import requested_warehouse
+from clickhouse_byoc.contract.problems import Problem, problems_in
 from clickhouse_byoc.contract.unreadable import parser
 from clickhouse_byoc.operations.services.view import ConditionView, conditions_of
 
@@ -43,6 +44,7 @@ class WarehouseView:
     kms_keys: tuple[str, ...]
     created_at: datetime | None
     conditions: tuple[ConditionView, ...] = ()
+    problems: tuple[Problem, ...] = ()
     heard: bool = False
     """True if the controller has seen the latest spec."""
     keeper_change: str = ""
@@ -93,6 +95,7 @@ def warehouse_view(document: ReadOnlyDocument) -> WarehouseView:
         kms_keys=tuple(encryption.get("kmsKeyArns") or ()),
         created_at=optional_moment(document["metadata"].get("creationTimestamp")),
         conditions=conditions,
+        problems=problems_in(status),
         keeper_data_lost=keeper.get("dataLost", False),
         recovery=recovery_from(status.get("recovery")),
         heard=is_observed(document),

@@ -10,6 +10,7 @@ from pydantic.alias_generators import to_camel
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.moments import moment_from
+from clickhouse_byoc.contract.problems import problems_in
 from clickhouse_byoc.operations.services.estimates import duration_of_new_replicas
 from clickhouse_byoc.operations.services.view import ReplicaView, service_view
 from clickhouse_byoc.server.clusters.clusters import KnownService
@@ -34,9 +35,20 @@ def status_document(service: KnownService, members: Iterable[RenderedService]) -
         "lastStartSeconds": status.get("lastStartSeconds"),
         "awakeReason": asleep.reason if asleep and asleep.status == "False" else None,
         "pendingUpdate": pending.message if pending and pending.status == "False" else None,
+        "problems": problem_documents(service),
         "warehouse": warehouse_document(service, members),
         "lastSeenAt": None if service.state.is_current else service.state.seen_at,
     }
+
+
+def problem_documents(service: KnownService) -> list[Document]:
+    """Its own, then those of its warehouse. What a start waits for is in its progress."""
+    statuses = (service.status, (service.warehouse or {}).get("status") or {})
+    found = (each for status in statuses for each in problems_in(status) if not each.starting)
+    return [
+        {"condition": each.condition, "reason": each.reason, "message": each.message}
+        for each in {each.message: each for each in found}.values()
+    ]
 
 
 def replica_document(replica: ReplicaView) -> Document:

@@ -3,6 +3,7 @@
 Every rule names its target. Otherwise it could not fire when the target is gone.
 """
 
+from clickhouse_byoc.components.kubernetes.monitoring.outage_alerts import OUTAGE_ALERTS
 from clickhouse_byoc.components.kubernetes.monitoring.pipe_alerts import PIPE_ALERTS
 from clickhouse_byoc.components.kubernetes.monitoring.platform_alerts import (
     NODE_ALERTS,
@@ -10,4 +11,4 @@ from clickhouse_byoc.components.kubernetes.monitoring.platform_alerts import (
 )
 from clickhouse_byoc.components.kubernetes.monitoring.service_alerts import SERVICE_ALERTS
 
-ALERTS = (*SERVICE_ALERTS, *PIPE_ALERTS, *NODE_ALERTS, *PLATFORM_ALERTS)
+ALERTS = (*OUTAGE_ALERTS, *SERVICE_ALERTS, *PIPE_ALERTS, *NODE_ALERTS, *PLATFORM_ALERTS)

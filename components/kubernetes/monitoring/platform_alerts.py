@@ -3,6 +3,7 @@
 from datetime import timedelta
 
 from clickhouse_byoc.components.kubernetes.monitoring.rules import Alert, Severity
+from clickhouse_byoc.components.kubernetes.names import Feature
 from clickhouse_byoc.panels import limits
 
 MINUTE = timedelta(minutes=1)
@@ -67,8 +68,7 @@ PLATFORM_ALERTS = (
     ),
     Alert(
         name="ActivatorDown",
-        expression='count by (app) (up{job="pods", app="activator"})'
-        ' unless on (app) (up{job="pods", app="activator"} == 1)',
+        expression='absent(up{job="pods", app="activator"} == 1)',
         lasting=3 * MINUTE,
         severity=Severity.CRITICAL,
         summary="Sleeping services cannot be woken by their clients.",
@@ -91,6 +91,15 @@ PLATFORM_ALERTS = (
         severity=Severity.WARNING,
         summary="{{ $labels.app }} is not reachable.",
         remedy="Check the pod's events and log.",
+    ),
+    Alert(
+        name="IngressDown",
+        expression='absent(up{job="pods", app="ingress"} == 1)',
+        lasting=3 * MINUTE,
+        severity=Severity.CRITICAL,
+        summary="No pod of the ingress answers, so no client outside the cluster can connect.",
+        remedy="`byoc status` shows why its pods are not ready.",
+        needs=Feature.INGRESS,
     ),
     Alert(
         name="IngressOutdated",

@@ -2,16 +2,12 @@
 
 from datetime import timedelta
 
+from clickhouse_byoc.components.kubernetes.monitoring.outage_alerts import KEEPER_SERVES
 from clickhouse_byoc.components.kubernetes.monitoring.rules import Alert, Severity
 from clickhouse_byoc.components.kubernetes.names import Feature
 from clickhouse_byoc.panels import limits
 
 MINUTE = timedelta(minutes=1)
-KEEPER_SERVES = (
-    "(ClickHouseAsyncMetrics_KeeperIsLeader{app='clickhouse-keeper'}"
-    " + ClickHouseAsyncMetrics_KeeperIsFollower)"
-)
-"""0 for a member that knows no live leader. Its metrics port still answers."""
 DISK = "ClickHouseAsyncMetrics_Disk"
 """ClickHouse 26.9 has the name of the disk in a label, earlier versions in the metric's name."""
 UNLESS_COPYING = " unless on (warehouse, service, replica) byoc_replica_copying == 1"
@@ -27,28 +23,6 @@ SERVICE_ALERTS = (
         severity=Severity.WARNING,
         summary="{{ $labels.pod }} has not been ready for 5 minutes.",
         remedy="Run `byoc status`, then check the pod's events and log.",
-    ),
-    Alert(
-        name="ServiceDown",
-        expression="count by (namespace, warehouse, service)"
-        ' (up{job="pods", app="clickhouse-server"})'
-        " unless on (namespace, warehouse, service)"
-        ' (up{job="pods", app="clickhouse-server"} == 1)',
-        lasting=2 * MINUTE,
-        severity=Severity.CRITICAL,
-        summary="No replica of {{ $labels.service }} is reachable.",
-        remedy="Run `byoc status`; check the nodes of the workload pool and the Keeper alerts.",
-    ),
-    Alert(
-        name="KeeperQuorumLost",
-        expression="sum by (namespace, warehouse) (up{app='clickhouse-keeper'})"
-        " < floor(count by (namespace, warehouse) (up{app='clickhouse-keeper'}) / 2) + 1"
-        f" or max by (namespace, warehouse) {KEEPER_SERVES} == 0",
-        lasting=1 * MINUTE,
-        severity=Severity.CRITICAL,
-        summary="Keeper of {{ $labels.warehouse }} has lost its majority: tables are read-only.",
-        remedy="Restart the failed members with their existing volumes, which hold the"
-        " state. Do not recreate them empty.",
     ),
     Alert(
         name="KeeperMemberDown",

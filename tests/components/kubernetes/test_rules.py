@@ -10,6 +10,7 @@ import pytest
 import yaml
 
 from clickhouse_byoc.components.kubernetes.monitoring.alerts import ALERTS
+from clickhouse_byoc.components.kubernetes.monitoring.outage_alerts import OUTAGE_ALERTS
 from clickhouse_byoc.components.kubernetes.monitoring.recordings import RECORDINGS, STEP
 from clickhouse_byoc.components.kubernetes.monitoring.rules import Alert, Severity, rules_document
 from clickhouse_byoc.panels.boards import BOARDS
@@ -116,7 +117,66 @@ def signed(pod: str, loads: str, uptime_h: int = 9, age_h: int = 1) -> dict[str,
     }
 
 
+def exported(**gauges: str) -> dict[str, str]:
+    """By the state exporter. Two minutes are eight samples."""
+    series = {'up{job="pods", app="state-exporter"}': "1x120"}
+    for name, values in gauges.items():
+        is_service = name.startswith("service")
+        labels = 'warehouse="shop", service="main"' if is_service else 'warehouse="shop"'
+        series[f'byoc_{name}{{{labels}, pod="exporter"}}'] = values
+    return series
+
+
 CASES = {
+    "servers that run, of which none is admitted": Case(
+        series=exported(service_should_serve="1x40", service_unserved="0x7 1x30")
+        | {f"up{{{R1}}}": "1x40"},
+        at="4m",
+        firing={"ServiceDown": 1},
+    ),
+    "pods without a node, while the controller is down": Case(
+        series=exported(service_should_serve="1x40") | {f"up{{{R1}}}": "1x7 stale"},
+        at="5m",
+        firing={"ServiceDown": 1},
+    ),
+    "frozen servers, while the controller is down": Case(
+        series=exported(service_should_serve="1x40") | {f"up{{{R1}}}": "1x7 0x30"},
+        at="5m",
+        firing={"ServiceDown": 1},
+    ),
+    "a wake that does not end": Case(
+        series=exported(service_waking="0x7 1x30"), at="6m", firing={"ServiceNotStarting": 1}
+    ),
+    "a first start that does not end": Case(
+        series=exported(service_creating="1x100"), at="20m", firing={"ServiceNotStarting": 1}
+    ),
+    "inserts that fail, and a broken table": Case(
+        series=exported(service_inserts_fail="1x30", service_tables_unhealthy="1x30"),
+        at="5m",
+        firing={"InsertsFail": 1, "TablesUnhealthy": 1},
+    ),
+    "two of three members of Keeper have no node": Case(
+        series=exported(warehouse_keeper_voters="3x30") | keepers(1),
+        at="5m",
+        firing={"KeeperQuorumLost": 1, "KeeperMemberMissing": 1},
+    ),
+    "no member of Keeper has a node": Case(
+        series=exported(warehouse_keeper_voters="1x30"), at="1m", firing={"KeeperQuorumLost": 1}
+    ),
+    "one of three members of Keeper has no node": Case(
+        series=exported(warehouse_keeper_voters="3x30") | keepers(1, 1),
+        at="5m",
+        firing={"KeeperMemberMissing": 1},
+        watched=("KeeperQuorumLost",),
+    ),
+    "a Keeper that has run has no leader": Case(
+        series=exported(warehouse_keeper_voters="3x30") | running_keepers("", "", ""),
+        at="1m",
+        firing={"KeeperQuorumLost": 1},
+    ),
+    "no pod of the ingress or the activator has a node": Case(
+        series=exported(), at="3m", firing={"IngressDown": 1, "ActivatorDown": 1}
+    ),
     "a server that has not loaded its renewed signature": Case(
         series=signed("stuck", "1x1820")
         | signed("reloaded", "1x900 2x920")
@@ -754,6 +814,32 @@ def test_alert(case: Case, tmp_path):
     alerts = tuple(by_name[name] for name in {*case.firing, *case.watched})
     assert alerts
     run_tests(tmp_path, [alert_test(case)], alerts)
+
+
+HEALTHY = {
+    "a wake of three and a half minutes, which the exporter sees end before the scrape": exported(
+        service_waking="0x3 1x13 0x40", service_should_serve="0x17 1x40"
+    )
+    | {f"up{{{R1}}}": "_x6 0x13 1x40"},
+    "a first start of ten minutes": exported(
+        service_creating="1x39 0x20",
+        service_should_serve="0x39 1x20",
+        warehouse_keeper_voters="0x19 3x40",
+    )
+    | {f"up{{{R1}}}": "0x40 1x20"}
+    | {f'up{{{KEEPER}, pod="k-{n}"}}': "0x20 1x40" for n in range(3)},
+    "a stop that the exporter sees late": exported(service_should_serve="1x9 0x50")
+    | {f"up{{{R1}}}": "1x7 0 stale"},
+    "a Keeper that grows": exported(warehouse_keeper_voters="1x9 2x9 3x40")
+    | {f'up{{{KEEPER}, pod="k-0"}}': "1x60", f'up{{{KEEPER}, pod="k-1"}}': "0x10 1x50"}
+    | {f'up{{{KEEPER}, pod="k-2"}}': "0x20 1x40"},
+}
+
+
+@pytest.mark.parametrize("series", HEALTHY.values(), ids=HEALTHY.keys())
+def test_a_healthy_change_does_not_even_make_an_alert_pending(series, tmp_path):
+    never = {"expr": "count_over_time(ALERTS[15m])", "eval_time": "14m", "exp_samples": []}
+    run_tests(tmp_path, [rule_test(series) | {"promql_expr_test": [never]}], OUTAGE_ALERTS)
 
 
 @pytest.mark.parametrize(("series", "name", "value"), RECORDED.values(), ids=RECORDED.keys())

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.cli import stack
+from clickhouse_byoc.cli.deployments.status import print_cluster
 from clickhouse_byoc.contract.names import POOL_LABEL
 from clickhouse_byoc.infra import pulumi_cli
 from clickhouse_byoc.operations.cluster import DEPLOYMENT, SERVICE
@@ -20,9 +21,11 @@ from clickhouse_byoc.operations.deployments.cluster_state import (
     workload_view,
 )
 from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK, state_of
+from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.operations.warehouses.view import warehouse_view
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import play_on
+from tests.control.controller.stage import PRIMARY
 from tests.kube_api import KubeApi
 
 URN = "urn:pulumi:local::clickhouse-byoc::"
@@ -249,3 +252,32 @@ def test_the_whole_of_it(opened: dict[str, Any], byoc: Byoc, kube_api: KubeApi) 
         assert f"\n{title}\n" in text
     assert f"{kube_api.server}, Kubernetes v1." in text
     play.client.delete(SERVICE.resource(), "whole", namespace="clickhouse")
+
+
+def test_every_problem_is_shown_once_with_its_message(capsys: pytest.CaptureFixture[str]) -> None:
+    def document(name: str, phase: str, **messages: str) -> dict[str, Any]:
+        conditions = [{"type": k, "status": "False", "message": m} for k, m in messages.items()]
+        meta = {"name": name, "namespace": "clickhouse"}
+        return {"metadata": meta, "status": {"phase": phase, "conditions": conditions}}
+
+    services = (
+        document("a", "Degraded", Ready="no node", ReplicasHealthy="no node", New="run `this`"),
+        document("b", "Stopped", Ready="stopped", Progressing="nothing", Asleep="no"),
+        document("c", "Waking", Ready="waits for a node"),
+    )
+    print_cluster(
+        ClusterState(
+            server="s",
+            reachable=True,
+            warehouses=(warehouse_view(document("w", "Degraded", KeeperReady="1 of 3")),),
+            services=tuple(service_view(each | {"spec": PRIMARY}) for each in services),
+        )
+    )
+    assert [line for line in capsys.readouterr().out.splitlines() if line][-6:] == [
+        "Starting",
+        "service c: waits for a node",
+        "Problems",
+        "warehouse w: 1 of 3",
+        "service a: no node",
+        "service a: run `this`",
+    ]

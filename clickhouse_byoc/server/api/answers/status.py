@@ -58,6 +58,14 @@ class WarehouseSummary(Answer):
     """Those that the caller may view, the primary first."""
 
 
+class ServiceProblem(Answer):
+    condition: str
+    """Type of the condition that reports it."""
+    reason: str
+    message: str
+    """The cause, and what to do."""
+
+
 class ServiceStatus(Answer):
     phase: str
     """Of the service's object in its cluster."""
@@ -73,6 +81,8 @@ class ServiceStatus(Answer):
     awake_reason: str | None = None
     """Why it does not sleep."""
     pending_update: str | None = None
+    problems: list[ServiceProblem]
+    """Of the service and its warehouse."""
     warehouse: WarehouseSummary
     last_seen_at: datetime | None = None
     """Only while the cluster cannot be reached: the time of this state."""

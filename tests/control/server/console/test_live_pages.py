@@ -215,3 +215,16 @@ def test_a_member_is_offered_no_change(shop: PlayedService, cluster_browser: Fak
         assert cluster_browser.response.status_code == 200
         assert not buttons & {"Save", "Add", "Remove", "Stop"} and "Add a service" not in page.text
     assert "night" in page.text
+
+
+def test_the_overview_shows_every_problem(
+    shop: PlayedService, cluster_browser: FakeBrowser
+) -> None:
+    def false(kind: str, message: str) -> dict[str, str]:
+        at = {"lastTransitionTime": "2026-05-04T13:00:00Z"}
+        return {"type": kind, "status": "False", "reason": "Reason", "message": message} | at
+
+    conditions = [false("OfANewRelease", "Run <this>."), false("Sizing", "Nothing is wrong.")]
+    shop.report(phase="Running", replicas=OLD, conditions=conditions)
+    text = cluster_browser.open(f"{shop.path}/live").text
+    assert "Run <this>." in text and "Nothing is wrong." not in text

@@ -1,0 +1,91 @@
+"""Checks that the serving replicas can store an insert, and records it in the service's status."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from functools import partial
+
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
+from clickhouse_byoc.controller.cluster import Cluster, Key, Login, Peer
+from clickhouse_byoc.controller.health.rounds import Checks
+from clickhouse_byoc.warehouses.lifecycle.status import would_change
+from clickhouse_byoc.warehouses.server import write_check
+from clickhouse_byoc.warehouses.server.write_check import WriteFailure
+
+INTERVAL = timedelta(seconds=55)
+"""After a success. A check that failed is repeated in the next round."""
+WRITE_TIMEOUT = timedelta(seconds=10)
+MIN_FAILURES = 3
+
+
+@dataclass(frozen=True, kw_only=True)
+class LastCheck:
+    at: datetime
+    failures: int = 0
+    """In a row."""
+
+
+@dataclass(kw_only=True)
+class WriteChecks:
+    cluster: Cluster
+    sql: Sql
+    """Its statements must time out after WRITE_TIMEOUT."""
+    namespace: str
+    clock: Callable[[], datetime]
+    last: dict[str, LastCheck] = field(default_factory=dict)
+    """By the UID of the service. A recorded failure outlasts the controller."""
+
+    def due(self) -> Checks:
+        writers = [each for each in self.cluster.services(self.namespace) if not each.read_only]
+        for uid in set(self.last.copy()) - {each.uid for each in writers}:
+            del self.last[uid]
+        return {each.name: partial(self.check, each) for each in writers if self.is_due(each)}
+
+    def is_due(self, service: Service) -> bool:
+        last = self.last.get(service.uid)
+        return last is None or last.failures > 0 or self.clock() - last.at >= INTERVAL
+
+    def check(self, service: Service) -> None:
+        found = self.cluster.service(Key(self.namespace, service.name))
+        home = self.cluster.warehouse(Key(self.namespace, service.warehouse))
+        if found is None or home is None or (login := self.cluster.login(home[0])) is None:
+            return
+        warehouse, reported, now = home[0], found[1], self.clock()
+        peers = () if service.deleting else self.cluster.peers([service])
+        failure = self.first_failure(login, warehouse, peers)
+        earlier = self.last.get(service.uid, LastCheck(at=now)).failures
+        failures = earlier + 1 if failure else 0
+        self.last[service.uid] = LastCheck(at=now, failures=failures)
+        if 0 < failures < MIN_FAILURES:
+            return
+        section = failure and {
+            "reason": failure.cause.value,
+            "message": write_check.describe_failure(failure, warehouse),
+        }
+        if would_change(reported.status, {"writeFailure": section}):
+            self.cluster.report(service, {"writeFailure": section})
+
+    def first_failure(
+        self, login: Login, warehouse: Warehouse, peers: Sequence[Peer]
+    ) -> WriteFailure | None:
+        found = (check_replica(self.sql, login, warehouse, peer) for peer in peers)
+        return next(filter(None, found), None)
+
+
+def check_replica(sql: Sql, login: Login, warehouse: Warehouse, peer: Peer) -> WriteFailure | None:
+    """A replica that does not answer at all loses its clients, which has its own alert."""
+    try:
+        [row] = sql.rows(login, peer.address, write_check.STATE)
+    except SqlError:
+        return None
+    if failure := write_check.failure_in_state(peer.rid, **row):
+        return failure
+    statement = write_check.write_statement(warehouse)
+    try:
+        sql.run(login, peer.address, statement, write_check.WRITE_SETTINGS)
+    except RejectedError as error:
+        return write_check.failure_of_write(peer.rid, str(error))
+    except SqlError:
+        return write_check.failure_of_write(peer.rid, None)
+    return None

@@ -1,0 +1,102 @@
+"""Metrics that say what should run, and what the controller has found wrong.
+
+They come from the objects, so they exist without any pod and without the controller.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from enum import StrEnum
+
+from prometheus_client.core import GaugeMetricFamily
+from prometheus_client.registry import Collector
+
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.problems import problems_in
+from clickhouse_byoc.contract.unreadable import parse_readable
+from clickhouse_byoc.warehouses.lifecycle.phases import NEVER_RAN, Phase
+
+SERVICE_GAUGES = {
+    "should_serve": "1 if the service has started, and should answer now.",
+    "unserved": "1 if it should answer now, and no replica serves.",
+    "waking": "1 while it should wake or start again, and no replica serves yet.",
+    "creating": "1 during its first start, while no replica serves or makes progress with a copy.",
+    "inserts_fail": "1 if a replica cannot store inserts.",
+    "tables_unhealthy": "1 if its condition TablesHealthy is False.",
+}
+WAREHOUSE_GAUGES = {
+    "keeper_voters": "Voting members of Keeper; 0 before its first start has ended.",
+}
+Values = tuple[list[str], Mapping[str, float]]
+"""The labels of an object, and its value for each gauge."""
+
+
+class Expectation(StrEnum):
+    SERVE = "should_serve"
+    WAKE = "waking"
+    CREATE = "creating"
+    NOTHING = "nothing"
+
+
+class WantedState(Collector):
+    """A scrape sees one pass or the next, never a part of one: a gap would restart an alert."""
+
+    def __init__(self) -> None:
+        self.services: Sequence[Values] = ()
+        self.warehouses: Sequence[Values] = ()
+
+    def show(
+        self, services: Sequence[ReadOnlyDocument], warehouses: Sequence[ReadOnlyDocument]
+    ) -> None:
+        self.services = parse_readable(service_values, services)
+        self.warehouses = [warehouse_values(each) for each in warehouses]
+
+    def collect(self) -> Iterator[GaugeMetricFamily]:
+        for kind, labels, gauges, objects in (
+            ("service", ["warehouse", "service"], SERVICE_GAUGES, self.services),
+            ("warehouse", ["warehouse"], WAREHOUSE_GAUGES, self.warehouses),
+        ):
+            for name, meaning in gauges.items():
+                gauge = GaugeMetricFamily(f"byoc_{kind}_{name}", meaning, labels=labels)
+                for names, values in objects:
+                    gauge.add_metric(names, values.get(name, 0))
+                yield gauge
+
+
+def service_values(document: ReadOnlyDocument) -> Values:
+    service, status = service_from(document), document.get("status") or {}
+    expected = expectation(service, status)
+    problems = {each.condition for each in problems_in(status)}
+    return [service.warehouse, service.name], {
+        expected.value: 1,
+        "unserved": expected is Expectation.SERVE and not status.get("readyReplicas"),
+        "inserts_fail": expected is Expectation.SERVE and bool(status.get("writeFailure")),
+        "tables_unhealthy": "TablesHealthy" in problems,
+    }
+
+
+def expectation(service: Service, status: ReadOnlyDocument) -> Expectation:
+    """The spec and the requests count before the phase, which is stale without a controller."""
+    phase, idle = status.get("phase"), status.get("idle") or {}
+    if service.deleting or service.stop_wanted:
+        return Expectation.NOTHING
+    if phase in (Phase.QUIESCING, Phase.IDLE) or (phase == Phase.STOPPING and idle.get("sleep")):
+        called = service.requests.wake not in ("", idle.get("wakeSeen"))
+        return Expectation.WAKE if called else Expectation.NOTHING
+    if phase in (Phase.STOPPING, Phase.STOPPED):
+        return Expectation.WAKE
+    if status.get("readyReplicas") or phase not in (*NEVER_RAN, Phase.WAKING):
+        return Expectation.SERVE
+    if phase == Phase.WAKING:
+        return Expectation.WAKE
+    copies = (each.get("copy") for each in status.get("replicas") or ())
+    copying = any(each and not each.get("stoppedSeconds") for each in copies)
+    refused = any(each.condition == "Accepted" for each in problems_in(status))
+    return Expectation.NOTHING if copying or refused else Expectation.CREATE
+
+
+def warehouse_values(document: ReadOnlyDocument) -> Values:
+    meta, status = document["metadata"], document.get("status") or {}
+    keeper = status.get("keeper") or {}
+    runs = keeper.get("founded") and "deletionTimestamp" not in meta
+    return [meta["name"]], {"keeper_voters": keeper.get("counted", 0) if runs else 0}

@@ -1,0 +1,87 @@
+"""Whether a replica can store an insert: the statements that show it, and the cause if not."""
+
+import re
+from dataclasses import dataclass
+from enum import StrEnum
+
+from clickhouse_byoc.common.redaction import redacted
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.warehouses.server.storage_profiles import OBJECTS, tables_disk, uses_bucket
+
+STATE = """
+SELECT (SELECT min(unreserved_space) FROM system.disks WHERE name = 'default') AS free_bytes,
+    (SELECT countIf(is_session_expired) FROM system.database_replicas) AS without_keeper
+SETTINGS log_queries = 0 FORMAT JSONEachRow
+"""
+WRITE_SETTINGS: dict[str, str | int] = {"query_id": "byoc-write-check", "log_queries": 0}
+"""The server repeats a request for a long time after a 503. It refuses a second statement with the
+same ID meanwhile, so the checks do not pile up."""
+MIN_FREE_BYTES = 16 * 1024**2
+MAX_DETAIL_CHARS = 300
+NO_SPACE = re.compile("NOT_ENOUGH_SPACE|No space left on device")
+STILL_RUNNING = "is already running"
+
+
+class Cause(StrEnum):
+    VOLUME_FULL = "VolumeFull"
+    NO_KEEPER = "KeeperUnavailable"
+    STORAGE_REFUSES = "StorageRefuses"
+    STORAGE_SLOW = "StorageDoesNotAnswer"
+
+
+@dataclass(frozen=True, kw_only=True)
+class WriteFailure:
+    cause: Cause
+    rid: str = ""
+    detail: str = ""
+
+
+def write_statement(warehouse: Warehouse) -> str:
+    """The table ends with the statement, and only the statement sees it. TinyLog makes three
+    requests that write, and MergeTree ten. Set and StripeLog leave their objects behind."""
+    disk = OBJECTS if uses_bucket(warehouse) else tables_disk(warehouse)
+    return (
+        "CREATE TEMPORARY TABLE byoc_write_check (n UInt8)"
+        f" ENGINE = TinyLog SETTINGS disk = '{disk}' AS SELECT 1"
+    )
+
+
+def failure_in_state(rid: str, *, free_bytes: int, without_keeper: int) -> WriteFailure | None:
+    if free_bytes < MIN_FREE_BYTES:
+        return WriteFailure(cause=Cause.VOLUME_FULL, rid=rid)
+    return WriteFailure(cause=Cause.NO_KEEPER, rid=rid) if without_keeper else None
+
+
+def failure_of_write(rid: str, refusal: str | None) -> WriteFailure:
+    """`refusal` is the server's error, or None if the statement timed out."""
+    if refusal is None or STILL_RUNNING in refusal:
+        return WriteFailure(cause=Cause.STORAGE_SLOW, rid=rid)
+    if NO_SPACE.search(refusal):
+        return WriteFailure(cause=Cause.VOLUME_FULL, rid=rid)
+    # The key differs in each attempt, and would change the status each time.
+    error = re.sub(r",? key [^\s,]+|\(version .*", "", refusal.split("DB::Exception: ", 1)[-1])
+    detail = redacted(" ".join(error.split()))[:MAX_DETAIL_CHARS]
+    return WriteFailure(cause=Cause.STORAGE_REFUSES, rid=rid, detail=detail)
+
+
+def describe_failure(failure: WriteFailure, warehouse: Warehouse) -> str:
+    """The cause, and the next command."""
+    replica, name = f"replica {failure.rid}", warehouse.name
+    logs = f"`byoc replica logs {failure.rid}` shows the server's errors"
+    store, advice = "its volume", "Check the volume and its node"
+    if uses_bucket(warehouse):
+        store, advice = "the data bucket", "Check the cloud's status page and the network path"
+        if failure.cause is Cause.STORAGE_REFUSES:
+            advice = "Check the role of the servers, the policy of the bucket and its key"
+    larger = f'{{"spec":{{"replicaVolume":{{"sizeGib":{2 * warehouse.volume.size_gib}}}}}}}'
+    causes = {
+        Cause.VOLUME_FULL: f"the volume of {replica} is full. Enlarge it with `kubectl -n"
+        f" {warehouse.namespace} patch warehouse {name} --type merge -p '{larger}'`",
+        Cause.NO_KEEPER: f"{replica} has no session with Keeper. `byoc warehouse show {name}`"
+        " shows which members are missing",
+        Cause.STORAGE_REFUSES: f"{replica} cannot write to {store}: {failure.detail.rstrip('.')}."
+        f" {advice}; {logs}",
+        Cause.STORAGE_SLOW: f"{replica} waits for {store}, which does not answer or is overloaded."
+        f" {advice}; {logs}",
+    }
+    return f"Inserts fail, because {causes[failure.cause]}."
