@@ -30,6 +30,7 @@ from clickhouse_byoc.scaling.database_catalog import Names
 from clickhouse_byoc.scaling.replicas import Probe
 from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.telemetry.program import cloud_of_pod
+from clickhouse_byoc.warehouses.loss.statements import SIGNS
 from clickhouse_byoc.warehouses.server.write_check import STATE, WRITE_SETTINGS
 from tests.control.controller.memory_databases import MemoryDatabases
 
@@ -72,6 +73,8 @@ class FakeSql:
 
     def rows(self, login: Login, address: str, statement: str) -> list[Row]:
         time.sleep(self.query_s)
+        if statement == SIGNS:
+            return [{"given_up": 0, "broken": 0}]
         return [{"free_bytes": 2**40, "without_keeper": 0}] if statement == STATE else []
 
     def run(

@@ -19,6 +19,7 @@ from clickhouse_byoc.contract.limits import (
     DEFAULT_VOLUME_GIB,
     UNIT_GIB,
 )
+from clickhouse_byoc.contract.loss import Loss
 from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
 from clickhouse_byoc.contract.restore import Restore, RestoreFrom
 from clickhouse_byoc.contract.scaling import Autoscaling, ScheduleRule
@@ -206,6 +207,9 @@ class Warehouse:
     keeper_data_lost: bool = False
     recovery_request: str = ""
     recovery: Recovery | None = None
+    loss: Loss = field(default_factory=Loss)
+    loss_acknowledgement: str = ""
+    parts_request: str = ""
     volume: Volume = field(default_factory=Volume)
     retention: Retention = Retention.RETAIN
     garbage: Garbage = Garbage.REPORT

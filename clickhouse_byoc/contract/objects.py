@@ -11,6 +11,7 @@ from clickhouse_byoc.contract.documents import DRAFT, ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_ensemble import ensemble_from
 from clickhouse_byoc.contract.keeper_recovery import recovery_from
 from clickhouse_byoc.contract.limits import UNIT_GIB
+from clickhouse_byoc.contract.loss import ACKNOWLEDGE_LOSS, RESTORE_PARTS, loss_from
 from clickhouse_byoc.contract.model import (
     Access,
     AllowedNetwork,
@@ -90,6 +91,9 @@ def warehouse_from(document: ReadOnlyDocument) -> Warehouse:
         recorded=ensemble_from(((status.get("keeper") or {}).get("ensemble")) or ()),
         keeper_data_lost=(status.get("keeper") or {}).get("dataLost", False),
         recovery_request=(meta.get("annotations") or {}).get(RECOVER_KEEPER, ""),
+        loss=loss_from(status),
+        loss_acknowledgement=(meta.get("annotations") or {}).get(ACKNOWLEDGE_LOSS, ""),
+        parts_request=(meta.get("annotations") or {}).get(RESTORE_PARTS, ""),
         recovery=recovery_from(status.get("recovery")),
         volume=Volume(size_gib=volume["sizeGib"], storage_class=volume["storageClass"]),
         retention=Retention(spec["dataRetention"]),

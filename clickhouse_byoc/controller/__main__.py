@@ -37,6 +37,7 @@ from clickhouse_byoc.controller.clickhouse.databases.throttling import Throttled
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Sql
 from clickhouse_byoc.controller.collection.metrics import StorageMetrics
 from clickhouse_byoc.controller.collection.passes import Passes, collect_forever
+from clickhouse_byoc.controller.health.loss_survey import SURVEY_TIMEOUT, LossSurvey
 from clickhouse_byoc.controller.health.rounds import check_forever
 from clickhouse_byoc.controller.health.write_checks import WRITE_TIMEOUT, WriteChecks
 from clickhouse_byoc.controller.keeper_recovery.definitions import KeeperDefinitions, SecretCopies
@@ -91,6 +92,7 @@ class Controller:
     query_durations: QueryDurations
     patch_cleanup: PatchCleanup
     write_checks: WriteChecks
+    loss_survey: LossSurvey
     passes: Passes
     backup_search: BackupSearch
     lease: Lease
@@ -134,6 +136,7 @@ class Controller:
                 ),
                 asyncio.create_task(search_forever(self.backup_search, self.operator.may_act)),
                 asyncio.create_task(check_forever(self.write_checks.due, self.operator.may_act)),
+                asyncio.create_task(check_forever(self.loss_survey.due, self.operator.may_act)),
                 asyncio.create_task(expand_forever(self.kube, self.lease)),
                 asyncio.create_task(keep_draining(self.kube, self.cloud, self.operator.may_act)),
             ]
@@ -214,6 +217,7 @@ def build_controller(
         cluster=cluster, sql=sql, namespace=namespace, clock=now, ask=ParallelMap()
     )
     quick_sql = replace(sql, statement_timeout=WRITE_TIMEOUT) if isinstance(sql, HttpSql) else sql
+    patient_sql = replace(sql, query_timeout=SURVEY_TIMEOUT) if isinstance(sql, HttpSql) else sql
     registry.register(WatchMetrics(kube))
     registry.register(query_durations)
     registry.register(StorageMetrics(kube, namespace))
@@ -238,6 +242,9 @@ def build_controller(
             sql=quick_sql,
             namespace=namespace,
             clock=now,
+        ),
+        loss_survey=LossSurvey(
+            kube=kube, cluster=cluster, sql=patient_sql, namespace=namespace, clock=now
         ),
         passes=Passes(kube=kube, cluster=cluster, namespace=namespace, clock=now),
         backup_search=BackupSearch(

@@ -10,6 +10,7 @@ from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.loss import loss_from
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.problems import problems_in
@@ -26,6 +27,7 @@ SERVICE_GAUGES = {
 }
 WAREHOUSE_GAUGES = {
     "keeper_voters": "Voting members of Keeper; 0 before its first start has ended.",
+    "tables_with_loss": "Tables with lost parts that nobody has acknowledged, or unavailable ones.",
 }
 Values = tuple[list[str], Mapping[str, float]]
 """The labels of an object, and its value for each gauge."""
@@ -99,4 +101,7 @@ def warehouse_values(document: ReadOnlyDocument) -> Values:
     meta, status = document["metadata"], document.get("status") or {}
     keeper = status.get("keeper") or {}
     runs = keeper.get("founded") and "deletionTimestamp" not in meta
-    return [meta["name"]], {"keeper_voters": keeper.get("counted", 0) if runs else 0}
+    return [meta["name"]], {
+        "keeper_voters": keeper.get("counted", 0) if runs else 0,
+        "tables_with_loss": len(loss_from(status).open_tables),
+    }

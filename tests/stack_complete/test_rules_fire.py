@@ -78,6 +78,7 @@ WITHOUT_FAULT = {
     "ControllerDeaf": ("> 300", "> 0"),
     "WakeUpFails": ("> 0", ">= 0"),
     "ServiceNotStarting": (" and ", " or "),
+    "PartsLost": ("> 0", ">= 0"),
     "InsertsFail": ("> 0", ">= 0"),
     "TablesUnhealthy": ("> 0", ">= 0"),
     "KeeperMemberMissing": ("'}) > 0", "'}) >= 0"),

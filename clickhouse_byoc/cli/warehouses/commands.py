@@ -14,6 +14,7 @@ from clickhouse_byoc.cli.warehouses import bucket_role, create_delete
 from clickhouse_byoc.cli.warehouses import credentials as warehouse_credentials
 from clickhouse_byoc.cli.warehouses import importing as warehouse_importing
 from clickhouse_byoc.cli.warehouses import keys as warehouse_keys
+from clickhouse_byoc.cli.warehouses import loss as warehouse_loss
 from clickhouse_byoc.cli.warehouses import members as warehouse_members
 from clickhouse_byoc.cli.warehouses import password as warehouse_password
 from clickhouse_byoc.cli.warehouses import recovery as warehouse_recovery
@@ -152,6 +153,8 @@ app.command("rotate-password")(warehouse_password.rotate_password)
 app.command()(warehouse_storage.storage)
 app.command()(warehouse_storage.garbage)
 app.command("undo-sweep")(warehouse_storage.undo_sweep)
+app.command("restore-parts")(warehouse_loss.restore_parts)
+app.command("acknowledge-loss")(warehouse_loss.acknowledge_loss)
 app.command()(create_delete.delete)
 app.command()(config_command("warehouse"))
 app.command()(warehouse_seeding.seeding)

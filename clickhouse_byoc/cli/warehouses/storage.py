@@ -17,6 +17,7 @@ from clickhouse_byoc.cli.options import (
 )
 from clickhouse_byoc.cli.output import age, pluralize, print_facts, print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.cli.warehouses.loss import restore_parts
 from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
@@ -106,7 +107,7 @@ def undo_sweep(
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
 ) -> None:
-    """Restore deleted objects, with your own credentials for the data bucket."""
+    """Restore deleted objects with your own credentials for the bucket, and then lost parts."""
     if sweep and missing:
         raise typer.BadParameter("Name a sweep or use --missing, not both.")
     operation = storage_of(name, stack, namespace)
@@ -124,6 +125,8 @@ def undo_sweep(
             f" {result.lost_examples[0]}.",
             f"If `byoc warehouse storage {name} --refresh` misses any, restore a backup.",
         )
+    if operation.read()[0].loss.id:
+        restore_parts(name, stack, namespace)
 
 
 def storage_of(name: str, stack: str | None, namespace: str) -> WarehouseStorage:

@@ -23,6 +23,7 @@ from clickhouse_byoc.contract.schemas.backup import (
 )
 from clickhouse_byoc.contract.schemas.collector import COLLECTOR_STATUS
 from clickhouse_byoc.contract.schemas.data import DATA_STATUS
+from clickhouse_byoc.contract.schemas.health import LOSS
 from clickhouse_byoc.contract.schemas.parts import (
     CONDITIONS,
     Schema,
@@ -365,6 +366,7 @@ STATUS = record(
         "recovery": RECOVERY_STATUS,
         "collector": COLLECTOR_STATUS,
         "data": DATA_STATUS,
+        "loss": LOSS,
         "eraseRefusedAt": moment("Since when the bucket refuses to erase the deleted data."),
         "conditions": CONDITIONS,
     },

@@ -120,7 +120,7 @@ class Passes:
             created_at=created_at,
             volumes=volumes,
             hold=hold_of(warehouse, objects),
-            deletes=warehouse.garbage is Garbage.DELETE,
+            deletes=warehouse.garbage is Garbage.DELETE and not warehouse.loss.open_tables,
             request=request_of(document),
             outcomes=outcomes_of(pods, now),
         )

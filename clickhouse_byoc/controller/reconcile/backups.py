@@ -47,6 +47,7 @@ from clickhouse_byoc.warehouses.backups.storage import backup_place
 from clickhouse_byoc.warehouses.backups.table_statistics import PartName
 from clickhouse_byoc.warehouses.lifecycle.idle_state import IdleMemory
 from clickhouse_byoc.warehouses.lifecycle.status import Reported, would_change
+from clickhouse_byoc.warehouses.loss.consequences import missing_from_backups
 
 QUIET_ACTIONS = (BackupAction.FOLLOW, BackupAction.WAIT, BackupAction.GUARD, BackupAction.WAKE)
 DELAYED_RECHECK_ACTIONS = (BackupAction.CANCEL, BackupAction.WAKE)
@@ -137,6 +138,7 @@ def observe_backups(
         serving=serving_replicas(primary, world) if there and login else (),
         sleeping=sleep_state(primary, siblings, world),
         restoring=world.backups.objects.backups_in_use(key.namespace),
+        lost_since=there.loss.since if there else None,
         limits=world.backups.limits,
     )
     progress = progress_of(running_backup(seen), observed, login, world.backups, world.clock())
@@ -226,6 +228,7 @@ def take_step(
         case BackupAction.FOLLOW:
             tools.objects.report(backup)
         case BackupAction.FINISH:
+            backup = backup.with_missing(missing_from_backups(view.warehouse))
             backup = verify_backup(backup, view, tools)
             try_to_record(backup, records)
             tools.objects.report(backup)
@@ -294,7 +297,7 @@ def with_databases(backup: Backup, view: BackupsPass, tools: BackupTools) -> Bac
         local_databases=tuple(local),
         missing_databases=(),
         not_included=notes[:MAX_MISSING_ENTRIES],
-    ).with_missing((*missing, *left_out.missing))
+    ).with_missing((*missing_from_backups(view.warehouse), *missing, *left_out.missing))
 
 
 def inactive_objects(warehouse: Warehouse | None) -> list[str]:

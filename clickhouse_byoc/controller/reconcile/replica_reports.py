@@ -19,6 +19,7 @@ from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Compar
 from clickhouse_byoc.scaling.replicas import DatabasePlan, ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.selection import able_to_wait, replicas_to_keep
 from clickhouse_byoc.warehouses.lifecycle.database_conditions import broken_tables
+from clickhouse_byoc.warehouses.loss.consequences import why_replica_stays
 from clickhouse_byoc.warehouses.server.inventory import Check
 from clickhouse_byoc.warehouses.server.statements import DEFAULT_DATABASE, database_uuid
 
@@ -162,6 +163,8 @@ class ReplicaReports:
             return self.with_logs(replace(seen, survivors_hold_all=True), peer, others)
         if check is Check.EVERYTHING and seen.probe and seen.probe.broken_tables_in:
             why = "; ".join(broken_tables(name) for name in seen.probe.broken_tables_in)
+            return replace(seen, survivors_hold_all=False, detail=why)
+        if check is Check.EVERYTHING and (why := why_replica_stays(self.warehouse, seen.rid)):
             return replace(seen, survivors_hold_all=False, detail=why)
         if found := self.databases.describe_data_at_risk(self.login, peer, others, check):
             return replace(seen, survivors_hold_all=False, detail=found)

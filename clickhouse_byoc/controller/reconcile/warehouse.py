@@ -42,6 +42,7 @@ from clickhouse_byoc.warehouses.lifecycle.status import (
     warehouse_status,
     would_change,
 )
+from clickhouse_byoc.warehouses.loss.consequences import loss_conditions
 from clickhouse_byoc.warehouses.server.storage_profiles import missing_engine
 from clickhouse_byoc.warehouses.versions import next_images, upgrade_condition
 
@@ -345,6 +346,7 @@ def conditions_of(view: WarehousePass, phase: str) -> list[Condition]:
             message=step.message,
         ),
         *restored_condition(warehouse),
+        *loss_conditions(warehouse),
     ]
 
 

@@ -20,6 +20,7 @@ from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 from clickhouse_byoc.warehouses.backups.removal import needs_finalizer, why_kept
 from clickhouse_byoc.warehouses.backups.retention import expired_backups
 from clickhouse_byoc.warehouses.backups.schedule import next_due
+from clickhouse_byoc.warehouses.loss.consequences import last_complete_backup
 
 
 class BackupAction(StrEnum):
@@ -88,6 +89,7 @@ class BackupsSeen:
     """Progress of the running backup, as reported by its replica."""
     restoring: Collection[str] = ()
     """Backups that a running restore reads."""
+    lost_since: datetime | None = None
     limits: BackupLimits = field(default_factory=BackupLimits)
 
 
@@ -119,7 +121,8 @@ def decide_backups(seen: BackupsSeen, now: datetime) -> BackupStep:
     step = next((step for step in steps if step is not None and step.acts), None)
     if step is not None:
         return step
-    going = expired_backups(seen.backups, seen.restoring, seen.limits, now)
+    needed = {*seen.restoring, *last_complete_backup(seen.backups, seen.lost_since)}
+    going = expired_backups(seen.backups, needed, seen.limits, now)
     if going:
         return act(BackupAction.EXPIRE, BackupReason.EXPIRED, going[0])
     following = follow(seen, now)

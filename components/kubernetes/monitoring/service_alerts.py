@@ -186,6 +186,15 @@ SERVICE_ALERTS = (
         remedy="`byoc backup list {{ $labels.warehouse }}` shows which backup failed and why.",
     ),
     Alert(
+        name="PartsLost",
+        expression="max by (warehouse) (byoc_warehouse_tables_with_loss) > 0",
+        lasting=0 * MINUTE,
+        severity=Severity.CRITICAL,
+        # Alerts leave the cluster, so they do not name tables or partitions.
+        summary="{{ $value }} tables of {{ $labels.warehouse }} have lost rows.",
+        remedy="`byoc status` shows the tables, their partitions and the next command.",
+    ),
+    Alert(
         name="ObjectsMissing",
         expression="max by (warehouse) (byoc_warehouse_missing_objects) > 0",
         lasting=0 * MINUTE,

@@ -128,6 +128,9 @@ def exported(**gauges: str) -> dict[str, str]:
 
 
 CASES = {
+    "a loss that nobody has acknowledged": Case(
+        series=exported(warehouse_tables_with_loss="2x30"), at="1m", firing={"PartsLost": 1}
+    ),
     "servers that run, of which none is admitted": Case(
         series=exported(service_should_serve="1x40", service_unserved="0x7 1x30")
         | {f"up{{{R1}}}": "1x40"},

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import threading
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 
 import pytest
@@ -12,6 +14,15 @@ from lightkube import Client
 from clickhouse_byoc.clouds.aws.cloud import Aws
 from clickhouse_byoc.collector.layout import layout_of
 from clickhouse_byoc.collector.sweep import sweep
+from clickhouse_byoc.contract.loss import (
+    ACKNOWLEDGE_LOSS,
+    RESTORE_PARTS,
+    Loss,
+    LostPart,
+    TableLoss,
+    loss_from,
+    loss_status,
+)
 from clickhouse_byoc.contract.names import COLLECT
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.storage import (
@@ -23,6 +34,7 @@ from clickhouse_byoc.contract.storage import (
     storage_document,
 )
 from clickhouse_byoc.operations.cluster import WAREHOUSE
+from clickhouse_byoc.warehouses.loss.record import acknowledged
 from tests.control.cli.conftest import Byoc
 from tests.control.cli.play import Play
 from tests.control.cli.test_warehouse_commands import found, play  # noqa: F401 - a fixture
@@ -126,3 +138,55 @@ def test_a_sweep_is_undone(lake: Play, bucket: FakeBucket, byoc: Byoc) -> None:
     answer = byoc("warehouse", "undo-sweep", "lake", name)
     assert (answer.code, answer.out, bucket.has(orphan)) == (1, "Restored 1 object.\n", True)
     assert expired.key in answer.err
+
+
+SALES = TableLoss(
+    uuid="u",
+    name="shop.sales",
+    counted=3,
+    lost=2,
+    parts=(LostPart(name="7_0_0_0", replica="a", restored=True), LostPart(name="8_0_0_0")),
+    acknowledged=("6_0_0_0",),
+)
+LOSS = Loss(tables=(SALES,), since=START, holders=("a",), logs_since=START)
+
+
+@contextmanager
+def answering(lake: Play, annotation: str, answer: Callable[[str], Loss]) -> Iterator[None]:
+    """Plays the controller of a warehouse that has lost parts."""
+
+    def asked() -> str:
+        return str((found(lake, "lake")["metadata"].get("annotations") or {}).get(annotation, ""))
+
+    def play_controller() -> None:
+        wait_for(asked, within_s=60, what="a request")
+        lake.report(WAREHOUSE, "lake", {"loss": loss_status(answer(asked()))})
+
+    lake.report(WAREHOUSE, "lake", {"loss": loss_status(LOSS)})
+    assert loss_from(found(lake, "lake")["status"]) == LOSS
+    controller = threading.Thread(target=play_controller)
+    controller.start()
+    yield
+    controller.join()
+
+
+@pytest.mark.usefixtures("bucket")
+@pytest.mark.parametrize("command", [["restore-parts"], ["undo-sweep", "--missing"]])
+def test_parts_that_stay_lost_are_named(lake: Play, byoc: Byoc, command: list[str]) -> None:
+    def answer(request: str) -> Loss:
+        return replace(LOSS, restore_seen=request, restore_notes=("8_0_0_0 has no copy",))
+
+    with answering(lake, RESTORE_PARTS, answer):
+        result = byoc("warehouse", *command, "lake")
+    assert "shop.sales lost 2 parts in partition ID 7, 8 (1 restored)" in result.out
+    assert (result.code, "8_0_0_0 has no copy" in result.err) == (1, True)
+
+
+@pytest.mark.parametrize(("lost", "code"), [(2, 0), (3, 1)])
+def test_only_the_loss_that_was_shown_is_acknowledged(
+    lake: Play, byoc: Byoc, lost: int, code: int
+) -> None:
+    now = replace(LOSS, tables=(replace(SALES, lost=lost),))
+    with answering(lake, ACKNOWLEDGE_LOSS, lambda request: acknowledged(now, request, START)):
+        assert byoc("warehouse", "acknowledge-loss", "lake").code != 0  # it cannot ask
+        assert byoc("warehouse", "acknowledge-loss", "lake", "--yes").code == code

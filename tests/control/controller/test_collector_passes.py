@@ -174,6 +174,16 @@ def test_a_stopped_replica_counts_and_is_mounted_once_for_each_stop(house: House
         house.start_reader()
 
 
+def test_nothing_is_deleted_while_a_loss_is_open(house: House) -> None:
+    allow_deletion(house)
+    orphan = house.write()
+    loss = {"tables": [{"uuid": "u", "name": "shop.sales", "lost": 1}]}
+    house.stage.kube.patch_status(WAREHOUSE, NAMESPACE, "lake", {"loss": loss})
+    for _ in range(3):
+        house.run_day()
+    assert house.bucket.has(orphan)
+
+
 def test_a_retained_volume_counts_until_it_is_deleted(house: House) -> None:
     allow_deletion(house)
     kube, claim = house.stage.kube, house.claim_of("reader")

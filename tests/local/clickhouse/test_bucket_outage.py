@@ -2,18 +2,25 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication
 
+from clickhouse_byoc.contract.loss import Loss
 from clickhouse_byoc.contract.model import Disk, Encryption
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
+from clickhouse_byoc.controller.health.loss_survey import read_replica
 from clickhouse_byoc.controller.health.write_checks import check_replica
 from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.seeding.pointers import parse_pointer
+from clickhouse_byoc.warehouses.loss import statements
+from clickhouse_byoc.warehouses.loss.record import Reports, with_reports
+from clickhouse_byoc.warehouses.loss.restoration import attachments
 from clickhouse_byoc.warehouses.server.write_check import Cause
 from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.bucket_warehouse import (
@@ -25,6 +32,8 @@ from tests.local.clickhouse.bucket_warehouse import (
 from tests.waiting import wait_for
 
 CODES = {403: "AccessDenied", 503: "SlowDown"}
+START = datetime(2026, 1, 5, tzinfo=UTC)
+LOGGED = statements.logged_losses(START)
 
 
 @dataclass
@@ -94,3 +103,62 @@ def test_the_check_of_writes_works_on_a_volume(house: BucketWarehouse) -> None:
     for encryption in (None, house.warehouse.encryption):
         warehouse = replace(house.warehouse, disk=Disk.VOLUME, encryption=encryption)
         assert check_replica(sql, OPERATOR, warehouse, peer(house.servers["a"])) is None
+
+
+def test_parts_that_all_replicas_set_aside_at_their_start_come_back_once(
+    house: BucketWarehouse, outage: Outage
+) -> None:
+    sql, loss = HttpSql(query_timeout=timedelta(seconds=60)), Loss()
+    a, b = servers = house.servers["a"], house.servers["b"]
+
+    def survey() -> Reports:
+        nonlocal loss
+        reports = {each.rid: read_replica(sql, OPERATOR, each.address, loss) for each in servers}
+        loss = with_reports(loss, reports, "ab", START)
+        return reports
+
+    def keys(rid: str, part: str) -> set[str]:
+        files = (house.volume(rid) / "disks/objects").glob(f"**/{part}/*")
+        return {each.key for file in files for each in parse_pointer(file.read_bytes()).objects}
+
+    a.query("CREATE TABLE `my sales` (id UInt32) PARTITION BY id % 3 ORDER BY id")
+    a.query("INSERT INTO `my sales` SELECT number FROM numbers(900)")
+    b.query("SYSTEM SYNC REPLICA `my sales`")
+    survey()
+    assert loss == Loss()
+    refused = keys("a", "0_*") | keys("b", "0_*") | keys("a", "1_*")
+    for each in servers:
+        each.stop()
+        shutil.rmtree(house.volume(each.rid) / "cache")
+    outage.status, outage.concerns = 403, lambda path: path.split("/", 2)[-1] in refused
+    a.start()
+    wait_for(lambda: awaits_parts(sql, a.address), within_s=120, what="a waits for b")
+    b.start()
+    outage.status = None
+
+    def is_named() -> bool:
+        survey()
+        return any(table.parts and not table.awaited for table in loss.tables)
+
+    wait_for(is_named, within_s=180, what="the lost part is named")
+    [table] = loss.tables
+    assert (table.lost, [part.name for part in table.parts]) == (1, ["0_0_0_0"])
+    assert (loss.holders, a.query("SELECT count() FROM `my sales`")) == (("a", "b"), "600")
+    for each in servers:
+        each.query("SYSTEM FLUSH LOGS")
+    logged = [r for e in servers for r in sql.rows(OPERATOR, e.address, LOGGED)]
+    assert logged == [{"name": "0_0_0_0", "table": "default.my sales"}]
+    signs = [sql.rows(OPERATOR, each.address, statements.SIGNS)[0] for each in servers]
+    assert [sum(row[name] for row in signs) for name in ("given_up", "broken")] == [1, 3]
+    [due] = attachments(loss, survey(), "a")
+    assert due.folder
+    sql.run(OPERATOR, a.address, statements.attach(due.database, due.table, due.key[1], due.folder))
+    for each in servers:
+        each.query("SYSTEM SYNC REPLICA `my sales`")
+        assert each.query("SELECT count(), uniqExact(id) FROM `my sales`") == "900\t900"
+
+
+def awaits_parts(sql: HttpSql, address: str) -> bool:
+    """Whether it reports broken parts that no running replica has."""
+    reports = {"a": read_replica(sql, OPERATOR, address, Loss())}
+    return any(table.awaited for table in with_reports(Loss(), reports, "a", START).tables)

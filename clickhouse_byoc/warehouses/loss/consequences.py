@@ -1,0 +1,82 @@
+"""What an open loss means for the warehouse's condition, its backups and its replicas."""
+
+from collections.abc import Iterable
+from datetime import datetime, timedelta
+
+from clickhouse_byoc.contract.backup import Backup
+from clickhouse_byoc.contract.loss import TableLoss
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.warehouses.backups.chain import finish_order
+from clickhouse_byoc.warehouses.lifecycle.status import Condition
+
+MAX_TABLES_SHOWN, MAX_PARTITIONS_SHOWN = 5, 3
+MAX_NOTICE_DELAY = timedelta(minutes=15)
+"""A backup that ended this shortly before a loss was noticed may already lack the rows."""
+
+
+def loss_conditions(warehouse: Warehouse) -> list[Condition]:
+    """Empty without an open loss."""
+    loss, name = warehouse.loss, warehouse.name
+    tables = sorted(loss.open_tables, key=lambda table: (not table.lacks_rows, table.name))
+    if not tables:
+        return []
+    found = "; ".join(map(describe_table, tables[:MAX_TABLES_SHOWN]))[:1400]
+    if len(tables) > MAX_TABLES_SHOWN:
+        found += f"; and {len(tables) - MAX_TABLES_SHOWN} more tables"
+    accept = f"`byoc warehouse acknowledge-loss {name}`"
+    if not any(table.lacks_rows for table in tables):
+        reason, advice = "PartsRestored", f"Check the rows, then run {accept}."
+    elif not loss.id:
+        reason = "PartsUnavailable"
+        advice = "Start the services and replicas that do not run: `byoc service list` shows them."
+    elif loss.holders:
+        reason = "PartsLost"
+        advice = (
+            f"When the bucket has their objects, `byoc warehouse restore-parts {name}` brings the"
+            f" rows back. Otherwise load them again or restore a backup, then run {accept}."
+        )
+    else:
+        reason = "PartsLost"
+        advice = f"Load the rows again or restore a backup, then run {accept}."
+    return [Condition(type="DataIntact", holds=False, reason=reason, message=f"{found}. {advice}")]
+
+
+def describe_table(table: TableLoss) -> str:
+    names = (*(part.name for part in table.parts), *table.awaited)
+    partitions = sorted({name.partition("_")[0] for name in names})
+    where = ", ".join(partitions[:MAX_PARTITIONS_SHOWN])
+    if len(partitions) > MAX_PARTITIONS_SHOWN:
+        where += f" and {len(partitions) - MAX_PARTITIONS_SHOWN} more"
+    where = f"partition ID {where}" if partitions else "an unknown partition"
+    if not table.lost:
+        return f"Table {table.name} has broken parts in {where} that no running replica has"
+    restored = sum(part.restored for part in table.parts)
+    count = f"{table.lost} part{'s' if table.lost > 1 else ''}"
+    return f"Table {table.name} lost {count} in {where}" + (
+        f" ({restored} restored)" if restored else ""
+    )
+
+
+def missing_from_backups(warehouse: Warehouse | None) -> list[str]:
+    tables = warehouse.loss.tables if warehouse else ()
+    return [f"the lost parts of {table.name}" for table in tables if table.lacks_rows]
+
+
+def last_complete_backup(backups: Iterable[Backup], lost_since: datetime | None) -> list[str]:
+    """The name of the newest one that certainly has the lost rows, if there is one."""
+    if lost_since is None:
+        return []
+    before = lost_since - MAX_NOTICE_DELAY
+    whole = [b for b in backups if b.good and b.finished_at and b.finished_at <= before]
+    return [max(whole, key=finish_order).name] if whole else []
+
+
+def why_replica_stays(warehouse: Warehouse | None, rid: str) -> str:
+    """Empty if it may be removed."""
+    if warehouse is None or rid not in warehouse.loss.holders:
+        return ""
+    return (
+        f"it has broken parts of tables that lost rows. Run `byoc warehouse restore-parts"
+        f" {warehouse.name}`, or give them up with `byoc warehouse acknowledge-loss"
+        f" {warehouse.name}`"
+    )

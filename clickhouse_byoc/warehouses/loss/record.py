@@ -1,0 +1,105 @@
+"""Updates the record of lost parts from what the replicas report."""
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+
+from clickhouse_byoc.contract.loss import MAX_PARTS, Loss, LostPart, TableLoss
+from clickhouse_byoc.warehouses.server.inventory import qualified_name
+from clickhouse_byoc.warehouses.server.parts import NAME
+
+FOLDER = re.compile(rf"(attaching_)?broken(-on-start)?_(?P<part>{NAME.pattern})(_try\d+)?")
+MAX_AWAITED = 5
+"""For each table. They are only shown."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class TableReport:
+    """What one replica knows about one table."""
+
+    database: str
+    table: str
+    counted: int | None = 0
+    """None if Keeper did not answer."""
+    broken: Mapping[str, str] = field(default_factory=dict)
+    """The folder in `detached` of each part that the server has set aside."""
+    awaited: Collection[str] = ()
+    """Parts that it wants to fetch, and that no running replica has."""
+    empty: Collection[str] = ()
+    logged: Collection[str] = ()
+    """Parts that it has given up."""
+
+
+Reports = Mapping[str, Mapping[str, TableReport]]
+"""By the ID of a replica that answered, then by the UUID of a table."""
+
+
+def part_in(folder: str) -> str | None:
+    found = FOLDER.fullmatch(folder)
+    return found["part"] if found else None
+
+
+def with_reports(loss: Loss, reports: Reports, replicas: Collection[str], now: datetime) -> Loss:
+    """`replicas` are all that exist. A table stays on record when it is dropped."""
+    if not reports:
+        return loss
+    tables = {table.uuid: table for table in loss.tables}
+    room = MAX_PARTS - sum(len(table.parts) for table in loss.tables)
+    for uuid in sorted({*tables, *(uuid for report in reports.values() for uuid in report)}):
+        seen = [report[uuid] for report in reports.values() if uuid in report]
+        before = tables.get(uuid, TableLoss(uuid=uuid, name=""))
+        tables[uuid] = updated_table(before, seen, room)
+        room -= len(tables[uuid].parts) - len(before.parts)
+    lacking = [uuid for uuid, table in tables.items() if table.lacks_rows]
+    holders = {rid for rid in loss.holders if lacking and rid in replicas and rid not in reports}
+    for rid, report in reports.items():
+        if any(report[uuid].broken for uuid in lacking if uuid in report):
+            holders.add(rid)
+    kept = tuple(table for table in tables.values() if table.counted or table.lost or table.awaited)
+    found = replace(loss, tables=kept, holders=tuple(sorted(holders)))
+    return replace(found, since=(loss.since or now) if found.open_tables else None)
+
+
+def updated_table(table: TableLoss, seen: Sequence[TableReport], room: int) -> TableLoss:
+    """The counter starts again after a recovery of Keeper."""
+    if not seen:
+        return replace(table, awaited=())
+    counted = max(
+        (each.counted for each in seen if each.counted is not None), default=table.counted
+    )
+    lost = table.lost + (counted - table.counted if counted >= table.counted else counted)
+    broken = {part for each in seen for part in each.broken}
+    given_up = {part for each in seen for part in each.logged if NAME.fullmatch(part)}
+    given_up |= broken.intersection(part for each in seen for part in each.empty)
+    known = {*table.acknowledged, *(part.name for part in table.parts)}
+    new = sorted(given_up - known)[: max(min(room, lost - len(table.parts)), 0)]
+    awaited = broken.intersection(part for each in seen for part in each.awaited)
+    return replace(
+        table,
+        name=qualified_name(seen[0].database, seen[0].table),
+        counted=counted,
+        lost=lost,
+        parts=(*table.parts, *(LostPart(name=name) for name in new)),
+        awaited=tuple(sorted(awaited - given_up - known))[:MAX_AWAITED],
+    )
+
+
+def acknowledged(loss: Loss, request: str, now: datetime) -> Loss:
+    """Awaited parts stay: they are not lost yet."""
+    if not request or request != loss.id:
+        return loss
+    tables = tuple(
+        replace(table, lost=0, parts=(), acknowledged=tuple(part.name for part in table.parts))
+        for table in loss.tables
+    )
+    waits = any(table.awaited for table in tables)
+    return replace(
+        loss,
+        tables=tables,
+        since=loss.since if waits else None,
+        holders=loss.holders if waits else (),
+        acknowledged_at=now,
+        logs_since=loss.acknowledged_at,
+        restore_notes=(),
+    )
