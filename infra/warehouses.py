@@ -133,6 +133,7 @@ def service_spec(service: ServiceConfig, warehouse: WarehouseConfig) -> dict[str
         **({"tls": {"secret": tls.secret, "hosts": list(tls.hosts)}} if tls else {}),
         **server_config_field(service.server_config),
         **({"mysql": True} if service.mysql else {}),
+        **({"zoneSafeInserts": True} if service.zone_safe_inserts else {}),
     }
 
 

@@ -45,3 +45,6 @@ DEFAULT_RETENTION_HOURS = 24
 
 MAX_OLD_PASSWORD_MINUTES = 7 * 24 * 60
 """How long a password can stay valid after it was changed."""
+
+ZONE_SAFE_REPLICAS = range(2, 4)
+"""Each needs a zone of its own."""

@@ -313,6 +313,7 @@ class Service:
     """What new replicas get of it and of that of the warehouse. The controller adds it."""
     tls: Tls | None = None
     mysql: bool = False
+    zone_safe_inserts: bool = False
     idle: Idle = field(default_factory=Idle)
     requests: Requests = field(default_factory=Requests)
     activator_port: int | None = None

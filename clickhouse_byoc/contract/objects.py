@@ -173,6 +173,7 @@ def service_from(document: ReadOnlyDocument) -> Service:
         server_config=server_config_from(spec.get("serverConfig")),
         tls=tls_from(spec.get("tls")),
         mysql=spec.get("mysql", False),
+        zone_safe_inserts=spec.get("zoneSafeInserts", False),
         idle=idle_from(spec["idle"]),
         requests=requests_from(meta.get("annotations") or {}),
         activator_port=((document.get("status") or {}).get("idle") or {}).get("port"),

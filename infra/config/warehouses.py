@@ -15,6 +15,7 @@ from clickhouse_byoc.contract.limits import (
     MIN_PRIMARY_REPLICAS,
     STACK_FILE_REPLICAS,
     UNIT_GIB,
+    ZONE_SAFE_REPLICAS,
 )
 from clickhouse_byoc.contract.model import Access as Access
 from clickhouse_byoc.contract.model import Disk as Disk
@@ -164,6 +165,9 @@ class ServiceConfig(Section):
         None, description="Your own server configuration, added to that of the warehouse"
     )
     mysql: bool = Field(False, description="Accept MySQL clients; needs endpoints.mysql")
+    zone_safe_inserts: bool = Field(
+        False, description="Answer an insert only when replicas in two zones have its rows"
+    )
 
 
 class KeeperConfig(Section):
@@ -363,6 +367,16 @@ def _check_service(service: ServiceConfig, path: tuple[str | int, ...]) -> Itera
                 f"Use {MIN_PRIMARY_REPLICAS} to {MAX_REPLICAS}",
                 also,
             )
+    may_be_zone_safe = (
+        service.access is Access.READ_WRITE and service.replicas in ZONE_SAFE_REPLICAS
+    )
+    if service.zone_safe_inserts and not may_be_zone_safe:
+        yield Finding(
+            (*path, "zoneSafeInserts"),
+            "needs a service that writes, with one replica in each zone",
+            "Use access readWrite and 2 or 3 replicas, or remove this key",
+            also=((*path, "replicas"), (*path, "access")),
+        )
     if service.max_memory_gib is not None and service.max_memory_gib < service.memory_gib:
         yield Finding(
             (*path, "maxMemoryGib"),

@@ -15,6 +15,7 @@ from clickhouse_byoc.cli.services import mysql as service_mysql
 from clickhouse_byoc.cli.services import queries as service_queries
 from clickhouse_byoc.cli.services import sleep as service_rest
 from clickhouse_byoc.cli.services import tls as service_tls
+from clickhouse_byoc.cli.services.zone_safety import zone_safe_inserts
 
 app = typer.Typer(
     name="service",
@@ -41,6 +42,7 @@ app.command()(service_writing.rename)
 app.command()(service_tls.tls)
 app.command()(config_command("service"))
 app.command()(service_mysql.mysql)
+app.command("zone-safe-inserts")(zone_safe_inserts)
 app.command()(service_writing.delete)
 app.command()(service_watching.logs)
 app.command()(service_watching.events)

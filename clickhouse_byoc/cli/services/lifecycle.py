@@ -73,6 +73,10 @@ def create(
         typer.Option(metavar="NAME", help="Host name that TLS clients connect to; repeatable."),
     ] = None,
     mysql: Annotated[bool, typer.Option("--mysql", help="Accept MySQL clients.")] = False,
+    zone_safe_inserts: Annotated[
+        bool,
+        typer.Option("--zone-safe-inserts", help="Answer an insert when two zones have its rows."),
+    ] = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
@@ -97,6 +101,7 @@ def create(
         allow=allow or (),
         tls=tls_of(tls_secret, tls_host or ()),
         mysql=mysql,
+        zone_safe_inserts=zone_safe_inserts,
     )
     services = services_of(stack, namespace)
     if dry_run:

@@ -12,6 +12,7 @@ from clickhouse_byoc.contract.limits import (
     MAX_REPLICAS,
     MIN_IDLE_MINUTES,
     MIN_PRIMARY_REPLICAS,
+    ZONE_SAFE_REPLICAS,
 )
 from clickhouse_byoc.contract.model import Access, Desired, Role, Service
 from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH
@@ -195,6 +196,10 @@ SPEC = record(
             "Accept MySQL clients on port 3306 of the ingress; off if absent. The deployment needs"
             " endpoints.mysql."
         ),
+        "zoneSafeInserts": switch(
+            "Answer an insert only when replicas in two zones have its rows; off if absent. After a"
+            " change, new replicas replace the existing ones."
+        ),
         "settings": SETTINGS,
         "serverConfig": SERVER_CONFIG,
         "tags": TAGS,
@@ -221,6 +226,13 @@ SPEC = record(
         rule(
             "oldSelf.replicas < 2 || self.replicas >= 2",
             "a service with several replicas cannot be reduced to one",
+        ),
+        rule(
+            "!has(self.zoneSafeInserts) || !self.zoneSafeInserts || self.access == 'readWrite'"
+            f" && self.replicas in {list(ZONE_SAFE_REPLICAS)}"
+            " && (!has(self.scaling) || !has(self.scaling.horizontal)"
+            f" || self.scaling.horizontal.maxReplicas <= {ZONE_SAFE_REPLICAS[-1]})",
+            "zoneSafeInserts needs a service that writes, with 2 or 3 replicas: one in each zone",
         ),
         *HORIZONTAL_RULES,
     ],

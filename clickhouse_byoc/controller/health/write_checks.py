@@ -9,14 +9,18 @@ from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Cluster, Key, Login, Peer
 from clickhouse_byoc.controller.health.rounds import Checks
-from clickhouse_byoc.warehouses.lifecycle.status import would_change
+from clickhouse_byoc.scaling.replicas import PodPhase
+from clickhouse_byoc.warehouses.lifecycle.phases import Phase
+from clickhouse_byoc.warehouses.lifecycle.status import Reported, would_change
 from clickhouse_byoc.warehouses.server import write_check
-from clickhouse_byoc.warehouses.server.write_check import WriteFailure
+from clickhouse_byoc.warehouses.server.write_check import Cause, WriteFailure
+from clickhouse_byoc.warehouses.server.zone_safety import quorum_of
 
 INTERVAL = timedelta(seconds=55)
 """After a success. A check that failed is repeated in the next round."""
 WRITE_TIMEOUT = timedelta(seconds=10)
 MIN_FAILURES = 3
+WAKE_GRACE = timedelta(minutes=2)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -54,6 +58,8 @@ class WriteChecks:
         warehouse, reported, now = home[0], found[1], self.clock()
         peers = () if service.deleting else self.cluster.peers([service])
         failure = self.first_failure(login, warehouse, peers)
+        if failure is None and peers and self.lacks_quorum(service, reported):
+            failure = WriteFailure(cause=Cause.NO_QUORUM)
         earlier = self.last.get(service.uid, LastCheck(at=now)).failures
         failures = earlier + 1 if failure else 0
         self.last[service.uid] = LastCheck(at=now, failures=failures)
@@ -61,10 +67,21 @@ class WriteChecks:
             return
         section = failure and {
             "reason": failure.cause.value,
-            "message": write_check.describe_failure(failure, warehouse),
+            "message": write_check.describe_failure(failure, warehouse, service.name),
         }
         if would_change(reported.status, {"writeFailure": section}):
             self.cluster.report(service, {"writeFailure": section})
+
+    def lacks_quorum(self, service: Service, reported: Reported) -> bool:
+        """The first replica of a start serves before the second one runs."""
+        if not service.zone_safe_inserts or reported.phase is Phase.CREATING:
+            return False
+        since = reported.since
+        if reported.phase is Phase.WAKING and since and self.clock() - since < WAKE_GRACE:
+            return False
+        siblings = self.cluster.services_of(Key(self.namespace, service.warehouse))
+        replicas = (one.seen for each in siblings for one in self.cluster.observe(each))
+        return sum(each.pod is PodPhase.READY for each in replicas) < quorum_of(service)
 
     def first_failure(
         self, login: Login, warehouse: Warehouse, peers: Sequence[Peer]

@@ -13,6 +13,7 @@ from clickhouse_byoc.controller.access_interfaces import AccessTools
 from clickhouse_byoc.controller.backups.interfaces import BackupTools
 from clickhouse_byoc.controller.clickhouse.activity import IdleChecker
 from clickhouse_byoc.controller.cluster import Cluster, Databases, Key, Login, Peer
+from clickhouse_byoc.controller.health.conditions import insert_conditions
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
 from clickhouse_byoc.controller.last_results import LastResults
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
@@ -49,7 +50,6 @@ from clickhouse_byoc.warehouses.lifecycle.status import (
     service_status,
     would_change,
 )
-from clickhouse_byoc.warehouses.lifecycle.write_conditions import write_conditions
 from clickhouse_byoc.warehouses.manifests.replica import full_request, settings_digest, spec_hash
 from clickhouse_byoc.warehouses.manifests.request import digest_of, request_of
 
@@ -341,7 +341,7 @@ def report(
     )
     if service.idle.enabled:
         conditions.append(idle_condition(decision.phase, seen.rest.awake))
-    conditions.extend(write_conditions(reported.status))
+    conditions.extend(insert_conditions(seen, reported, world.cluster))
     conditions.extend(sizing_conditions(reported.status, service.schedule, now))
     conditions.extend(database_conditions(seen.replicas))
     conditions.extend(seed_conditions(seen.replicas))

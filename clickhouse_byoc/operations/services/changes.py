@@ -60,6 +60,7 @@ class NewService:
     """If empty, every client of the load balancers may connect."""
     tls: Document | None = None
     mysql: bool = False
+    zone_safe_inserts: bool = False
 
 
 def service_document(new: NewService, role: str, namespace: str) -> Document:
@@ -72,6 +73,8 @@ def service_document(new: NewService, role: str, namespace: str) -> Document:
         spec["tls"] = new.tls
     if new.mysql:
         spec["mysql"] = True
+    if new.zone_safe_inserts:
+        spec["zoneSafeInserts"] = True
     return object_document("Service", new.name, namespace, spec)
 
 

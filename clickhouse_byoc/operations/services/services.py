@@ -135,6 +135,10 @@ class Services:
     def switch_mysql(self, name: str, *, on: bool) -> None:
         self.change(name, {"spec": {"mysql": on or None}})
 
+    def switch_zone_safe_inserts(self, name: str, *, on: bool) -> None:
+        """New replicas replace the existing ones."""
+        self.change(name, {"spec": {"zoneSafeInserts": on or None}})
+
     def wake(self, name: str) -> None:
         def patch_for(service: Document) -> Document:
             if service_from(service).stop_wanted:

@@ -3,7 +3,10 @@
 from collections.abc import Mapping
 from typing import Any
 
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
+from clickhouse_byoc.warehouses.server.zone_safety import quorum_of
 
 
 def write_conditions(status: Mapping[str, Any]) -> list[Condition]:
@@ -13,3 +16,21 @@ def write_conditions(status: Mapping[str, Any]) -> list[Condition]:
         return []
     reason, message = failure["reason"], failure["message"]
     return [Condition(type="Writable", holds=False, reason=reason, message=message)]
+
+
+def zone_condition(service: Service, seen: ObservedReplicas, others: int) -> Condition:
+    """`others` counts the serving replicas of the warehouse's other services. Any of them, and any
+    that is being replaced, may be in the zone of the replica that takes an insert."""
+    running = (each for each in seen.replicas if each.pod is PodPhase.READY)
+    replaced = sum(each.spec_hash != seen.wanted.spec_hash for each in running)
+    if quorum_of(service) > 1 + replaced + others:
+        return Condition(type="ZoneSafe", holds=True, reason="OneReplicaInEachZone")
+    risk = "An insert may be confirmed within one zone"
+    message = f"{risk} until the old replicas are replaced."
+    if not replaced:
+        message = (
+            f"{risk}, because replicas of other services count too. Stop those services with"
+            f" `byoc service stop`, or raise the query setting insert_quorum to {others + 2}."
+        )
+    reason = "Replacing" if replaced else "OtherServices"
+    return Condition(type="ZoneSafe", holds=False, reason=reason, message=message)

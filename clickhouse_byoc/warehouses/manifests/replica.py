@@ -60,6 +60,7 @@ from clickhouse_byoc.warehouses.manifests.signer import (
 from clickhouse_byoc.warehouses.server.config import TLS_FOLDER, UNFINISHED_QUERIES, server_config
 from clickhouse_byoc.warehouses.server.passwords import COLLECTIONS_KEY, file_for, secret_of
 from clickhouse_byoc.warehouses.server.users import users_config
+from clickhouse_byoc.warehouses.server.zone_safety import one_in_each_zone
 
 CONFIG_FOLDER = "/etc/clickhouse-server"
 PREPROCESSED_FOLDER = f"{DATA_FOLDER}/preprocessed_configs"
@@ -91,7 +92,7 @@ def replica_manifests(
     labels = replica_labels(deployment, warehouse, service, rid)
     name = service.replica_name(rid)
     notes = {REQUEST: digest_of(request_of(deployment, warehouse, service))}
-    pod = pod_spec(deployment, warehouse, service, rid)
+    pod = pod_spec(deployment, warehouse, service, rid) | one_in_each_zone(service, labels)
     if seed is not None:
         notes[SEED] = seed_text(seed)
     if seed is not None and seed.phase is SeedPhase.OPEN:

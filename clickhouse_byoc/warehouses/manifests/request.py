@@ -35,6 +35,7 @@ def request_of(deployment: Deployment, warehouse: Warehouse, service: Service) -
         "systemTablesGranted": warehouse.system_tables_granted,
         "backupDisk": place.disk if place else "",
         "backupAccess": access if any(access) else (),
+        "zoneSafeInserts": service.zone_safe_inserts,
         "serverConfig": service.replica_config.digest,
     }
 

@@ -27,6 +27,7 @@ class Cause(StrEnum):
     NO_KEEPER = "KeeperUnavailable"
     STORAGE_REFUSES = "StorageRefuses"
     STORAGE_SLOW = "StorageDoesNotAnswer"
+    NO_QUORUM = "TooFewReplicas"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -64,7 +65,7 @@ def failure_of_write(rid: str, refusal: str | None) -> WriteFailure:
     return WriteFailure(cause=Cause.STORAGE_REFUSES, rid=rid, detail=detail)
 
 
-def describe_failure(failure: WriteFailure, warehouse: Warehouse) -> str:
+def describe_failure(failure: WriteFailure, warehouse: Warehouse, service: str) -> str:
     """The cause, and the next command."""
     replica, name = f"replica {failure.rid}", warehouse.name
     logs = f"`byoc replica logs {failure.rid}` shows the server's errors"
@@ -83,5 +84,7 @@ def describe_failure(failure: WriteFailure, warehouse: Warehouse) -> str:
         f" {advice}; {logs}",
         Cause.STORAGE_SLOW: f"{replica} waits for {store}, which does not answer or is overloaded."
         f" {advice}; {logs}",
+        Cause.NO_QUORUM: f"too few replicas run to confirm them. `byoc service show {service}`"
+        " shows why. An insert with `SETTINGS insert_quorum = 0` succeeds with one copy",
     }
     return f"Inserts fail, because {causes[failure.cause]}."

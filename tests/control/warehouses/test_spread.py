@@ -66,13 +66,28 @@ def test_new_replicas_spread_among_themselves(kube_client: Client) -> None:
     assert placed["new-1"] != placed["new-2"]
 
 
-def replica_pod(rid: str, *, restart: str, node: str | None = None) -> Pod:
+@pytest.mark.usefixtures("nodes")
+def test_a_zone_safe_replica_waits_rather_than_share_a_zone(kube_client: Client) -> None:
+    def is_refused() -> bool:
+        status = kube_client.get(Pod, "safe-4", namespace="clickhouse").status
+        return "anti-affinity" in str(status and status.conditions)
+
+    kube_client.create(replica_pod("old", restart="", node="spread-a", zone_safe=True))
+    for rid in ("safe-1", "safe-2", "safe-3"):
+        kube_client.create(replica_pod(rid, restart="again", zone_safe=True))
+        wait_for(lambda rid=rid: nodes_of(kube_client).get(rid), within_s=60, what=f"{rid} placed")
+    kube_client.create(replica_pod("safe-4", restart="again", zone_safe=True))
+    wait_for(is_refused, within_s=60, what="the fourth is refused")
+
+
+def replica_pod(rid: str, *, restart: str, node: str | None = None, zone_safe: bool = False) -> Pod:
     """Labels and spread of a replica. Other parts of its pod need volumes."""
-    service = replace(MAIN, restart_token=restart)
+    service = replace(MAIN, restart_token=restart, zone_safe_inserts=zone_safe)
     template = replica_manifests(DEPLOYMENT, LAKE, service, rid)[-1]["spec"]["template"]
     spread = PodSpec.from_dict(
         {
             "containers": [],
+            "affinity": template["spec"].get("affinity"),
             "topologySpreadConstraints": template["spec"]["topologySpreadConstraints"],
         }
     )

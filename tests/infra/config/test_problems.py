@@ -594,6 +594,10 @@ CASES: dict[str, tuple[Document, str, str | None, str]] = {
         changed(f"{SERVICES}.0.tls", {"secret": "a", "hosts": ["a.example.com:9440"]}),
         "byoc:warehouses[0].services[0].tls.hosts[0]", '"a.example.com:9440"', "main.example.com",
     ),
+    "zone-safe inserts with more replicas than zones": (
+        changed(f"{SERVICES}.0", PRIMARY | {"replicas": 4, "zoneSafeInserts": True}),
+        "byoc:warehouses[0].services[0].zoneSafeInserts", "true", "2 or 3 replicas",
+    ),
     "the MySQL interface without its port": (
         changed(f"{SERVICES}.0.mysql", True),
         "byoc:warehouses[0].services[0].mysql", "true", "endpoints.mysql",
