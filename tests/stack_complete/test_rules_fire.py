@@ -77,7 +77,10 @@ WITHOUT_FAULT = {
     "ControllerBusy": ("> 100", ">= 0"),
     "ControllerDeaf": ("> 300", "> 0"),
     "WakeUpFails": ("> 0", ">= 0"),
-    "ServiceNotStarting": (" and ", " or "),
+    "ServiceNotStarting": (
+        ">= 16 and max by (warehouse, service) (byoc_service_waking) == 1",
+        ">= 0",
+    ),
     "PartsLost": ("> 0", ">= 0"),
     "InsertsFail": ("> 0", ">= 0"),
     "TablesUnhealthy": ("> 0", ">= 0"),
