@@ -98,7 +98,7 @@ COMMANDS = (
     Command(
         name="replica",
         place="clickhouse_byoc.cli.services.replica:app",
-        help="Inspect replicas.",
+        help="Inspect replicas, and discard a lost one.",
     ),
     Command(
         name="sql",

@@ -111,10 +111,11 @@ class Idle:
 
 @dataclass(frozen=True, kw_only=True)
 class Requests:
-    """Values of the two annotations with which a user or the activator makes a request."""
+    """Values of the annotations with which a user or the activator makes a request."""
 
     wake: str = ""
     sleep: str = ""
+    discard: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)

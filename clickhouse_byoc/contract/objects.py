@@ -32,7 +32,7 @@ from clickhouse_byoc.contract.model import (
 )
 from clickhouse_byoc.contract.moments import moment_from, optional_moment
 from clickhouse_byoc.contract.mysql import MYSQL_FACT
-from clickhouse_byoc.contract.names import ACTIVATE, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
+from clickhouse_byoc.contract.names import ACTIVATE, DISCARD, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
 from clickhouse_byoc.contract.outline import tags_from
 from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
 from clickhouse_byoc.contract.restore import recorded_restore, restore_from_section
@@ -242,7 +242,11 @@ def tls_from(tls: ReadOnlyDocument | None) -> Tls | None:
 
 
 def requests_from(annotations: Mapping[str, str]) -> Requests:
-    return Requests(wake=annotations.get(WAKE, ""), sleep=annotations.get(SLEEP, ""))
+    return Requests(
+        wake=annotations.get(WAKE, ""),
+        sleep=annotations.get(SLEEP, ""),
+        discard=annotations.get(DISCARD, ""),
+    )
 
 
 def deployment_from(facts: Mapping[str, str], server_cloud: ServerCloud) -> Deployment:

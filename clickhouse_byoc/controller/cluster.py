@@ -122,7 +122,20 @@ class OwnConfigs(Protocol):
     def of_replica(self, service: Service, rid: str) -> ReplicaConfig: ...
 
 
+class ReplicaVolumes(Protocol):
+    def record(self, service: Service) -> None:
+        """Copies to each claim what has to outlast the other objects of its replica."""
+        ...
+
+    def rebuild(
+        self, deployment: Deployment, warehouse: Warehouse, service: Service, replica: ReplicaSeen
+    ) -> None: ...
+
+
 class Cluster(Protocol):
+    @property
+    def volumes(self) -> ReplicaVolumes: ...
+
     @property
     def own_configs(self) -> OwnConfigs: ...
 
@@ -270,6 +283,10 @@ class Databases(Protocol):
 
     def probe(self, login: Login, warehouse: Warehouse, peer: Peer) -> Probe | None:
         """None if the replica does not respond. Raises ProbeRefusedError."""
+        ...
+
+    def faults(self, login: Login, peer: Peer) -> Sequence[str]:
+        """Its broken tables, views, dictionaries and mutations, each with the statement to run."""
         ...
 
     def contents(self, login: Login, peer: Peer) -> Contents: ...

@@ -46,21 +46,6 @@ def discard(seen: ObservedReplicas, now: datetime) -> Step | None:
     return None
 
 
-def discard_emptied(seen: ObservedReplicas, now: datetime) -> Step | None:
-    """Keeper knows its name, so it cannot join again. While no other replica serves, it stays:
-    Keeper's record of its tables must not give way to empty ones."""
-    emptied = rids(seen.replicas, lambda r: r.lost_volume and not r.removing)
-    if not emptied or not seen.warehouse_serves:
-        return None
-    return Step(
-        action=Action.CONDEMN,
-        reason=Reason.VOLUME_LOST,
-        state=State.REMOVE,
-        rids=emptied[:1],
-        message=f"replica {emptied[0]} has lost its volume, and is replaced",
-    )
-
-
 def start_stopped(seen: ObservedReplicas, now: datetime) -> Step | None:
     stopped = rids(seen.replicas, lambda r: r.staying and r.stopped)
     if not stopped:
@@ -68,30 +53,29 @@ def start_stopped(seen: ObservedReplicas, now: datetime) -> Step | None:
     return Step(action=Action.START, reason=Reason.WAS_STOPPED, state=State.START, rids=stopped)
 
 
-def readmit(seen: ObservedReplicas, now: datetime) -> Step | None:
-    """Readmit a replica once it is in sync, after its pod was replaced."""
-    back = rids(
-        seen.replicas,
-        lambda r: r.staying and not r.serving and not r.fresh and seen.synced(r),
-    )
-    if not back:
-        return None
-    return Step(action=Action.SERVE, reason=Reason.READMITTED, state=State.ADMIT, rids=back)
-
-
 def admit(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Admit new replicas together while old ones still serve, otherwise each as soon as it is
     ready."""
     fresh = [r for r in replicas_to_keep(seen) if r.fresh and not r.serving]
-    able = rids(fresh, seen.synced)
+    able = rids(fresh, lambda r: seen.synced(r) and is_complete(seen, r))
     if not able:
         return None
-    if stale_replicas(seen) and (
+    if any(r.usable for r in stale_replicas(seen)) and (
         len(able) < len(fresh) or len(replicas_to_keep(seen)) < seen.wanted.replicas
     ):
         return None
     serve = Step(action=Action.SERVE, reason=Reason.SYNCED, state=State.ADMIT, rids=able)
     return wait_for_attach(seen) or serve
+
+
+def is_complete(seen: ObservedReplicas, replica: ReplicaSeen) -> bool:
+    """Without a running replica to compare it with, a new one may look in sync although it is
+    empty. It then has to have all databases of an earlier one, and nothing left to fetch."""
+    probe = replica.probe
+    if seen.has_source or not seen.needs_source or probe is None:
+        return True
+    records = (set(r.known_databases) for r in seen.replicas if r.known_databases)
+    return not probe.queue and any(known <= set(probe.databases) for known in records)
 
 
 def wait_for_attach(seen: ObservedReplicas) -> Step | None:
@@ -188,7 +172,7 @@ def lacks_databases(replica: ReplicaSeen) -> bool:
     probe = replica.probe
     if replica.pod is not PodPhase.READY or probe is None or probe.keeper_lost:
         return False
-    return not probe.joined or bool(probe.lacks)
+    return (not probe.joined or bool(probe.lacks)) and not replica.lost_volume
 
 
 def progress(seen: ObservedReplicas, now: datetime) -> Step | None:
@@ -290,6 +274,10 @@ def stage(seen: ObservedReplicas, replica: ReplicaSeen) -> Step | None:
         return wait_for(replica, State.START, Reason.STARTING, soon)
     if replica.probe.keeper_lost:
         return wait_for(replica, State.SYNC, Reason.KEEPER_LOST, soon)
+    if replica.lost_volume or (replica.fresh and not is_complete(seen, replica)):
+        why = "no running replica has the data of the warehouse"
+        again = seen.limits.measure_every
+        return wait_for(replace(replica, detail=why), State.SYNC, Reason.NO_SOURCE, again)
     if lag := describe_lag(replica, seen.limits):
         look = (
             soon if replica.probe.incomplete_databases else next_check_delay(replica, seen.limits)

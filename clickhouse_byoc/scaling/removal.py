@@ -121,10 +121,19 @@ def why_held(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Ste
     if can_share(seen, replica, now):
         return hand_over(replica, Action.SHARE_DATABASES, Reason.DATABASE_LOCAL)
     if not replica.survivors_hold_all:
-        return wait_for(replica, State.SYNC_OUT, Reason.PARTS_NOT_PROVEN, seen.limits.look_soon)
+        return wait_for_proof(seen, replica, State.SYNC_OUT, now)
     if replica.databases_left:
         return hand_over(replica, Action.CARRY_DATABASES, Reason.DATABASES_LEFT)
     return hand_over(replica, Action.CARRY_LOGS, Reason.LOGS_LEFT) if replica.logs_left else None
+
+
+def wait_for_proof(
+    seen: ObservedReplicas, replica: ReplicaSeen, state: State, now: datetime
+) -> Step:
+    """The others always need a moment for its last parts."""
+    began = max(filter(None, (replica.draining_since, replica.ready_at)), default=now)
+    step = wait_for(replica, state, Reason.PARTS_NOT_PROVEN, seen.limits.look_soon)
+    return replace(step, expected=now - began < seen.limits.hand_over)
 
 
 def hand_over(replica: ReplicaSeen, action: Action, reason: Reason) -> Step:
@@ -155,7 +164,7 @@ def restart_to_close_connections(
     if older and drained_for < seen.limits.drain:
         return wait_for(replica, State.DRAIN, Reason.QUERIES_RUNNING, soon)
     if replica.survivors_hold_all is False:
-        return wait_for(replica, State.DRAIN, Reason.PARTS_NOT_PROVEN, soon)
+        return wait_for_proof(seen, replica, State.DRAIN, now)
     return Step(
         action=Action.STOP,
         reason=Reason.CONNECTIONS_LEFT,

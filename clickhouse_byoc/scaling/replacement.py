@@ -9,7 +9,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from clickhouse_byoc.scaling import creation, database_changes, removal, seeding
+from clickhouse_byoc.scaling import creation, database_changes, removal, repair, seeding, serving
 from clickhouse_byoc.scaling.renewal import deferred_replicas, renews
 from clickhouse_byoc.scaling.replicas import ObservedReplicas
 from clickhouse_byoc.scaling.selection import matching_replicas
@@ -22,14 +22,18 @@ RULES: tuple[Rule, ...] = (
     removal.fence,
     removal.undrain,
     creation.discard,
-    creation.discard_emptied,
+    repair.discard_emptied,
     seeding.discard_seed,
     creation.start_stopped,
     database_changes.share_before_serving,
-    creation.readmit,
+    serving.readmit,
+    serving.serve_best,
     database_changes.drop_broken_tables,
     creation.admit,
     creation.send_back,
+    serving.withdraw,
+    serving.review,
+    repair.redefine,
     creation.create_replica,
     seeding.pack_seed,
     seeding.register_seed,
@@ -41,6 +45,7 @@ RULES: tuple[Rule, ...] = (
     removal.drain,
     removal.release,
     removal.remove,
+    serving.await_review,
 )
 AFTER_COPYING = frozenset({Reason.SYNC_STUCK, Reason.SOAK_FAILED})
 GIVEN_UP = (

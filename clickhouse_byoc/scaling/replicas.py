@@ -88,7 +88,13 @@ class Probe:
     readonly_tables: int = 0
     delay: timedelta = timedelta(0)
     queue: int = 0
-    """Replication tasks, without the merges that are already running."""
+    """Replication tasks, without running merges, and without merges and mutations that fail."""
+    late_parts: int = 0
+    """Parts that it has lacked for longer than `Limits.synced_delay`."""
+    failing_parts: int = 0
+    """Those of them that it has tried to fetch in vain."""
+    overdue_parts: int = 0
+    """Parts that it has lacked for longer than `Limits.far_behind`."""
     user_queries: int = 0
     sub_queries: int = 0
     oldest_query: timedelta = timedelta(0)
@@ -114,12 +120,17 @@ class ReplicaSeen:
     pod: PodPhase = PodPhase.ABSENT
     pod_created_at: datetime | None = None
     volume_created_at: datetime | None = None
+    volume_ending: bool = False
+    """Someone has deleted its claim, which lasts only as long as the pod."""
     scheduled_at: datetime | None = None
+    ready_at: datetime | None = None
     scale_up_reported: bool = False
     trouble: Trouble | None = None
     detail: str = ""
     stopped: bool = False
     whole: bool = True  # every object of the replica exists
+    rebuildable: bool = False
+    """Its volume is intact, so missing objects can be created again."""
     serving: bool = False
     served_at: datetime | None = None
     admitted_at: datetime | None = None
@@ -129,11 +140,15 @@ class ReplicaSeen:
     quieted: bool = False  # merges have been stopped
     soak_failures: int = 0
     sent_back_at: datetime | None = None
+    withdrawn_at: datetime | None = None
+    review_since: datetime | None = None
     progress: Progress | None = None
     """Of its copy; None if it had nothing to wait for, and once it serves."""
     seed: SeedRecord | None = None
     packer: Packer | None = None
     probe: Probe | None = None
+    faults: tuple[str, ...] = ()
+    """Its broken tables, views, dictionaries and mutations, each with the statement to run."""
     known_databases: Databases = ()
     """Databases of the warehouse that it had when they were last recorded."""
     databases_recorded: Recorded | None = None
@@ -156,7 +171,24 @@ class ReplicaSeen:
 
     @property
     def removing(self) -> bool:
-        return self.removing_since is not None or not self.whole
+        return self.removing_since is not None or not (self.whole or self.rebuildable)
+
+    @property
+    def holds_data(self) -> bool:
+        """It has had clients, and nothing shows that its data is gone or given up."""
+        return self.admitted_at is not None and not (self.removing or self.lost_volume)
+
+    @property
+    def usable(self) -> bool:
+        """It could answer clients with the warehouse's data."""
+        answers = self.probe is not None and self.probe.joined
+        return self.holds_data and self.pod is PodPhase.READY and answers and not self.stopped
+
+    @property
+    def withdrawn(self) -> bool:
+        """Its present pod has lost its clients to a better replica."""
+        since, born = self.withdrawn_at, self.pod_created_at
+        return since is not None and not self.serving and (born is None or born <= since)
 
     @property
     def draining(self) -> bool:
@@ -212,7 +244,14 @@ class ObservedReplicas:
     op: Operation | None = None
     warehouse_serves: bool = False
     """A replica of any of its services does."""
+    needs_source: bool = False
+    """The warehouse may have data, so new replicas must not start out empty."""
     limits: Limits = field(default_factory=Limits)
+
+    @property
+    def has_source(self) -> bool:
+        """Whether a running replica has the warehouse's data."""
+        return self.warehouse_serves or any(replica.usable for replica in self.replicas)
 
     @property
     def given_up(self) -> bool:

@@ -43,6 +43,11 @@ class Action(StrEnum):
     SERVE = "Serve"
     ABORT = "Abort"
     UNSERVE = "Unserve"
+    BEGIN_REVIEW = "BeginReview"
+    END_REVIEW = "EndReview"
+    WITHDRAW = "Withdraw"
+    REBUILD = "Rebuild"
+    DISCARD = "Discard"
     SEND_BACK = "SendBack"
     DRAIN = "Drain"
     UNDRAIN = "Undrain"
@@ -91,6 +96,13 @@ class Reason(StrEnum):
     SOAKING = "Soaking"
     SOAK_FAILED = "SoakFailed"
     READMITTED = "Readmitted"
+    BEST_AVAILABLE = "BestAvailable"
+    UNFIT = "Unfit"
+    UNDER_REVIEW = "UnderReview"
+    NO_SOURCE = "NoSource"
+    OBJECTS_MISSING = "ObjectsMissing"
+    CANNOT_START = "CannotStart"
+    DISCARD_WANTED = "DiscardWanted"
     WAS_STOPPED = "WasStopped"
     REPLACED = "Replaced"
     SURPLUS = "Surplus"
@@ -165,6 +177,8 @@ class Step:
     count: int = 0
     message: str = ""
     look_again: timedelta = timedelta(seconds=30)
+    expected: bool = False
+    """The wait is still within its usual time, so it is not worth a warning."""
 
     @property
     def acts(self) -> bool:

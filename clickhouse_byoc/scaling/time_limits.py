@@ -23,6 +23,15 @@ class Limits:
     costly_tries: int = 3
     synced_delay: timedelta = timedelta(seconds=10)
     synced_queue: int = 20
+    far_behind: timedelta = timedelta(minutes=2)
+    """A replica that lacks parts of this age loses its clients to one that has them."""
+    review: timedelta = timedelta(seconds=20)
+    """A replica loses its clients, or gets them back, once it has deserved that for this long.
+    It is longer than the pause after a probe that timed out, so one slow answer changes nothing."""
+    wait_for_better: timedelta = timedelta(seconds=30)
+    """While no replica serves, the best one waits this long to improve, or for one that starts."""
+    hand_over: timedelta = timedelta(minutes=1)
+    """The others may take this long to fetch the last parts of a replica that leaves."""
     seed_doubt: timedelta = timedelta(minutes=5)
     """A seeded replica that has differed from its source for this long is discarded."""
     seed_instead: timedelta = timedelta(minutes=2)

@@ -1,4 +1,4 @@
-"""`byoc replica`: inspect replicas by id."""
+"""`byoc replica`: inspect replicas by id, and discard a lost one."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from clickhouse_byoc.contract.names import NAMESPACE
 if TYPE_CHECKING:
     from clickhouse_byoc.contract.documents import Document
     from clickhouse_byoc.operations.cluster import Cluster
+    from clickhouse_byoc.operations.services.discard import Loss
     from clickhouse_byoc.operations.services.view import ReplicaView, ServiceView
 
 ReplicaArgument = Annotated[
@@ -25,7 +26,7 @@ ReplicaArgument = Annotated[
 
 app = typer.Typer(
     name="replica",
-    help="Inspect replicas: list, show, logs, events.",
+    help="Inspect replicas, and discard a lost one.",
     no_args_is_help=True,
     add_completion=False,
     rich_markup_mode=None,
@@ -34,7 +35,7 @@ app = typer.Typer(
 
 @app.callback()
 def replica() -> None:
-    """Inspect replicas."""
+    """Inspect replicas, and discard a lost one."""
 
 
 @app.command("list")
@@ -138,6 +139,67 @@ def events(
     service, view = replica_of(cluster, rid, namespace)
     found = [each for each in cluster.list(EVENT, namespace) if is_about(each, service, view.rid)]
     print_events(found, of=f"replica {view.rid}", as_json=as_json)
+
+
+@app.command()
+def discard(
+    rid: ReplicaArgument,
+    yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    dry_run: Annotated[
+        bool, typer.Option("--dry-run", help="Only show what would be lost.")
+    ] = False,
+    stack: StackOption = None,
+    namespace: NamespaceOption = NAMESPACE,
+) -> None:
+    """Give up a replica that will not return, and create another one.
+
+    First shows which rows only this replica has. They are deleted with its volume.
+    """
+    from clickhouse_byoc.cli.confirmation import confirm_by_name, require_terminal
+    from clickhouse_byoc.cli.connection import services_of
+    from clickhouse_byoc.operations.services.discard import discard_replica, loss_without
+
+    if not (yes or dry_run):
+        require_terminal("byoc replica discard")
+    services = services_of(stack, namespace)
+    service, view = replica_of(services.cluster, rid, namespace)
+    print_loss(loss_without(services, service, view.rid), view.rid)
+    if dry_run:
+        return
+    if not yes:
+        confirm_by_name(f"This deletes replica {view.rid} with its volume.", view.rid)
+    discard_replica(services, service.name, view.rid)
+    print_line(f"Replica {view.rid} is discarded.")
+    say(f"`byoc service show {service.name}` shows the progress of its successor.")
+
+
+def print_loss(loss: Loss, rid: str) -> None:
+    from clickhouse_byoc.cli.output import column, print_table
+    from clickhouse_byoc.contract.moments import moment_text
+
+    if not loss.asked:
+        print_line(f"No other replica runs, so it is not known which rows only {rid} has.")
+    elif not loss.unfetched:
+        print_line(f"The other replicas have all rows that {rid} wrote to replicated tables.")
+    else:
+        print_line(f"Only replica {rid} has the rows of these inserts:")
+        titles = ("table", "partition id", "parts", "first", "last")
+        print_table(
+            [column(title, right=title == "parts") for title in titles],
+            [
+                (
+                    each.table,
+                    each.partition_id,
+                    str(each.parts),
+                    moment_text(each.first_written),
+                    moment_text(each.last_written),
+                )
+                for each in loss.unfetched
+            ],
+        )
+    if loss.unreplicated_tables:
+        tables = ", ".join(loss.unreplicated_tables)
+        print_line(f"Its rows in tables that are not replicated are lost: {tables}.")
 
 
 def replica_of(cluster: Cluster, name: str, namespace: str) -> tuple[ServiceView, ReplicaView]:

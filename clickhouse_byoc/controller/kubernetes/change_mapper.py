@@ -6,6 +6,7 @@ from enum import StrEnum
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.names import (
     ACTIVATE,
+    DISCARD,
     PIPE_LABEL,
     RECOVER_KEEPER,
     SERVICE_LABEL,
@@ -160,6 +161,7 @@ def user_fields(document: ReadOnlyDocument) -> object:
         meta.get("deletionTimestamp"),
         asked.get(WAKE),
         asked.get(SLEEP),
+        asked.get(DISCARD),
         asked.get(ACTIVATE),
         asked.get(RECOVER_KEEPER),
     )

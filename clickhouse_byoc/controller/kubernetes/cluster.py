@@ -48,6 +48,7 @@ from clickhouse_byoc.controller.kubernetes.own_configs import KubeOwnConfigs
 from clickhouse_byoc.controller.kubernetes.parsed_objects import ParsedObjects
 from clickhouse_byoc.controller.kubernetes.replica_documents import pod_phase, replicas_from
 from clickhouse_byoc.controller.kubernetes.replica_settings import ReplicaSettings
+from clickhouse_byoc.controller.kubernetes.replica_volumes import KubeReplicaVolumes
 from clickhouse_byoc.controller.kubernetes.seeds import KubeSeeds
 from clickhouse_byoc.controller.kubernetes.server_passwords import ServerPasswords
 from clickhouse_byoc.controller.last_results import LastResults
@@ -98,6 +99,7 @@ class KubernetesCluster:
         self.credentials = KubeCredentials(kube)
         self.own_configs = KubeOwnConfigs(kube, self.passwords)
         self.seeds = KubeSeeds(kube, clock)
+        self.volumes = KubeReplicaVolumes(kube=kube, clock=clock)
         self.settings = ReplicaSettings(kube=kube, clock=clock)
 
     def deployment(self) -> Deployment:
@@ -294,7 +296,9 @@ class KubernetesCluster:
         kinds = ("Pod", *REPLICA_KINDS)
         found = {kind: self.kube.list(kind, service.namespace, labels) for kind in kinds}
         replicas = replicas_from(found, self.awaited_nodes.of(service.namespace, found["Pod"]))
-        explained = (self.own_configs.with_start_error(service, one) for one in replicas)
+        warehouse, _ = self.warehouse(Key(service.namespace, service.warehouse)) or (None, None)
+        judged = (self.volumes.with_prospect(service, warehouse, one) for one in replicas)
+        explained = (self.own_configs.with_start_error(service, one) for one in judged)
         return [self.seeds.with_packer(service, one) for one in explained]
 
     def refresh_cache(self, service: Service) -> bool:

@@ -12,6 +12,7 @@ from clickhouse_byoc.contract.names import (
     WAREHOUSE_LABEL,
 )
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
+from clickhouse_byoc.controller.kubernetes.replica_documents import annotations_of
 from clickhouse_byoc.warehouses.manifests.parts import service_selector
 from clickhouse_byoc.warehouses.manifests.request import (
     digest_of,
@@ -65,7 +66,3 @@ def outdate_fixed_passwords(kube: KubeClient, warehouse: Warehouse) -> None:
     for each in kube.list("StatefulSet", warehouse.namespace, {WAREHOUSE_LABEL: warehouse.name}):
         if FIXED_PASSWORDS in annotations_of(each):
             kube.patch("StatefulSet", warehouse.namespace, each["metadata"]["name"], change)
-
-
-def annotations_of(document: Document) -> Mapping[str, str]:
-    return document["metadata"].get("annotations") or {}

@@ -2,10 +2,10 @@
 
 import json
 from collections.abc import Iterable, Mapping
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.moments import moment_from
+from clickhouse_byoc.contract.moments import moment_from, moment_text
 from clickhouse_byoc.contract.names import (
     ABANDONED,
     ADMITTED_AT,
@@ -13,11 +13,13 @@ from clickhouse_byoc.contract.names import (
     DATABASES_RECORDED,
     DRAINING_SINCE,
     NOT_SHARED,
+    ON_RECORD,
     PROGRESS,
     QUIETED_AT,
     REMOVING_SINCE,
     REPLICA_LABEL,
     REQUEST,
+    REVIEW_SINCE,
     SEED,
     SENT_BACK_AT,
     SERVED_AT,
@@ -26,6 +28,7 @@ from clickhouse_byoc.contract.names import (
     SIZE_LABEL,
     SOAK_FAILURES,
     SPEC_HASH_LABEL,
+    WITHDRAWN_AT,
 )
 from clickhouse_byoc.controller.cluster import ReplicaObservation
 from clickhouse_byoc.controller.kubernetes.progress_note import progress_from
@@ -36,6 +39,7 @@ from clickhouse_byoc.warehouses.manifests.seed_note import seed_from
 
 DocumentsByKind = Mapping[str, Iterable[ReadOnlyDocument]]
 
+CLAIM = "PersistentVolumeClaim"
 CRASH_LOOP_RESTARTS = 3
 IMAGE_WAITS = ("ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull")
 
@@ -46,26 +50,33 @@ def replicas_from(
     """`found` contains the documents of a service by kind; partly deleted replicas lack some.
     `awaiting_nodes` contains the names of pods for which a node is being added."""
     by_rid: dict[str, dict[str, ReadOnlyDocument]] = {}
+    ending = set()
     for kind, documents in found.items():
         for document in documents:
-            if kind != "Pod" and is_terminating(document):
-                continue
             rid = (document["metadata"].get("labels") or {}).get(REPLICA_LABEL)
-            if rid:
+            if rid and (kind == "Pod" or not is_terminating(document)):
                 by_rid.setdefault(rid, {})[kind] = document
-    return [replica_from(rid, parts, awaiting_nodes) for rid, parts in sorted(by_rid.items())]
+            elif rid and kind == CLAIM:
+                ending.add(rid)
+    return [
+        replica_from(rid, parts, awaiting_nodes, volume_ending=rid in ending)
+        for rid, parts in sorted(by_rid.items())
+    ]
 
 
 def replica_from(
-    rid: str, parts: Mapping[str, ReadOnlyDocument], awaiting_nodes: frozenset[str]
+    rid: str,
+    parts: Mapping[str, ReadOnlyDocument],
+    awaiting_nodes: frozenset[str],
+    *,
+    volume_ending: bool,
 ) -> ReplicaObservation:
-    main = parts.get("StatefulSet")
-    pod = parts.get("Pod")
+    main, pod, claim = parts.get("StatefulSet"), parts.get("Pod"), parts.get(CLAIM)
     some = main or next(iter(parts.values()))
     labels = some["metadata"].get("labels") or {}
-    notes = (main or {}).get("metadata", {}).get("annotations") or {}
+    notes = annotations_of(main) if main else notes_on_claim(claim)
     whole = main is not None and "ConfigMap" in parts
-    file_notes = parts.get("ConfigMap", {}).get("metadata", {}).get("annotations") or {}
+    file_notes = annotations_of(parts.get("ConfigMap"))
     trouble, detail = trouble_of(pod)
     seen = ReplicaSeen(
         rid=rid,
@@ -75,13 +86,16 @@ def replica_from(
         created_at=moment_from(some["metadata"]["creationTimestamp"]),
         pod=pod_phase(pod),
         pod_created_at=creation_of(pod),
-        volume_created_at=creation_of(parts.get("PersistentVolumeClaim")),
+        volume_created_at=creation_of(claim),
+        volume_ending=volume_ending,
         scheduled_at=condition_since(pod, "PodScheduled"),
+        ready_at=condition_since(pod, "Ready"),
         scale_up_reported=pod is not None and pod["metadata"]["name"] in awaiting_nodes,
         trouble=trouble,
         detail=detail,
         stopped=main is not None and main["spec"].get("replicas") == 0,
         whole=whole,
+        rebuildable=claim is not None,
         serving=is_serving(pod),
         served_at=moment_in(notes, SERVED_AT),
         admitted_at=moment_in(notes, ADMITTED_AT),
@@ -91,6 +105,8 @@ def replica_from(
         abandoned=notes.get(ABANDONED) == "true",
         soak_failures=int(notes.get(SOAK_FAILURES, "0")),
         sent_back_at=moment_in(notes, SENT_BACK_AT),
+        withdrawn_at=moment_in(notes, WITHDRAWN_AT),
+        review_since=moment_in(notes, REVIEW_SINCE),
         progress=progress_from(notes.get(PROGRESS, "")),
         seed=seed_from(notes.get(SEED, "")),
         known_databases=tuple(sorted(json.loads(notes.get(DATABASES, "{}")).items())),
@@ -102,6 +118,19 @@ def replica_from(
         pod=pod["metadata"]["name"] if pod else "",
         address=((pod or {}).get("status") or {}).get("podIP", ""),
     )
+
+
+def annotations_of(document: ReadOnlyDocument | None) -> Mapping[str, str]:
+    return (document["metadata"].get("annotations") or {}) if document else {}
+
+
+def notes_on_claim(claim: ReadOnlyDocument | None) -> Mapping[str, str]:
+    """A claim without a record is of an earlier release, or Kubernetes has just created it. So its
+    replica may have had clients, and may have had them on another volume."""
+    if claim is None or ON_RECORD in annotations_of(claim):
+        return annotations_of(claim)
+    born = moment_from(claim["metadata"]["creationTimestamp"])
+    return {ADMITTED_AT: moment_text(born - timedelta(seconds=1))}
 
 
 def creation_of(document: ReadOnlyDocument | None) -> datetime | None:

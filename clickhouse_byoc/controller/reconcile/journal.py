@@ -15,9 +15,18 @@ QUIET_ACTIONS = frozenset(
         Action.WAIT,
         Action.NOTE_PROGRESS,
         Action.NOTE_DATABASES,
+        Action.BEGIN_REVIEW,
+        Action.END_REVIEW,
         Action.REGISTER_SEED,
         Action.VERIFY_SEED,
     }
+)
+WARNING_ACTIONS = (Action.ABORT, Action.SEND_BACK, Action.WITHDRAW, Action.REBUILD, Action.DISCARD)
+WARNING_CAUSES = (
+    Reason.SEED_DISCARDED,
+    Reason.VOLUME_LOST,
+    Reason.BEST_AVAILABLE,
+    Reason.CREDENTIALS_RESTORED,
 )
 WARNING_REASONS = frozenset(
     {
@@ -83,7 +92,7 @@ class Journal:
             self.metrics.steps.labels(kind, step.action.value, step.reason.value).inc()
             log.info("step", **log_fields(subject, step, op))
             self.announce(subject, step.reason.value, describe_step(step), warning=is_warning(step))
-        elif step.reason in WARNING_REASONS:
+        elif step.reason in WARNING_REASONS and not step.expected:
             self.report_once(subject, step.reason.value, step.message or step.reason.value)
         else:
             self.last_reported.pop(subject_key(subject), None)
@@ -115,8 +124,7 @@ def subject_key(subject: Service | Warehouse) -> tuple[str, str, str]:
 
 
 def is_warning(step: Step) -> bool:
-    causes = (Reason.SEED_DISCARDED, Reason.CREDENTIALS_RESTORED)
-    return step.action in (Action.ABORT, Action.SEND_BACK) or step.reason in causes
+    return step.action in WARNING_ACTIONS or step.reason in WARNING_CAUSES
 
 
 def describe_step(step: Step) -> str:

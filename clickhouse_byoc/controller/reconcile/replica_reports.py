@@ -38,10 +38,15 @@ class ReplicaReports:
     """False if the data of the warehouse is deleted with this service."""
 
     def replicas(
-        self, observed: Sequence[ReplicaObservation], survivors: Sequence[Peer]
+        self,
+        observed: Sequence[ReplicaObservation],
+        survivors: Sequence[Peer],
+        readers: Sequence[Peer],
     ) -> list[ReplicaSeen]:
         draining = [self.peer(one) for one in observed if one.seen.draining and is_reachable(one)]
-        reference = self.reference([*survivors, *draining])
+        sources = [*survivors, *draining]
+        writers = [peer for peer in sources if not peer.read_only]
+        reference = self.reference(writers if sources else readers)
         return [self.replica(one, survivors, reference) for one in observed]
 
     def with_detached(
@@ -69,10 +74,9 @@ class ReplicaReports:
         )
 
     def reference(self, sources: Sequence[Peer]) -> Names:
-        """Databases of the warehouse: all that any writing replica has, unless they were
-        dropped."""
+        """Databases of the warehouse: all that any of these has, unless they were dropped."""
         found: dict[str, str] = {}
-        for names in self.ask(self.names, [peer for peer in sources if not peer.read_only]):
+        for names in self.ask(self.names, sources):
             found = {**names, **found}
         current = self.catalog.current(found)
         return {uuid: name for uuid, name in current.items() if not name.endswith(IN_TRANSIT)}
@@ -94,6 +98,9 @@ class ReplicaReports:
             except ProbeRefusedError as error:
                 probe, seen = None, replace(seen, detail=str(error))
             seen = self.with_plan(replace(seen, probe=probe), peer, others, reference)
+            if seen.up:
+                with suppress(ClusterError):
+                    seen = replace(seen, faults=tuple(self.databases.faults(self.login, peer)))
         return self.with_data_check(seen, peer, others)
 
     def with_plan(

@@ -21,6 +21,7 @@ from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.warehouses.server.inventory import Check
 
 IdSource = Callable[[], str]
+NOT_WITHDRAWN = {names.WITHDRAWN_AT: None, names.REVIEW_SINCE: None}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -36,6 +37,8 @@ class StepContext:
     replicas: dict[str, ReplicaSeen]
     addresses: dict[str, str]
     survivors: Sequence[Peer]
+    readers: Sequence[Peer]
+    """Serving replicas of other read-only services. They stand in if no survivor is left."""
     catalog: Catalog
     keep_volumes: bool
     must_evict: bool
@@ -60,6 +63,10 @@ class StepContext:
         listed = {rid, *(peer.rid for peer in self.survivors)}
         own = [r for r in self.replicas.values() if r.probe and r.rid not in listed and test(r)]
         return [*self.others(rid), *(self.peer(replica.rid) for replica in own)]
+
+    def sources(self, rid: str) -> Sequence[Peer]:
+        """Other running replicas that have the warehouse's data, whether they serve or not."""
+        return self.survivors_and_siblings(rid, lambda r: r.usable) or self.readers
 
 
 def take_step(step: Step, context: StepContext) -> None:
@@ -138,8 +145,16 @@ def start(context: StepContext, rid: str) -> None:
     context.cluster.start(service, rid)
 
 
+def rebuild(context: StepContext, rid: str) -> None:
+    service, cluster = context.service, context.cluster
+    if service.replica_config.problem:
+        service = replace(service, replica_config=cluster.own_configs.of_replica(service, rid))
+    replica = context.replicas[rid]
+    cluster.volumes.rebuild(context.deployment, warehouse_of(context), service, replica)
+
+
 def join(context: StepContext, rid: str) -> None:
-    sources = context.survivors_and_siblings(rid, lambda r: r.draining)
+    sources = context.sources(rid)
     login, warehouse = login_of(context), warehouse_of(context)
     context.databases.join(login, warehouse, context.peer(rid), sources, context.catalog)
 
@@ -157,11 +172,13 @@ def note_progress(rids: Sequence[str], context: StepContext) -> None:
 def serve(context: StepContext, rid: str) -> None:
     """Record the admission first, so that a replica that had clients is never treated as new."""
     moment = moment_text(context.now)
-    notes: dict[str, str | None] = {names.SERVED_AT: moment, names.PROGRESS: None}
+    notes: dict[str, str | None] = {names.SERVED_AT: moment, names.PROGRESS: None, **NOT_WITHDRAWN}
     if context.replicas[rid].admitted_at is None:
         notes[names.ADMITTED_AT] = moment
-    notes |= known_databases(context, rid)
+    if context.replicas[rid].database_plan.settled:
+        notes |= known_databases(context, rid)
     context.cluster.note(context.service, rid, notes)
+    context.cluster.volumes.record(context.service)
     context.cluster.set_serving(context.service, rid, serving=True)
 
 
@@ -178,6 +195,20 @@ def known_databases(context: StepContext, rid: str) -> dict[str, str]:
 
 def unserve(context: StepContext, rid: str) -> None:
     context.cluster.set_serving(context.service, rid, serving=False)
+
+
+def withdraw(context: StepContext, rid: str) -> None:
+    context.cluster.set_serving(context.service, rid, serving=False)
+    notes = {names.WITHDRAWN_AT: moment_text(context.now), names.REVIEW_SINCE: None}
+    context.cluster.note(context.service, rid, notes)
+
+
+def begin_review(context: StepContext, rid: str) -> None:
+    context.cluster.note(context.service, rid, {names.REVIEW_SINCE: moment_text(context.now)})
+
+
+def end_review(context: StepContext, rid: str) -> None:
+    context.cluster.note(context.service, rid, {names.REVIEW_SINCE: None})
 
 
 def send_back(context: StepContext, rid: str) -> None:
@@ -197,7 +228,7 @@ def drain(context: StepContext, rid: str) -> None:
 
 
 def undrain(context: StepContext, rid: str) -> None:
-    notes = {names.DRAINING_SINCE: None, names.SERVED_AT: moment_text(context.now)}
+    notes = {names.DRAINING_SINCE: None, names.SERVED_AT: moment_text(context.now)} | NOT_WITHDRAWN
     context.cluster.note(context.service, rid, notes)
     context.cluster.set_serving(context.service, rid, serving=True)
 
@@ -205,6 +236,11 @@ def undrain(context: StepContext, rid: str) -> None:
 def condemn(context: StepContext, rid: str) -> None:
     context.cluster.note(context.service, rid, {names.REMOVING_SINCE: moment_text(context.now)})
     context.cluster.set_serving(context.service, rid, serving=False)
+
+
+def discard(context: StepContext, rid: str) -> None:
+    context.cluster.note(context.service, rid, {names.ABANDONED: "true"})
+    condemn(context, rid)
 
 
 def note_databases(context: StepContext, rid: str) -> None:
@@ -297,7 +333,8 @@ def check_for(replica: ReplicaSeen, service: Service, *, data_stays: bool) -> Ch
         return Check.AWAITED if replica.removing else None
     if replica.admitted_at is None:
         return Check.OWN_WRITES
-    return Check.EVERYTHING if replica.removing or replica.severed else Check.MEMORY
+    final = replica.removing or replica.severed or replica.volume_ending
+    return Check.EVERYTHING if final else Check.MEMORY
 
 
 def stop(context: StepContext, rid: str) -> None:
@@ -319,13 +356,12 @@ def resume(context: StepContext, rid: str) -> None:
 
 
 def delete(context: StepContext, rid: str) -> None:
-    """A replica that was never condemned has lost its objects to someone else. Nothing has verified
-    its volume, so that stays."""
+    """Nothing has verified the volume of a replica that was never condemned, so that stays."""
     unverified = context.must_evict and context.replicas[rid].removing_since is None
     if context.replicas[rid].seed_open or not context.replicas[rid].whole:
         context.cluster.seeds.delete_packer(context.service, rid)
     if context.must_evict and context.login is not None:
-        context.databases.evict(context.login, rid, context.survivors)
+        context.databases.evict(context.login, rid, context.sources(rid))
     context.cluster.delete_replica(
         context.service, rid, keep_volume=context.keep_volumes or unverified
     )
@@ -338,13 +374,18 @@ SEED_ACTIONS = {
 }
 REPLICA_ACTIONS: dict[Action, Callable[[StepContext, str], None]] = {
     Action.START: start,
+    Action.REBUILD: rebuild,
     Action.JOIN: join,
     Action.SERVE: serve,
     Action.UNSERVE: unserve,
+    Action.WITHDRAW: withdraw,
+    Action.BEGIN_REVIEW: begin_review,
+    Action.END_REVIEW: end_review,
     Action.SEND_BACK: send_back,
     Action.DRAIN: drain,
     Action.UNDRAIN: undrain,
     Action.CONDEMN: condemn,
+    Action.DISCARD: discard,
     Action.NOTE_DATABASES: note_databases,
     Action.SHARE_DATABASES: share_databases,
     Action.RECORD_DATABASE_CHANGES: record_database_changes,

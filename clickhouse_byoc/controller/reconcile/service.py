@@ -18,11 +18,13 @@ from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
 from clickhouse_byoc.controller.last_results import LastResults
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.controller.pipes.tools import PipeTools
+from clickhouse_byoc.controller.reconcile.fallback_config import config_for_new_replicas
 from clickhouse_byoc.controller.reconcile.journal import Journal
 from clickhouse_byoc.controller.reconcile.keeper.reports import HttpKeeperReports, KeeperReports
 from clickhouse_byoc.controller.reconcile.replica_reports import ReplicaReports
 from clickhouse_byoc.controller.reconcile.replica_steps import IdSource, StepContext, take_step
 from clickhouse_byoc.scaling.database_catalog import Catalog
+from clickhouse_byoc.scaling.repair import outdate_doomed
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.seeding import outdate_laggards
 from clickhouse_byoc.scaling.steps import Action, WantedReplicas
@@ -33,6 +35,7 @@ from clickhouse_byoc.warehouses.admission import Verdict, admit, admit_stop
 from clickhouse_byoc.warehouses.backups.restore_conditions import phase_during_restore, with_restore
 from clickhouse_byoc.warehouses.lifecycle.client_routing import activator_port, front_of
 from clickhouse_byoc.warehouses.lifecycle.database_conditions import database_conditions
+from clickhouse_byoc.warehouses.lifecycle.health_conditions import with_health
 from clickhouse_byoc.warehouses.lifecycle.idle_state import (
     IdleMemory,
     awake,
@@ -60,6 +63,8 @@ DESTRUCTIVE_ACTIONS = frozenset(
         Action.SEND_BACK,
         Action.DRAIN,
         Action.CONDEMN,
+        Action.DISCARD,
+        Action.REBUILD,
         Action.RECORD_DATABASE_CHANGES,
         Action.DROP_DATABASES,
         Action.RENAME_DATABASES,
@@ -101,6 +106,7 @@ class ServicePass:
     deployment: Deployment
     login: Login | None
     survivors: Sequence[Peer]
+    readers: Sequence[Peer]
     pods: Mapping[str, tuple[str, str]]
     catalog: Catalog
     data_stays: bool
@@ -172,10 +178,14 @@ def observe_service(
     login = cluster.login(warehouse) if warehouse else None
     if warehouse is not None:
         cluster.record_requests(deployment, warehouse, service, reported)
-    if warehouse is not None and not service.deleting:
-        service = replace(service, replica_config=cluster.own_configs.wanted(warehouse, service))
+        cluster.volumes.record(service)
     observed = cluster.observe(service)
-    survivors = survivors_of(service, siblings, cluster.peers(siblings))
+    if warehouse is not None and not service.deleting:
+        config = config_for_new_replicas(cluster, warehouse, service, observed, reported.op)
+        service = replace(service, replica_config=config)
+    peers = cluster.peers([sibling for sibling in siblings if not sibling.deleting])
+    survivors = survivors_of(service, peers)
+    readers = [peer for peer in peers if peer not in survivors]
     catalog = cluster.catalog(warehouse) if warehouse else Catalog()
     primary_deleting = any(s.is_primary and s.deleting for s in siblings)
     data_stays = not (service.deleting and (service.is_primary or primary_deleting))
@@ -188,7 +198,7 @@ def observe_service(
         catalog=catalog,
         data_stays=data_stays,
     )
-    replicas = reports.replicas(observed, survivors)
+    replicas = reports.replicas(observed, survivors, readers)
     memory = with_sleep_request(reported.idle, service.requests, now)
     service = with_client_route(
         with_deployment_addresses(service, deployment), neighbours, memory, reported, replicas
@@ -215,10 +225,11 @@ def observe_service(
         wanted=world.wanted_replicas.of(service.uid, deployment, warehouse, service),
         replicas=tuple(replicas),
         op=reported.op,
-        warehouse_serves=bool(survivors),
+        warehouse_serves=bool(peers),
+        needs_source=not service.is_primary or bool(reported.status.get("version")),
         limits=world.limits,
     )
-    existing = within_window(existing, warehouse, reported.phase, now)
+    existing = within_window(outdate_doomed(existing), warehouse, reported.phase, now)
     if warehouse and warehouse.seeding and service.read_only and survivors:
         version = next((r.probe.version for r in replicas if r.probe), "")
         pair = Pair(source=version, target=version)
@@ -233,6 +244,7 @@ def observe_service(
             replicas=reports.with_detached(existing, observed),
             secondaries=secondaries,
             primary_deleting=primary_deleting,
+            others_serve=any(peer.service != service.name for peer in peers),
             # Read after the replicas were queried: no new clients reach them once this is settled.
             objects_differ=objects_differ(cluster, deployment, warehouse, service),
             coordination_ready=login is not None
@@ -244,6 +256,7 @@ def observe_service(
         deployment=deployment,
         login=login,
         survivors=survivors,
+        readers=readers,
         pods={o.seen.rid: (o.pod, o.address) for o in observed},
         catalog=catalog,
         data_stays=data_stays,
@@ -316,17 +329,10 @@ def keeper_has_majority(found: tuple[Warehouse, Reported] | None) -> bool:
     return bool(keeper.get("founded", True) and keeper.get("ready", 0) > counted // 2)
 
 
-def survivors_of(
-    service: Service, siblings: Sequence[Service], peers: Sequence[Peer]
-) -> list[Peer]:
+def survivors_of(service: Service, peers: Sequence[Peer]) -> list[Peer]:
     """Replicas that can prove that they have all parts: those of this service, then those of other
-    services that write.
-
-    A service that is being deleted cannot vouch for itself or for others.
-    """
-    going = {sibling.name for sibling in siblings if sibling.deleting}
-    staying = [peer for peer in peers if peer.service not in going]
-    able = [peer for peer in staying if peer.service == service.name or not peer.read_only]
+    services that write."""
+    able = [peer for peer in peers if peer.service == service.name or not peer.read_only]
     return sorted(able, key=lambda peer: peer.service != service.name)
 
 
@@ -343,6 +349,7 @@ def report(
         conditions.append(idle_condition(decision.phase, seen.rest.awake))
     conditions.extend(insert_conditions(seen, reported, world.cluster))
     conditions.extend(sizing_conditions(reported.status, service.schedule, now))
+    conditions = with_health(conditions, service, seen.replicas, decision.phase)
     conditions.extend(database_conditions(seen.replicas))
     conditions.extend(seed_conditions(seen.replicas))
     conditions.extend(release_conditions(seen.replicas, seen.warehouse, now))
@@ -388,6 +395,7 @@ def step_context(view: ServicePass, decision: Decision, world: World, now: datet
         replicas={replica.rid: replica for replica in seen.replicas.replicas},
         addresses={rid: address for rid, (_, address) in view.pods.items()},
         survivors=view.survivors,
+        readers=view.readers,
         catalog=view.catalog,
         keep_volumes=seen.service.deleting and keeps_data(seen),
         must_evict=view.data_stays,

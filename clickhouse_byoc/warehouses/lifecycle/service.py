@@ -6,6 +6,7 @@ from datetime import datetime
 from clickhouse_byoc.contract.model import Desired, Retention, Service, Warehouse
 from clickhouse_byoc.scaling.database_changes import record_changes, tidy
 from clickhouse_byoc.scaling.removal import next_drain_step, next_removal
+from clickhouse_byoc.scaling.repair import discard_on_request, rebuild
 from clickhouse_byoc.scaling.replacement import next_step, record
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.selection import rids
@@ -32,6 +33,8 @@ class ServiceSeen:
     replicas: ObservedReplicas
     secondaries: tuple[str, ...] = ()
     primary_deleting: bool = False
+    others_serve: bool = False
+    """A replica of another service of the warehouse serves."""
     objects_differ: bool = False
     coordination_ready: bool = True
     previous: Phase | None = None
@@ -63,6 +66,8 @@ def decide(seen: ServiceSeen, now: datetime) -> Decision:
     if seen.objects_differ:
         step = guard(Action.ENSURE_OBJECTS, Reason.OBJECTS_DIFFER)
         return Decision(step=step, phase=before_objects(seen), op=op)
+    if repair := rebuild(seen.replicas) or requested_discard(seen):
+        return Decision(step=repair, phase=before_objects(seen), op=op)
     if seen.warehouse is not None and (trouble := seen.warehouse.keeper_trouble):
         step = wait(Reason.KEEPER_DATA_LOST, trouble)
         return Decision(step=step, phase=without_keeper(seen), op=op)
@@ -74,6 +79,16 @@ def decide(seen: ServiceSeen, now: datetime) -> Decision:
     if wakes_for_window(seen.replicas, seen.warehouse, now):
         return decide_running(seen, now)
     return decide_at_rest(seen) or decide_running(seen, now)
+
+
+def requested_discard(seen: ServiceSeen) -> Step | None:
+    """A recovery of Keeper stops all servers, so none of the others can be expected to run."""
+    rid, replicas = seen.service.requests.discard, seen.replicas
+    recovering = seen.warehouse is not None and seen.warehouse.recovering
+    others = [r for r in replicas.replicas if r.rid != rid and r.holds_data]
+    held = seen.others_serve or any(recovering or r.usable for r in others)
+    held |= recovering and not seen.service.is_primary
+    return discard_on_request(replicas, rid, others_hold_data=held)
 
 
 def before_objects(seen: ServiceSeen) -> Phase:

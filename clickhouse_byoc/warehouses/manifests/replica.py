@@ -283,7 +283,7 @@ def server_container(deployment: Deployment, warehouse: Warehouse, service: Serv
         },
         "securityContext": restricted_container(),
         "startupProbe": ping(period_s=1, failures=900),
-        "readinessProbe": ping(period_s=2, failures=2),
+        "readinessProbe": ping(period_s=2, failures=2, timeout_s=4),
         "livenessProbe": ping(period_s=15, failures=8),
         "lifecycle": {"preStop": {"sleep": {"seconds": int(ENDPOINTS_SETTLE.total_seconds())}}},
         "volumeMounts": [
@@ -312,10 +312,10 @@ def tls_mount(service: Service) -> list[Manifest]:
     return [{"name": "tls", "mountPath": TLS_FOLDER, "readOnly": True}]
 
 
-def ping(*, period_s: int, failures: int) -> Manifest:
+def ping(*, period_s: int, failures: int, timeout_s: int = 5) -> Manifest:
     return {
         "httpGet": {"path": "/ping", "port": "http"},
         "periodSeconds": period_s,
-        "timeoutSeconds": 5,
+        "timeoutSeconds": timeout_s,
         "failureThreshold": failures,
     }

@@ -101,3 +101,12 @@ def tables_awaiting_parts(rid: str) -> str:
         f" FROM system.replication_queue WHERE source_replica = {literal(rid)}"
         " AND type IN ('GET_PART', 'ATTACH_PART', 'REPLACE_RANGE') ORDER BY name"
     )
+
+
+def parts_awaited_from(rid: str) -> str:
+    return (
+        "SELECT database, table, new_part_name AS part,"  # noqa: S608 - the id is quoted
+        " toUnixTimestamp(create_time) AS written FROM system.replication_queue"
+        f" WHERE source_replica = {literal(rid)} AND type IN ('GET_PART', 'ATTACH_PART')"
+        " FORMAT JSONEachRow"
+    )

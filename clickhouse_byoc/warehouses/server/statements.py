@@ -5,6 +5,7 @@ import uuid
 
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE
+from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.warehouses.server.config import AUTHENTICATION, SHARD
 
 DEFAULT_DATABASE = "default"
@@ -22,6 +23,20 @@ SELECT DISTINCT database FROM system.tables
 WHERE database IN (SELECT name FROM system.databases WHERE {FOR_BROKEN_TABLES})
 """  # noqa: S608 - all names are constants
 
+NOT_SET_ASIDE = f"NOT endsWith(database, '{BROKEN_SUFFIXES['Atomic']}')"
+
+# A mutation that fails leaves several tasks in the queue of its table, and later ones wait behind it.
+QUEUES = f"""
+WITH type IN ('GET_PART', 'ATTACH_PART', 'REPLACE_RANGE') AS brings_rows,
+    type = 'MUTATE_PART' AS mutates, last_exception != '' AS failed,
+    brings_rows AND create_time < now() - {Limits().synced_delay.seconds} AS is_late
+SELECT count() - countIf(type = 'MERGE_PARTS' AND failed)
+        - if(countIf(mutates AND failed) > 0, countIf(mutates), 0) AS tasks,
+    countIf(is_late) AS late, countIf(is_late AND failed) AS failing,
+    countIf(brings_rows AND create_time < now() - {Limits().far_behind.seconds}) AS overdue
+FROM system.replication_queue WHERE {NOT_SET_ASIDE} GROUP BY database, table
+"""  # noqa: S608 - all names are constants
+
 # system.replicas is read once, because each read visits every replicated table.
 # The log pointer is 0 until a new replica has created all tables, so it is read before them.
 # User queries only: excludes ours, those of the exporter, and those between servers.
@@ -35,9 +50,10 @@ SELECT
     (SELECT (countIf(is_session_expired), arraySort(groupArrayIf(database, log_ptr = 0)))
         FROM system.database_replicas) AS database_replicas,
     (SELECT arraySort(groupArray(database)) FROM ({WITH_BROKEN_TABLES})) AS broken,
-    (SELECT (countIf(is_readonly), countIf(is_session_expired), max(absolute_delay),
-            sum(queue_size))
-        FROM system.replicas WHERE NOT endsWith(database, '{BROKEN_SUFFIXES["Atomic"]}')) AS tables,
+    (SELECT (countIf(is_readonly), countIf(is_session_expired),
+            maxIf(absolute_delay, NOT is_readonly))
+        FROM system.replicas WHERE {NOT_SET_ASIDE}) AS tables,
+    (SELECT (sum(tasks), sum(late), sum(failing), sum(overdue)) FROM ({QUEUES})) AS queue,
     (SELECT countIf(database != 'system' AND NOT is_mutation) FROM system.merges) AS merges,
     (SELECT (countIf(is_initial_query AND of_people), countIf(NOT is_initial_query),
             maxIf(elapsed, of_people OR NOT is_initial_query))

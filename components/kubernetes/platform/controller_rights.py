@@ -90,7 +90,7 @@ CONTROLLER_RIGHTS = (
         | {
             "create": "creates the pods of the collector, and those that pack seeds",
             "patch": "sets the label that adds a replica to its Service",
-            "delete": "deletes those pods when they have ended",
+            "delete": "deletes those pods when they have ended, and that of a rebuilt replica",
         },
     ),
     right("replicas", "", "pods/log", {"get": "reports why a new server does not start"}),
@@ -102,7 +102,7 @@ CONTROLLER_RIGHTS = (
         | LIST
         | WATCH
         | {
-            "patch": "detaches a volume that is kept",
+            "patch": "records the state of a replica on its volume, and detaches one that is kept",
             "delete": "deletes the volume of a deleted replica",
         },
     ),

@@ -123,3 +123,12 @@ def test_events_are_of_it_alone(play: Play, byoc: Byoc) -> None:
     assert {each["object"] for each in found} == {
         f"{kind} {name}" for name, kind in list(about.items())[:3]
     }
+
+
+def test_the_last_replica_that_runs_is_not_discarded(play: Play, byoc: Byoc) -> None:
+    """The status says that the others serve, but they have no pods."""
+    refused = byoc("replica", "discard", "c3d4", "--yes")
+    assert refused.code == 1
+    assert "c3d4 may have the last copy of its data" in " ".join(refused.err.split())
+    stored = play.client.get(SERVICE.resource(), "writer", namespace=SPACE)
+    assert not stored.metadata.annotations

@@ -1,7 +1,7 @@
 """The databases of a warehouse in memory: who has joined, who holds which parts, who is asked."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.model import Warehouse
@@ -51,6 +51,9 @@ class MemoryDatabases:
     """Entries that a replica has yet to fetch."""
     stored: dict[str, int] = field(default_factory=dict)
     """Bytes by replica."""
+    probes: dict[str, dict[str, object]] = field(default_factory=dict)
+    """Further fields of a replica's answer to the probe."""
+    broken_objects: list[str] = field(default_factory=list)
     part_count: int = 0
     down: bool = False
     """No statement succeeds, as when the object storage answers 503."""
@@ -75,7 +78,7 @@ class MemoryDatabases:
         if peer.rid in self.refusals:
             raise ProbeRefusedError(self.refusals[peer.rid])
         mine = self.joined.get(peer.rid, set())
-        return Probe(
+        probe = Probe(
             joined="default" in mine,
             databases=tuple((name, uuid) for uuid, name in self.held(peer.rid).items()),
             local_databases=tuple(self.created.get(peer.rid, ())),
@@ -87,6 +90,11 @@ class MemoryDatabases:
             keeper_lost=self.keeper_lost,
             version="26.9.2.1",
         )
+        return replace(probe, **self.probes.get(peer.rid, {}))
+
+    def faults(self, login: Login, peer: Peer) -> Sequence[str]:
+        self.answer()
+        return self.broken_objects
 
     def answer(self) -> None:
         if self.down:

@@ -192,12 +192,6 @@ def test_what_a_replica_wrote_before_it_served_keeps_it(lake: Stage, check: Chec
     lake.run(lambda: len(lake.sets("main")) == 2)
 
 
-def test_the_volume_stays_if_someone_else_deletes_a_replica(lake: Stage, on_one: str) -> None:
-    lake.kube.delete("StatefulSet", "clickhouse", f"lake-main-{on_one}")
-    lake.run(lambda: lake.kube.find("ConfigMap", "clickhouse", f"lake-main-{on_one}") is None)
-    assert lake.kube.find("PersistentVolumeClaim", "clickhouse", f"data-lake-main-{on_one}-0")
-
-
 def test_broken_tables_of_a_new_replica_do_not_stop_a_change(lake: Stage) -> None:
     old = lake.serving("main")
     lake.edit("main", restartToken="a")

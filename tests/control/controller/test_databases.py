@@ -94,7 +94,7 @@ def test_evicting_what_is_not_registered_drops_no_database_replica(
 
 
 def test_evicting_without_survivors_is_an_error(databases: SqlDatabases) -> None:
-    with pytest.raises(SqlError, match="no other replica is serving"):
+    with pytest.raises(SqlError, match="no other replica is running"):
         databases.evict(LOGIN, "c", [])
 
 

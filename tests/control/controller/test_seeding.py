@@ -70,9 +70,14 @@ def test_a_new_service_is_seeded_from_the_primary(bucket: MemoryBucket) -> None:
 def test_a_replica_that_someone_deletes_is_replaced_by_a_seeded_one(bucket: MemoryBucket) -> None:
     """Also while it is being seeded, when its record goes with it."""
     lake = bucket.stage
-    lake.kube.delete("StatefulSet", "clickhouse", "lake-main-r00001")
+
+    def delete_with_volume(rid: str) -> None:
+        lake.kube.delete("StatefulSet", "clickhouse", f"lake-main-{rid}")
+        lake.kube.delete("PersistentVolumeClaim", "clickhouse", f"data-lake-main-{rid}-0")
+
+    delete_with_volume("r00001")
     lake.run(lambda: bool(bucket.packers()))
-    lake.kube.delete("StatefulSet", "clickhouse", "lake-main-r00002")
+    delete_with_volume("r00002")
     lake.run(lambda: "r00003" in bucket.seeded)
     assert finish(bucket) == {"r00000", "r00003"}
 

@@ -89,6 +89,11 @@ class World:
             case Action.SERVE:
                 first = seen.admitted_at or now
                 self.change(rid, serving=True, served_at=now, admitted_at=first, progress=None)
+                self.change(rid, withdrawn_at=None, review_since=None)
+            case Action.WITHDRAW:
+                self.change(rid, serving=False, withdrawn_at=now, review_since=None)
+            case Action.BEGIN_REVIEW | Action.END_REVIEW:
+                self.change(rid, review_since=now if action is Action.BEGIN_REVIEW else None)
             case Action.UNSERVE:
                 self.change(rid, serving=False)
             case Action.SEND_BACK:

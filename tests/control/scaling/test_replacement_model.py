@@ -25,7 +25,8 @@ class Replacement(RuleBasedStateMachine):
         if not forgets:
             world.remember(step)
         world.take(step, dies_after=dies_after)
-        assert world.up() >= min(world.wanted.replicas, up_before), step
+        least = 1 if step.action is Action.WITHDRAW else world.wanted.replicas
+        assert world.up() >= min(least, up_before), step
         if step.action is Action.MAKE:
             assert len(world.replicas) <= max(existed, 3 * world.wanted.replicas), step
 

@@ -34,6 +34,7 @@ from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Names,
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
 from clickhouse_byoc.scaling.seeds import Doubt
 from clickhouse_byoc.warehouses.server import copy_statements, statements
+from clickhouse_byoc.warehouses.server.faults import FAULTS, describe_fault
 from clickhouse_byoc.warehouses.server.inventory import Check, describe
 from clickhouse_byoc.warehouses.server.sharing_plan import NotShareableError, NotYetError
 from clickhouse_byoc.warehouses.server.statements import DEFAULT_DATABASE, is_for_broken_tables
@@ -63,7 +64,8 @@ class SqlDatabases:
         replicated, local = row["databases"]
         mine = dict(replicated)
         expired_databases, incomplete = row["database_replicas"]
-        readonly_tables, expired_tables, delay_s, queue = row["tables"]
+        readonly_tables, expired_tables, delay_s = row["tables"]
+        queue, late_parts, failing_parts, overdue_parts = row["queue"]
         user_queries, sub_queries, oldest_s = row["queries"]
         return Probe(
             joined=mine.get(DEFAULT_DATABASE) == identity,
@@ -74,6 +76,9 @@ class SqlDatabases:
             readonly_tables=readonly_tables,
             delay=timedelta(seconds=delay_s),
             queue=max(queue - row["merges"], 0),
+            late_parts=late_parts,
+            failing_parts=failing_parts,
+            overdue_parts=overdue_parts,
             user_queries=user_queries,
             sub_queries=sub_queries,
             oldest_query=timedelta(seconds=oldest_s),
@@ -81,6 +86,10 @@ class SqlDatabases:
             keeper_lost=expired_tables + expired_databases > 0,
             version=row["version"],
         )
+
+    def faults(self, login: Login, peer: Peer) -> Sequence[str]:
+        rows = self.sql.rows(login, peer.address, FAULTS)
+        return [describe_fault(row, peer.service, peer.rid) for row in rows]
 
     def contents(self, login: Login, peer: Peer) -> Contents:
         return replica_contents(self.sql, login, peer)
@@ -192,7 +201,7 @@ class SqlDatabases:
                 continue
             return
         raise SqlError(
-            f"could not remove replica {rid} from Keeper: {errors or 'no other replica is serving'}"
+            f"could not remove replica {rid} from Keeper: {errors or 'no other replica is running'}"
         )
 
     def evict_by(self, login: Login, rid: str, survivor: Peer) -> None:

@@ -24,6 +24,7 @@ PROBE_TTL = timedelta(seconds=1)
 response."""
 NAMES_TTL = timedelta(seconds=30)
 """Servers replicate databases themselves. This check finds replicas that missed one."""
+FAULTS_TTL = timedelta(seconds=15)
 SLOW_FAILURE_THRESHOLD = timedelta(seconds=2)
 BACKOFF = timedelta(seconds=15)
 """After a timeout, a replica is not queried for this long, so that others are not delayed."""
@@ -44,6 +45,7 @@ class ThrottledDatabases:
         self.lock = threading.Lock()
         self.probes: dict[str, CachedResult] = {}
         self.known_names: dict[str, CachedResult] = {}
+        self.known_faults: dict[str, CachedResult] = {}
         self.silent_until_s: dict[str, float] = {}
 
     def probe(self, login: Login, warehouse: Warehouse, peer: Peer) -> Probe | None:
@@ -64,6 +66,19 @@ class ThrottledDatabases:
         else:
             self.keep(self.probes, peer, probe, begun_s)
         return probe
+
+    def faults(self, login: Login, peer: Peer) -> Sequence[str]:
+        """If the replica does not answer, its last answer stands."""
+        if self.cached_result(self.known_faults, peer, FAULTS_TTL) is None:
+            begun_s = self.seconds()
+            try:
+                faults = self.inner.faults(login, peer)
+            except ClusterError:
+                last = self.known_faults.get(cache_key(peer))
+                faults = last.value if last else ()
+            self.keep(self.known_faults, peer, faults, begun_s)
+        found: Sequence[str] = self.known_faults[cache_key(peer)].value
+        return found
 
     def contents(self, login: Login, peer: Peer) -> Contents:
         return self.inner.contents(login, peer)

@@ -46,7 +46,11 @@ class Replica:
 
     @property
     def ready(self) -> bool:
-        return self.seen.pod is PodPhase.READY and not self.seen.stopped
+        return self.seen.pod is PodPhase.READY and not (self.seen.stopped or self.discarded)
+
+    @property
+    def discarded(self) -> bool:
+        return self.seen.abandoned and self.seen.removing
 
     @property
     def current(self) -> bool:
@@ -151,13 +155,16 @@ class RecoveryPass:
         if self.data is not KeeperData.PRESENT:
             return replace(recovery, message="waiting for Keeper")
         for replica in self.replicas:
-            if replica.seen.stopped:
+            if replica.seen.stopped and not replica.discarded:
                 self.world.cluster.start(replica.service, replica.seen.rid)
         if awaited := next(
             (each for each in self.replicas if self.is_awaited(each, recovery)), None
         ):
-            name = awaited.service.replica_name(awaited.seen.rid)
-            message = f"waiting for replica {name} to start, or for its StatefulSet to be deleted"
+            rid = awaited.seen.rid
+            message = (
+                f"waiting for replica {awaited.service.replica_name(rid)} to start; to go on"
+                f" without it, run `byoc replica discard {rid}`"
+            )
             return replace(recovery, message=message)
         ready = sorted(
             (each for each in self.replicas if each.ready),
@@ -188,7 +195,7 @@ class RecoveryPass:
     def is_awaited(self, replica: Replica, recovery: Recovery) -> bool:
         late = self.world.clock() - recovery.started_at > NEW_REPLICA_TIMEOUT
         hopeless = replica.seen.admitted_at is None and (late or replica.seen.trouble is not None)
-        return not (replica.ready or hopeless)
+        return not (replica.ready or hopeless or replica.discarded)
 
     def restart_servers(self, recovery: Recovery) -> Recovery:
         """Views and queues start as usual. Services start the replicas that they need."""
@@ -230,7 +237,7 @@ class RecoveryPass:
             )
             for service in self.services
             for one in cluster.observe(service)
-            if one.seen.whole
+            if one.seen.whole or one.seen.rebuildable
         ]
 
     @cached_property

@@ -1,0 +1,94 @@
+"""Conditions that say what is wrong with the replicas and tables of a service, and what to do."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen, describe_lag
+from clickhouse_byoc.scaling.selection import capacity
+from clickhouse_byoc.warehouses.lifecycle.phases import Phase
+from clickhouse_byoc.warehouses.lifecycle.status import Condition
+
+AWAKE = (Phase.RUNNING, Phase.SCALING, Phase.DEGRADED, Phase.WAKING)
+MAX_SHOWN = 5
+SHOW_QUEUE = "SELECT table, type, last_exception, postpone_reason FROM system.replication_queue"
+
+
+def with_health(
+    conditions: Sequence[Condition], service: Service, seen: ObservedReplicas, phase: Phase
+) -> list[Condition]:
+    """Each is present only while there is a problem. A service whose volumes are lost says so in
+    Ready too, where users look first."""
+    if phase not in AWAKE:
+        return list(conditions)
+    found = [each for each in (replicas_health(service, seen, phase), tables_health(seen)) if each]
+    if are_volumes_lost(seen):
+        why = found[0].message
+        conditions = [replace(c, message=why) if c.type == "Ready" else c for c in conditions]
+    return [*conditions, *found]
+
+
+def replicas_health(service: Service, seen: ObservedReplicas, phase: Phase) -> Condition | None:
+    if are_volumes_lost(seen):
+        message = (
+            "the volumes of all replicas are lost, and no other service serves the data; restore a"
+            f" backup with `byoc backup restore NEW_NAME --warehouse {service.warehouse}`"
+        )
+        return Condition(type="ReplicasHealthy", holds=False, reason="VolumesLost", message=message)
+    expected = [r for r in seen.replicas if r.staying and not r.fresh]
+    if phase is Phase.WAKING:  # it is normal to wait for a node and to catch up
+        expected = [r for r in expected if r.trouble or r.lost_volume]
+    problems = [f"replica {r.rid} {why}" for r in expected if (why := problem_of(service, seen, r))]
+    if not problems:
+        return None
+    reason = "ReplicaUnfit" if capacity(seen) else "NoReplicaServes"
+    return Condition(type="ReplicasHealthy", holds=False, reason=reason, message=listed(problems))
+
+
+def are_volumes_lost(seen: ObservedReplicas) -> bool:
+    """Draining and condemned replicas count too, as long as they have their volume."""
+    volumes = (r for r in seen.replicas if r.admitted_at and not r.lost_volume)
+    intact = any(r.whole or r.rebuildable for r in volumes)
+    had_some = any(r.lost_volume or r.removing for r in seen.replicas)
+    return seen.needs_source and had_some and not (intact or seen.warehouse_serves)
+
+
+def problem_of(service: Service, seen: ObservedReplicas, replica: ReplicaSeen) -> str:
+    """Without figures, so that the status changes rarely. Empty if there is none."""
+    rid, probe = replica.rid, replica.probe
+    detail = f" ({replica.detail})" if replica.detail else ""
+    discard = f"`byoc replica discard {rid}`"
+    if replica.lost_volume:
+        return "has lost its volume, and is replaced once another replica serves"
+    if replica.volume_ending:
+        return "loses its volume when its pod ends, because its claim was deleted; it is replaced"
+    if replica.pod is PodPhase.PENDING:
+        return f"has no node{detail}; if its zone is lost for good, run {discard}"
+    if replica.pod in (PodPhase.ABSENT, PodPhase.ENDING):
+        return f"is restarting; `byoc replica events {rid}` shows how far it is"
+    if probe is None:
+        state = "does not start" if replica.trouble else "does not respond"
+        return f"{state}{detail}; see `byoc replica logs {rid}`, or replace it with {discard}"
+    if probe.keeper_lost:
+        return f"has no connection to Keeper; see `byoc warehouse show {service.warehouse}`"
+    queue = f'`byoc sql {service.name} --replica {rid} "{SHOW_QUEUE}"`'
+    if not replica.serving:
+        lag = describe_lag(replica, seen.limits)
+        return f"gets no clients while it is {lag}; see {queue}" if lag else "is about to return"
+    if probe.overdue_parts:
+        return f"serves without rows that it has not been able to fetch; see {queue}"
+    return ""
+
+
+def tables_health(seen: ObservedReplicas) -> Condition | None:
+    faults = sorted({fault for replica in seen.replicas for fault in replica.faults})
+    if not faults:
+        return None
+    return Condition(
+        type="TablesHealthy", holds=False, reason="BrokenObjects", message=listed(faults)
+    )
+
+
+def listed(problems: Sequence[str]) -> str:
+    more = len(problems) - MAX_SHOWN
+    return "; ".join([*problems[:MAX_SHOWN], *([f"and {more} more"] if more > 0 else [])])
