@@ -107,7 +107,7 @@ async def change_schema(client: Client, directory: Directory, statement: Stateme
 async def change_database(
     client: Client, directory: Directory, database: DatabaseStatement, text: bytes
 ) -> Answer:
-    """Naming an engine needs a grant that the statement as typed may not need. Without it, the
+    """Replicas of releases before b6ff1267 demand the grant CLUSTER for ON CLUSTER. Without it, the
     statement runs on one replica, and the controller applies it to the others."""
     translated = await for_all_replicas(client, database, text)
     answer = await client.run(Form(translated))
