@@ -44,6 +44,7 @@ class Connection:
     trusted: ssl.SSLContext | None = None
     parameters: Mapping[str, str] = field(default_factory=dict)
     keeps_open: bool = True
+    timeout_s: float = TIMEOUT_S
     opened: http.client.HTTPConnection | None = None
 
     def ask(self, sql: str) -> Answer:
@@ -69,7 +70,7 @@ class Connection:
         self.close()
         port = HTTPS_PORT if self.trusted else HTTP_PORT
         self.opened = http.client.HTTPConnection(self.name or self.address, port)
-        plain = socket.create_connection((self.address, port), TIMEOUT_S)
+        plain = socket.create_connection((self.address, port), self.timeout_s)
         plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.opened.sock = (
             self.trusted.wrap_socket(plain, server_hostname=self.name) if self.trusted else plain

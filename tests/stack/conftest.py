@@ -17,6 +17,7 @@ REPLACING = {
     "test_autoscaling.py",
     "test_keeper_recovery.py",
     "test_life_cycle.py",
+    "test_outages.py",
     "test_resize.py",
     "test_resize_under_faults.py",
     "test_seeding.py",
