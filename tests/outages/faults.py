@@ -8,11 +8,11 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 
 from lightkube import ApiError
 from lightkube.resources.apps_v1 import StatefulSet
-from lightkube.resources.core_v1 import ConfigMap, PersistentVolumeClaim, Pod, Secret, Service
+from lightkube.resources.core_v1 import ConfigMap, Pod, Secret, Service
 from lightkube.types import PatchType
 
 from clickhouse_byoc.contract.names import INGRESS_NAMESPACE, SERVICE_LABEL, SERVING_LABEL
-from tests.stack.breaking import KEEPER, kill_servers, outages, processes_of, uid_of
+from tests.stack.breaking import KEEPER, kill_servers, lose_volume, outages, processes_of, uid_of
 from tests.stack.checkout import Checkout
 from tests.stack.operating import edit_service, stand
 from tests.stack.sql import NAMESPACE, WAREHOUSE
@@ -75,9 +75,9 @@ def lose_zone(stack: Checkout) -> None:
     kill_pod(stack, pod)
 
 
-def lose_volume(stack: Checkout) -> None:
+def destroy_volume(stack: Checkout) -> None:
     pod = serving_pod(stack)
-    stack.kube().delete(PersistentVolumeClaim, f"data-{pod.metadata.name}", namespace=NAMESPACE)
+    lose_volume(stack, f"data-{pod.metadata.name}")
     kill_pod(stack, pod)
 
 
@@ -133,7 +133,7 @@ FAULTS: dict[str, Fault] = {
     "server-killed": at_once(lambda stack: kill_servers(uid_of(serving_pod(stack)))),
     "server-frozen": lambda stack: suspended(processes_of(uid_of(serving_pod(stack)))),
     "zone-lost": at_once(lose_zone),
-    "volume-lost": at_once(lose_volume),
+    "volume-lost": at_once(destroy_volume),
     "no-quorum": keeper_frozen,
     "bucket-503": bucket_answers(503, "SlowDown"),
     "bucket-403": bucket_answers(403, "AccessDenied"),

@@ -81,8 +81,8 @@ def garbage(swept: Swept) -> set[str]:
     """The objects of a replica that is discarded, as after the loss of its zone."""
     kube, [rid] = swept.stack.kube(), rids(swept.stack, SLEEPER)
     left = swept.keys_in_use(SLEEPER)
-    kube.delete(StatefulSet, f"{NAME}-{SLEEPER}-{rid}", namespace=NAMESPACE)
     lose_volume(swept.stack, f"data-{NAME}-{SLEEPER}-{rid}-0")
+    kube.delete(StatefulSet, f"{NAME}-{SLEEPER}-{rid}", namespace=NAMESPACE)
     wait_for(lambda: rid not in rids(swept.stack, SLEEPER), within_s=120, what="it is replaced")
     settle(swept.stack, SLEEPER)
     return left
