@@ -14,7 +14,7 @@ from clickhouse_byoc.controller.cluster import (
     ReplicaObservation,
 )
 from clickhouse_byoc.controller.parallel_queries import MapFunction
-from clickhouse_byoc.controller.reconcile.replica_steps import check_for, copy_target
+from clickhouse_byoc.controller.reconcile.hand_over import check_for, copy_target
 from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Comparison, Names
 from clickhouse_byoc.scaling.replicas import DatabasePlan, ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.selection import able_to_wait, replicas_to_keep

@@ -13,12 +13,12 @@ from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.controller.cluster import Cluster, Databases, Login, Peer
 from clickhouse_byoc.controller.kubernetes.progress_note import progress_text
 from clickhouse_byoc.controller.reconcile.copy_meter import CopyMeter
+from clickhouse_byoc.controller.reconcile.hand_over import check_for, copy_target
 from clickhouse_byoc.controller.reconcile.seed_steps import SeedSteps
 from clickhouse_byoc.scaling.database_catalog import Catalog
 from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.steps import Action, Step
 from clickhouse_byoc.scaling.time_limits import Limits
-from clickhouse_byoc.warehouses.server.inventory import Check
 
 IdSource = Callable[[], str]
 NOT_WITHDRAWN = {names.WITHDRAWN_AT: None, names.REVIEW_SINCE: None}
@@ -313,28 +313,9 @@ def require_copy_target(context: StepContext, rid: str) -> Peer:
     return taker
 
 
-def copy_target(rid: str, survivors: Sequence[Peer]) -> Peer | None:
-    """Always the same replica: one of its own service if possible, and one that can insert."""
-    able = [peer for peer in survivors if peer.rid != rid and not peer.read_only]
-    own = [peer for peer in able if peer.service == survivors[0].service]
-    return min(own or able, key=lambda peer: peer.rid, default=None)
-
-
 def leave(context: StepContext, rid: str) -> None:
     check = check_for(context.replicas[rid], context.service, data_stays=context.must_evict)
     context.databases.leave(login_of(context), context.peer(rid), context.others(rid), check)
-
-
-def check_for(replica: ReplicaSeen, service: Service, *, data_stays: bool) -> Check | None:
-    """The check before its next step towards removal. Users cannot write to a read-only replica."""
-    if replica.staying or replica.abandoned or service.read_only or not data_stays:
-        return None
-    if replica.probe is None:
-        return Check.AWAITED if replica.removing else None
-    if replica.admitted_at is None:
-        return Check.OWN_WRITES
-    final = replica.removing or replica.severed or replica.volume_ending
-    return Check.EVERYTHING if final else Check.MEMORY
 
 
 def stop(context: StepContext, rid: str) -> None:

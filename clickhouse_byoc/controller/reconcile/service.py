@@ -6,9 +6,7 @@ from datetime import datetime, timedelta
 
 from clickhouse_byoc.clouds.data_keys import DataKeys
 from clickhouse_byoc.common.cluster_error import ClusterError
-from clickhouse_byoc.contract.ingress import host_name
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
-from clickhouse_byoc.contract.pod_range import includes_all_pods
 from clickhouse_byoc.controller.access_interfaces import AccessTools
 from clickhouse_byoc.controller.backups.interfaces import BackupTools
 from clickhouse_byoc.controller.clickhouse.activity import IdleChecker
@@ -23,9 +21,18 @@ from clickhouse_byoc.controller.reconcile.journal import Journal
 from clickhouse_byoc.controller.reconcile.keeper.reports import HttpKeeperReports, KeeperReports
 from clickhouse_byoc.controller.reconcile.replica_reports import ReplicaReports
 from clickhouse_byoc.controller.reconcile.replica_steps import IdSource, StepContext, take_step
+from clickhouse_byoc.controller.reconcile.service_inputs import (
+    desired_replicas,
+    is_server_config_known,
+    keeper_has_majority,
+    objects_differ,
+    survivors_of,
+    with_client_route,
+    with_deployment_addresses,
+)
 from clickhouse_byoc.scaling.database_catalog import Catalog
 from clickhouse_byoc.scaling.repair import outdate_doomed
-from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.replicas import ObservedReplicas
 from clickhouse_byoc.scaling.seeding import outdate_laggards
 from clickhouse_byoc.scaling.steps import Action, WantedReplicas
 from clickhouse_byoc.scaling.time_limits import Limits
@@ -33,7 +40,6 @@ from clickhouse_byoc.seeding.contract_results import Pair
 from clickhouse_byoc.seeding.sources import why_not_seeded
 from clickhouse_byoc.warehouses.admission import Verdict, admit, admit_stop
 from clickhouse_byoc.warehouses.backups.restore_conditions import phase_during_restore, with_restore
-from clickhouse_byoc.warehouses.lifecycle.client_routing import activator_port, front_of
 from clickhouse_byoc.warehouses.lifecycle.database_conditions import database_conditions
 from clickhouse_byoc.warehouses.lifecycle.health_conditions import with_health
 from clickhouse_byoc.warehouses.lifecycle.idle_state import (
@@ -53,8 +59,6 @@ from clickhouse_byoc.warehouses.lifecycle.status import (
     service_status,
     would_change,
 )
-from clickhouse_byoc.warehouses.manifests.replica import full_request, settings_digest, spec_hash
-from clickhouse_byoc.warehouses.manifests.request import digest_of, request_of
 
 NOW = timedelta(0)
 DESTRUCTIVE_ACTIONS = frozenset(
@@ -261,79 +265,6 @@ def observe_service(
         catalog=catalog,
         data_stays=data_stays,
     )
-
-
-def objects_differ(
-    cluster: Cluster, deployment: Deployment, warehouse: Warehouse | None, service: Service
-) -> bool:
-    if service.deleting:
-        return False
-    if cluster.service_objects_differ(service):
-        return True
-    return warehouse is not None and cluster.settings_differ(deployment, warehouse, service)
-
-
-def with_deployment_addresses(service: Service, deployment: Deployment) -> Service:
-    """Adds what follows from the deployment's host names and addresses."""
-    general = host_name(deployment.host_pattern, service.name)
-    own = deployment.hosts.get(f"{service.namespace}/{service.full_name}")
-    all_pods = includes_all_pods(service.allowed_cidrs, deployment.unmatched_pod_cidr)
-    return replace(
-        service,
-        outer_host=own or general,
-        has_mysql_port=deployment.has_mysql_port,
-        admits_all_pods=all_pods,
-    )
-
-
-def with_client_route(
-    service: Service,
-    neighbours: Sequence[Service],
-    memory: IdleMemory,
-    reported: Reported,
-    replicas: Sequence[ReplicaSeen],
-) -> Service:
-    """Adds where to route its clients now."""
-    anyone_serves = any(r.serving and r.pod is PodPhase.READY for r in replicas)
-    ported = replace(service, activator_port=activator_port(service, neighbours))
-    front = front_of(ported, memory, reported.phase, anyone_serves=anyone_serves)
-    return replace(ported, front=front)
-
-
-def desired_replicas(
-    deployment: Deployment, warehouse: Warehouse | None, service: Service
-) -> WantedReplicas:
-    if warehouse is None:
-        return WantedReplicas(replicas=service.replicas, spec_hash="", units=service.size.units)
-    made_of = (deployment, warehouse, service.without_tls_if_deleted)
-    return WantedReplicas(
-        replicas=service.replicas,
-        spec_hash=spec_hash(*made_of),
-        units=service.size.units,
-        request=full_request(digest_of(request_of(*made_of)), settings_digest(service)),
-        problem=service.replica_config.problem,
-    )
-
-
-def is_server_config_known(found: tuple[Warehouse, Reported] | None) -> bool:
-    """The configuration of the servers depends on the restore source and on the encryption."""
-    return found is not None and found[0].source_known and found[0].has_keys
-
-
-def keeper_has_majority(found: tuple[Warehouse, Reported] | None) -> bool:
-    if found is None:
-        return False
-    warehouse, reported = found
-    keeper = reported.status.get("keeper") or {}
-    counted = keeper.get("counted", warehouse.keeper.replicas)
-    return bool(keeper.get("founded", True) and keeper.get("ready", 0) > counted // 2)
-
-
-def survivors_of(service: Service, peers: Sequence[Peer]) -> list[Peer]:
-    """Replicas that can prove that they have all parts: those of this service, then those of other
-    services that write."""
-    able = [peer for peer in peers if peer.service == service.name or not peer.read_only]
-    return sorted(able, key=lambda peer: peer.service != service.name)
 
 
 def report(
