@@ -15,7 +15,7 @@ def rebuild(seen: ObservedReplicas) -> Step | None:
     """The volume is the replica, so whatever is missing around it is created again."""
     for replica in seen.replicas:
         if replica.rebuildable and not replica.whole:
-            step = step_on(seen, replica, Action.REBUILD, Reason.OBJECTS_MISSING)
+            step = step_on(seen, replica, Action.REBUILD, Reason.OBJECTS_DELETED)
             why = f"objects of replica {replica.rid} were deleted, and are created again"
             return replace(step, message=why)
     return None

@@ -100,7 +100,7 @@ class Reason(StrEnum):
     UNFIT = "Unfit"
     UNDER_REVIEW = "UnderReview"
     NO_SOURCE = "NoSource"
-    OBJECTS_MISSING = "ObjectsMissing"
+    OBJECTS_DELETED = "ObjectsDeleted"
     CANNOT_START = "CannotStart"
     DISCARD_WANTED = "DiscardWanted"
     WAS_STOPPED = "WasStopped"

@@ -57,18 +57,20 @@ def problem_of(service: Service, seen: ObservedReplicas, replica: ReplicaSeen) -
     """Without figures, so that the status changes rarely. Empty if there is none."""
     rid, probe = replica.rid, replica.probe
     detail = f" ({replica.detail})" if replica.detail else ""
-    discard = f"`byoc replica discard {rid}`"
+    discard = f"; if it will not return, run `byoc replica discard {rid}`"
+    discard = discard if seen.warehouse_serves else ""
+    events = f"see `byoc replica events {rid}`"
     if replica.lost_volume:
         return "has lost its volume, and is replaced once another replica serves"
     if replica.volume_ending:
         return "loses its volume when its pod ends, because its claim was deleted; it is replaced"
     if replica.pod is PodPhase.PENDING:
-        return f"has no node{detail}; if its zone is lost for good, run {discard}"
+        return f"has no node{detail}; {events}{discard}"
     if replica.pod in (PodPhase.ABSENT, PodPhase.ENDING):
-        return f"is restarting; `byoc replica events {rid}` shows how far it is"
+        return f"is restarting; {events}"
     if probe is None:
         state = "does not start" if replica.trouble else "does not respond"
-        return f"{state}{detail}; see `byoc replica logs {rid}`, or replace it with {discard}"
+        return f"{state}{detail}; see `byoc replica logs {rid}`{discard if replica.trouble else ''}"
     if probe.keeper_lost:
         return f"has no connection to Keeper; see `byoc warehouse show {service.warehouse}`"
     queue = f'`byoc sql {service.name} --replica {rid} "{SHOW_QUEUE}"`'

@@ -93,7 +93,8 @@ class MemoryKube(KubeClient):
         self.version(document)
         if "spec" in change:
             document["metadata"]["generation"] += 1
-        if "deletionTimestamp" in document["metadata"] and not document["metadata"]["finalizers"]:
+        meta = document["metadata"]
+        if "deletionTimestamp" in meta and meta.get("finalizers") == []:
             self.forget((kind, namespace, name))
         return copied(document)
 

@@ -74,7 +74,7 @@ def test_a_running_server_is_left_alone(lake: Stage, kind: str) -> None:
     before = pod_ids(lake)
     remove(lake, kind, "r00000")
     lake.one_round()
-    assert lake.kube.events[-1]["reason"] == "ObjectsMissing"
+    assert lake.kube.events[-1]["reason"] == "ObjectsDeleted"
     settle(lake)
     assert (pod_ids(lake), lake.serving("main"), lake.is_running("main")) == (before, BOTH, True)
 
