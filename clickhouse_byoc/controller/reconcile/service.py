@@ -280,7 +280,7 @@ def report(
         conditions.append(idle_condition(decision.phase, seen.rest.awake))
     conditions.extend(insert_conditions(seen, reported, world.cluster))
     conditions.extend(sizing_conditions(reported.status, service.schedule, now))
-    conditions = with_health(conditions, service, seen.replicas, decision.phase)
+    conditions = with_health(conditions, service, seen.replicas, decision.phase, decision.step)
     conditions.extend(database_conditions(seen.replicas))
     conditions.extend(seed_conditions(seen.replicas))
     conditions.extend(release_conditions(seen.replicas, seen.warehouse, now))

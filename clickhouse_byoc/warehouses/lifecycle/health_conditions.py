@@ -6,26 +6,36 @@ from dataclasses import replace
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen, describe_lag
 from clickhouse_byoc.scaling.selection import capacity
+from clickhouse_byoc.scaling.steps import Step
 from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
 AWAKE = (Phase.RUNNING, Phase.SCALING, Phase.DEGRADED, Phase.WAKING)
+READINESS = ("Ready", "Settled")
 MAX_SHOWN = 5
 SHOW_QUEUE = "SELECT table, type, last_exception, postpone_reason FROM system.replication_queue"
 
 
 def with_health(
-    conditions: Sequence[Condition], service: Service, seen: ObservedReplicas, phase: Phase
+    conditions: Sequence[Condition],
+    service: Service,
+    seen: ObservedReplicas,
+    phase: Phase,
+    step: Step,
 ) -> list[Condition]:
-    """Each is present only while there is a problem. A service whose volumes are lost says so in
-    Ready too, where users look first."""
+    """Each is present only while there is a problem. A service that is not ready because of its
+    replicas gives the same explanation there, where users look first."""
     if phase not in AWAKE:
         return list(conditions)
-    found = [each for each in (replicas_health(service, seen, phase), tables_health(seen)) if each]
-    if are_volumes_lost(seen):
-        why = found[0].message
-        conditions = [replace(c, message=why) if c.type == "Ready" else c for c in conditions]
-    return [*conditions, *found]
+    replicas = replicas_health(service, seen, phase)
+    if replicas and (step.rids or are_volumes_lost(seen)):
+        conditions = [
+            replace(each, message=replicas.message)
+            if each.type in READINESS and not each.holds
+            else each
+            for each in conditions
+        ]
+    return [*conditions, *filter(None, (replicas, tables_health(seen)))]
 
 
 def replicas_health(service: Service, seen: ObservedReplicas, phase: Phase) -> Condition | None:

@@ -25,7 +25,7 @@ WHERE database IN (SELECT name FROM system.databases WHERE {FOR_BROKEN_TABLES})
 
 NOT_SET_ASIDE = f"NOT endsWith(database, '{BROKEN_SUFFIXES['Atomic']}')"
 
-# A mutation that fails leaves several tasks in the queue of its table, and later ones wait behind it.
+# A mutation that fails leaves tasks in the queue of its table, and later ones wait behind it.
 QUEUES = f"""
 WITH type IN ('GET_PART', 'ATTACH_PART', 'REPLACE_RANGE') AS brings_rows,
     type = 'MUTATE_PART' AS mutates, last_exception != '' AS failed,

@@ -4,6 +4,7 @@ from datetime import timedelta
 
 import pytest
 
+from clickhouse_byoc.contract.problems import problems_in
 from tests.control.controller.stage import PRIMARY, Stage
 from tests.control.controller.steady_writers import SteadyWriters
 from tests.control.controller.test_missing_objects import BOTH, remove, settle, strand
@@ -48,7 +49,8 @@ def test_a_worse_replica_loses_its_clients_until_it_has_recovered(lake: Stage, f
     assert 20 <= seconds_until(lake, {B}) <= 25
     settle(lake)
     assert lake.status("main")["phase"] == "Degraded"
-    assert lake.condition("main", "ReplicasHealthy")["message"].startswith(f"replica {A} ")
+    [problem] = problems_in(lake.status("main"))
+    assert problem.message.startswith(f"replica {A} ") and "`byoc " in problem.message
     lake.databases.probes, lake.databases.silent = {}, set()
     assert 20 <= seconds_until(lake, BOTH) <= 25
     lake.run_until_running("main")
