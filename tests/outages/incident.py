@@ -158,21 +158,34 @@ class Incident:
             outcome.problems.append(f"not healed: {warehouse.unsettled()} {self.conditions()}")
 
     def check_rows(self, warehouse: Warehouse, client: Client) -> None:
-        outcome, table = client.outcome, client.table
+        outcome, table, given_up = client.outcome, client.table, False
+        counter = f"SELECT lost_part_count > 0 FROM system.replicas WHERE table = '{table}'"
         for name, replica in warehouse.replicas().items():
             replica.ask(f"SYSTEM SYNC REPLICA {table} LIGHTWEIGHT")
             answer = replica.ask(f"SELECT id FROM {table}")
             if answer.failed:
                 outcome.problems.append(f"{name} cannot be read: {answer}")
                 continue
+            given_up |= replica.ask(counter).text == "1"
             ids = [int(each) for each in answer.text.split()]
             outcome.lost_rows = max(outcome.lost_rows, len(client.acknowledged.difference(ids)))
             if len(ids) > len(set(ids)):
                 outcome.problems.append(f"{name} has rows twice")
         if outcome.lost_rows and not DESTROY_A_COPY.intersection(self.names):
             outcome.problems.append("rows are lost, although no copy was destroyed")
-        if outcome.lost_rows and not comes_true(lambda: table in self.conditions(), within_s=120):
-            outcome.problems.append("rows are lost, and no condition names their table")
+        if outcome.lost_rows or given_up:
+            self.acknowledge_loss(client)
+
+    def acknowledge_loss(self, client: Client) -> None:
+        def is_reported() -> bool:
+            self.watch_alerts(client)
+            return client.table in self.conditions() and "PartsLost" in client.outcome.alerts
+
+        if not comes_true(is_reported, within_s=180):
+            client.outcome.problems.append("rows are lost, without a condition or an alert")
+            return
+        self.stack.byoc("warehouse", "acknowledge-loss", WAREHOUSE, "--yes").ok()
+        comes_true(lambda: "PartsLost" not in self.critical_alerts(), within_s=120)
 
     def check_alerts(self, outcome: Outcome) -> None:
         if outcome.longest_outage_s > ALERT_BEGINS_WITHIN_S and not outcome.alerts:
