@@ -37,8 +37,7 @@ BINDING = Kind(group=RBAC, version="v1", name="RoleBinding", plural="rolebinding
 OWN_KINDS = ["warehouses", "services", "backups"]
 RULES = {
     NAMESPACE: [
-        (GROUP, OWN_KINDS, ["get", "list", "watch", "create", "delete"], []),
-        (GROUP, ["warehouses", "services"], ["patch"], []),
+        (GROUP, OWN_KINDS, ["get", "list", "watch", "create", "patch", "delete"], []),
         ("", ["secrets"], ["patch"], ["lake-credentials"]),
     ],
     SYSTEM_NAMESPACE: [("", ["configmaps"], ["get"], [FACTS])],
