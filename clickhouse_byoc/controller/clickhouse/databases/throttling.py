@@ -3,7 +3,7 @@
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
@@ -69,16 +69,14 @@ class ThrottledDatabases:
 
     def faults(self, login: Login, peer: Peer) -> Sequence[str]:
         """If the replica does not answer, its last answer stands."""
+        last = self.known_faults.get(cache_key(peer))
+        faults: Sequence[str] = last.value if last else ()
         if self.cached_result(self.known_faults, peer, FAULTS_TTL) is None:
             begun_s = self.seconds()
-            try:
+            with suppress(ClusterError):
                 faults = self.inner.faults(login, peer)
-            except ClusterError:
-                last = self.known_faults.get(cache_key(peer))
-                faults = last.value if last else ()
             self.keep(self.known_faults, peer, faults, begun_s)
-        found: Sequence[str] = self.known_faults[cache_key(peer)].value
-        return found
+        return faults
 
     def contents(self, login: Login, peer: Peer) -> Contents:
         return self.inner.contents(login, peer)
