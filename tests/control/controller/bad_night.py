@@ -162,12 +162,14 @@ class Night:
             self.log.append(change)
             CHANGES[change](self)
             self.pass_time(self.random.randrange(14))
-            for fault in self.random.choices(list(FAULTS), k=self.random.choice((1, 2))):
+            for fault in self.random.choices(
+                list(FAULTS), WEIGHTS, k=self.random.choice((1, 2, 2))
+            ):
                 for rid in self.random.choice((self.rids(), self.rids()[:1], self.rids()[-1:])):
                     self.log.append(f"{fault}: {rid}")
                     FAULTS[fault](self, rid)
                 self.pass_time(self.random.randrange(3))
-            self.pass_time(self.random.choice((2, 25)))
+            self.pass_time(self.random.choice((2, 25, 25)))
             if not self.heal():
                 return
 
@@ -251,6 +253,10 @@ FAULTS: dict[str, Callable[[Night, str], None]] = {
     "API server away": lambda night, rid: setattr(night.kube, "away", True),
     "controller killed": lambda night, rid: night.kill_controller(),
 }
+WEIGHTS = [
+    4 if name in ("zone lost", "pod deleted", "StatefulSet deleted") else 1 for name in FAULTS
+]
+"""The hardest states need a replica that is away and one that restarts."""
 
 
 def play(seed: int) -> None:

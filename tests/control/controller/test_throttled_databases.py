@@ -114,3 +114,15 @@ def test_names_of_databases_count_for_half_a_minute(
     inner.clock_s += 30
     paced.names(LOGIN, PEER)
     assert inner.asked == 2
+
+
+def test_known_faults_outlast_a_failed_query(inner: Counting, paced: ThrottledDatabases) -> None:
+    inner.broken_objects = ["a mutation fails"]
+    assert paced.faults(LOGIN, PEER) == ["a mutation fails"]
+    inner.broken_objects, inner.down = [], True
+    inner.clock_s += 15
+    assert paced.faults(LOGIN, PEER) == ["a mutation fails"]
+    inner.down = False
+    assert paced.faults(LOGIN, PEER) == ["a mutation fails"]
+    inner.clock_s += 15
+    assert paced.faults(LOGIN, PEER) == []
