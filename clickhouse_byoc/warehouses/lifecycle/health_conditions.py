@@ -45,7 +45,7 @@ def replicas_health(service: Service, seen: ObservedReplicas, phase: Phase) -> C
             f" backup with `byoc backup restore NEW_NAME --warehouse {service.warehouse}`"
         )
         return Condition(type="ReplicasHealthy", holds=False, reason="VolumesLost", message=message)
-    expected = [r for r in seen.replicas if r.staying and not r.fresh]
+    expected = [r for r in seen.replicas if (r.staying and not r.fresh) or blocks_removal(r)]
     if phase is Phase.WAKING:  # it is normal to wait for a node and to catch up
         expected = [r for r in expected if r.trouble or r.lost_volume]
     problems = [f"replica {r.rid} {why}" for r in expected if (why := problem_of(service, seen, r))]
@@ -53,6 +53,16 @@ def replicas_health(service: Service, seen: ObservedReplicas, phase: Phase) -> C
         return None
     reason = "ReplicaUnfit" if capacity(seen) else "NoReplicaServes"
     return Condition(type="ReplicasHealthy", holds=False, reason=reason, message=listed(problems))
+
+
+def blocks_removal(replica: ReplicaSeen) -> bool:
+    """A drained replica has to run once more, to prove that the others have its data."""
+    return replica.draining and (replica.trouble is not None or has_no_node(replica))
+
+
+def has_no_node(replica: ReplicaSeen) -> bool:
+    """Every pod is pending for a moment, before the scheduler has given a reason."""
+    return replica.pod is PodPhase.PENDING and bool(replica.detail)
 
 
 def are_volumes_lost(seen: ObservedReplicas) -> bool:
@@ -74,9 +84,9 @@ def problem_of(service: Service, seen: ObservedReplicas, replica: ReplicaSeen) -
         return "has lost its volume, and is replaced once another replica serves"
     if replica.volume_ending:
         return "loses its volume when its pod ends, because its claim was deleted; it is replaced"
-    if replica.pod is PodPhase.PENDING:
+    if has_no_node(replica):
         return f"has no node{detail}; {events}{discard}"
-    if replica.pod in (PodPhase.ABSENT, PodPhase.ENDING):
+    if replica.pod in (PodPhase.ABSENT, PodPhase.PENDING, PodPhase.ENDING):
         return f"is restarting; {events}"
     if probe is None:
         state = "does not start" if replica.trouble else "does not respond"

@@ -198,3 +198,12 @@ def test_a_wrong_configuration_does_not_keep_a_lost_replica_away(lake: Stage, fa
     lake.run(lambda: len(lake.serving("main")) == 2)
     lake.run(lambda: lake.status("main")["op"]["state"] == "Failed")
     assert len(lake.serving("main")) == 2
+
+
+def test_a_drained_replica_without_a_node_names_the_command_too(lake: Stage) -> None:
+    strand(lake, "r00000")
+    lake.edit("main", memory=LARGE)
+    lake.run(lambda: lake.status("main")["replicas"][0]["phase"] == "Draining")
+    assert "`byoc replica discard r00000`" in lake.condition("main", "ReplicasHealthy")["message"]
+    ask_to_discard(lake, "r00000")
+    lake.run_until_running("main")
