@@ -40,6 +40,7 @@ RULES: tuple[Rule, ...] = (
     database_changes.record_changes,
     database_changes.follow_catalog,
     creation.join,
+    serving.measure_leavers,
     creation.progress,
     seeding.verify_seed,
     removal.drain,

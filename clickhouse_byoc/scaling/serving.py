@@ -7,9 +7,11 @@ one of its own service, so a fault that all of them share takes none of them out
 from dataclasses import replace
 from datetime import datetime
 
+from clickhouse_byoc.scaling.creation import is_due, is_measured
 from clickhouse_byoc.scaling.database_changes import step_on
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
-from clickhouse_byoc.scaling.selection import capacity, rids, surplus
+from clickhouse_byoc.scaling.seeding import LAGGING
+from clickhouse_byoc.scaling.selection import capacity, replicas_to_keep, rids, surplus
 from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
 
 CLEARLY_MORE = 2
@@ -29,7 +31,7 @@ def readmit(seen: ObservedReplicas, now: datetime) -> Step | None:
 
 def serve_best(seen: ObservedReplicas, now: datetime) -> Step | None:
     """While no replica answers clients, the best one that has the data does."""
-    able = [r for r in seen.replicas if r.usable and not r.fresh and not may_be_empty(seen, r)]
+    able = [r for r in seen.replicas if r.usable and not may_be_empty(seen, r)]
     if capacity(seen) or not able:
         return None
     best = min(able, key=lambda r: (*rank(r), r.draining, r.backlog, r.rid))
@@ -42,6 +44,17 @@ def serve_best(seen: ObservedReplicas, now: datetime) -> Step | None:
         rids=(best.rid,),
         message=f"replica {best.rid} is the best one that has the data",
     )
+
+
+def measure_leavers(seen: ObservedReplicas, now: datetime) -> Step | None:
+    """Replicas that are being replaced may be the best ones too, and have to show that they have
+    data. One that was outdated for its lag keeps the measurement that says so."""
+    kept = rids(replicas_to_keep(seen))
+    others = [r for r in seen.replicas if r.usable and r.rid not in kept and r.spec_hash != LAGGING]
+    due = [r for r in others if is_measured(r) and is_due(r.progress, seen.limits, now)]
+    if capacity(seen) or not due:
+        return None
+    return step_on(seen, due[0], Action.NOTE_PROGRESS, Reason.SYNCING)
 
 
 def withdraw(seen: ObservedReplicas, now: datetime) -> Step | None:

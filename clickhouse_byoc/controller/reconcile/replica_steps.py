@@ -228,7 +228,11 @@ def drain(context: StepContext, rid: str) -> None:
 
 
 def undrain(context: StepContext, rid: str) -> None:
-    notes = {names.DRAINING_SINCE: None, names.SERVED_AT: moment_text(context.now)} | NOT_WITHDRAWN
+    notes = {
+        names.DRAINING_SINCE: None,
+        names.SERVED_AT: moment_text(context.now),
+        names.PROGRESS: None,
+    } | NOT_WITHDRAWN
     context.cluster.note(context.service, rid, notes)
     context.cluster.set_serving(context.service, rid, serving=True)
 

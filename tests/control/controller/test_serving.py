@@ -120,3 +120,11 @@ def test_only_a_slow_hand_over_is_a_warning(lake: Stage, ticks: int, warns: bool
     lake.after_pass = SteadyWriters(service="main")
     lake.run_until_running("main")
     assert ("PartsNotProven" in [event["reason"] for event in lake.kube.events]) == warns
+
+
+def test_a_survivor_that_is_being_replaced_serves_too(lake: Stage) -> None:
+    lake.databases.probes = dict.fromkeys((B, "r00002", "r00003"), UNFETCHABLE)
+    lake.edit("main", restartToken="again")
+    strand(lake, A)
+    remove(lake, "Pod", B, name="lake-main-{}-0")
+    assert seconds_until(lake, {B}) < 60
