@@ -19,6 +19,8 @@ READERS_OF_OTHER_KINDS = {
     "cli/pipes/kafka.py",
     "operations/pipes/pipes.py",
     "operations/pipes/rules.py",
+    # The record of a backup in the bucket, whose spec goes to backup_from unread
+    "warehouses/backups/bucket_record.py",
     # Kubernetes' own kinds
     "cli/ci/risks/exposure.py",
     "cli/services/replica.py",
@@ -29,6 +31,7 @@ READERS_OF_OTHER_KINDS = {
     "controller/kubernetes/cluster.py",
     "controller/kubernetes/lease.py",
     "controller/kubernetes/replica_documents.py",
+    "controller/kubernetes/replica_volumes.py",
     "controller/kubernetes/seeds.py",
     "controller/kubernetes/volume_growth.py",
     "ingress/services.py",

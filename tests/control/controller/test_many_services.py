@@ -121,7 +121,7 @@ def test_nothing_is_written_or_read_anew_while_nothing_changes(lake: Stage) -> N
 @pytest.mark.parametrize(
     ("renderer", "kind", "name", "change"),
     [
-        ("reconcile.service.spec_hash", "Service", "main", {"restartToken": "again"}),
+        ("reconcile.service_inputs.spec_hash", "Service", "main", {"restartToken": "again"}),
         ("kubernetes.cluster.keeper_manifests", "Warehouse", "lake", {"keeper": {"replicas": 5}}),
     ],
 )
