@@ -16,11 +16,15 @@ from dataclasses import dataclass, field, replace
 from datetime import timedelta
 
 from lightkube import Client, KubeConfig
+from lightkube.config.models import User
+from lightkube.models.authentication_v1 import TokenRequestSpec
+from lightkube.models.meta_v1 import ObjectMeta
+from lightkube.resources.core_v1 import ServiceAccountToken
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.names import NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.controller.__main__ import build_world, now
 from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.databases.throttling import ThrottledDatabases
@@ -105,11 +109,22 @@ class MortalSql(HttpSql):
 
 async def run(changes: int, limits: Limits) -> None:
     life = Life(changes)
-    kube = MortalKube(Client(config=KubeConfig.from_env(), http2=False), life)
+    kube = MortalKube(Client(config=controller_config(KubeConfig.from_env()), http2=False), life)
     world = mortal_world(kube, life, limits)
     passes = Passes(kube=kube, cluster=world.cluster, namespace=NAMESPACE, clock=now)
     async with run_operator(Operator(world), kube):
         await collect_forever(passes, kube.listen, lambda: True)
+
+
+def controller_config(admin: KubeConfig) -> KubeConfig:
+    """With a token of the controller's own account. Nobody else may delete a replica's claim."""
+    spec = TokenRequestSpec(audiences=[], expirationSeconds=24 * 3600)
+    asked = ServiceAccountToken(metadata=ObjectMeta(), spec=spec)
+    token = (
+        Client(config=admin).create(asked, "controller", namespace=SYSTEM_NAMESPACE).status.token
+    )
+    context = admin.get()
+    return KubeConfig.from_one(cluster=context.cluster, user=User(token=token), fname=context.fname)
 
 
 def mortal_world(kube: MortalKube, life: Life, limits: Limits) -> World:

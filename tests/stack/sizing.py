@@ -8,10 +8,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from lightkube import Client, KubeConfig
-from lightkube.config.models import User
-from lightkube.models.authentication_v1 import TokenRequestSpec
-from lightkube.models.meta_v1 import ObjectMeta
-from lightkube.resources.core_v1 import Pod, ServiceAccountToken
+from lightkube.resources.core_v1 import Pod
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.common.prometheus import Prometheus
@@ -24,7 +21,8 @@ from clickhouse_byoc.controller.kubernetes.client import SERVICE, KubeClient
 from clickhouse_byoc.scaling.sizing import GIB
 from tests.genuine_prometheus import PastSeries
 from tests.stack.checkout import Checkout
-from tests.stack.operating import CONTROLLER, SERVICES, SYSTEM, edit_service, service, settle
+from tests.stack.mortal_controller import controller_config
+from tests.stack.operating import SERVICES, edit_service, service, settle
 from tests.stack.sql import NAMESPACE, WAREHOUSE
 from tests.waiting import wait_for
 
@@ -55,15 +53,8 @@ def past_of(loads: Mapping[str, Load]) -> Iterator[PastSeries]:
 
 def as_the_controller(stack: Checkout) -> Client:
     """A client with a token of the controller's own account, and so with no more rights."""
-    asked = ServiceAccountToken(metadata=ObjectMeta(), spec=TokenRequestSpec(audiences=[]))
-    made = stack.kube().create(asked, CONTROLLER, namespace=SYSTEM)
-    assert made.status
-    admin = KubeConfig.from_file(stack.state_dir / "pki" / "admin.kubeconfig").get()
-    user = User(token=made.status.token)
-    return Client(
-        config=KubeConfig.from_one(cluster=admin.cluster, user=user, fname=admin.fname),
-        field_manager="byoc-controller",
-    )
+    admin = KubeConfig.from_file(stack.state_dir / "pki" / "admin.kubeconfig")
+    return Client(config=controller_config(admin), field_manager="byoc-controller")
 
 
 class OneService(KubeClient):
