@@ -36,6 +36,10 @@ class UnreadableObjectError(OperationError):
     """A stored object lacks a required field, or has a value that this release does not know."""
 
 
+class KubeconfigError(OperationError):
+    """The kubeconfig is invalid, or names something that does not exist or does not work."""
+
+
 class UnreachableError(OperationError):
     """The cluster does not respond."""
 

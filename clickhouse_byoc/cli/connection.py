@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.cli import kube_token
-from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.local_environment import find_local_environment, stack_of
 from clickhouse_byoc.operations.deployments.environment import DEPLOYMENT_VARIABLE, with_variables
 
@@ -68,18 +67,10 @@ def connect(stack: str | None) -> Cluster:
 
 
 def cluster_from_file() -> Cluster:
-    from clickhouse_byoc.operations.kubeconfig import cluster_in, parse_kubeconfig
+    from clickhouse_byoc.common.kubeconfig import select_context
+    from clickhouse_byoc.operations.kubeconfig import cluster_in
 
-    file = Path(os.environ["KUBECONFIG"].split(os.pathsep)[0]).expanduser()
-    try:
-        document = parse_kubeconfig(file.read_text())
-    except OSError as error:
-        raise CliError(
-            f"Cannot read the kubeconfig {file}: {error.strerror}.", "Check KUBECONFIG."
-        ) from error
-    if document is None:
-        raise CliError(f"The kubeconfig {file} is empty or not valid YAML.", "Check KUBECONFIG.")
-    return cluster_in(document, file)
+    return cluster_in(select_context(os.environ, context=None), None)
 
 
 def cluster_of_stack(stack: str | None) -> Cluster:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import base64
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -22,17 +21,12 @@ from clickhouse_byoc.errors import (
     ChangedMeanwhileError,
     ForbiddenError,
     InvalidRequestError,
+    KubeconfigError,
     NotFoundError,
     OperationError,
     UnreachableError,
 )
-from clickhouse_byoc.operations.kube_auth import BearerToken, KubeconfigError
-from clickhouse_byoc.operations.kube_client import (
-    AUTHORITY,
-    Connection,
-    connection_of,
-    lightkube_client,
-)
+from clickhouse_byoc.operations.kube_client import Connection, connection_of, lightkube_client
 
 if TYPE_CHECKING:
     from lightkube import Client
@@ -135,18 +129,17 @@ class Cluster:
     @cached_property
     def client(self) -> Client:
         """For programs that want lightkube's typed objects."""
-        return lightkube_client(self.connection, MANAGER)
+        return lightkube_client(self.connection, MANAGER, self._headers.multi_items())
 
     @property
     def server(self) -> str:
         return self.connection.context.server
 
     def address(self) -> Document:
-        """The cluster's section in a kubeconfig, with the certificate itself instead of a file."""
-        context = self.connection.context
-        content = context.pem(context.cluster, AUTHORITY)
-        authority = {f"{AUTHORITY}-data": base64.b64encode(content).decode()} if content else {}
-        return {"server": self.server, **authority}
+        """Returns the cluster's section of a kubeconfig for someone else. It has the certificate
+        itself instead of a file, and no proxy, whose URL can hold the caller's password."""
+        section = self.connection.context.portable_cluster()
+        return {name: value for name, value in section.items() if name != "proxy-url"}
 
     def user(self) -> str:
         """The name by which the API server knows the caller."""
@@ -243,15 +236,9 @@ class Cluster:
         client.headers.update(self._headers)
         return client
 
-    @property
-    def auth(self) -> httpx.Auth:
-        """Reuses the token of other requests, since creating one takes longer than a request."""
-        return self.connection.auth
-
     def start_with(self, token: str) -> None:
         """The kubeconfig's command then runs only when the API server rejects this token."""
-        if isinstance(self.auth, BearerToken):
-            self.auth.token = token
+        self.connection.access.start_with(token)
 
     def _path(self, kind: Kind, namespace: str | None) -> str:
         root = f"/{'apis' if kind.group else 'api'}/{kind.api_version}"
@@ -268,7 +255,7 @@ class Cluster:
         return self._send(method, path, params=params, headers=headers, json=body)
 
     def _send(self, method: str, path: str, **options: Any) -> Document:
-        response = self.connection.requests.request(method, path, auth=self.auth, **options)
+        response = self.connection.requests.request(method, path, **options)
         document: Document = response.raise_for_status().json()
         return document
 

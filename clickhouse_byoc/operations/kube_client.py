@@ -1,138 +1,77 @@
-"""HTTP clients for the API server in a kubeconfig.
+"""The connection of operations to an API server.
 
-Operations exchange plain documents, so they do without lightkube. Importing it takes longer than
-everything else that a command like `byoc sql` does.
+Operations exchange plain documents, so they do without lightkube, which is slow to import.
 """
 
 from __future__ import annotations
 
-import base64
-import ssl
-import tempfile
-from collections.abc import Mapping
-from contextlib import ExitStack
-from dataclasses import dataclass, field
+import os
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import httpx
 
-from clickhouse_byoc.operations.kube_auth import KubeconfigError, authentication
+from clickhouse_byoc.common.kubeconfig.access import ApiAccess
+from clickhouse_byoc.common.kubeconfig.context import Context, current_context
+from clickhouse_byoc.common.kubeconfig.files import with_absolute_paths
+from clickhouse_byoc.common.kubeconfig.transport import TIMEOUT, ApiTransport, http_client
 
 if TYPE_CHECKING:
     from lightkube import Client
 
-TIMEOUT = httpx.Timeout(10, connect=5)
-AUTHORITY, CERTIFICATE, KEY = "certificate-authority", "client-certificate", "client-key"
-
-
-@dataclass(frozen=True, kw_only=True)
-class Context:
-    """The sections of a kubeconfig that its current context selects."""
-
-    cluster: Mapping[str, Any]
-    user: Mapping[str, Any] = field(repr=False)
-    namespace: str
-    file: Path | None
-
-    @property
-    def server(self) -> str:
-        return str(self.cluster["server"])
-
-    def pem(self, section: Mapping[str, Any], name: str) -> bytes | None:
-        """The content of the field `NAME-data`, or of the file in the field `NAME`."""
-        if data := section.get(f"{name}-data"):
-            return base64.b64decode(data)
-        if not section.get(name):
-            return None
-        path = Path(section[name])
-        if self.file is None and not path.is_absolute():
-            raise KubeconfigError(f"{name} is the relative path {path}, but there is no folder.")
-        try:
-            return (self.file.parent / path if self.file else path).read_bytes()
-        except OSError as error:
-            raise KubeconfigError(f"{name} {path}: {error.strerror}.") from error
-
 
 @dataclass(frozen=True, kw_only=True)
 class Connection:
-    context: Context
-    tls: ssl.SSLContext
-    auth: httpx.Auth
+    access: ApiAccess
     requests: httpx.Client
     """Shared by all short requests."""
     dry_run: bool = False
 
+    @property
+    def context(self) -> Context:
+        return self.access.context
+
     def new_client(self, timeout: httpx.Timeout = TIMEOUT) -> httpx.Client:
-        return http_client(self.context, self.tls, self.auth, timeout)
+        return http_client(self.access, timeout)
 
 
 def connection_to(context: Context, environment: Mapping[str, str] | None = None) -> Connection:
-    tls, auth = tls_context(context), authentication(context.user, environment)
-    requests = http_client(context, tls, auth, TIMEOUT)
-    return Connection(context=context, tls=tls, auth=auth, requests=requests)
-
-
-def http_client(
-    context: Context, tls: ssl.SSLContext, auth: httpx.Auth, timeout: httpx.Timeout
-) -> httpx.Client:
-    return httpx.Client(base_url=context.server, verify=tls, auth=auth, timeout=timeout)
-
-
-def tls_context(context: Context) -> ssl.SSLContext:
-    """From Python 3.13 on, certificates must have extensions that those of many clusters lack.
-    kubectl accepts them, and so does this. The chain and the host name are still verified."""
-    with ExitStack() as files:
-
-        def file_with(content: bytes) -> str:
-            file = files.enter_context(tempfile.NamedTemporaryFile(buffering=0))
-            file.write(content)
-            return file.name
-
-        if (authority := context.pem(context.cluster, AUTHORITY)) is not None:
-            tls = ssl.create_default_context(cafile=file_with(authority))
-        else:
-            insecure = context.cluster.get("insecure-skip-tls-verify")
-            tls = httpx.create_ssl_context(verify=not insecure)
-        if certificate := context.pem(context.user, CERTIFICATE):
-            key = context.pem(context.user, KEY)
-            tls.load_cert_chain(file_with(certificate), file_with(key) if key else None)
-    tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    return tls
+    access = ApiAccess(context, os.environ if environment is None else dict(environment))
+    return Connection(access=access, requests=http_client(access))
 
 
 def connection_of(client: Client) -> Connection:
-    """Requests keep the client's own options, such as a proxy, which lightkube does not expose."""
+    """Uses the client's kubeconfig and namespace, but none of its other options."""
     config: Any = client.config
-    inner = client._client
-    context = Context(
-        cluster={"server": config.cluster.server, **config.cluster.to_dict()},
-        user=config.user.to_dict() if config.user else {},
-        namespace=client.namespace,
-        file=config.fname,
-    )
-    return Connection(
-        context=context,
-        tls=tls_context(context),
-        auth=authentication(context.user, None),
-        requests=inner._client,
-        dry_run=inner._dry_run,
-    )
+    cluster = {"server": config.cluster.server, **config.cluster.to_dict()}
+    document = kubeconfig(cluster, config.user.to_dict() if config.user else {}, client.namespace)
+    if config.fname:
+        document = with_absolute_paths(document, Path(config.fname).absolute().parent)
+    return connection_to(current_context(document))
 
 
-def lightkube_client(connection: Connection, field_manager: str) -> Client:
-    """Sends its requests through the connection, and so with the same identity."""
+def lightkube_client(
+    connection: Connection, field_manager: str, headers: Sequence[tuple[str, str]]
+) -> Client:
+    """lightkube gets only the address. TLS, proxy and credentials are in the transport."""
     from lightkube import Client, KubeConfig
 
     context = connection.context
-    current = {"cluster": "own", "user": "own", "namespace": context.namespace}
-    document = {
-        "clusters": [{"name": "own", "cluster": context.cluster}],
-        "users": [{"name": "own", "user": context.user}],
-        "contexts": [{"name": "own", "context": current}],
+    return Client(
+        config=KubeConfig.from_dict(kubeconfig({"server": context.server}, {}, context.namespace)),
+        field_manager=field_manager,
+        dry_run=connection.dry_run,
+        transport=ApiTransport(connection.access, headers),
+    )
+
+
+def kubeconfig(cluster: dict[str, Any], user: dict[str, Any], namespace: str) -> dict[str, Any]:
+    context = {"cluster": "own", "user": "own", "namespace": namespace}
+    return {
+        "clusters": [{"name": "own", "cluster": cluster}],
+        "users": [{"name": "own", "user": user}],
+        "contexts": [{"name": "own", "context": context}],
         "current-context": "own",
     }
-    config = KubeConfig.from_dict(document, fname=context.file)
-    client = Client(config=config, field_manager=field_manager, dry_run=connection.dry_run)
-    client._client._client = connection.requests
-    return client

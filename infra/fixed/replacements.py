@@ -5,15 +5,16 @@ Pulumi's `protect` would also refuse `pulumi destroy` and the confirmed deletion
 """
 
 import asyncio
-import json
-import subprocess
+import os
 from collections.abc import Sequence
-from typing import Any
+from http import HTTPStatus
 
 import pulumi
 from pulumi.runtime import settings
 from pulumi.runtime.proto.resource_pb2_grpc import ResourceMonitorStub
 
+from clickhouse_byoc.common.kubeconfig import open_http
+from clickhouse_byoc.common.kubeconfig.files import parse_document
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.infra.fixed.own_state import find_own_state
 from clickhouse_byoc.infra.fixed.state import (
@@ -69,32 +70,16 @@ def endangered_objects(state: Sequence[Resource], new: pulumi.ResourceHookArgs) 
 def exists_in(kubeconfig: str, recorded: Resource) -> bool:
     """The state cannot answer this: a preview with --refresh does not record that an object is
     gone. If the cluster does not answer, the error stops the update too."""
-    from lightkube import ApiError, Client, KubeConfig
-    from lightkube.generic_resource import create_global_resource, create_namespaced_resource
-
     _, api_version, kind = recorded["type"].split(":")
-    group, version = api_version.removeprefix("core").split("/")
-    namespace = metadata_of(recorded, "namespace")
-    define = create_namespaced_resource if namespace else create_global_resource
-    resource: Any = define(group, version, kind, f"{kind.lower()}s")
-    client = Client(KubeConfig.from_dict(sign_in(kubeconfig)), namespace=namespace)
-    try:
-        live = client.get(resource, str(metadata_of(recorded, "name")))
-    except ApiError as error:
-        if error.response.status_code == 404:
-            return False
-        raise
+    root = f"/apis/{api_version}".replace("/apis/core/", "/api/")
+    if namespace := metadata_of(recorded, "namespace"):
+        root += f"/namespaces/{namespace}"
+    with open_http(parse_document(kubeconfig), os.environ) as client:
+        response = client.get(f"{root}/{kind.lower()}s/{metadata_of(recorded, 'name')}")
+    if response.status_code == HTTPStatus.NOT_FOUND:
+        return False
+    live = response.raise_for_status().json()
     return text_at(live, "metadata", "uid") == metadata_of(recorded, "uid")
-
-
-def sign_in(kubeconfig: str) -> dict[str, Any]:
-    """Puts a token in place of the command that prints it, which lightkube cannot run."""
-    document: dict[str, Any] = json.loads(kubeconfig)
-    for entry in document["users"]:
-        if plugin := entry["user"].get("exec"):
-            credential = json.loads(subprocess.check_output([plugin["command"], *plugin["args"]]))
-            entry["user"] = {"token": credential["status"]["token"]}
-    return document
 
 
 def metadata_of(resource: Resource, key: str) -> str | None:

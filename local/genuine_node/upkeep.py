@@ -10,7 +10,6 @@ from pathlib import Path
 from clickhouse_byoc.local.genuine_node.addons import Document, documents
 from clickhouse_byoc.local.genuine_node.plan import VOLUMES
 from clickhouse_byoc.local.kubelet.cluster.client import Client
-from clickhouse_byoc.local.kubelet.cluster.connection import read_kubeconfig
 from clickhouse_byoc.local.kubelet.cluster.events import Recorder
 from clickhouse_byoc.local.kubelet.cluster.ingress_certificate import IngressCertificate
 from clickhouse_byoc.local.kubelet.cluster.objects import Json
@@ -27,7 +26,7 @@ EVERY_NODE = {"key": "kubernetes.io/os", "operator": "In", "values": ["linux"]}
 
 async def maintain_cluster(kubeconfig: Path, folder: Path, images: ImageMap) -> None:
     """Volumes are folders below `folder`, which every node sees at VOLUMES."""
-    async with LocalVolumes(read_kubeconfig(kubeconfig)) as client:
+    async with LocalVolumes(kubeconfig) as client:
         for document in documents():
             await apply(client, document)
         recorder = Recorder(client)

@@ -13,7 +13,6 @@ from typing import Any
 
 from clickhouse_byoc.local.kubelet.cloud import CloudParts, connect_to_cloud
 from clickhouse_byoc.local.kubelet.cluster.client import Client
-from clickhouse_byoc.local.kubelet.cluster.connection import Connection, read_kubeconfig
 from clickhouse_byoc.local.kubelet.cluster.events import Recorder
 from clickhouse_byoc.local.kubelet.cluster.ingress_certificate import IngressCertificate
 from clickhouse_byoc.local.kubelet.cluster.reflector import Change, Reflector
@@ -53,9 +52,8 @@ async def run_kubelet(settings: Settings, stop: asyncio.Event) -> None:
     """Run until `stop` is set."""
     prepare_root(settings)
     raise_file_limit()
-    connection = read_kubeconfig(settings.kubeconfig)
     async with AsyncExitStack() as stack:
-        client = await stack.enter_async_context(Client(connection))
+        client = await stack.enter_async_context(Client(settings.kubeconfig))
         checker = await stack.enter_async_context(Checker())
         isolation = choose_isolation(settings.isolation)
         version = await wait_for_api(client, stop)
@@ -83,18 +81,14 @@ class Kubelet:
         self._client = client
         self._recorder = Recorder(client)
         self._proxy = ServiceProxy()
-        self._names = Names(
-            settings.cluster_domain, settings.root / "hosts", api_variables(client.connection)
-        )
+        self._names = Names(settings.cluster_domain, settings.root / "hosts", api_variables(client))
         self._dns = DnsServer(self._names.find, settings.cluster_domain)
         self._nodes = NodeController(client, self._recorder, settings, facts)
         self._pods = Reflector(client, "/api/v1/pods", self._pod_changed)
         self._manager = PodManager(self._pods, self._nodes.owns)
         self._nodes.pods = self._pods
         self._nodes.changed = self._manager.nodes_changed
-        self._directory = Directory(
-            client, self._pods, self._names, self._proxy, api_place(client.connection)
-        )
+        self._directory = Directory(client, self._pods, self._names, self._proxy, api_place(client))
         self._addresses = Addresses(settings.pod_network, settings.root / "addresses.json")
         self._claims = Claims(client, self._recorder, settings.volumes_folder)
         self._claims.nodes = self._nodes.nodes
@@ -306,8 +300,8 @@ async def wait_for_api(client: Client, stop: asyncio.Event) -> str | None:
     return None
 
 
-def api_variables(connection: Connection) -> dict[str, str]:
-    host, port = connection.host, str(connection.port)
+def api_variables(client: Client) -> dict[str, str]:
+    host, port = client.host, str(client.port)
     link = f"tcp://{host}:{port}"
     return {
         "KUBERNETES_SERVICE_HOST": host,
@@ -321,5 +315,5 @@ def api_variables(connection: Connection) -> dict[str, str]:
     }
 
 
-def api_place(connection: Connection) -> Place:
-    return Place(ip=connection.host, port=connection.port)
+def api_place(client: Client) -> Place:
+    return Place(ip=client.host, port=client.port)

@@ -14,7 +14,6 @@ import pytest
 ROOT = Path(__file__).parents[2]
 PINNED = {
     "clickhouse_byoc/cli/unused_imports.py": "httpx",
-    "clickhouse_byoc/operations/kube_client.py": "lightkube",
     "clickhouse_byoc/operations/sql/tunnel.py": "httpx",
     "infra/images/registry.py": "python-dxf",
     "policies/serving.py": "pulumi-policy",
@@ -30,7 +29,9 @@ FOLDERS = ("clickhouse_byoc", "components", "infra", "permissions", "policies")
 def test_the_library_is_pinned_to_the_tested_version(file: str, library: str) -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
     assert (ROOT / file).is_file()
-    assert f"{library}=={version(library)}" in project["dependencies"]
+    assert f"{library}=={version(library)}" in [
+        each.replace("[socks]", "") for each in project["dependencies"]
+    ]
 
 
 def test_no_other_file_uses_private_parts() -> None:

@@ -3,15 +3,21 @@
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import AsyncIterator, Mapping
+from pathlib import Path
 from types import TracebackType
 from typing import Any
+from urllib.parse import urlsplit
 
 import aiohttp
 
-from clickhouse_byoc.local.kubelet.cluster.connection import Connection
+from clickhouse_byoc.common.kubeconfig import select_context
+from clickhouse_byoc.common.kubeconfig.access import ApiAccess
+from clickhouse_byoc.common.kubeconfig.context import current_context
+from clickhouse_byoc.errors import KubeconfigError
 from clickhouse_byoc.local.kubelet.cluster.objects import Json
-from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError
+from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError, KubeletError
 
 REQUEST_TIMEOUT = aiohttp.ClientTimeout(total=30, connect=5)
 WATCH_TIMEOUT = aiohttp.ClientTimeout(total=None, connect=5, sock_read=330)
@@ -21,18 +27,23 @@ MERGE = "application/merge-patch+json"
 
 
 class Client:
-    def __init__(self, connection: Connection) -> None:
-        self.connection = connection
+    def __init__(self, kubeconfig: Path) -> None:
+        try:
+            context = current_context(select_context({}, context=None, path=str(kubeconfig)))
+            self._access = ApiAccess(context, os.environ)
+            self._access.tls(self._access.credential())
+        except KubeconfigError as error:
+            raise KubeletError(error.problem) from error
+        self.server = context.server
+        address = urlsplit(self.server)
+        self.host = address.hostname or ""
+        self.port = address.port or (443 if context.uses_tls else 80)
         self._session: aiohttp.ClientSession | None = None
 
     async def __aenter__(self) -> Client:
         headers = {"User-Agent": "byoc-process-kubelet", "Accept": "application/json"}
-        if self.connection.token:
-            headers["Authorization"] = f"Bearer {self.connection.token}"
         self._session = aiohttp.ClientSession(
-            connector=aiohttp.TCPConnector(
-                ssl=self.connection.tls if self.connection.tls else True, limit=64
-            ),
+            connector=aiohttp.TCPConnector(limit=64),
             headers=headers,
             timeout=REQUEST_TIMEOUT,
         )
@@ -72,6 +83,16 @@ class Client:
                 return None
             raise
 
+    def _options(self, headers: dict[str, str]) -> dict[str, Any]:
+        credential = self._access.credential()
+        if credential.authorization:
+            headers = {**headers, "Authorization": credential.authorization}
+        return {
+            "headers": [*headers.items(), *self._access.impersonation],
+            "ssl": self._access.tls(credential),
+            "proxy": self._access.proxy,
+        }
+
     async def _call(
         self,
         method: str,
@@ -85,10 +106,10 @@ class Client:
         try:
             async with self.session.request(
                 method,
-                f"{self.connection.server}{path}",
+                f"{self.server}{path}",
                 params=query,
                 data=data,
-                headers={"Content-Type": content_type},
+                **self._options({"Content-Type": content_type}),
             ) as response:
                 answer = await response.read()
                 if response.status >= 400:
@@ -96,7 +117,7 @@ class Client:
                 result: Json = json.loads(answer) if answer else {}
                 return result
         except (aiohttp.ClientError, TimeoutError, OSError) as cause:
-            raise unreachable_error(self.connection.server, cause) from cause
+            raise unreachable_error(self.server, cause) from cause
 
     async def watch(self, path: str, version: str) -> AsyncIterator[Json]:
         """Yield watch events until the server ends the watch."""
@@ -108,7 +129,7 @@ class Client:
         }
         try:
             async with self.session.get(
-                f"{self.connection.server}{path}", params=query, timeout=WATCH_TIMEOUT
+                f"{self.server}{path}", params=query, timeout=WATCH_TIMEOUT, **self._options({})
             ) as response:
                 if response.status >= 400:
                     raise failure(response.status, await response.read())
@@ -118,7 +139,7 @@ class Client:
                         raise failure_of_status(event["object"])
                     yield event
         except (aiohttp.ClientError, TimeoutError, OSError) as cause:
-            raise unreachable_error(self.connection.server, cause) from cause
+            raise unreachable_error(self.server, cause) from cause
 
 
 async def lines(stream: aiohttp.StreamReader) -> AsyncIterator[bytes]:

@@ -5,20 +5,21 @@ from __future__ import annotations
 import os
 import threading
 from collections.abc import Iterable
-from pathlib import Path
 from typing import ClassVar
 
+from clickhouse_byoc.errors import KubeconfigError
 from clickhouse_byoc.local.plugins.kubernetes import helm_release
 from clickhouse_byoc.local.plugins.kubernetes.client import Client
 from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster, Settings
 from clickhouse_byoc.local.plugins.kubernetes.identity import kind_of_type
-from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import KubeconfigError, parse_kubeconfig
+from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import parse_kubeconfig
 from clickhouse_byoc.local.plugins.kubernetes.objects import ClusterObject
 from clickhouse_byoc.local.plugins.provider import (
     UNKNOWN,
     Change,
     ConfigKey,
     Failure,
+    PluginError,
     Props,
     Provider,
     Resource,
@@ -107,7 +108,7 @@ class KubernetesProvider(Provider):
 
 def connect(config: Props) -> Cluster:
     access = parse_kubeconfig(
-        config.get("kubeconfig") or default_kubeconfig(),
+        config.get("kubeconfig"),
         context=config.get("context"),
         cluster=config.get("cluster"),
     )
@@ -123,18 +124,6 @@ def connect(config: Props) -> Cluster:
     return Cluster(Client(access), settings)
 
 
-def default_kubeconfig() -> str:
-    """As kubectl finds it; of several files only the first that exists."""
-    files = [Path(part) for part in os.environ.get("KUBECONFIG", "").split(":") if part]
-    for file in [*files, Path.home() / ".kube/config"]:
-        if file.is_file():
-            return str(file)
-    raise KubeconfigError(
-        "no kubeconfig: the provider has none, KUBECONFIG names no file, and ~/.kube/config is "
-        "missing"
-    )
-
-
 def _server(config: Props) -> tuple[str, bytes | None] | None:
     kubeconfig = config.get("kubeconfig")
     if kubeconfig is UNKNOWN or not kubeconfig:
@@ -143,6 +132,6 @@ def _server(config: Props) -> tuple[str, bytes | None] | None:
         access = parse_kubeconfig(
             kubeconfig, context=config.get("context"), cluster=config.get("cluster")
         )
-    except KubeconfigError:
+        return access.server, access.authority
+    except (PluginError, KubeconfigError):
         return None
-    return access.server, access.ca

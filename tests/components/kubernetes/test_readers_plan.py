@@ -2,17 +2,16 @@
 
 import threading
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
-from typing import Any, cast
+from dataclasses import replace
+from typing import Any
 
 import pytest
-import urllib3
 
+from clickhouse_byoc.common.kubeconfig.context import Context
 from clickhouse_byoc.components.kubernetes.platform.readers import READER_RIGHTS
 from clickhouse_byoc.local.plugins.kubernetes.awaiting import why_unhealthy
 from clickhouse_byoc.local.plugins.kubernetes.client import ApiError, Client
 from clickhouse_byoc.local.plugins.kubernetes.cluster import Cluster, Settings
-from clickhouse_byoc.local.plugins.kubernetes.credentials import Credential
 from clickhouse_byoc.local.plugins.kubernetes.identity import ObjectName, kind_of_type
 from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import parse_kubeconfig
 from clickhouse_byoc.local.plugins.kubernetes.objects import ClusterObject
@@ -25,23 +24,15 @@ from tests.waiting import wait_for
 
 pytestmark = pytest.mark.cluster
 
-READER = {"Impersonate-User": "a-pipeline", "Impersonate-Group": "byoc:readers"}
+READER = {"as": "a-pipeline", "as-groups": ["byoc:readers"]}
 SECRET = "kubernetes:core/v1:Secret"
 
 
-@dataclass(frozen=True)
-class AsReader:
-    """The administrator's connections, on each of which somebody asks who is in that group only."""
-
-    manager: urllib3.PoolManager
-
-    def request(self, method: str, url: str, *, headers: dict[str, str], **more: Any) -> Any:
-        return self.manager.request(method, url, headers={**headers, **READER}, **more)
-
-
 class ReadersClient(Client):
-    def _connections(self, credential: Credential) -> urllib3.PoolManager:
-        return cast("urllib3.PoolManager", AsReader(super()._connections(credential)))
+    """The administrator asks as somebody who is in that group only."""
+
+    def __init__(self, access: Context) -> None:
+        super().__init__(replace(access, user={**access.user, **READER}))
 
 
 OBJECTS = sorted(

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import socket
+import ssl
 import struct
 import threading
 from collections.abc import Callable, Iterator
@@ -30,7 +31,9 @@ class ForwardingApi:
 
 
 @contextlib.contextmanager
-def forwarding_api(pods: dict[str, str]) -> Iterator[ForwardingApi]:
+def forwarding_api(
+    pods: dict[str, str], tls: ssl.SSLContext | None = None
+) -> Iterator[ForwardingApi]:
     api = ForwardingApi(pods=pods)
 
     class Handler(BaseHTTPRequestHandler):
@@ -65,8 +68,10 @@ def forwarding_api(pods: dict[str, str]) -> Iterator[ForwardingApi]:
 
     server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
     server.daemon_threads = True
+    if tls:
+        server.socket = tls.wrap_socket(server.socket, server_side=True)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    api.url = f"http://127.0.0.1:{server.server_address[1]}"
+    api.url = f"{'https' if tls else 'http'}://127.0.0.1:{server.server_address[1]}"
     try:
         yield api
     finally:

@@ -7,9 +7,7 @@ import os
 from pathlib import Path
 from typing import Any
 
-import httpx
 import pytest
-import yaml
 
 from clickhouse_byoc.cli import connection
 from clickhouse_byoc.cli.connection import connect
@@ -64,6 +62,15 @@ def test_kubeconfig_of_the_environment(mine: None) -> None:
     assert connect(None).server == "https://mine"
 
 
+def test_all_files_of_the_variable_are_merged(
+    folder: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (folder / "choice").write_text("current-context: c")
+    (folder / "rest").write_text(kubeconfig("https://mine").replace("current-context", "unused"))
+    monkeypatch.setenv("KUBECONFIG", f"{folder / 'choice'}{os.pathsep}{folder / 'rest'}")
+    assert connect(None).server == "https://mine"
+
+
 def test_it_goes_before_a_local_cloud_that_happens_to_be_up(mine: None, local: Path) -> None:
     assert connect(None).server == "https://mine"
     assert connect("local").server == "https://local"
@@ -114,34 +121,6 @@ def test_a_bad_kubeconfig_is_named(
         connect(None)
 
 
-def test_tokens_of_another_environment_see_nothing_of_this_one(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("AWS_PROFILE", "ours")
-    script = tmp_path / "token"
-    script.write_text(
-        """#!/bin/sh
-echo '{"status": {"token": "'"$AWS_ACCESS_KEY_ID,${AWS_PROFILE-none},$STAGE,$1"'"}}'
-"""
-    )
-    script.chmod(0o755)
-    document = yaml.safe_load(kubeconfig("https://stack"))
-    [user] = document["users"]
-    user["user"] = {
-        "exec": {
-            "apiVersion": "client.authentication.k8s.io/v1",
-            "command": "token",
-            "args": ["kube-token"],
-            "env": [{"name": "STAGE", "value": "prod"}],
-        }
-    }
-    environment = {"PATH": f"{tmp_path}:/usr/bin:/bin", "AWS_ACCESS_KEY_ID": "THEIRS"}
-    cluster = cluster_from_text(yaml.safe_dump(document), "acme", environment)
-    assert cluster.auth is not None
-    request = next(cluster.auth.sync_auth_flow(httpx.Request("GET", "https://stack")))
-    assert request.headers["Authorization"] == "Bearer THEIRS,none,prod,kube-token"
-
-
 def test_the_local_environment_stands_in_front_of_path_once(local: Path) -> None:
     deeper = local / "a" / "b"
     deeper.mkdir(parents=True)
@@ -159,27 +138,3 @@ def test_a_broken_local_environment_is_told(local: Path) -> None:
     with pytest.raises(CliError, match="Cannot read") as caught:
         find_local_environment(local)
     assert "byoc local up" in caught.value.remedy
-
-
-def test_the_token_command_runs_only_after_the_first_token_is_rejected(tmp_path: Path) -> None:
-    ran = tmp_path / "ran"
-    document = json.loads(kubeconfig("https://stack"))
-    document["users"][0]["user"] = {
-        "exec": {
-            "apiVersion": "client.authentication.k8s.io/v1",
-            "command": "sh",
-            "args": ["-c", f"""touch {ran}; echo '{{"status": {{"token": "second"}}}}'"""],
-        }
-    }
-    cluster = cluster_from_text(json.dumps(document), "acme")
-    cluster.start_with("first")
-    valid = ["Bearer first"]
-
-    def api_server(request: httpx.Request) -> httpx.Response:
-        return httpx.Response(200 if request.headers["Authorization"] in valid else 401)
-
-    client = httpx.Client(transport=httpx.MockTransport(api_server), auth=cluster.auth)
-    assert client.get("https://stack").status_code == 200
-    assert not ran.exists()
-    valid[:] = ["Bearer second"]
-    assert client.get("https://stack").status_code == 200

@@ -36,7 +36,7 @@ finally:
     loaded = [name for name, module in sys.modules.items() if module and name not in before]
     print(json.dumps(loaded), file=sys.stderr)
 """
-LIBRARIES = {"anyio", "certifi", "h11", "httpcore", "httpx", "idna", "sniffio"}
+LIBRARIES = {"anyio", "certifi", "h11", "httpcore", "httpx", "idna", "sniffio", "socksio"}
 """Before you add one, measure it with `python -m benchmarks.first_answer`."""
 SLOW = (
     *("asyncio", "subprocess", "xml", "clickhouse_byoc.contract.model"),

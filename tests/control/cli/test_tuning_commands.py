@@ -11,7 +11,7 @@ from clickhouse_byoc.contract.volume import CLASSES_FACT
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations import bill
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
-from clickhouse_byoc.operations.kubeconfig import cluster_in, parse_kubeconfig
+from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 from clickhouse_byoc.operations.services import room
 from clickhouse_byoc.operations.warehouses import upgrade
 from tests.control.cli.play import Play
@@ -52,7 +52,7 @@ def test_packed_parts_are_turned_on_for_good(lake: Play, byoc, kube_api) -> None
     lake.report(WAREHOUSE, "lake", {"packedParts": True})
     refused = byoc("warehouse", "upgrade", "lake", "--to", "26.7.9", "--no-wait")
     assert refused.code and "cannot read the packed parts" in refused.err
-    cluster = cluster_in(parse_kubeconfig(kube_api.kubeconfig.read_text()), kube_api.kubeconfig)
+    cluster = cluster_from_text(kube_api.kubeconfig.read_text(), "test")
     for spec in ({"version": "26.7"}, {"version": "25.12-alpine"}, {"packedParts": None}):
         with pytest.raises(OperationError, match=r"packed parts|cannot be turned off"):
             cluster.patch(WAREHOUSE, "lake", SPACE, {"spec": spec})

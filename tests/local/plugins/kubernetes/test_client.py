@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import json
+import socket
 import threading
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
+from clickhouse_byoc.common.kubeconfig.context import Context
 from clickhouse_byoc.local.plugins.kubernetes import client as client_module
 from clickhouse_byoc.local.plugins.kubernetes.client import ApiError, Client, Unreachable
-from clickhouse_byoc.local.plugins.kubernetes.kubeconfig import ClusterAccess
 
 
 class Scripted(ThreadingHTTPServer):
@@ -39,7 +40,7 @@ class Handler(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(data)
 
-    do_GET = do_PATCH = do_DELETE = answer  # noqa: N815 (the names of the base class)
+    do_GET = do_POST = do_PATCH = do_DELETE = answer  # noqa: N815 (the names of the base class)
 
     def log_message(self, format: str, *args: object) -> None:
         return
@@ -47,8 +48,7 @@ class Handler(BaseHTTPRequestHandler):
 
 @pytest.fixture
 def server(monkeypatch: pytest.MonkeyPatch) -> Iterator[Scripted]:
-    quick = client_module.RETRIES.new(backoff_factor=0.001)
-    monkeypatch.setattr(client_module, "RETRIES", quick)
+    monkeypatch.setattr(client_module, "RETRY_PAUSES_S", (0.001,) * 6)
     monkeypatch.setattr(client_module, "INTERNAL_ERROR_PAUSES_S", (0.001, 0.001))
     with Scripted(("127.201.0.9", 0), Handler) as server:
         server.script, server.seen = [], []
@@ -59,7 +59,7 @@ def server(monkeypatch: pytest.MonkeyPatch) -> Iterator[Scripted]:
 
 def client_of(server: Scripted) -> Client:
     host, port = server.server_address[:2]
-    return Client(ClusterAccess(server=f"http://{host!s}:{port}"))
+    return Client(Context(cluster={"server": f"http://{host!s}:{port}"}))
 
 
 TROUBLE: dict[str, tuple[int, dict[str, str], object]] = {
@@ -83,7 +83,7 @@ def test_lasting_trouble_ends_with_the_servers_words(server: Scripted) -> None:
     server.script = [(503, {}, {"message": "etcd is down"})] * 20
     with pytest.raises(ApiError, match="etcd is down"):
         client_of(server).get("/a")
-    assert len(server.seen) == client_module.RETRIES.total + 1  # type: ignore[operator]
+    assert len(server.seen) == 7
 
 
 def test_unknown_field_is_refused_at_once(server: Scripted) -> None:
@@ -106,7 +106,19 @@ def test_warnings_are_passed_on(server: Scripted) -> None:
     assert client_of(server).apply("/a", {}, {}).warnings == ("old things are deprecated",)
 
 
+@pytest.mark.parametrize(("status", "sent"), [(429, 2), (503, 1), (0, 1)])
+def test_a_creation_is_repeated_only_if_it_cannot_have_happened(
+    server: Scripted, status: int, sent: int
+) -> None:
+    server.script = [(status, {}, {}), (409, {}, {})]
+    with pytest.raises((ApiError, Unreachable)):
+        client_of(server).create("/a", {}, {})
+    assert len(server.seen) == sent
+
+
 def test_silent_cluster_is_named(server: Scripted) -> None:
-    quick = Client(ClusterAccess(server="http://127.201.0.9:1"))
-    with pytest.raises(Unreachable, match=r"cluster at http://127\.201\.0\.9:1 cannot be reached"):
-        quick.get("/a")
+    with socket.socket() as silent:
+        silent.bind(("127.0.0.1", 0))
+        url = f"http://127.0.0.1:{silent.getsockname()[1]}"
+        with pytest.raises(Unreachable, match=f"cluster at {url} cannot be reached"):
+            Client(Context(cluster={"server": url})).get("/a")

@@ -1,0 +1,94 @@
+"""Sends the requests of httpx to an API server as the user of a kubeconfig."""
+
+from __future__ import annotations
+
+import ssl
+from collections.abc import Sequence
+from threading import Lock
+
+import httpx
+
+from clickhouse_byoc.common.kubeconfig.access import ApiAccess, trust_public_authorities
+from clickhouse_byoc.common.kubeconfig.credentials import Credential
+from clickhouse_byoc.errors import KubeconfigError
+
+TIMEOUT = httpx.Timeout(10, connect=5)
+
+
+def http_client(access: ApiAccess, timeout: httpx.Timeout = TIMEOUT) -> httpx.Client:
+    transport = ApiTransport(access)
+    return httpx.Client(base_url=access.context.server, transport=transport, timeout=timeout)
+
+
+class ApiTransport(httpx.BaseTransport):
+    """Credentials are added here, not by `httpx.Auth`, because a plugin can renew the client
+    certificate too, which needs new connections."""
+
+    def __init__(self, access: ApiAccess, headers: Sequence[tuple[str, str]] = ()) -> None:
+        """`headers` are sent with every request."""
+        self._access = access
+        self._headers = list(headers)
+        self._lock = Lock()
+        self._pools: dict[ssl.SSLContext, httpx.HTTPTransport] = {}
+        """Those of earlier certificates stay open, because watches may still use them."""
+
+    def handle_request(self, request: httpx.Request) -> httpx.Response:
+        credential = self._access.credential()
+        response = self._send(request, credential)
+        if response.status_code != httpx.codes.UNAUTHORIZED:
+            return response
+        try:
+            renewed = self._access.credential(rejected=credential)
+        except KubeconfigError:
+            response.close()
+            raise
+        if renewed == credential or not isinstance(request.stream, httpx.ByteStream):
+            return response
+        response.close()
+        return self._send(request, renewed)
+
+    def __deepcopy__(self, memo: object) -> ApiTransport:
+        """lightkube makes a deep copy of its options, but locks and sockets cannot be copied."""
+        return self
+
+    def close(self) -> None:
+        with self._lock:
+            while self._pools:
+                self._pools.popitem()[1].close()
+
+    def _send(self, request: httpx.Request, credential: Credential) -> httpx.Response:
+        """Sends a copy, so that errors, which refer to the request, do not hold the token."""
+        added = list(self._headers)
+        if not any(name.lower() == "impersonate-user" for name in (*dict(added), *request.headers)):
+            added += self._access.impersonation
+        if credential.authorization and "Authorization" not in request.headers:
+            added.append(("Authorization", credential.authorization))
+        signed = httpx.Request(
+            request.method,
+            request.url,
+            headers=[*request.headers.raw, *((k.encode(), v.encode()) for k, v in added)],
+            stream=request.stream,
+            extensions=request.extensions,
+        )
+        return self._pool(self._access.tls(credential)).handle_request(signed)
+
+    def _pool(self, tls: ssl.SSLContext) -> httpx.HTTPTransport:
+        with self._lock:
+            if tls not in self._pools:
+                self._pools[tls] = httpx.HTTPTransport(verify=tls, proxy=self._proxy())
+            return self._pools[tls]
+
+    def _proxy(self) -> httpx.Proxy | None:
+        """kubectl verifies an HTTPS proxy with the cluster's authority, if there is one."""
+        if not (url := self._access.proxy):
+            return None
+        tls = None
+        if url.startswith("https:"):
+            tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            trust_public_authorities(tls)
+            if authority := self._access.context.authority:
+                tls.load_verify_locations(cadata=authority.decode("ascii", errors="ignore"))
+        try:
+            return httpx.Proxy(url, ssl_context=tls)
+        except httpx.InvalidURL:
+            raise KubeconfigError("The proxy's URL is not valid.") from None
