@@ -1,6 +1,7 @@
 # make up      from a bare machine to SQL             make down            leave nothing
 #   CLOUD=gcp            on a local Google Cloud; needs root or port 80
 #   CLOUD=azure          on a local Azure
+#   CLOUD=kubernetes     in a local cluster with an object store, without a cloud
 #   CLICKHOUSE=genuine   with the official server and Keeper; also for the tests
 # make check   lint, types and the fast tests         make test            also on a running stack
 # make suite NAME=...   one of tests/suites.toml      make test-all        everything

@@ -44,6 +44,8 @@ class CloudFacts:
     largest_replica_gib: int | None = None
     """What the node groups can hold; None if it is not known."""
     dns_solver: DnsSolver | None = None
+    tls_secret: str | None = None
+    """The Secret of the ingress, if it is a copy of the one that the stack file names."""
     private_service: PrivateService | None = None
     readers: str | None = None
     """Kubernetes group of the role that plans and checks for drift."""

@@ -28,6 +28,7 @@ from clickhouse_byoc.components.kubernetes.platform import (
     Platform,
     PlatformArgs,
 )
+from clickhouse_byoc.components.kubernetes.platform.args import IssuerArgs
 from clickhouse_byoc.components.kubernetes.tailscale import SubnetRouter, SubnetRouterArgs
 from clickhouse_byoc.contract.crds import crd_documents
 from clickhouse_byoc.infra.admission import admission
@@ -35,6 +36,7 @@ from clickhouse_byoc.infra.cloud_facts import CloudFacts, PrivateService
 from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.config.destinations import destinations_of
 from clickhouse_byoc.infra.config.monitoring import SharedMonitoringConfig
+from clickhouse_byoc.infra.config.platform import CloudEndpointsConfig
 from clickhouse_byoc.infra.config.section import Secret
 from clickhouse_byoc.infra.config.tailscale import MonitoringAccess
 from clickhouse_byoc.infra.images.deployed import chosen_images
@@ -141,7 +143,7 @@ def ingress(config: AnyConfig, facts: CloudFacts) -> IngressArgs | None:
         if endpoints.private
         else None,
         host_patterns=host_patterns(config, offered),
-        tls_secret=endpoints.tls_secret or DEFAULT_TLS_SECRET,
+        tls_secret=facts.tls_secret or endpoints.tls_secret or DEFAULT_TLS_SECRET,
         metrics=metrics_endpoint(config),
         mysql=endpoints.mysql,
     )
@@ -190,10 +192,16 @@ def seeded_hosts(config: AnyConfig, suffix: str) -> tuple[str, ...]:
     )
 
 
-def certificates(config: AnyConfig, facts: CloudFacts) -> CertificatesArgs | None:
+def certificates(config: AnyConfig, facts: CloudFacts) -> CertificatesArgs | IssuerArgs | None:
     endpoints = config.endpoints
     if endpoints.domain is None or endpoints.tls_secret is not None:
         return None
+    if not isinstance(endpoints, CloudEndpointsConfig):
+        assert endpoints.cluster_issuer is not None
+        subdomains = (f"{PRIVATE}.{endpoints.domain}",)
+        return IssuerArgs(
+            name=endpoints.cluster_issuer, domain=endpoints.domain, subdomains=subdomains
+        )
     assert endpoints.certificate_email is not None
     assert facts.dns_solver is not None
     offered = (facts.private_service.domain,) if facts.private_service is not None else ()
@@ -303,7 +311,7 @@ def create_tailscale(
     opts: pulumi.ResourceOptions,
 ) -> None:
     tailscale = config.tailscale
-    routed = tailscale.routes or (facts.addresses.service_cidr,)
+    routed = tailscale.routes or facts.addresses.service_cidrs
     SubnetRouter(
         nested_name("tailscale", opts),
         SubnetRouterArgs(

@@ -16,6 +16,7 @@ from clickhouse_byoc.infra.config.azure.stack import AzureStackConfig
 from clickhouse_byoc.infra.config.gcp import private_service_connect
 from clickhouse_byoc.infra.config.gcp.network import NetworkConfig, zones_of
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
 from clickhouse_byoc.infra.config.platform import SharedEndpointsConfig
 from clickhouse_byoc.infra.config.removal import Removal
 from clickhouse_byoc.infra.config.stack import AwsStackConfig
@@ -115,10 +116,28 @@ def azure_facts(config: AzureStackConfig) -> StackFacts:
     )
 
 
+def kubernetes_facts(config: KubernetesStackConfig) -> StackFacts:
+    return StackFacts(
+        name=config.name,
+        cloud=config.cloud.value,
+        region=config.region,
+        account=config.cluster.context,
+        tags={},
+        vpc_cidr="",
+        zones=(),
+        keeps_data=True,
+        own_vpc=None,
+        private_subnets=(),
+        private_link_domain=None,
+        **load_balancers(config.endpoints),
+    )
+
+
 FACTS: Mapping[Cloud, Callable[[Any], StackFacts]] = {
     Cloud.AWS: aws_facts,
     Cloud.GCP: gcp_facts,
     Cloud.AZURE: azure_facts,
+    Cloud.KUBERNETES: kubernetes_facts,
 }
 
 

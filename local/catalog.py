@@ -357,6 +357,19 @@ AZURERM = Tool(
     ),
 )
 """The newest on conda-forge. Users get a later one: docs/decisions/0113-local-azure.md."""
+SEAWEEDFS = Tool(
+    name="seaweedfs",
+    sources=(
+        CondaPackages(
+            version="4.18",
+            executable="weed",
+            packages={
+                "seaweedfs": "9267bfd6eaa3b3c0fd8278f28cca98b8f63c8593b1ab02b309aad26043445288"
+            },
+        ),
+    ),
+)
+"""A genuine S3 server, for the deployment into an existing cluster."""
 KUBE_STATE_METRICS = only_built(go_tools.KUBE_STATE_METRICS)
 CERT_MANAGER = only_built(go_tools.CERT_MANAGER)
 EXTERNAL_DNS = only_built(go_tools.EXTERNAL_DNS)

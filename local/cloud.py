@@ -21,7 +21,7 @@ import psutil
 
 from clickhouse_byoc.common.clouds import Cloud
 from clickhouse_byoc.common.extras import install_command
-from clickhouse_byoc.local import add_ons, process
+from clickhouse_byoc.local import add_ons, existing_cluster, process
 from clickhouse_byoc.local.accounts import aws_access
 from clickhouse_byoc.local.azure_cloud import azure_access, install_aks_kinds, prepare_azure
 from clickhouse_byoc.local.cache import GIB, require_disk_space
@@ -56,6 +56,7 @@ from clickhouse_byoc.local.servers import (
     CLOUDS,
     CONTROL_PLANE,
     Server,
+    emulators,
     ensure_started,
     wait_until_healthy,
     write_webhook_kubeconfigs,
@@ -63,7 +64,12 @@ from clickhouse_byoc.local.servers import (
 from clickhouse_byoc.local.stack import ensure_stack
 
 Say = Callable[[str], None]
-ACCESS = {Cloud.AWS: aws_access, Cloud.GCP: google_access, Cloud.AZURE: azure_access}
+ACCESS = {
+    Cloud.AWS: aws_access,
+    Cloud.GCP: google_access,
+    Cloud.AZURE: azure_access,
+    Cloud.KUBERNETES: existing_cluster.cluster_access,
+}
 """Variables with which the engineer's programs reach the cloud."""
 REQUIREMENTS = {Cloud.GCP: require_google_cloud}
 """What a cloud needs of this machine beyond the others."""
@@ -105,9 +111,12 @@ def up(
             install_aks_kinds(instance)
         access = ACCESS[instance.cloud](instance, env)
         if genuine_nodes:
-            genuine.write_plans(instance, genuine_nodes, access)
+            key = access if instance.cloud is Cloud.AWS else None
+            genuine.write_plans(instance, genuine_nodes, key)
         add_ons.resume(instance, env, say)
         start_nodes(instance, env, say)
+        if instance.cloud is Cloud.KUBERNETES:
+            existing_cluster.provide(instance, say)
         variables = stack_environment(instance, programs.required["pulumi"].path, access)
         write_atomically(instance.env_file, json.dumps(variables, indent=1), mode=0o600)
         ensure_stack(instance, variables, env)
@@ -120,9 +129,9 @@ def require_possible(
     checkout: Path, env: Mapping[str, str], cloud: Cloud, nodes: Nodes | None
 ) -> None:
     if nodes is Nodes.GENUINE:
-        if cloud is not Cloud.AWS:
+        if cloud not in (Cloud.AWS, Cloud.KUBERNETES):
             raise LocalError(
-                f"Genuine nodes only work with the local AWS, not with {cloud}.",
+                f"Genuine nodes only work with the local AWS or without a cloud, not with {cloud}.",
                 f"Run `byoc local up --cloud {cloud}` without `--nodes genuine`.",
             )
         require_genuine_nodes(env)
@@ -179,6 +188,8 @@ def only_one_at_a_time(checkout: Path) -> Iterator[None]:
 def forget_if_memory_is_lost(instance: Instance, say: Say) -> None:
     """The emulated cloud keeps its objects in memory: once it has ended, what the others remember
     is of no use."""
+    if instance.cloud not in CLOUDS:
+        return
     run_dir, cloud = instance.state_dir / "run", CLOUDS[instance.cloud].name
     if process.find(cloud, run_dir) or not process.was_started(cloud, run_dir):
         return
@@ -219,6 +230,8 @@ def prepare_files(instance: Instance, programs: Programs, env: Mapping[str, str]
         )
     if instance.cloud is Cloud.AZURE:
         prepare_azure(instance)
+    if instance.cloud is Cloud.KUBERNETES:
+        existing_cluster.prepare_files(instance)
     write_webhook_kubeconfigs(instance)
     ensure_secret(instance.administrator_password_file)
     write_welcome(instance)
@@ -243,7 +256,7 @@ def start_servers(instance: Instance, env: Mapping[str, str], say: Say) -> None:
     made = process.find(first.name, instance.state_dir / "run")
     if instance.nodes is Nodes.GENUINE and not made:
         stop_nodes(instance, nodes, say)
-    start_together((CLOUDS[instance.cloud], first), instance, env, say)
+    start_together((*emulators(instance), first), instance, env, say)
 
 
 def start_nodes(instance: Instance, env: Mapping[str, str], say: Say) -> None:
@@ -284,7 +297,7 @@ def stop_servers(instance: Instance, say: Say) -> None:
     first, *nodes = genuine.servers_behind_aws(instance)
     stop_nodes(instance, nodes, say)
     stop_internet(instance)
-    stop_together((CLOUDS[instance.cloud], first, CONTROL_PLANE), instance, say)
+    stop_together((*emulators(instance), first, CONTROL_PLANE), instance, say)
 
 
 def stop_nodes(instance: Instance, nodes: Sequence[Server], say: Say) -> None:

@@ -79,7 +79,8 @@ CloudOption = Annotated[
     Cloud | None,
     typer.Option(
         help="Which cloud to emulate: `aws` (default), `gcp` or `azure`. Google Cloud needs"
-        " port 80 of loopback addresses, and so usually root.",
+        " port 80 of loopback addresses, and so usually root. `kubernetes` starts only a cluster"
+        " with an object store.",
     ),
 ]
 

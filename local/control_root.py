@@ -47,7 +47,7 @@ def provision(cache: Path, env: Mapping[str, str], say: Say, cloud: Cloud = Clou
 
 
 def recipe(cloud: Cloud) -> str:
-    parts = (contents.LOCKS[cloud], Path(contents.__file__), Path(__file__))
+    parts = (contents.LOCKS.get(cloud, contents.LOCK), Path(contents.__file__), Path(__file__))
     return hashlib.sha256(b"\0".join(part.read_bytes() for part in parts)).hexdigest()[:12]
 
 
@@ -75,7 +75,7 @@ def add_dependencies(root: Path, cloud: Cloud) -> None:
             folder,
             architecture=ARCHITECTURES[platform.machine()],
             python=python,
-            lock=contents.LOCKS[cloud],
+            lock=contents.LOCKS.get(cloud, contents.LOCK),
         )
     except ImageError as problem:
         raise LocalError(

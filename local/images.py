@@ -13,9 +13,10 @@ from clickhouse_byoc.components.gcp.images import GCP_IMAGES
 from clickhouse_byoc.components.kubernetes.images import IMAGES, LOCAL_CONTROL
 from clickhouse_byoc.components.kubernetes.names import ImageName
 from clickhouse_byoc.infra.images.contents import program_parts
-from clickhouse_byoc.local import control_root
+from clickhouse_byoc.local import catalog, control_root
 from clickhouse_byoc.local.add_ons import add_on_images
 from clickhouse_byoc.local.debian import libraries_beside
+from clickhouse_byoc.local.existing_cluster import STORE_IMAGE
 from clickhouse_byoc.local.instance import Instance, Nodes, write_atomically
 from clickhouse_byoc.local.programs import Program, Programs
 from clickhouse_byoc.local.prometheus.launcher import needs_launcher
@@ -44,6 +45,8 @@ def write_image_map(instance: Instance, programs: Programs, env: Mapping[str, st
         IMAGES[ImageName.HAPROXY].repository: haproxy_image(programs.haproxy),
         **add_on_images(instance, env),
     }
+    if store := programs.required.get(catalog.SEAWEEDFS.name):
+        images[STORE_IMAGE.repository] = store_image(store.path)
     write_atomically(instance.images_file, json.dumps(images, indent=1))
 
 
@@ -107,6 +110,13 @@ def program_image(program: Program, command: str) -> dict[str, Any]:
         "read_only": [str(Path(program.path).parent)],
         "folders": package_data(Path(program.path)),
     }
+
+
+def store_image(weed: Path) -> dict[str, Any]:
+    """`kubectl exec` looks for the program on PATH."""
+    folder = str(weed.parent)
+    env = {"PATH": f"{folder}:/usr/bin:/bin"}
+    return {"entrypoint": [str(weed)], "read_only": [folder], "env": env}
 
 
 def haproxy_image(program: Program) -> dict[str, Any]:

@@ -29,7 +29,12 @@ KUBELET_PORT = 10250
 CONTROL_PLANE_PORT = 8080
 FIRST_CREDENTIALS_PORT = 18000
 GENUINE_SERVICES = "172.20.0.0/16"
-STACKS = {Cloud.AWS: "local", Cloud.GCP: "local-gcp", Cloud.AZURE: "local-azure"}
+STACKS = {
+    Cloud.AWS: "local",
+    Cloud.GCP: "local-gcp",
+    Cloud.AZURE: "local-azure",
+    Cloud.KUBERNETES: "local-kubernetes",
+}
 
 
 class Nodes(StrEnum):
@@ -155,6 +160,11 @@ class Instance:
     def azure_owner_file(self) -> Path:
         """The variables of the subscription's owner, for the kubelet."""
         return self.secrets_dir / "azure-owner.json"
+
+    @property
+    def nodes_file(self) -> Path:
+        """The nodes of the process kubelet, if no cloud has node groups. It follows changes."""
+        return self.state_dir / "nodes.json"
 
     @property
     def trusted_file(self) -> Path:

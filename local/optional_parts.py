@@ -19,17 +19,20 @@ from clickhouse_byoc.local.pki import INGRESS_DOMAIN
 
 def enable_all(instance: Instance, env: Mapping[str, str]) -> None:
     """Changes the stack file. `env` points Pulumi to the local cloud."""
-    zone_key, ensure_zone = ZONES[instance.cloud]
     values = {
         "tailscale.enabled": "true",
         "monitoring.kubeStateMetrics": "true",
         "monitoring.longTerm": "true",
         "monitoring.logs.enabled": "true",
-        f"endpoints.{zone_key}": ensure_zone(instance),
-        "endpoints.certificateEmail": f"admin@{INGRESS_DOMAIN}",
-        "endpoints.acmeServer": acme.DIRECTORY,
     }
-    configure(instance, env, "rm", "byoc:endpoints.tlsSecret")
+    if instance.cloud in ZONES:
+        zone_key, ensure_zone = ZONES[instance.cloud]
+        values |= {
+            f"endpoints.{zone_key}": ensure_zone(instance),
+            "endpoints.certificateEmail": f"admin@{INGRESS_DOMAIN}",
+            "endpoints.acmeServer": acme.DIRECTORY,
+        }
+        configure(instance, env, "rm", "byoc:endpoints.tlsSecret")
     pairs = (f"--plaintext=byoc:{key}={value}" for key, value in values.items())
     configure(instance, env, "set-all", *pairs)
 

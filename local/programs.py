@@ -16,7 +16,7 @@ from clickhouse_byoc.local.instance import ClickHouse
 from clickhouse_byoc.local.obtain import FoundProgram, Say, Tool, obtain
 
 REQUIRED = (catalog.PULUMI, catalog.KUBERNETES, catalog.ETCD, catalog.BUBBLEWRAP)
-OF_CLOUD = {Cloud.AZURE: (catalog.AZURITE, catalog.AZURERM)}
+OF_CLOUD = {Cloud.AZURE: (catalog.AZURITE, catalog.AZURERM), Cloud.KUBERNETES: (catalog.SEAWEEDFS,)}
 """Fetched only for that cloud."""
 FOR_PODS = (catalog.PROMETHEUS, catalog.ALERTMANAGER, catalog.HAPROXY)
 """If one cannot be had, the local cloud still starts, and its pods say why they do not."""

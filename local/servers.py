@@ -127,6 +127,8 @@ def cloud_of_nodes(instance: Instance) -> tuple[str, ...]:
             )
         case Cloud.AZURE:
             return ("--azure-environment", str(instance.azure_owner_file))
+        case Cloud.KUBERNETES:
+            return ("--nodes", str(instance.nodes_file))
 
 
 def kubelet_argv(instance: Instance) -> list[str]:
@@ -195,6 +197,7 @@ WEBHOOKS = {
     Cloud.AWS: {"authentication": "token-review"},
     Cloud.GCP: {"authentication": "token-review", "authorization": "access-review"},
     Cloud.AZURE: {"authentication": "token-review", "authorization": "access-review"},
+    Cloud.KUBERNETES: {},
 }
 KUBERNETES = Server(
     name="kubernetes",
@@ -221,6 +224,11 @@ CONTROL_PLANE = Server(
     stops_within_s=10,
 )
 SERVERS = (AWS, GCP, AZURE, KUBERNETES, KUBELET, CONTROL_PLANE)
+
+
+def emulators(instance: Instance) -> tuple[Server, ...]:
+    """A cluster without a cloud has none."""
+    return (CLOUDS[instance.cloud],) if instance.cloud in CLOUDS else ()
 
 
 def ensure_started(server: Server, instance: Instance, env: Mapping[str, str]) -> RunningProcess:

@@ -20,12 +20,12 @@ from clickhouse_byoc.local.programs import Kind
 from clickhouse_byoc.local.servers import (
     AWS,
     AZURE,
-    CLOUDS,
     CONTROL_PLANE,
     GCP,
     KUBELET,
     KUBERNETES,
     Server,
+    emulators,
     is_healthy,
 )
 
@@ -55,7 +55,7 @@ GENUINE_NODE = (Kind.GENUINE, "kubelet, containerd, kube-proxy, policy engine")
 
 
 def collect(instance: Instance, env: Mapping[str, str]) -> list[PartStatus]:
-    servers = (CLOUDS[instance.cloud], *servers_behind_aws(instance), CONTROL_PLANE)
+    servers = (*emulators(instance), *servers_behind_aws(instance), CONTROL_PLANE)
     rows = [server_status(server, instance) for server in servers]
     rows += [internet_row(each, instance) for each in internet_servers(instance)]
     rows += pod_rows(instance)

@@ -12,14 +12,19 @@ API_VERSION = "client.authentication.k8s.io/v1"
 
 
 def credential(
-    token: str, now: datetime, api_version: str, lifetime: timedelta = TOKEN_LIFETIME
+    token: str | dict[str, str],
+    now: datetime,
+    api_version: str,
+    lifetime: timedelta = TOKEN_LIFETIME,
 ) -> dict[str, Any]:
     expires = (now + lifetime).strftime("%Y-%m-%dT%H:%M:%SZ")
     return {
         "apiVersion": api_version,
         "kind": "ExecCredential",
         "spec": {},
-        "status": {"expirationTimestamp": expires, "token": token},
+        "status": {"expirationTimestamp": expires, "token": token}
+        if isinstance(token, str)
+        else token,
     }
 
 

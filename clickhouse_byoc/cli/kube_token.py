@@ -16,7 +16,7 @@ from clickhouse_byoc.cli.exec_credential import TOKEN_LIFETIME, credential, requ
 from clickhouse_byoc.common.clouds import DEFAULT_CLOUD, Cloud, CloudPart, import_cloud
 
 COMMAND = "kube-token"
-CLOUD_OPTIONS = {"--google": Cloud.GCP, "--azure": Cloud.AZURE}
+CLOUD_OPTIONS = {"--google": Cloud.GCP, "--azure": Cloud.AZURE, "--context": Cloud.KUBERNETES}
 """Kubeconfigs select the cloud with these. Without one, it is the default cloud."""
 LIFETIMES = {Cloud.AZURE: timedelta(minutes=4)}
 """How long a client may keep a token. `az` hands out its cached one until five minutes are left."""
@@ -26,7 +26,8 @@ NAMES_CLOUD = re.compile(rf"cloud\W+({'|'.join(Cloud)})\b")
 class Tokens(Protocol):
     """The module of a cloud."""
 
-    def token(self, arguments: Sequence[str]) -> str: ...
+    def token(self, arguments: Sequence[str]) -> str | dict[str, str]:
+        """Returns a bearer token, or the whole status of an ExecCredential."""
 
     def preload(self) -> None: ...
 
@@ -48,7 +49,7 @@ def main(arguments: Sequence[str]) -> int:
     return 0
 
 
-def token(arguments: Sequence[str]) -> str:
+def token(arguments: Sequence[str]) -> str | dict[str, str]:
     return tokens(cloud_in(arguments)).token(arguments)
 
 
@@ -79,6 +80,7 @@ def first_token(kubeconfig: str) -> str | None:
     if (command.get("command"), name) != ("byoc", COMMAND) or command.get("env"):
         return None
     try:
-        return token(arguments)
+        made = token(arguments)
     except CliError:
         return None
+    return made if isinstance(made, str) else None

@@ -14,7 +14,12 @@ Name = Annotated[
     str, typer.Argument(metavar="NAME", help="Name of the deployment, stack and folder.")
 ]
 CloudOption = Annotated[
-    str, typer.Option("--cloud", metavar="aws|gcp|azure", help="Cloud provider.")
+    str,
+    typer.Option(
+        "--cloud",
+        metavar="aws|gcp|azure|kubernetes",
+        help="Cloud provider, or a Kubernetes cluster that exists.",
+    ),
 ]
 
 

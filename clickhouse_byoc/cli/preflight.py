@@ -23,7 +23,12 @@ app = typer.Typer(
 
 FAILED, BAD_CONFIG = 1, 2
 FIELDS = ("area", "subject", "outcome", "found", "remedy")
-MARKS = {"ok": "[green]ok[/]", "problem": "[red]problem[/]", "unknown": "[yellow]unknown[/]"}
+MARKS = {
+    "ok": "[green]ok[/]",
+    "problem": "[red]problem[/]",
+    "unknown": "[yellow]unknown[/]",
+    "warning": "[yellow]warning[/]",
+}
 
 
 @app.callback()
@@ -33,6 +38,8 @@ def preflight(
     every: Annotated[bool, typer.Option("--all", help="Also show checks that passed.")] = False,
 ) -> None:
     """Check quotas, zones, instance types, your own VPC, permissions, clock and credentials.
+
+    In an existing cluster: its version, your rights, storage class, nodes, room and buckets.
 
     Uses the environment's credentials. The exit code is 0 without problems, 1 with
     problems, 2 for an invalid configuration. Checks that could not run are shown as unknown.
@@ -69,5 +76,7 @@ def show(results: "Sequence[CheckResult]", *, every: bool) -> None:
     if table.row_count:
         console.print(table)
     counted = Counter(result.outcome.value for result in results)
-    summary = ", ".join(f"{counted[mark]} {mark}" for mark in MARKS)
+    summary = ", ".join(
+        f"{counted[mark]} {mark}" for mark in MARKS if counted[mark] or mark != "warning"
+    )
     console.print(f"{len(results)} findings: {summary}")

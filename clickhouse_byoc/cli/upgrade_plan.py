@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from clickhouse_byoc.cli.config import StackFileOption, read_stack
+from clickhouse_byoc.cli.config import StackFileOption, read_stack, usage_errors
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.upgrade.step import Step
@@ -43,9 +43,10 @@ def upgrade_plan(
     from clickhouse_byoc.infra.clouds import support_of
     from clickhouse_byoc.infra.upgrade.step import UpgradeError
 
-    version = to or config.cluster.wanted_version
+    version = to or str(getattr(config.cluster, "wanted_version", ""))
     try:
-        steps = support_of(config.cloud).upgrade_steps(config, os.environ, version)
+        with usage_errors():
+            steps = support_of(config.cloud).upgrade_steps(config, os.environ, version)
     except UpgradeError as error:
         typer.echo(str(error), err=True)
         raise typer.Exit(EXIT_FAILED) from None

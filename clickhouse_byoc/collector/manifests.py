@@ -5,6 +5,7 @@ from clickhouse_byoc.collector.plan import ListOrder, Order, order_id
 from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import APP_LABEL, POOL_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.warehouses.manifests.hosting import adapt_pod
 from clickhouse_byoc.warehouses.manifests.identity_check import awaiting_identity, identity_labels
 from clickhouse_byoc.warehouses.manifests.parts import (
     Manifest,
@@ -54,22 +55,23 @@ def collector_pod(deployment: Deployment, warehouse: Warehouse, order: Order) ->
     }
     if "nodeName" in placement:
         first, container = [without_requests(each) for each in first], without_requests(container)
+    spec = {
+        **placement,
+        "restartPolicy": "Never",
+        "serviceAccountName": deployment.collector_service_account,
+        "automountServiceAccountToken": False,
+        "enableServiceLinks": False,
+        "terminationGracePeriodSeconds": 1,  # a waking replica may wait for the volume
+        "securityContext": restricted_pod(),
+        **({"initContainers": first} if first else {}),
+        "containers": [container],
+        "volumes": volumes,
+    }
     return {
         "apiVersion": "v1",
         "kind": "Pod",
         "metadata": metadata(f"{name}-{order_id(order)}", warehouse, labels, MAY_BE_EVICTED),
-        "spec": {
-            **placement,
-            "restartPolicy": "Never",
-            "serviceAccountName": deployment.collector_service_account,
-            "automountServiceAccountToken": False,
-            "enableServiceLinks": False,
-            "terminationGracePeriodSeconds": 1,  # a waking replica may wait for the volume
-            "securityContext": restricted_pod(),
-            **({"initContainers": first} if first else {}),
-            "containers": [container],
-            "volumes": volumes,
-        },
+        "spec": adapt_pod(deployment, spec),
     }
 
 

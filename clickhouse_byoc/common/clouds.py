@@ -15,8 +15,12 @@ class Cloud(StrEnum):
     AWS = "aws"
     GCP = "gcp"
     AZURE = "azure"
+    KUBERNETES = "kubernetes"
+    """A cluster that exists already, with buckets on S3 or a compatible store."""
 
 
+PUBLIC_CLOUDS = (Cloud.AWS, Cloud.GCP, Cloud.AZURE)
+"""Those in which a deployment creates its own network, buckets and cluster."""
 DEFAULT_CLOUD = Cloud.AWS
 """For stack files, pods and states that name no cloud, as those of earlier releases."""
 
@@ -31,6 +35,12 @@ class CloudPart(StrEnum):
     WIZARD = "server.console.wizard.{cloud}.wizard"
     PLAN_TABLES = "cli.ci.{cloud}.tables"
     KUBE_TOKEN = "cli.{cloud}.kube_token"  # noqa: S105 - the name of a module
+
+    @property
+    def clouds(self) -> tuple[Cloud, ...]:
+        """Those that have this part."""
+        needs_account = self in (CloudPart.WIZARD, CloudPart.PLAN_TABLES)
+        return PUBLIC_CLOUDS if needs_account else tuple(Cloud)
 
 
 def import_cloud(cloud: str, part: CloudPart) -> Any:

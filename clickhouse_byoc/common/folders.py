@@ -11,6 +11,7 @@ SHARED = (
     "Pulumi.local.yaml",
     "Pulumi.local-gcp.yaml",
     "Pulumi.local-azure.yaml",
+    "Pulumi.local-kubernetes.yaml",
     "policies/config.json",
     ".github/actions/setup/action.yml",
     *(f".github/workflows/{name}.yml" for name in ("preview", "apply", "deploy-stack", "drift")),

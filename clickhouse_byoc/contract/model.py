@@ -7,6 +7,7 @@ from enum import StrEnum
 
 from clickhouse_byoc.contract.backup import BackupPlan
 from clickhouse_byoc.contract.destinations import Destination
+from clickhouse_byoc.contract.hosting import Hosting
 from clickhouse_byoc.contract.image_names import image_of
 from clickhouse_byoc.contract.keeper_ensemble import Ensemble, first_members
 from clickhouse_byoc.contract.keeper_recovery import Recovery, trouble_message
@@ -173,6 +174,8 @@ class Deployment:
     """The range of pods, if network policies do not match pods by their address."""
     destinations: tuple[Destination, ...] = ()
     fast_storage_classes: Mapping[int, str] = field(default_factory=dict, hash=False)  # by MiB/s
+    hosting: Hosting | None = field(default=None, hash=False)
+    """None if the deployment has created its cluster."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -8,6 +8,7 @@ from datetime import UTC, datetime, timedelta
 from clickhouse_byoc.contract.backup_record import plan_from
 from clickhouse_byoc.contract.destinations import destinations_from
 from clickhouse_byoc.contract.documents import DRAFT, ReadOnlyDocument
+from clickhouse_byoc.contract.hosting import hosting_from
 from clickhouse_byoc.contract.keeper_ensemble import ensemble_from
 from clickhouse_byoc.contract.keeper_recovery import recovery_from
 from clickhouse_byoc.contract.limits import UNIT_GIB
@@ -281,6 +282,7 @@ def deployment_from(facts: Mapping[str, str], server_cloud: ServerCloud) -> Depl
         fast_storage_classes={
             int(mib_s): name for mib_s, name in json.loads(facts.get(CLASSES_FACT, "{}")).items()
         },
+        hosting=hosting_from(facts),
         has_mysql_port=MYSQL_FACT in facts,
         host_pattern=facts.get("host_pattern", ""),
         hosts=json.loads(facts.get("service_hosts", "{}")),

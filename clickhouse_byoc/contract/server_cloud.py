@@ -64,13 +64,14 @@ class ObjectStorage:
 
 @dataclass(frozen=True, kw_only=True)
 class Signer:
-    """For a cloud on which ClickHouse would give its identity to users' SQL. Another container then
-    has the identity, and writes credentials for the disks."""
+    """Another container that writes credentials for the disks: on a cloud on which ClickHouse would
+    give its identity to users' SQL, and for keys that change while the server runs."""
 
     command: tuple[str, ...] = ()
     pod_annotations: tuple[tuple[str, str], ...] = ()
     server_variables: tuple[tuple[str, str], ...] = ()
     """These two keep every identity from the server."""
+    credentials_expire: bool = True
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,7 +7,9 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from clickhouse_byoc.clouds.data_bucket import DataBucket
     from clickhouse_byoc.contract.model import Warehouse
+    from clickhouse_byoc.operations.cluster import Cluster
     from clickhouse_byoc.operations.deployments.acting import Acting
     from clickhouse_byoc.operations.deployments.audit_log import AuditLog
     from clickhouse_byoc.operations.deployments.deployment import Deployment
@@ -61,6 +63,10 @@ class CloudTraits:
     bucket_role: Callable[[Place, Warehouse, RoleRequest], BucketRole] | None = None
     backup_role_trust: Callable[[Place, str], dict[str, Any]] | None = None
     """These three are None if servers cannot assume roles for their owner's buckets."""
+    open_bucket: Callable[[Cluster, str], DataBucket] | None = None
+    """For buckets whose address and keys only the cluster knows."""
+    limits: Callable[[Cluster], list[str]] = lambda cluster: []
+    """What the deployment cannot promise in a cluster that it has not created."""
     advice: tuple[tuple[str, str], ...] = ()
     """Patterns in the engine's errors, and what to do about each."""
     propagation_errors: tuple[str, ...] = ()

@@ -17,6 +17,7 @@ def cloud_named(name: str) -> CloudTraits:
 
 
 def cloud_of_types(types: Iterable[str]) -> CloudTraits:
-    """The cloud of a stack, from the types of its recorded resources."""
+    """The cloud of a stack, from the types of its recorded resources. Every stack has Kubernetes
+    objects, so that is the last choice."""
     providers = {type_.partition(":")[0] for type_ in types}
     return next((cloud for cloud in CLOUDS if cloud.name in providers), DEFAULT)

@@ -5,7 +5,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from clickhouse_byoc.components.kubernetes.names import ServiceAccount
+from clickhouse_byoc.components.kubernetes.names import Namespace, ServiceAccount
+from clickhouse_byoc.contract.hosting import Hosting, Placement
 from clickhouse_byoc.contract.server_cloud import StorageType
 from clickhouse_byoc.contract.volume import IOPS_BY_THROUGHPUT
 
@@ -13,6 +14,8 @@ if (
     TYPE_CHECKING
 ):  # loading the Pulumi SDK takes a second, and reading the configuration does not need it
     import pulumi
+
+PULL_SECRET = "kubernetes.io/dockerconfigjson"  # noqa: S105 - the type of a Secret
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -84,6 +87,36 @@ class LoadBalancers:
     proxy_protocol_from: tuple[str, ...] = ()
     """Networks of load balancers that hide the addresses of clients, and send them in a PROXY
     protocol header instead."""
+    service_type: str = "LoadBalancer"
+
+
+@dataclass(frozen=True, kw_only=True)
+class OwnSecret:
+    """A Secret that is written into namespaces of the deployment."""
+
+    name: str
+    namespaces: tuple[Namespace, ...]
+    texts: "Mapping[str, pulumi.Input[str]]"
+    type: str = "Opaque"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Guest:
+    """For a cluster that the deployment has not created, and in which others run too."""
+
+    hosting: Hosting
+    system_nodes: Placement = field(default_factory=Placement)
+    secrets: tuple[OwnSecret, ...] = ()
+    store_port: int = 443
+    store_namespace: str | None = None
+    """The namespace of an object store that runs in the cluster."""
+    dns_cidrs: tuple[str, ...] = ()
+    """Resolvers besides the cluster's DNS pods."""
+    verifies_kubelets: bool = True
+
+    @property
+    def pull_secrets(self) -> list[dict[str, str]]:
+        return [{"name": each.name} for each in self.secrets if each.type == PULL_SECRET]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -96,6 +129,7 @@ class Cloud:
     """Variables of the deployment's own programs, which call the cloud."""
     pod_network: PodNetwork = field(default_factory=PodNetwork)
     storage_type: StorageType = StorageType.S3
+    guest: Guest | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -119,6 +153,8 @@ class ObjectStore:
     """They may hold outputs."""
     environment: Mapping[str, str] = field(default_factory=dict)
     """Variables of the containers that use the bucket."""
+    restarts_with: "tuple[pulumi.Input[str], ...]" = ()
+    """Keys that Thanos reads only at its start."""
 
 
 @dataclass(frozen=True, kw_only=True)

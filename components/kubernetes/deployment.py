@@ -22,8 +22,9 @@ class Addresses:
 
     vpc_cidrs: tuple[str, ...]
     """The deployment's VPC, which includes nodes and the API server's network interfaces."""
-    service_cidr: str
-    """Address range of Services; the API server has the first address."""
+    service_cidr: str | None
+    """Address range of Services; the API server has the first address. None if it is only known to
+    be inside `vpc_cidrs`."""
     api_server_port: int = 443
     pod_cidr: str | None = None
     """Address range of pods, if they have their own."""
@@ -31,9 +32,14 @@ class Addresses:
     def __post_init__(self) -> None:
         for cidr in self.vpc_cidrs:
             require_cidr("vpc_cidrs", cidr)
-        require_cidr("service_cidr", self.service_cidr)
+        if self.service_cidr is not None:
+            require_cidr("service_cidr", self.service_cidr)
         if self.pod_cidr is not None:
             require_cidr("pod_cidr", self.pod_cidr)
+
+    @property
+    def service_cidrs(self) -> tuple[str, ...]:
+        return (self.service_cidr,) if self.service_cidr else self.vpc_cidrs
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -66,11 +72,18 @@ class Deployment:
     def identity_labels(self, account: ServiceAccount) -> dict[str, str]:
         return dict(self.cloud.pod_identity.labels) if self.identity_annotations(account) else {}
 
+    @property
+    def pull_secrets(self) -> list[dict[str, str]] | None:
+        """For service accounts. The API server adds them to every pod of the account."""
+        return (self.cloud.guest and self.cloud.guest.pull_secrets) or None
+
     def __post_init__(self) -> None:
         if isinstance(self.cloud, str):  # from a program for an earlier release
             object.__setattr__(self, "cloud", earlier_name("cloud_named")(self.cloud, self.name))
         if self.cloud.storage_type is StorageType.BLOB:
             object.__setattr__(self, "features", self.features | {Feature.SIGNER})
+        if self.cloud.guest and self.cloud.guest.hosting.has_bucket_keys:
+            object.__setattr__(self, "features", self.features | {Feature.BUCKET_KEYS})
         for name in self.images:
             if name not in set(ImageName):
                 known = ", ".join(ImageName)

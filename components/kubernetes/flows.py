@@ -51,6 +51,7 @@ class Network(StrEnum):
     PUBLIC_CLIENTS = "networks listed for the public load balancer"
     PRIVATE_CLIENTS = "networks listed for the private load balancer"
     DESTINATIONS = "networks listed as destinations, each on its own ports"
+    OBJECT_STORE = "in an existing cluster: the object store, if it is not on port 443"
     ANYWHERE = "any address but the instance metadata service"
 
 
@@ -198,6 +199,13 @@ FLOWS = (
     flow(DEBEZIUM, SERVERS, tcp(HTTP_PORT), "Inserts the changes."),
     flow(COLLECTOR, Network.POD_IDENTITY, CREDENTIALS, "Credentials for the data bucket."),
     flow(COLLECTOR, Network.ANYWHERE, HTTPS, "Object storage: finds unreferenced objects."),
+    *(
+        flow(source, Network.OBJECT_STORE, (), "Object storage.", *features)
+        for source, features in (
+            *((each, ()) for each in (CONTROLLER, SERVERS, COLLECTOR)),
+            *((each, L) for each in (PROMETHEUS, THANOS_STORE, THANOS_COMPACTOR)),
+        )
+    ),
     # Clients
     flow(Network.PUBLIC_CLIENTS, INGRESS, CLIENT_PORTS, "Clients, TLS only.", Feature.INGRESS),
     flow(Network.PRIVATE_CLIENTS, INGRESS, CLIENT_PORTS, "Clients, TLS only.", Feature.INGRESS),
@@ -219,6 +227,7 @@ FLOWS = (
     flow(PROMETHEUS, Network.NODES, KUBELET, "CPU and memory of containers.", M),
     flow(PROMETHEUS, SERVERS, tcp(9363), "Metrics.", M),
     flow(PROMETHEUS, SERVERS, tcp(SIGNER_PORT), "Age of signatures.", M, Feature.SIGNER),
+    flow(PROMETHEUS, SERVERS, tcp(SIGNER_PORT), "Refused bucket keys.", M, Feature.BUCKET_KEYS),
     flow(PROMETHEUS, KEEPERS, tcp(9363), "Metrics.", M),
     flow(PROMETHEUS, CONTROLLER, tcp(9100), "Metrics.", M),
     flow(PROMETHEUS, ACTIVATOR, tcp(9100), "Metrics.", M),

@@ -51,6 +51,8 @@ class Feature(StrEnum):
     LOGS = "logs"
     SIGNER = "signer"
     """Servers have a sidecar that renews the credentials of their disks."""
+    BUCKET_KEYS = "bucket-keys"
+    """Servers have a sidecar that gives their disks the current keys of the buckets."""
 
 
 class Pool(StrEnum):

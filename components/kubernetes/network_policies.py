@@ -39,20 +39,20 @@ class Surroundings:
 
     def peers(self, network: Network) -> list[Rule]:
         if network is Network.DNS:
-            return [_name_servers(app) for app in self.deployment.cloud.pod_network.dns_apps]
+            cloud = self.deployment.cloud
+            others = cloud.guest.dns_cidrs if cloud.guest else ()
+            servers = [_name_servers(app) for app in cloud.pod_network.dns_apps]
+            return [*servers, *({"ip_block": {"cidr": cidr}} for cidr in others)]
         if network is Network.ANYWHERE or self.is_token_service(network):
             return [_without_metadata_service(EVERYWHERE)]
         addresses = self.deployment.addresses
         cidrs: Mapping[Network, Sequence[str]] = {
             # Includes both, because some plugins apply policies before the Service address is
             # translated and some after.
-            Network.API_SERVER: (
-                *self.deployment.addresses.vpc_cidrs,
-                self.deployment.addresses.service_cidr,
-            ),
+            Network.API_SERVER: (*addresses.vpc_cidrs, *filter(None, [addresses.service_cidr])),
             Network.VPC: addresses.vpc_cidrs,
             Network.NODES: addresses.vpc_cidrs,
-            Network.SERVICES: (addresses.service_cidr,),
+            Network.SERVICES: addresses.service_cidrs,
             Network.POD_IDENTITY: (self.deployment.cloud.pod_identity.agent or "",),
             Network.PUBLIC_CLIENTS: self.clients.public,
             Network.PRIVATE_CLIENTS: self.clients.private,
@@ -185,9 +185,26 @@ def _outbound(flow: Flow, surroundings: Surroundings) -> list[Rule]:
         return [
             _to_destination(each, surroundings) for each in surroundings.deployment.destinations
         ]
+    if flow.target is Network.OBJECT_STORE:
+        return _to_object_store(surroundings)
     peers = _peers(flow.target, surroundings)
     named = {"to": peers} if surroundings.can_name(flow.target) else {}
     return [named | {"ports": surroundings.ports(flow.target, flow.ports)}] if peers else []
+
+
+def _to_object_store(surroundings: Surroundings) -> list[Rule]:
+    """Policies see the port of the store's pods, which can differ from that of their Service."""
+    guest = surroundings.deployment.cloud.guest
+    if guest is None:
+        return []
+    if guest.store_namespace:
+        pods = {"match_labels": {NAMESPACE_NAME_LABEL: guest.store_namespace}}
+        ports = surroundings.ports(Network.OBJECT_STORE, (Port(number=1, last=65535),))
+        return [{"to": [{"namespace_selector": pods}], "ports": ports}]
+    if tcp(guest.store_port) == HTTPS:
+        return []
+    ports = surroundings.ports(Network.OBJECT_STORE, tcp(guest.store_port))
+    return [{"to": surroundings.peers(Network.VPC), "ports": ports}]
 
 
 def _to_destination(destination: Destination, surroundings: Surroundings) -> Rule:

@@ -5,16 +5,26 @@ from typing import Any
 
 import pulumi
 
+from clickhouse_byoc.components.kubernetes.cloud import Guest
 from clickhouse_byoc.components.kubernetes.labels import labels, selector
-from clickhouse_byoc.components.kubernetes.names import CONFIG_HASH_ANNOTATION, POOL_LABEL, Pool
+from clickhouse_byoc.components.kubernetes.names import (
+    CONFIG_HASH_ANNOTATION,
+    POOL_LABEL,
+    Namespace,
+    Pool,
+    ServiceAccount,
+)
+from clickhouse_byoc.components.kubernetes.volumes import secret_volume
 from clickhouse_byoc.components.kubernetes.workload import Workload
+from clickhouse_byoc.contract.hosting import BUCKET_FOLDER, BUCKET_SECRET
 
 LOCAL_VOLUMES_ANNOTATION = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
+BUCKET_USERS = (ServiceAccount.CONTROLLER, ServiceAccount.PROMETHEUS)
 
 
 def pod_template(workload: Workload, *, revision_label: str | None = None) -> dict[str, Any]:
     """Pods with different values of `revision_label` do not count when others are spread."""
-    return {
+    template: dict[str, Any] = {
         "metadata": {
             "labels": labels(workload.deployment, workload.name, workload.component)
             | workload.deployment.identity_labels(workload.service_account),
@@ -48,6 +58,33 @@ def pod_template(workload: Workload, *, revision_label: str | None = None) -> di
             **({"volumes": list(workload.volumes)} if workload.volumes else {}),
         },
     }
+    if guest := workload.deployment.cloud.guest:
+        template["spec"] = adapt_to_guest(template["spec"], workload.namespace, guest)
+    return template
+
+
+def adapt_to_guest(spec: dict[str, Any], namespace: Namespace, guest: Guest) -> dict[str, Any]:
+    """The owner's nodes take the place of our pool, and users of the buckets get their Secret."""
+    uses_buckets = spec["service_account_name"] in BUCKET_USERS and any(
+        each.name == BUCKET_SECRET and namespace in each.namespaces for each in guest.secrets
+    )
+    mount = {"name": BUCKET_SECRET, "mount_path": BUCKET_FOLDER, "read_only": True}
+
+    def adapt(container: dict[str, Any]) -> dict[str, Any]:
+        resources = container["resources"]
+        requests = guest.hosting.requests(resources["requests"])
+        mounts = {"volume_mounts": [*container["volume_mounts"], mount]} if uses_buckets else {}
+        return container | {"resources": resources | {"requests": requests}} | mounts
+
+    adapted = spec | {
+        kind: [adapt(each) for each in spec.get(kind, ())]
+        for kind in ("init_containers", "containers")
+    }
+    if uses_buckets:
+        adapted["volumes"] = [*spec["volumes"], secret_volume(BUCKET_SECRET, BUCKET_SECRET)]
+    nodes = guest.system_nodes
+    adapted |= {"node_selector": dict(nodes.selector), "tolerations": list(nodes.tolerations)}
+    return {key: value for key, value in adapted.items() if value not in ({}, [])}
 
 
 def pod_annotations(workload: Workload) -> dict[str, pulumi.Input[str]]:

@@ -33,6 +33,7 @@ def create_service_account(children: Children, workload: Workload) -> pulumi.Res
             annotations=workload.deployment.identity_annotations(workload.service_account),
         ),
         automount_service_account_token=False,
+        image_pull_secrets=workload.deployment.pull_secrets,
         opts=children.options(),
     )
     return account

@@ -6,11 +6,14 @@ from typing import Any, NamedTuple, TypeAlias
 from clickhouse_byoc.common.clouds import CloudPart, import_cloud
 from clickhouse_byoc.infra.config.azure.stack import AzureStackConfig
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
 from clickhouse_byoc.infra.config.model_fields import Path, field_at
 from clickhouse_byoc.infra.config.section import Finding, Section
 from clickhouse_byoc.infra.config.stack import AwsStackConfig, Cloud
 
-AnyConfig: TypeAlias = AwsStackConfig | GcpStackConfig | AzureStackConfig
+CloudConfig: TypeAlias = AwsStackConfig | GcpStackConfig | AzureStackConfig
+"""Of a deployment that creates its own cluster."""
+AnyConfig: TypeAlias = CloudConfig | KubernetesStackConfig
 Check = Callable[[Any], Iterator[Finding]]
 
 
@@ -23,6 +26,7 @@ CLOUDS = {
     Cloud.AWS: CloudModel("AWS", AwsStackConfig),
     Cloud.GCP: CloudModel("Google Cloud", GcpStackConfig),
     Cloud.AZURE: CloudModel("Azure", AzureStackConfig),
+    Cloud.KUBERNETES: CloudModel("Kubernetes", KubernetesStackConfig),
 }
 COUNTERPARTS = (
     {Cloud.AWS: "account", Cloud.GCP: "project", Cloud.AZURE: "subscription"},

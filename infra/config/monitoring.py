@@ -109,6 +109,11 @@ class SharedMonitoringConfig(Section):
     logs: LogsConfig = Field(
         LogsConfig.model_construct(), description="Collection of logs inside the deployment"
     )
+
+
+class CloudMonitoringConfig(SharedMonitoringConfig):
+    """Keys of the clouds in which a deployment can have an operator."""
+
     usage_bucket: str | None = Field(
         None,
         description="The operator's bucket for usage data. If not set, no usage data leaves the"
@@ -116,7 +121,7 @@ class SharedMonitoringConfig(Section):
     )
 
 
-class MonitoringConfig(SharedMonitoringConfig):
+class MonitoringConfig(CloudMonitoringConfig):
     state_queue_url: str | None = Field(
         None,
         description="The operator's SQS queue for the state of services. If not set, no state"

@@ -5,10 +5,12 @@ from datetime import date
 
 from clickhouse_byoc.components.aws.eks_releases import Support, release_of, support_of
 from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.contract.hosting import TRIAL_WARNING
 from clickhouse_byoc.infra.config.aws.egress import NAT_EGRESS, Egress
 from clickhouse_byoc.infra.config.cidr import is_private
 from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.config.cluster import NEW_CLUSTERS
+from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
 from clickhouse_byoc.infra.config.pipelines import pipeline_notes
 from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.config.warehouses import StorageProfile
@@ -16,7 +18,9 @@ from clickhouse_byoc.infra.end_of_support.dates import NOTICE_PERIOD
 
 
 def notes(config: AnyConfig, day: date) -> Iterator[str]:
-    if config.is_onboarding:
+    if isinstance(config, KubernetesStackConfig):
+        yield from [TRIAL_WARNING] if config.trial else []
+    elif config.is_onboarding:
         yield from pipeline_notes(config)
         return
     if isinstance(config, AwsStackConfig):

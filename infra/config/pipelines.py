@@ -10,7 +10,7 @@ from clickhouse_byoc.infra.config.section import DnsName, Finding, Section, patt
 from clickhouse_byoc.permissions.ci import CiSystem
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.clouds import AnyConfig
+    from clickhouse_byoc.infra.config.clouds import AnyConfig, CloudConfig
 
 IDS_SINCE = "2026-07-15"
 PREFIX_WITH_IDS = "repo:OWNER@OWNER_ID/NAME@REPOSITORY_ID"
@@ -91,7 +91,7 @@ class JobsConfig(Section):
         return f"gh api {path} --jq .sub_claim_prefix"
 
 
-def check_pipelines(config: "AnyConfig") -> Iterator[Finding]:
+def check_pipelines(config: "CloudConfig") -> Iterator[Finding]:
     """The onboarding stack creates the pipeline roles, so that a pipeline cannot change them."""
     if config.pipelines is not None and not config.is_onboarding:
         yield Finding(
@@ -121,7 +121,7 @@ def check_ids(jobs: JobsConfig) -> Iterator[Finding]:
 
 def pipeline_notes(config: "AnyConfig") -> Iterator[str]:
     """Only GitHub knows which form a repository uses. Enterprise Server never has the IDs."""
-    jobs = config.pipelines
+    jobs = getattr(config, "pipelines", None)  # an existing cluster has no onboarding
     if jobs is None or jobs.system is not CiSystem.GITHUB or jobs.ids is not None:
         return
     if jobs.issuer is None or jobs.issuer.startswith("token.actions."):

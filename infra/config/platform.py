@@ -112,12 +112,6 @@ class SharedEndpointsConfig(Section):
         description="Services get the host names <service>.<domain>. If not set, no ingress is"
         " created",
     )
-    certificate_email: Email | None = Field(
-        None, description="E-mail address for notices from the certificate authority"
-    )
-    acme_server: AcmeServer = Field(
-        LETS_ENCRYPT, description="Directory URL of the ACME certificate authority"
-    )
     tls_secret: str | None = Field(
         None,
         description="Existing Secret in the namespace byoc-ingress with tls.crt and tls.key,"
@@ -141,7 +135,18 @@ class SharedEndpointsConfig(Section):
     )
 
 
-class EndpointsConfig(SharedEndpointsConfig):
+class CloudEndpointsConfig(SharedEndpointsConfig):
+    """Keys of the clouds in which the deployment gets a certificate itself."""
+
+    certificate_email: Email | None = Field(
+        None, description="E-mail address for notices from the certificate authority"
+    )
+    acme_server: AcmeServer = Field(
+        LETS_ENCRYPT, description="Directory URL of the ACME certificate authority"
+    )
+
+
+class EndpointsConfig(CloudEndpointsConfig):
     hosted_zone_id: HostedZoneId | None = Field(
         None,
         description="Public Route 53 hosted zone with the same name as the domain, for DNS records"
@@ -180,8 +185,7 @@ def check_endpoints(config: "AwsStackConfig") -> Iterator[Finding]:
     return endpoint_findings(config.endpoints, ZONE)
 
 
-def endpoint_findings(endpoints: SharedEndpointsConfig, zone: tuple[str, str]) -> Iterator[Finding]:
-    """`zone` is the key of the domain's DNS zone, and how to set it."""
+def entrance_findings(endpoints: SharedEndpointsConfig) -> Iterator[Finding]:
     also = (("endpoints", "domain"),)
     if endpoints.domain is None:
         for name in sorted(endpoints.model_fields_set - {"private", "domain"}):
@@ -199,7 +203,12 @@ def endpoint_findings(endpoints: SharedEndpointsConfig, zone: tuple[str, str]) -
             "Set it to true, or add networks to publicSourceRanges",
             also=(*also, ("endpoints", "publicSourceRanges")),
         )
-    if endpoints.tls_secret is not None:
+
+
+def endpoint_findings(endpoints: CloudEndpointsConfig, zone: tuple[str, str]) -> Iterator[Finding]:
+    """`zone` is the key of the domain's DNS zone, and how to set it."""
+    yield from entrance_findings(endpoints)
+    if endpoints.domain is None or endpoints.tls_secret is not None:
         return
     email = ("certificateEmail", "Set it to an e-mail address for the certificate authority")
     for name, what in (zone, email):
@@ -209,5 +218,5 @@ def endpoint_findings(endpoints: SharedEndpointsConfig, zone: tuple[str, str]) -
             ("endpoints", name),
             "although endpoints.domain is set",
             f"{what}, or use an existing certificate with endpoints.tlsSecret",
-            also=(*also, ("endpoints", "tlsSecret")),
+            also=(("endpoints", "domain"), ("endpoints", "tlsSecret")),
         )

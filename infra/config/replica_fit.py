@@ -9,10 +9,10 @@ from clickhouse_byoc.infra.config.node_pools import PoolPurpose
 from clickhouse_byoc.infra.config.section import Finding
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.clouds import AnyConfig
+    from clickhouse_byoc.infra.config.clouds import CloudConfig
 
 
-def replica_findings(config: "AnyConfig", largest: int) -> Iterator[Finding]:
+def replica_findings(config: "CloudConfig", largest: int) -> Iterator[Finding]:
     """`largest` is the memory in GiB of the largest replica that fits."""
     if not any(pool.purpose is PoolPurpose.WORKLOAD for pool in config.cluster.node_pools):
         return  # reported with the pools

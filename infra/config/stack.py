@@ -26,7 +26,7 @@ from clickhouse_byoc.infra.config.warehouses import WarehouseConfig
 from clickhouse_byoc.permissions.aws.names import MAX_NAME_LENGTH
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.infra.config.clouds import AnyConfig
+    from clickhouse_byoc.infra.config.clouds import CloudConfig
 
 
 class StackKind(StrEnum):
@@ -120,7 +120,7 @@ def check_onboarding(config: AwsStackConfig) -> Iterator[Finding]:
     return onboarding_findings(config, IN_ONBOARDING)
 
 
-def onboarding_findings(config: "AnyConfig", used: frozenset[str]) -> Iterator[Finding]:
+def onboarding_findings(config: "CloudConfig", used: frozenset[str]) -> Iterator[Finding]:
     if not config.is_onboarding:
         return
     for section in sorted(config.model_fields_set - used):

@@ -4,9 +4,10 @@ commands check before they start the engine, and the program checks before it re
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
+from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS
 from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config import AnyConfig, ConfigError, Problem, load_file
-from clickhouse_byoc.infra.config.stack import Cloud
+from clickhouse_byoc.infra.config.stack import Cloud, StackKind
 from clickhouse_byoc.infra.fixed.deletions import (
     cluster_holders,
     confirmation_problems,
@@ -46,10 +47,13 @@ def other_stack(resources: Sequence[Resource], wanted: AnyConfig) -> Iterator[Pr
         wrong = f"would delete the Deployment {name_of(component)}, which another program created"
         yield problem("name", wanted.name, wrong, "Use a stack of its own for this stack file")
     for cloud in Cloud:
-        if not of_type(resources, f"byoc:{cloud}:Encryption"):
+        first_layer = "Encryption" if cloud in PUBLIC_CLOUDS else "Cluster"
+        if not of_type(resources, f"byoc:{cloud}:{first_layer}"):
             continue
         wrong = "would delete the existing deployment with its keys, buckets and cluster"
         if cloud is not wanted.cloud:
             yield problem("cloud", wanted.cloud, wrong, f"Use {cloud}, or {NEW_STACK_REMEDY}")
         elif wanted.is_onboarding:
-            yield problem("kind", wanted.kind, wrong, "Use a stack of its own for onboarding")
+            yield problem(
+                "kind", StackKind.ONBOARDING, wrong, "Use a stack of its own for onboarding"
+            )

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clickhouse_byoc.components.kubernetes.names import POOL_LABEL
-from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.clouds import CloudConfig
 from clickhouse_byoc.infra.config.node_pools import PoolPurpose
 from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.fixed.deletions import STATEFUL_SET, Holder, confirmation_problems
@@ -30,7 +30,7 @@ def places_of(
 
 
 def abandoned_zones(
-    held: Sequence[Resource], recorded: Iterable[Place], wanted: AnyConfig, zones: Sequence[str]
+    held: Sequence[Resource], recorded: Iterable[Place], wanted: CloudConfig, zones: Sequence[str]
 ) -> Iterator[Problem]:
     """A volume ties its pod to a zone. The state does not know where volumes are, so the owner
     confirms that none is left. `zones` are those of a pool that names none."""

@@ -17,7 +17,7 @@ from clickhouse_byoc.infra.images.sbom import write_sbom
 
 LOCK = Path(__file__).with_name("control.lock")
 LOCKS = {"aws": LOCK} | {name: LOCK.with_name(f"control-{name}.lock") for name in ("gcp", "azure")}
-"""Dependencies of the programs in a cluster of each cloud."""
+"""Dependencies of the programs in a cluster of each cloud. Any other cluster uses those of AWS."""
 PARTS = (
     *("__init__.py", "access", "clouds", "common", "contract", "controller", "data_keys"),
     *("earlier_names.py", "errors.py", "ingress", "log_store", "object_cache", "scaling", "sql"),

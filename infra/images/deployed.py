@@ -16,6 +16,7 @@ from clickhouse_byoc.components.kubernetes.images import (
 from clickhouse_byoc.components.kubernetes.names import ImageName
 from clickhouse_byoc.contract.image_names import tag_of
 from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
 from clickhouse_byoc.infra.config.node_pools import Architecture
 from clickhouse_byoc.infra.config.stack import Cloud
 
@@ -101,4 +102,6 @@ def other_versions(
 
 def architectures_of(config: AnyConfig) -> tuple[str, ...]:
     """Processor names as used by registries."""
+    if isinstance(config, KubernetesStackConfig):  # only its nodes know
+        return tuple(sorted(PROCESSORS.values()))
     return tuple(sorted({PROCESSORS[pool.architecture] for pool in config.cluster.node_pools}))

@@ -86,7 +86,8 @@ def stack_file_problems(state: Sequence[Resource]) -> Iterator[Problem]:
     """A program that no longer runs the one of the stack file would delete its deployment."""
     name = first_values(state, STACK).get("deployment")
     layers = {(each["type"].rpartition(":")[2], name_of(each)) for each in state}
-    if name and {("Encryption", "encryption"), ("Storage", "storage")} <= layers:
+    in_cloud = {("Encryption", "encryption"), ("Storage", "storage")} <= layers
+    if name and (in_cloud or ("Cluster", "existing-cluster") in layers):
         wrong = f"has the deployment {name} of a stack file, which this program would delete"
         right = f"Go on with its stack file, or {NEW_STACK_REMEDY}"
         yield Problem(field="stack", held=pulumi.get_stack(), wrong=wrong, right=right)

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from pathlib import Path
 
+from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.pending.plan import LookupResult, LookupStatus, Pending
 
@@ -13,9 +14,8 @@ def look_up_pending(
     """Only creations in a cloud: a resource type starts with its provider's name."""
     from clickhouse_byoc.infra.clouds import support_of
     from clickhouse_byoc.infra.config import ConfigError, load_file
-    from clickhouse_byoc.infra.config.stack import Cloud
 
-    ours = [each for each in creates if each.type.partition(":")[0] in set(Cloud)]
+    ours = [each for each in creates if each.type.partition(":")[0] in PUBLIC_CLOUDS]
     if not ours:
         return {}
     try:

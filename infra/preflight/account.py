@@ -3,6 +3,7 @@
 from pathlib import Path
 from typing import Any
 
+from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config import parse
@@ -37,10 +38,10 @@ def checks_of_site(site: Site, environment: Environment) -> list[AccountCheck]:
 
 
 def configuration_of_site(site: Site, environment: Environment) -> dict[str, Any]:
-    if site.cloud not in set(Cloud):
+    if site.cloud not in PUBLIC_CLOUDS:
         raise InvalidRequestError(
             f"Deployments in the cloud {site.cloud!r} are not supported.",
-            f"Use one of {', '.join(Cloud)}.",
+            f"Use one of {', '.join(PUBLIC_CLOUDS)}.",
         )
     with explain_errors():
         document = support_of(Cloud(site.cloud)).configuration(site, environment)

@@ -9,6 +9,8 @@ from enum import StrEnum
 class Outcome(StrEnum):
     OK = "ok"
     PROBLEM = "problem"
+    WARNING = "warning"
+    """The deployment works, but with a limit."""
     UNKNOWN = "unknown"
     """It could not be checked, which does not count as passed."""
 

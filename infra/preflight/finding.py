@@ -17,3 +17,9 @@ def unknown(area: str, subject: str, found: str, remedy: str = "") -> CheckResul
     return CheckResult(
         area=area, subject=subject, outcome=Outcome.UNKNOWN, found=found, remedy=remedy
     )
+
+
+def warning(area: str, subject: str, found: str, remedy: str = "") -> CheckResult:
+    return CheckResult(
+        area=area, subject=subject, outcome=Outcome.WARNING, found=found, remedy=remedy
+    )

@@ -1,6 +1,6 @@
 """Checks whether the nodes can pull every image of the deployment for their processors."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -9,6 +9,7 @@ from clickhouse_byoc.components.kubernetes.images import is_unpublished
 from clickhouse_byoc.components.kubernetes.names import ImageName
 from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.images.deployed import architectures_of, images_of
 from clickhouse_byoc.infra.images.outdated import (
@@ -30,8 +31,14 @@ MAX_PARALLEL_CHECKS = 8
 UNPUBLISHED = "it is published with the first release, and platform.images names no other"
 
 
-def check_images(config: AnyConfig, environment: Environment) -> Iterator[CheckResult]:
-    """Uses the registry logins of the environment; nodes use those of their account."""
+def check_images(
+    config: AnyConfig,
+    environment: Environment,
+    architectures: tuple[str, ...] = (),
+    loaded: Collection[str] = (),
+) -> Iterator[CheckResult]:
+    """Uses the registry logins of the environment; nodes use those of their account. Nodes that
+    exist already tell their `architectures`, and the images that all of them have `loaded`."""
     wanted = images_of(config)
     if too_old := check_release(config, environment):
         yield too_old
@@ -39,7 +46,9 @@ def check_images(config: AnyConfig, environment: Environment) -> Iterator[CheckR
     if support_of(config.cloud).is_emulated(environment):
         yield ok(AREA, "images", "provided by the local cloud")
         return
-    architectures = architectures_of(config)
+    architectures = architectures or architectures_of(config)
+    for name in [name for name, reference in wanted.items() if reference in loaded]:
+        yield ok(AREA, name, f"{wanted.pop(name)} is on every node")
     with ThreadPoolExecutor(MAX_PARALLEL_CHECKS) as pool:
         yield from pool.map(
             lambda item: check(item[0], item[1], architectures, environment), wanted.items()
@@ -126,6 +135,8 @@ def problem_before_up(file: Path, environment: Environment) -> str | None:
     if refusal := image_refusal(file, images_of(config)):
         return refusal
     if support_of(config.cloud).is_emulated(environment):
+        return None
+    if isinstance(config, KubernetesStackConfig):  # its own checks see what the nodes have loaded
         return None
     reference = images_of(config)[ImageName.CONTROL]
     if not is_unpublished(reference):

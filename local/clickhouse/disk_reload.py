@@ -21,7 +21,7 @@ APPLY, APPLY_CODE = 0x136062C0, "554157415641554154534883ec78"
 NAME_FIELD, STRING_BYTES = 0x18, 24
 SET_SLOT = 10
 """In the virtual table of a configuration."""
-DISKS, FIELD = "storage_configuration.disks", "connection_string"
+DISKS = "storage_configuration.disks"
 INTERVAL_S = 2
 """As the server's."""
 
@@ -53,13 +53,13 @@ class DiskReload:
     def credentials(self) -> dict[str, str]:
         roots = (parse(file) for file in sorted(self.folder.glob("*.xml")))
         disks = (disk for root in roots for disk in root.findall(f"{DISKS.replace('.', '/')}/*"))
-        return {disk.tag: value for disk in disks if (value := disk.findtext(FIELD))}
+        return {f"{disk.tag}.{each.tag}": each.text for disk in disks for each in disk if each.text}
 
     def apply(self, credentials: dict[str, str], engine_config: int) -> None:
         library = self.library
         set_value = number_at(number_at(engine_config) + 8 * SET_SLOT) - library.base
         for name, value in credentials.items():
-            key = text(library, f"{DISKS}.{name}.{FIELD}")
+            key = text(library, f"{DISKS}.{name}")
             library.call(set_value, engine_config, key, text(library, value))
         context, owner = server_setup.global_context(library)
         hold = ctypes.CFUNCTYPE(None, ctypes.c_uint64)(library.add_code(HOLD))

@@ -11,6 +11,7 @@ from pathlib import Path
 from clickhouse_byoc.components.kubernetes.images import IMAGES
 from clickhouse_byoc.local import process
 from clickhouse_byoc.local.errors import LocalError
+from clickhouse_byoc.local.existing_cluster import STORE_IMAGE
 from clickhouse_byoc.local.genuine_node import control_groups, images
 from clickhouse_byoc.local.genuine_node.launch import launch_argv
 from clickhouse_byoc.local.genuine_node.plan import (
@@ -107,7 +108,7 @@ def prepare_files(instance: Instance) -> None:
     )
 
 
-def write_plans(instance: Instance, programs: NodePrograms, key: Mapping[str, str]) -> None:
+def write_plans(instance: Instance, programs: NodePrograms, key: Mapping[str, str] | None) -> None:
     """To be called when the control plane runs: the nodes join its network."""
     running = process.find(CONTROL_PLANE.name, instance.state_dir / "run")
     if running is None:
@@ -135,19 +136,19 @@ def write_plans(instance: Instance, programs: NodePrograms, key: Mapping[str, st
 
 
 def emulated_images(
-    instance: Instance, entries: Mapping[str, Mapping[str, object]], key: Mapping[str, str]
+    instance: Instance, entries: Mapping[str, Mapping[str, object]], key: Mapping[str, str] | None
 ) -> list[Path]:
     """Pods reach the emulated AWS with the engineer's key, for want of an agent that gives them
     their own role's."""
     folder = instance.state_dir / "node-images"
     folder.mkdir(exist_ok=True)
     env = {
-        **key,
         "AWS_ENDPOINT_URL": f"http://{AWS}:{HTTPS_PORT}",
         "AWS_EC2_METADATA_DISABLED": "true",
         "AWS_REGION": "us-east-1",
     }
-    pinned = {image.repository: image.reference for image in IMAGES.values()}
+    env = {} if key is None else {**key, **env}
+    pinned = {image.repository: image.reference for image in (*IMAGES.values(), STORE_IMAGE)}
     return [
         images.emulated_image_archive(entry, pinned[name], env, folder)
         for name, entry in entries.items()

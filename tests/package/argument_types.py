@@ -24,12 +24,14 @@ from clickhouse_byoc.contract.schemas.parts import Schema
 from clickhouse_byoc.gcp.deployment import STAND_INS as GCP
 from clickhouse_byoc.infra.config.azure.stack import AzureStackConfig
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
+from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
 from clickhouse_byoc.infra.config.model_fields import sections_in
 from clickhouse_byoc.infra.config.section import Secret, Section
 from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
 from clickhouse_byoc.infra.library.deployment import NO_ARGUMENTS
 from clickhouse_byoc.infra.library.errors import all_sections
+from clickhouse_byoc.kubernetes.deployment import STAND_INS as KUBERNETES
 
 PROJECT = Path(__file__).parents[2]
 HEAD = '''"""Types of {}. docs/configuration.md describes each field.
@@ -67,6 +69,7 @@ def sources() -> dict[Path, str]:
         "clickhouse_byoc/aws/inputs.py": of_cloud(AwsStackConfig, AWS),
         "clickhouse_byoc/gcp/inputs.py": of_cloud(GcpStackConfig, GCP),
         "clickhouse_byoc/azure/inputs.py": of_cloud(AzureStackConfig, AZURE),
+        "clickhouse_byoc/kubernetes/inputs.py": of_cloud(KubernetesStackConfig, KUBERNETES),
         "infra/library/pipe_inputs.py": [PIPE_HEAD, *record_classes("PipeSettings", PIPE)],
     }
     return {PROJECT / name: formatted("\n".join(parts)) for name, parts in files.items()}

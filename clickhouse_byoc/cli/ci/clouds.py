@@ -4,9 +4,11 @@ from collections.abc import Iterable, Mapping
 from typing import TypeVar
 
 from clickhouse_byoc.cli.ci.risks.tables import CloudTables
-from clickhouse_byoc.common.clouds import Cloud, CloudPart, import_cloud
+from clickhouse_byoc.common.clouds import CloudPart, import_cloud
 
-CLOUDS: list[CloudTables] = [import_cloud(cloud, CloudPart.PLAN_TABLES).TABLES for cloud in Cloud]
+CLOUDS: list[CloudTables] = [
+    import_cloud(cloud, CloudPart.PLAN_TABLES).TABLES for cloud in CloudPart.PLAN_TABLES.clouds
+]
 Row = TypeVar("Row")
 
 

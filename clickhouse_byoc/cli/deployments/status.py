@@ -21,6 +21,7 @@ from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.documents import UNKNOWN
 
 if TYPE_CHECKING:
+    from clickhouse_byoc.operations.cloud_traits import CloudTraits
     from clickhouse_byoc.operations.deployments.cluster_state import (
         ClusterState,
         NodeView,
@@ -46,8 +47,8 @@ def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
 
     found = read_stack(stack, SLOW_IMPORTS)
     state = state_of(found.name, found.state)
-    cluster = None if found.kubeconfig is None else cluster_of(found.name, found.kubeconfig)
     cloud = cloud_of_types(each.get("type", "") for each in found.state.get("resources") or ())
+    cluster = None if found.kubeconfig is None else cluster_of(found.name, found.kubeconfig, cloud)
     warnings = cluster.support_warnings(cloud) if cluster and cluster.reachable else None
     if as_json:
         print_json(document(state, cluster) | {"warnings": warnings})
@@ -61,11 +62,11 @@ def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
             print_line(warning)
 
 
-def cluster_of(stack: str, kubeconfig: str) -> ClusterState:
+def cluster_of(stack: str, kubeconfig: str, cloud: CloudTraits) -> ClusterState:
     from clickhouse_byoc.operations.deployments.cluster_state import ClusterState, read_cluster
 
     try:
-        return read_cluster(connect_with_token(kubeconfig, stack))
+        return read_cluster(connect_with_token(kubeconfig, stack), cloud)
     except CliError as error:
         return ClusterState(server=UNKNOWN, reachable=False, problem=error.problem)
 
@@ -91,6 +92,7 @@ def document(state: DeploymentState, cluster: ClusterState | None) -> dict[str, 
         "workloads": cluster.workloads if cluster else None,
         "warehouses": cluster.warehouses if cluster else None,
         "services": cluster.services if cluster else None,
+        "limits": cluster.limits if cluster else None,
     }
 
 
@@ -131,6 +133,10 @@ def print_cluster(cluster: ClusterState) -> None:
     print_section("Warehouses", cluster.warehouses, print_warehouses)
     print_section("Services", cluster.services, print_services)
     print_problems(cluster)
+    if cluster.limits:
+        heading("Limits of this cluster")
+    for limit in cluster.limits or ():
+        print_line(limit)
     advice = [(each.name, line) for each in cluster.warehouses or () for line in each.advice]
     if advice:
         heading("Recommended")

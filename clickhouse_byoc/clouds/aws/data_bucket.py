@@ -12,7 +12,7 @@ from botocore.config import Config
 from clickhouse_byoc.clouds.aws.backup_store import MissingError, delete, translate_errors
 from clickhouse_byoc.clouds.data_bucket import Deletion, ListedObject
 
-RETRIES = Config(retries={"mode": "standard", "max_attempts": 10})
+RETRIES = {"mode": "standard", "max_attempts": 10}
 """A listing of millions of objects has thousands of requests, and one failure ends it."""
 
 
@@ -76,5 +76,7 @@ class S3Bucket:
 def s3_bucket(name: str, region: str) -> S3Bucket:
     """With the identity of this process."""
     with translate_errors(f"reach s3://{name}"):
-        client = boto3.client("s3", region_name=region or None, config=RETRIES)
+        client = boto3.client(
+            "s3", region_name=region or None, config=Config(retries=dict(RETRIES))
+        )
     return S3Bucket(name=name, client=client)

@@ -11,7 +11,6 @@ import signal
 import sys
 import time
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import NamedTuple
@@ -19,8 +18,12 @@ from urllib.parse import urlencode
 
 from clickhouse_byoc.clouds.azure.container import Container, xml_of
 from clickhouse_byoc.clouds.azure.rest import Api, AzureCallError, storage_api
-from clickhouse_byoc.contract.ports import SIGNER_PORT
-from clickhouse_byoc.warehouses.server.xml_document import xml_document
+from clickhouse_byoc.clouds.disk_credentials import (
+    argument_parser,
+    disk_document,
+    replace_file,
+    serve_gauge,
+)
 
 LIFETIME, RENEWALS_PER_LIFETIME = timedelta(days=6), 24
 """Azure allows 7 days. A merge keeps the signature with which it has opened a file."""
@@ -75,13 +78,7 @@ def main(argv: Sequence[str], start_timeout: timedelta = START_TIMEOUT) -> int:
 
 
 def parse_arguments(argv: Sequence[str]) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="python -m clickhouse_byoc.clouds.azure.signer")
-    parser.add_argument("--folder", type=Path, required=True)
-    parser.add_argument("--disk", action="append", nargs=2, default=[], metavar=("NAME", "BUCKET"))
-    parser.add_argument("--prefix", action="append", nargs=2, default=[], metavar=("NAME", "PATH"))
-    parser.add_argument("--needed", metavar="NAME", help="a disk without which no server starts")
-    parser.add_argument("--renew", action="store_true", help="keep running")
-    parser.add_argument("--address", default="127.0.0.1", help="of the metrics")
+    parser = argument_parser("clickhouse_byoc.clouds.azure.signer")
     parser.add_argument("--lifetime", type=seconds, default=LIFETIME, metavar="SECONDS")
     return parser.parse_args(argv)
 
@@ -92,13 +89,11 @@ def seconds(text: str) -> timedelta:
 
 def serve_metrics(address: str, file: Path | None) -> None:
     """Only of the data disk. Failing backups have their own alert."""
-    from prometheus_client import CollectorRegistry, Gauge, start_http_server
 
-    registry = CollectorRegistry()
-    age = Gauge("byoc_signature_age_seconds", "Since the last renewal.", registry=registry)
-    age.set_function(lambda: time.time() - file.stat().st_mtime if file else 0)
-    with suppress(OSError):  # the alert reports it; an exit would make the server unready
-        start_http_server(SIGNER_PORT, address, registry)
+    def age_s() -> float:
+        return time.time() - file.stat().st_mtime if file else 0
+
+    serve_gauge(address, "byoc_signature_age_seconds", "Since the last renewal.", age_s)
 
 
 def start_problem(
@@ -163,11 +158,7 @@ def delegation_key(api: Api, url: str, start: str, end: str) -> tuple[bytes, dic
 
 
 def write_disk(file: Path, name: str, connection: str) -> None:
-    """The server never sees half a file."""
-    disks = {"disks": {name: {"connection_string": connection}}}
-    beside = file.with_suffix(".new")
-    beside.write_text(xml_document("clickhouse", {"storage_configuration": disks, **MASKING}))
-    beside.replace(file)
+    replace_file(file, disk_document(name, {"connection_string": connection}, **MASKING))
 
 
 if __name__ == "__main__":

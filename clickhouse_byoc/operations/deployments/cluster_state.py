@@ -63,6 +63,8 @@ class ClusterState:
     workloads: tuple[WorkloadView, ...] | None = None
     warehouses: tuple[WarehouseView, ...] | None = None
     services: tuple[ServiceView, ...] | None = None
+    limits: tuple[str, ...] | None = None
+    """What the deployment cannot promise in a cluster that it has not created."""
 
     def support_warnings(self, cloud: CloudTraits) -> list[str]:
         from clickhouse_byoc.infra.end_of_support.running import warnings
@@ -74,12 +76,12 @@ class ClusterState:
         )
 
 
-def read_cluster(cluster: Cluster) -> ClusterState:
+def read_cluster(cluster: Cluster, cloud: CloudTraits | None = None) -> ClusterState:
     try:
         version = cluster.version()
     except OperationError as error:
         return ClusterState(server=cluster.server, reachable=False, problem=error.problem)
-    readers = (nodes, workloads, warehouses, services)
+    readers = (nodes, workloads, warehouses, services, cloud.limits if cloud else lambda _: [])
     with ThreadPoolExecutor(len(readers)) as threads:
         found = [threads.submit(read_or_none, partial(read, cluster)) for read in readers]
     return ClusterState(
@@ -90,6 +92,7 @@ def read_cluster(cluster: Cluster) -> ClusterState:
         workloads=found[1].result(),
         warehouses=found[2].result(),
         services=found[3].result(),
+        limits=found[4].result(),
     )
 
 

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
+from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.names import DEPLOYMENT_GUARD
 from clickhouse_byoc.operations.clouds import CLOUDS
@@ -14,7 +15,7 @@ from clickhouse_byoc.operations.clouds import CLOUDS
 PROPAGATION_TIMEOUT = timedelta(minutes=10)
 """Google says: typically 2 minutes, possibly 7 or more. AWS names no limit."""
 PAUSE = timedelta(seconds=20)
-OF_CLOUDS = tuple(f"{cloud.name}:" for cloud in CLOUDS)
+OF_CLOUDS = tuple(f"{cloud}:" for cloud in PUBLIC_CLOUDS)
 PATTERNS = tuple(pattern for cloud in CLOUDS for pattern in cloud.propagation_errors)
 LINGERING_TIMEOUT = timedelta(minutes=5)
 LINGERING_PATTERNS = (

@@ -8,7 +8,7 @@ from importlib.metadata import distribution
 from pathlib import Path
 from typing import Annotated, Any
 
-from clickhouse_byoc.common.clouds import DEFAULT_CLOUD
+from clickhouse_byoc.common.clouds import DEFAULT_CLOUD, PUBLIC_CLOUDS
 from clickhouse_byoc.common.folders import CODE, DISTRIBUTION, GITLAB, SHARED
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.projects.requirement import requirement, vendored_wheel, write_wheel
@@ -119,7 +119,7 @@ def files(name: str, cloud: str) -> Mapping[str, str]:
     shared = {file: (CODE / file).read_text(encoding="utf-8") for file in SHARED}
     pipeline = without_checkout_jobs((CODE / GITLAB).read_text(encoding="utf-8"))
     pipelines = {**shared, GITLAB: pipeline.replace("BYOC_STACK: prod", f"BYOC_STACK: {name}")}
-    extra = None if cloud == DEFAULT_CLOUD else cloud
+    extra = cloud if cloud in PUBLIC_CLOUDS and cloud != DEFAULT_CLOUD else None
     own = {**dict(template()), f"Pulumi.{NAME}.yaml": stack_template(cloud).read_text("utf-8")}
     return {
         **{path.replace(NAME, name): text.replace(NAME, name) for path, text in own.items()},

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from clickhouse_byoc.common.quantity import quantity
+from clickhouse_byoc.contract.hosting import hosting_from
 from clickhouse_byoc.contract.limits import MAX_MEMORY_GIB
 from clickhouse_byoc.contract.names import POOL_LABEL
 from clickhouse_byoc.errors import ForbiddenError
@@ -14,9 +15,12 @@ from clickhouse_byoc.scaling.profiles import largest_on
 
 def largest_replica_gib(cluster: Cluster) -> int:
     """From the configured node groups, which may have no nodes yet; otherwise from the nodes."""
-    if configured := find_facts(cluster).get("largest_replica_gib"):
+    facts = find_facts(cluster)
+    if configured := facts.get("largest_replica_gib"):
         return min(int(configured), MAX_MEMORY_GIB)
-    nodes = cluster.list(NODE, labels={POOL_LABEL: "workload"})
+    hosting = hosting_from(facts)
+    labels = dict(hosting.workload_nodes.selector) if hosting else {POOL_LABEL: "workload"}
+    nodes = cluster.list(NODE, labels=labels)
     sizes = [each["status"]["allocatable"] for each in nodes]
     fitting = (
         largest_on(int(quantity(each["cpu"]) * 1000), int(quantity(each["memory"])))

@@ -10,9 +10,11 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.hosting import HOSTING_FACT
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.verification.checks.backup import RESTORE
 from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.network import record_enforcement
 from clickhouse_byoc.operations.verification.checks.seeding import SEEDING
 from clickhouse_byoc.operations.verification.checks.sequence import CHECKS, skip_reason
 from clickhouse_byoc.operations.verification.evidence import Evidence, collect_evidence
@@ -104,6 +106,8 @@ def verify(
                     listener.end(result)
             except KeyboardInterrupt:
                 note_interruption(outcome, listener)
+            if HOSTING_FACT in plan.site.facts:
+                record_enforcement(cluster, outcome.results)
             if options.with_evidence:
                 listener.begin("report")
                 outcome.evidence = collect_evidence(scratch)

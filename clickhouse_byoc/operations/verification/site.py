@@ -7,7 +7,13 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.names import APP_LABEL, FACTS, MONITORING_NAMESPACE, SYSTEM_NAMESPACE
+from clickhouse_byoc.contract.names import (
+    APP_LABEL,
+    FACTS,
+    MONITORING_NAMESPACE,
+    POOL_LABEL,
+    SYSTEM_NAMESPACE,
+)
 from clickhouse_byoc.operations.cloud_traits import CloudTraits
 from clickhouse_byoc.operations.clouds import cloud_named
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, NODE, STATEFUL_SET, Cluster
@@ -65,6 +71,8 @@ def kind_of(nodes: Sequence[Document]) -> Nodes:
     systems = [((node.get("status") or {}).get("nodeInfo") or {}).get("osImage") for node in nodes]
     if any((system or "").startswith(PROCESS_NODE) for system in systems):
         return Nodes.LOCAL_PROCESSES
-    if nodes and not any((node.get("spec") or {}).get("providerID") for node in nodes):
+    # Nodes on bare metal have no provider either, but they do not have the label of our pools.
+    in_pools = all(POOL_LABEL in (node.get("metadata", {}).get("labels") or {}) for node in nodes)
+    if nodes and in_pools and not any((node.get("spec") or {}).get("providerID") for node in nodes):
         return Nodes.LOCAL_CONTAINERS
     return Nodes.CLOUD

@@ -18,6 +18,7 @@ from clickhouse_byoc.contract.names import COLLECT, FACTS, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.storage import Garbage, StorageStatus, recorded_storage
 from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
+from clickhouse_byoc.operations.clouds import cloud_named
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, WAREHOUSE
 from clickhouse_byoc.operations.waiting import Progress, no_progress, require_existing, wait_until
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
@@ -101,8 +102,12 @@ class WarehouseStorage:
         facts = self.warehouses.cluster.get(CONFIG_MAP, FACTS, SYSTEM_NAMESPACE).get("data") or {}
         name = warehouse.data_bucket or facts.get("data_bucket", "")
         try:
-            cloud = find_cloud(facts.get("cloud", DEFAULT))
-            yield cloud.data_bucket(name, facts.get("region", "")), layout_of(warehouse)
+            cloud = facts.get("cloud", DEFAULT)
+            if open_bucket := cloud_named(cloud).open_bucket:
+                bucket = open_bucket(self.warehouses.cluster, name)
+            else:
+                bucket = find_cloud(cloud).data_bucket(name, facts.get("region", ""))
+            yield bucket, layout_of(warehouse)
         except ClusterError as error:
             raise OperationError(
                 f"The bucket {name} cannot be used: {str(error).rstrip('.')}.",

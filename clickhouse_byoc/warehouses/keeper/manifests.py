@@ -13,6 +13,7 @@ from clickhouse_byoc.contract.ports import (
     METRICS_PORT,
 )
 from clickhouse_byoc.warehouses.keeper.config import READY_PATH, ROOT, config_files, keeper_settings
+from clickhouse_byoc.warehouses.manifests.hosting import adapt_pod, default_storage_class
 from clickhouse_byoc.warehouses.manifests.parts import (
     LISTENING,
     NO_WATCHDOG,
@@ -132,11 +133,14 @@ def keeper_set(deployment: Deployment, warehouse: Warehouse) -> Manifest:
                     "labels": labels,
                     "annotations": {CONFIG_HASH: config_hash, **STAYS},
                 },
-                "spec": keeper_pod(deployment, warehouse),
+                "spec": adapt_pod(deployment, keeper_pod(deployment, warehouse)),
             },
             "volumeClaimTemplates": [
                 volume_claim(
-                    "data", keeper_selector(warehouse), warehouse.keeper.volume_gib, storage=""
+                    "data",
+                    keeper_selector(warehouse),
+                    warehouse.keeper.volume_gib,
+                    default_storage_class(deployment),
                 )
             ],
         },

@@ -20,6 +20,7 @@ from clickhouse_byoc.contract.server_config import ReplicaConfig
 from clickhouse_byoc.scaling.seeds import SeedPhase, SeedRecord
 from clickhouse_byoc.warehouses.backups.storage import backup_environment
 from clickhouse_byoc.warehouses.manifests.data_keys import key_mount, key_volumes, opening_keys
+from clickhouse_byoc.warehouses.manifests.hosting import adapt_pod, default_storage_class
 from clickhouse_byoc.warehouses.manifests.identity_check import awaiting_identity, identity_labels
 from clickhouse_byoc.warehouses.manifests.own_config import (
     own_mounts,
@@ -119,7 +120,7 @@ def replica_manifests(
                         "labels": labels | identity_labels(deployment),
                         "annotations": dict(STAYS) | dict(signer_of(deployment).pod_annotations),
                     },
-                    "spec": pod,
+                    "spec": adapt_pod(deployment, pod),
                 },
                 "volumeClaimTemplates": [
                     volume_claim(
@@ -138,7 +139,8 @@ def volume_of(deployment: Deployment, warehouse: Warehouse, service: Service) ->
     volume, classes = warehouse.volume, deployment.fast_storage_classes
     mib_s = volume.fast_mib_s_for(service.size.memory_gib, classes)
     storage_class = classes[mib_s] if mib_s else volume.storage_class
-    return volume.gib_for(service.size.memory_gib), storage_class
+    size_gib = volume.gib_for(service.size.memory_gib)
+    return size_gib, storage_class or default_storage_class(deployment)
 
 
 def config_map(
@@ -202,7 +204,8 @@ def definition(deployment: Deployment, warehouse: Warehouse, service: Service) -
     """The replicas of a service that is being deleted keep whichever configuration they have."""
     own = ReplicaConfig() if service.deleting else service.replica_config
     service = replace(service, settings=(), mysql=False, replica_config=own)
-    pod = pod_spec(replace(deployment, image_control=""), warehouse, service, "rid")
+    of_any_release = replace(deployment, image_control="")
+    pod = adapt_pod(of_any_release, pod_spec(of_any_release, warehouse, service, "rid"))
     return {
         "files": config_files(deployment, warehouse, service, "rid"),
         "pod": pod | {"topologySpreadConstraints": spread(service_selector(service))},

@@ -7,6 +7,7 @@ from clickhouse_byoc.contract.credentials import OPERATOR_USER, PASSWORD_KEYS
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.names import SEED_LABEL
 from clickhouse_byoc.warehouses.keeper.config import keeper_hosts
+from clickhouse_byoc.warehouses.manifests.hosting import adapt_pod
 from clickhouse_byoc.warehouses.manifests.identity_check import awaiting_identity, identity_labels
 from clickhouse_byoc.warehouses.manifests.parts import (
     DATA_FOLDER,
@@ -68,25 +69,26 @@ def packer(
         deployment, [*arguments, f"--address={source.address}"], PACKER_MEMORY
     )
     first = [without_requests(each) for each in awaiting_identity(deployment)]
+    spec = {
+        **on_workload_nodes(),
+        "nodeName": source.node,
+        "restartPolicy": "Never",
+        "activeDeadlineSeconds": int(PACK_TIMEOUT.total_seconds()),
+        "serviceAccountName": warehouse.service_account or deployment.server_service_account,
+        "automountServiceAccountToken": False,
+        "enableServiceLinks": False,
+        "securityContext": restricted_pod(),
+        **({"initContainers": first} if first else {}),
+        "containers": [without_requests(container) | {"env": [password]}],
+        "volumes": [
+            {"name": "data", "persistentVolumeClaim": {"claimName": f"data-{source.name}"}}
+        ],
+    }
     return {
         "apiVersion": "v1",
         "kind": "Pod",
         "metadata": metadata(name, service, labels | identity_labels(deployment)),
-        "spec": {
-            **on_workload_nodes(),
-            "nodeName": source.node,
-            "restartPolicy": "Never",
-            "activeDeadlineSeconds": int(PACK_TIMEOUT.total_seconds()),
-            "serviceAccountName": warehouse.service_account or deployment.server_service_account,
-            "automountServiceAccountToken": False,
-            "enableServiceLinks": False,
-            "securityContext": restricted_pod(),
-            **({"initContainers": first} if first else {}),
-            "containers": [without_requests(container) | {"env": [password]}],
-            "volumes": [
-                {"name": "data", "persistentVolumeClaim": {"claimName": f"data-{source.name}"}}
-            ],
-        },
+        "spec": adapt_pod(deployment, spec),
     }
 
 

@@ -28,7 +28,7 @@ def signer_containers(deployment: Deployment, warehouse: Warehouse) -> list[Mani
     if not command:
         return []
     arguments = [f"--folder={FOLDER}", *disk_arguments(deployment, warehouse)]
-    if warehouse.scratch:
+    if warehouse.scratch and signer_of(deployment).credentials_expire:
         arguments.append(SHORT_LIVED)
     container: Manifest = {
         "image": deployment.image_control,

@@ -18,6 +18,7 @@ from clickhouse_byoc.contract.ports import (
 from clickhouse_byoc.contract.server_cloud import FromEnv
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks, external_id_masking
 from clickhouse_byoc.warehouses.keeper.config import keeper_hosts
+from clickhouse_byoc.warehouses.manifests.hosting import trusted_authority
 from clickhouse_byoc.warehouses.manifests.parts import LISTEN_ADDRESS
 from clickhouse_byoc.warehouses.server.data_keys import KEYS_FILE, KEYS_FOLDER
 from clickhouse_byoc.warehouses.server.query_limits import server_query_limit
@@ -84,6 +85,7 @@ def server_config(deployment: Deployment, warehouse: Warehouse, service: Service
         {
             **listeners(service, rid),
             **tls_listeners(service),
+            **open_ssl(deployment, service),
             **coordination(warehouse, service, rid),
             **users(warehouse),
             # A name of its own keeps the rules of a user from replacing this one.
@@ -127,23 +129,24 @@ def listeners(service: Service, rid: str) -> Mapping[str, Node]:
 
 
 def tls_listeners(service: Service) -> Mapping[str, Node]:
-    """The server reloads a renewed certificate automatically."""
-    if service.tls is None:
-        return {}
-    return {
-        "https_port": HTTPS_PORT,
-        "tcp_port_secure": NATIVE_TLS_PORT,
-        "openSSL": {
-            "server": {
-                "certificateFile": f"{TLS_FOLDER}/tls.crt",
-                "privateKeyFile": f"{TLS_FOLDER}/tls.key",
-                "verificationMode": "none",
-                "cacheSessions": True,
-                "preferServerCiphers": True,
-                "disableProtocols": OLD_PROTOCOLS,
-            }
-        },
-    }
+    return {"https_port": HTTPS_PORT, "tcp_port_secure": NATIVE_TLS_PORT} if service.tls else {}
+
+
+def open_ssl(deployment: Deployment, service: Service) -> Mapping[str, Node]:
+    """The server reloads its own renewed certificate automatically."""
+    sides: dict[str, Node] = {}
+    if service.tls is not None:
+        sides["server"] = {
+            "certificateFile": f"{TLS_FOLDER}/tls.crt",
+            "privateKeyFile": f"{TLS_FOLDER}/tls.key",
+            "verificationMode": "none",
+            "cacheSessions": True,
+            "preferServerCiphers": True,
+            "disableProtocols": OLD_PROTOCOLS,
+        }
+    if authority := trusted_authority(deployment):
+        sides["client"] = {"caConfig": authority, "loadDefaultCAFile": True}
+    return {"openSSL": sides} if sides else {}
 
 
 def coordination(warehouse: Warehouse, service: Service, rid: str) -> Mapping[str, Node]:

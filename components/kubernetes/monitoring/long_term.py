@@ -136,7 +136,7 @@ def bucket_workload(
         ServiceAccount.PROMETHEUS,
         container,
         volumes=(config_map_volume(CONFIG.volume, "thanos"), scratch_volume("tmp", size_mib=64)),
-        config=(document,),
+        config=(document, *(args.thanos.restarts_with if args.thanos else ())),
     )
 
 

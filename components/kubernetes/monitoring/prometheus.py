@@ -96,7 +96,8 @@ def create_prometheus(children: Children, args: MonitoringArgs) -> pulumi.Resour
         data=documents,
         opts=children.options(),
     )
-    workload = prometheus_workload(args, tuple(documents.values()))
+    keys = args.thanos.restarts_with if args.thanos else ()
+    workload = prometheus_workload(args, (*documents.values(), *keys))
     account = create_service_account(children, workload)
     bindings = grant(children, workload, PROMETHEUS_RIGHTS)
     # Includes pods that are not ready. The pod is not ready if Thanos fails, which is when metrics

@@ -85,6 +85,8 @@ def prometheus_document(deployment: Deployment, settings: PrometheusArgs) -> str
         "size": f"{settings.volume_gib * 8 // 10}GB",
     }
     agents = (Namespace.LOGS,) if Feature.LOGS in deployment.features else ()
+    has_signer = {Feature.SIGNER, Feature.BUCKET_KEYS} & deployment.features
+    verifies = deployment.cloud.guest is None or deployment.cloud.guest.verifies_kubelets
     document = {
         "global": {
             "scrape_interval": duration(SCRAPE_INTERVAL),
@@ -104,8 +106,8 @@ def prometheus_document(deployment: Deployment, settings: PrometheusArgs) -> str
             # Its series are about other pods, so their labels are kept instead of its own.
             pods_job(KUBE_STATE_METRICS, keep, KUBE_STATE_METRICS) | {"honor_labels": True},
             thanos_job(),
-            *([signer_job()] if Feature.SIGNER in deployment.features else ()),
-            *(kubelet_job(page) for page in KUBELET_PAGES),
+            *([signer_job()] if has_signer else ()),
+            *(kubelet_job(page, verifies=verifies) for page in KUBELET_PAGES),
         ],
     }
     return yaml.safe_dump(document, sort_keys=False, width=1000)
@@ -185,14 +187,15 @@ def signer_job() -> dict[str, Any]:
     }
 
 
-def kubelet_job(page: KubeletPage) -> dict[str, Any]:
+def kubelet_job(page: KubeletPage, *, verifies: bool) -> dict[str, Any]:
     """Only series that rules and dashboards use, and only for our own pods."""
+    tls = {"ca_file": f"{TOKEN_FOLDER}/ca.crt"} if verifies else {"insecure_skip_verify": True}
     return {
         "job_name": page.job,
         "scheme": "https",
         "metrics_path": page.path,
         "authorization": {"credentials_file": f"{TOKEN_FOLDER}/token"},
-        "tls_config": {"ca_file": f"{TOKEN_FOLDER}/ca.crt"},
+        "tls_config": tls,
         "kubernetes_sd_configs": [discovery("node", [])],
         "relabel_configs": [
             {"source_labels": ["__meta_kubernetes_node_name"], "target_label": "node"}

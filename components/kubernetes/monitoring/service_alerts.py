@@ -184,6 +184,15 @@ SERVICE_ALERTS = (
         needs=Feature.SIGNER,
     ),
     Alert(
+        name="BucketKeysRefused",
+        expression='byoc_bucket_keys_refused > 0 or up{job="signer"} == 0',
+        lasting=5 * MINUTE,
+        severity=Severity.WARNING,
+        summary="{{ $labels.pod }} cannot switch to new keys of the buckets.",
+        remedy="Keep the old keys valid, and read the log of its container signer.",
+        needs=Feature.BUCKET_KEYS,
+    ),
+    Alert(
         name="BackupFails",
         expression='increase(byoc_backup_attempts_total{result="failed"}[1h]) > 0',
         lasting=0 * MINUTE,

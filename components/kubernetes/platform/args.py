@@ -125,6 +125,15 @@ class CertificatesArgs:
 
 
 @dataclass(frozen=True, kw_only=True)
+class IssuerArgs:
+    """A wildcard certificate from a ClusterIssuer of cert-manager that exists already."""
+
+    name: str
+    domain: str
+    subdomains: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
 class AdmissionArgs:
     """The specs of a ValidatingAdmissionPolicy and its binding, which have the same name."""
 
@@ -164,7 +173,7 @@ class PlatformArgs:
     storage_class: StorageClass | None = None
     """Replaces the storage class of the deployment's cloud."""
     ingress: IngressArgs | None = None
-    certificates: CertificatesArgs | None = None
+    certificates: CertificatesArgs | IssuerArgs | None = None
     cluster_autoscaler: ClusterAutoscalerArgs | None = None
     """None to only change the number of nodes through the stack."""
     autoscaling: Autoscaling = Autoscaling.APPLY

@@ -42,6 +42,7 @@ from clickhouse_byoc.components.kubernetes.workloads import (
     create_service_account,
 )
 from clickhouse_byoc.contract.destinations import FACT, destinations_fact
+from clickhouse_byoc.contract.hosting import HOSTING_FACT
 from clickhouse_byoc.contract.mysql import MYSQL_FACT
 from clickhouse_byoc.contract.names import DELETED_DAYS_FACT
 from clickhouse_byoc.contract.volume import CLASSES_FACT
@@ -152,6 +153,7 @@ def create_pod_accounts(children: Children, deployment: Deployment) -> None:
                 annotations=deployment.identity_annotations(name),
             ),
             automount_service_account_token=False,
+            image_pull_secrets=deployment.pull_secrets,
             opts=children.options(),
         )
 
@@ -175,6 +177,8 @@ def deployment_facts(
         optional["unmatched_pod_cidr"] = pod_cidr
     if faster := storage.faster:
         optional[CLASSES_FACT] = json.dumps({mib_s: each.name for mib_s, each in faster.items()})
+    if guest := deployment.cloud.guest:
+        optional[HOSTING_FACT] = guest.hosting.as_fact()
     if deployment.destinations:
         optional[FACT] = destinations_fact(deployment.destinations)
     return optional | {

@@ -6,7 +6,8 @@ They depend on what they protect, so the engine deletes them first when it destr
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from clickhouse_byoc.components.kubernetes.names import Namespace, ServiceAccount
+from clickhouse_byoc.components.kubernetes.labels import PART_OF_LABEL
+from clickhouse_byoc.components.kubernetes.names import PART_OF, Namespace, ServiceAccount
 from clickhouse_byoc.components.kubernetes.platform.args import AdmissionArgs
 from clickhouse_byoc.contract.names import (
     COPY_LABEL,
@@ -24,12 +25,17 @@ GARBAGE_COLLECTOR = (
 """It has the second name in a cluster whose controllers share one identity."""
 
 
-def deletion_guards(crds: Iterable[Mapping[str, Any]]) -> tuple[AdmissionArgs, ...]:
-    return deployment_guard(sorted(each["metadata"]["name"] for each in crds)), volume_guard()
+def deletion_guards(
+    crds: Iterable[Mapping[str, Any]], *, is_guest: bool = False
+) -> tuple[AdmissionArgs, ...]:
+    names = sorted(each["metadata"]["name"] for each in crds)
+    return deployment_guard(names, is_guest=is_guest), volume_guard()
 
 
-def deployment_guard(crds: list[str]) -> AdmissionArgs:
-    """The name is read from the object, because the request for a collection has none."""
+def deployment_guard(crds: list[str], *, is_guest: bool) -> AdmissionArgs:
+    """The name is read from the object, because the request for a collection has none. The policy
+    of a guest is not even evaluated for the objects of others."""
+    own = {"object_selector": {"match_labels": {PART_OF_LABEL: PART_OF}}} if is_guest else {}
     rules = [
         deletions("", "namespaces"),
         deletions("apiextensions.k8s.io", "customresourcedefinitions"),
@@ -45,7 +51,7 @@ def deployment_guard(crds: list[str]) -> AdmissionArgs:
         name=DEPLOYMENT_GUARD,
         policy={
             "failure_policy": "Fail",
-            "match_constraints": {"resource_rules": rules},
+            "match_constraints": {"resource_rules": rules, **own},
             "validations": [refusal],
         },
         binding={"policy_name": DEPLOYMENT_GUARD, "validation_actions": ["Deny"]},

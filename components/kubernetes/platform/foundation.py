@@ -1,6 +1,6 @@
 """Objects that all others need: namespaces, storage classes and priority classes."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import pulumi
 import pulumi_kubernetes as k8s
@@ -11,6 +11,7 @@ from clickhouse_byoc.components.kubernetes.deployment import Deployment
 from clickhouse_byoc.components.kubernetes.guarded_provider import forbid_replacement
 from clickhouse_byoc.components.kubernetes.labels import metadata
 from clickhouse_byoc.components.kubernetes.names import PERMANENT, Namespace, Priority
+from clickhouse_byoc.components.kubernetes.secrets import secret_data
 from clickhouse_byoc.components.kubernetes.workload import Children
 
 COMPONENT = "platform"
@@ -42,6 +43,8 @@ def create_foundation(
 ) -> tuple[pulumi.Resource, ...]:
     namespaces = [create_namespace(children, deployment, name) for name in PERMANENT]
     priorities = [create_priority_class(children, deployment, row) for row in PRIORITIES]
+    if deployment.cloud.guest:  # the storage class belongs to the cluster's owner
+        return (*namespaces, *priorities)
     default = create_storage_class(children, deployment, storage, is_default=True)
     faster = [create_storage_class(children, deployment, each) for each in storage.faster.values()]
     return (*namespaces, default, *faster, *priorities)
@@ -65,7 +68,22 @@ def create_namespace(
         metadata=described,
         opts=pulumi.ResourceOptions.merge(opts, own),
     )
+    create_secrets(replace(children, after=(namespace,)), deployment, name)
     return namespace
+
+
+def create_secrets(children: Children, deployment: Deployment, namespace: Namespace) -> None:
+    """Pods wait for the Secrets that they mount."""
+    guest = deployment.cloud.guest
+    for secret in guest.secrets if guest else ():
+        if namespace in secret.namespaces:
+            k8s.core.v1.Secret(
+                f"{children.prefix}-{namespace}-{secret.name}",
+                metadata=metadata(deployment, secret.name, COMPONENT, namespace=namespace),
+                type=secret.type,
+                data=secret_data(secret.texts),
+                opts=children.options(),
+            )
 
 
 def create_storage_class(
@@ -99,7 +117,8 @@ def create_priority_class(
         metadata=metadata(deployment, row.name, COMPONENT),
         value=row.value,
         description=row.why,
-        preemption_policy="PreemptLowerPriority",
+        # A guest never evicts the pods of others to make room.
+        preemption_policy="Never" if deployment.cloud.guest else "PreemptLowerPriority",
         opts=children.options(),
     )
     return priority_class

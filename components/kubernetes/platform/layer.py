@@ -70,7 +70,8 @@ class Platform(pulumi.ComponentResource):
         # The API server enforces a deleted policy for about a second. The controller takes longer
         # to stop, and is deleted between the policies and what they protect.
         guarding = Children(prefix=name, parent=self, after=(*informed.after, controller))
-        create_admission(guarding, args.deployment, deletion_guards(args.crds))
+        guards = deletion_guards(args.crds, is_guest=args.deployment.cloud.guest is not None)
+        create_admission(guarding, args.deployment, guards)
         create_activator(informed, args.deployment, features(args))
         if args.cluster_autoscaler is not None:
             create_cluster_autoscaler(

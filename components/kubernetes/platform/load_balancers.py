@@ -32,7 +32,8 @@ def create_load_balancer(
     awaited: bool,
 ) -> pulumi.Output[str]:
     """Creates a load balancer; returns its host name, or an empty string until it has one."""
-    name = f"{app}-{exposure}"
+    name, kind = f"{app}-{exposure}", deployment.cloud.load_balancers.service_type
+    sources = {"load_balancer_source_ranges": list(args.source_ranges)}
     service = k8s.core.v1.Service(
         f"{children.prefix}-{name}",
         metadata=metadata(
@@ -44,11 +45,11 @@ def create_load_balancer(
             awaited=awaited or args.offered,
         ),
         spec={
-            "type": "LoadBalancer",
+            "type": kind,
             "selector": selector(app),
-            "load_balancer_source_ranges": list(args.source_ranges),
+            **(sources if kind == "LoadBalancer" else {}),
             # Preserves client addresses, which source ranges and allow-lists need.
-            "external_traffic_policy": "Local",
+            **({} if kind == "ClusterIP" else {"external_traffic_policy": "Local"}),
             "ports": [
                 {"name": name, "port": port, "target_port": name, "protocol": "TCP"}
                 for name, port in ports.items()
@@ -56,6 +57,8 @@ def create_load_balancer(
         },
         opts=children.options(),
     )
+    if kind != "LoadBalancer":
+        return pulumi.Output.from_input(f"{name}.{Namespace.INGRESS}.svc")
     status: pulumi.Output[k8s.core.v1.outputs.ServiceStatus | None] = service.status
     return status.apply(host_name).apply(unknown_until_assigned)
 

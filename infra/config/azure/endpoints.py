@@ -14,7 +14,7 @@ from clickhouse_byoc.infra.config.azure.identifiers import (
 )
 from clickhouse_byoc.infra.config.azure.network import Egress, prefix_between
 from clickhouse_byoc.infra.config.cidr import Cidr
-from clickhouse_byoc.infra.config.platform import SharedEndpointsConfig, endpoint_findings
+from clickhouse_byoc.infra.config.platform import CloudEndpointsConfig, endpoint_findings
 from clickhouse_byoc.infra.config.section import Finding, Section
 
 if TYPE_CHECKING:
@@ -44,7 +44,7 @@ class PrivateLinkConfig(Section):
     )
 
 
-class EndpointsConfig(SharedEndpointsConfig):
+class EndpointsConfig(CloudEndpointsConfig):
     dns_zone: DnsZoneId | None = Field(
         None,
         description="Resource ID of the domain's public zone in Azure DNS, for DNS records and the"

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.infra.config.azure.identifiers import Guid
-from clickhouse_byoc.infra.config.monitoring import SharedMonitoringConfig
+from clickhouse_byoc.infra.config.monitoring import CloudMonitoringConfig
 from clickhouse_byoc.infra.config.section import Finding, pattern_validator
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ Queue = Annotated[
 ]
 
 
-class MonitoringConfig(SharedMonitoringConfig):
+class MonitoringConfig(CloudMonitoringConfig):
     state_queue: Queue | None = Field(
         None,
         description="The operator's Storage queue for the state of services, as account.queue. If"

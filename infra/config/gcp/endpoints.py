@@ -7,7 +7,7 @@ from pydantic import Field
 
 from clickhouse_byoc.infra.config.gcp.identifiers import ResourceName
 from clickhouse_byoc.infra.config.gcp.private_service_connect import PrivateServiceConnectConfig
-from clickhouse_byoc.infra.config.platform import SharedEndpointsConfig, endpoint_findings
+from clickhouse_byoc.infra.config.platform import CloudEndpointsConfig, endpoint_findings
 from clickhouse_byoc.infra.config.section import Finding
 
 if TYPE_CHECKING:
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 ZONE = ("dnsZone", "Set it to the name of the domain's zone in Cloud DNS")
 
 
-class EndpointsConfig(SharedEndpointsConfig):
+class EndpointsConfig(CloudEndpointsConfig):
     dns_zone: ResourceName | None = Field(
         None,
         description="Name of the domain's zone in Cloud DNS, in the deployment's project, for DNS"

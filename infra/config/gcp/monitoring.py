@@ -5,7 +5,7 @@ from typing import Annotated
 from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.infra.config.gcp.identifiers import PROJECT, ServiceAccountEmail
-from clickhouse_byoc.infra.config.monitoring import SharedMonitoringConfig
+from clickhouse_byoc.infra.config.monitoring import CloudMonitoringConfig
 from clickhouse_byoc.infra.config.section import pattern_validator
 
 Topic = Annotated[
@@ -20,7 +20,7 @@ Topic = Annotated[
 ]
 
 
-class MonitoringConfig(SharedMonitoringConfig):
+class MonitoringConfig(CloudMonitoringConfig):
     state_topic: Topic | None = Field(
         None,
         description="The operator's Pub/Sub topic for the state of services. If not set, no state"

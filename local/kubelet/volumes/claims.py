@@ -21,6 +21,7 @@ PROVISIONERS = {
     "kubernetes.io/aws-ebs": "ebs.csi.aws.com",
     "pd.csi.storage.gke.io": "pd.csi.storage.gke.io",
     "disk.csi.azure.com": "disk.csi.azure.com",
+    "rancher.io/local-path": "rancher.io.local-path",
 }
 """By the name in a storage class: the driver that makes its volumes."""
 PROVISIONER_OF_CLAIM = "volume.kubernetes.io/storage-provisioner"

@@ -33,7 +33,7 @@ FROM_INSIDE = "Run `byoc verify` in the deployment's network, or in one that is 
 @dataclass(frozen=True, kw_only=True)
 class Balancer:
     address: str
-    """A host name or an IP address."""
+    """A host name or an IP address. Empty if the Service is of a type without a load balancer."""
     is_public: bool
     source_ranges: tuple[str, ...] = ()
 
@@ -43,6 +43,8 @@ def balancer_of(services: Sequence[Document]) -> Balancer:
     by_name = {each["metadata"]["name"]: each for each in services}
     found = by_name.get(PUBLIC_BALANCER) or by_name.get(PRIVATE_BALANCER) or {}
     given = ((found.get("status") or {}).get("loadBalancer") or {}).get("ingress")
+    if found.get("spec", {}).get("type") in ("NodePort", "ClusterIP"):
+        return Balancer(address="", is_public=False)
     if not given:
         raise OperationError("The ingress has no load balancer with an address.")
     return Balancer(
@@ -57,7 +59,7 @@ def find_endpoint(scratch: Scratch) -> tuple[Endpoint, Balancer]:
     if not hosts:
         raise OperationError("The controller reports no host name for the service.")
     balancer = balancer_of(scratch.cluster.list(CLIENT_SERVICE, INGRESS_NAMESPACE))
-    address = balancer.address if scratch.site.is_local else hosts[0]
+    address = balancer.address if scratch.site.is_local and balancer.address else hosts[0]
     return Endpoint(host=hosts[0], address=address, trust=trust_in(scratch.authority)), balancer
 
 
@@ -77,7 +79,7 @@ def observe_name(scratch: Scratch) -> Resolution:
             host=endpoint.host,
             addresses=resolve(endpoint.host),
             balancer=balancer,
-            balancer_addresses=resolve(balancer.address),
+            balancer_addresses=resolve(balancer.address or endpoint.host),
         ),
         lambda seen: seen.addresses & seen.balancer_addresses,
         NAME_TIMEOUT if balancer.is_public else timedelta(0),
@@ -93,7 +95,8 @@ def resolve(host: str) -> frozenset[str]:
 
 def judge_name(seen: Resolution) -> Verdict:
     if seen.addresses & seen.balancer_addresses:
-        return ok(f"{seen.host} resolves to the load balancer.")
+        target = " to the load balancer" if seen.balancer.address else ""
+        return ok(f"{seen.host} resolves{target}.")
     if seen.addresses:
         found = ", ".join(sorted(seen.addresses))
         return failed(f"{seen.host} resolves to {found}, not to {seen.balancer.address}.", RECORDS)

@@ -6,12 +6,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from urllib.parse import urlsplit
 from xml.etree import ElementTree
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.hosting import hosting_from
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cloud_traits import CloudTraits
@@ -28,6 +29,7 @@ UNKNOWN_SETTING, CONSTRAINT_VIOLATION, ACCESS_DENIED, S3_ERROR = 115, 452, 497, 
 DENIAL_PATTERN = re.compile(f"(?i){DENIALS}|HTTP response code: 40[13]")
 READ_SIGNATURES = f"SELECT count() FROM file('{signer.FOLDER}/*', 'LineAsString')"
 DATABASE_ACCESS_DENIED, PATH_ACCESS_DENIED = 291, 481
+FILE_DENIALS = (DATABASE_ACCESS_DENIED, PATH_ACCESS_DENIED, ACCESS_DENIED)
 IDENTITY_SETTINGS = ("use_environment_credentials", "http_client")
 """With these, a disk asks for the identity of its pod."""
 EXPOSURE_WARNING = "Until then, anyone with the grant S3 can read the data of all warehouses."
@@ -84,6 +86,8 @@ class Attempts:
     """To change the setting that keeps the identity from queries."""
     listings: tuple[Answer, ...]
     """Of the replica's own folder in the bucket: without credentials, and asking for the pod's."""
+    reading: Answer | None = None
+    """Of the files with the keys, if the disks have keys instead of an identity."""
 
 
 def observe_attempts(scratch: Scratch) -> Attempts | Signatures:
@@ -97,7 +101,11 @@ def observe_attempts(scratch: Scratch) -> Attempts | Signatures:
             reading=scratch.ask_replica(replica, READ_SIGNATURES),
         )
     files = scratch.cluster.get(CONFIG_MAP, replica.pod.removesuffix("-0"), NAMESPACE)["data"]
-    return try_identity(partial(scratch.ask_replica, replica), files["config.xml"])
+    attempts = try_identity(partial(scratch.ask_replica, replica), files["config.xml"])
+    hosting = hosting_from(scratch.site.facts)
+    if hosting is None or not hosting.has_bucket_keys:
+        return attempts
+    return replace(attempts, reading=scratch.ask_replica(replica, READ_SIGNATURES))
 
 
 def try_identity(ask: Callable[[str], Answer], config: str) -> Attempts:
@@ -135,7 +143,7 @@ def judge_signatures(seen: Signatures) -> Verdict:
     )
     if seen.has_identity:
         return failed("The server's container has the pod's identity, which SQL can use.", remedy)
-    if seen.reading.code not in (DATABASE_ACCESS_DENIED, PATH_ACCESS_DENIED, ACCESS_DENIED):
+    if seen.reading.code not in FILE_DENIALS:
         said = seen.reading.error if seen.reading.code else "it succeeded"
         return failed(f"Reading the server's signatures with SQL was not denied: {said}", remedy)
     return ok("The server has no identity, and file() cannot read its signatures.")
@@ -158,6 +166,10 @@ def judge_attempts(seen: Attempts | Signatures) -> Verdict:
     unclear += [] if seen.lifting.code == CONSTRAINT_VIOLATION else [seen.lifting]
     if unclear:
         return failed(f"A query failed, but not because it was denied: {unclear[0].error}", BUCKET)
+    if seen.reading is not None:
+        if seen.reading.code not in FILE_DENIALS:
+            return failed("A user's query was allowed to read the files with the keys.", remedy)
+        return ok("A user's query could neither list the data bucket nor read its keys.")
     return ok(
         "A user's query could neither list the data bucket nor change the setting that prevents it."
         " Users who create dictionaries or tables can still use the pod's identity:"

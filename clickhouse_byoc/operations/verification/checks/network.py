@@ -5,16 +5,24 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from enum import StrEnum
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.names import NAMESPACE, SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.hosting import POLICIES_ENFORCED, VERIFIED
+from clickhouse_byoc.contract.names import (
+    NAMESPACE,
+    SERVICE_LABEL,
+    SYSTEM_NAMESPACE,
+    WAREHOUSE_LABEL,
+)
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, Cluster
 from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.checks.start import DNS
 from clickhouse_byoc.operations.verification.ownership import NETWORK_POLICY
-from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
+from clickhouse_byoc.operations.verification.results import CheckResult, Status, Verdict, failed, ok
 from clickhouse_byoc.operations.verification.scratch import Answer, Scratch
 from clickhouse_byoc.operations.verification.site import Nodes, Site
 from clickhouse_byoc.warehouses.server.statements import literal
@@ -26,6 +34,7 @@ DNS_PORT = 53
 """Closed like `CLOSED_OUTBOUND`, unless a policy allows it to more than the cluster's resolvers."""
 CONNECT_TIMEOUT_S = 4
 POLICY_TIMEOUT = timedelta(seconds=60)
+UNENFORCED = "connection arrives that no policy allows"
 ENFORCEMENT = (
     "Check that the cluster's network plugin enforces policies, and that the policy `default-deny`"
     " exists in the namespace clickhouse: `byoc drift`."
@@ -133,7 +142,7 @@ def judge_paths(seen: Paths, direction: str) -> Verdict:
             "Check the network plugin's pods in kube-system, and the firewall between nodes.",
         )
     for answer, problem, remedy in (
-        (seen.closed, f"An {direction} connection arrives that no policy allows.", ENFORCEMENT),
+        (seen.closed, f"An {direction} {UNENFORCED}.", ENFORCEMENT),
         (seen.dns_port, "A server reaches port 53 of a host that is not a resolver.", OPEN_DNS),
     ):
         if answer is None or (reach := reachability_of(answer)) is Reachability.DROPPED:
@@ -167,3 +176,17 @@ POD_DNS = Check(
 )
 INBOUND = policy_check("inbound", CLOSED_INBOUND)
 OUTBOUND = policy_check("outbound", CLOSED_OUTBOUND)
+
+
+def record_enforcement(cluster: Cluster, results: Sequence[CheckResult]) -> None:
+    """For `byoc status`. A check that failed for another reason shows nothing about the cluster."""
+    own = [each for each in results if each.check in (INBOUND.name, OUTBOUND.name)]
+    is_enforced = [each.status for each in own] == [Status.OK, Status.OK]
+    if not is_enforced and not any(UNENFORCED in each.message for each in own):
+        return
+    data = {"data": {POLICIES_ENFORCED: str(is_enforced).lower()}}
+    if cluster.find(CONFIG_MAP, VERIFIED, SYSTEM_NAMESPACE):
+        cluster.patch(CONFIG_MAP, VERIFIED, SYSTEM_NAMESPACE, data)
+    else:
+        metadata = {"name": VERIFIED, "namespace": SYSTEM_NAMESPACE}
+        cluster.create(CONFIG_MAP, CONFIG_MAP.with_type({"metadata": metadata, **data}))

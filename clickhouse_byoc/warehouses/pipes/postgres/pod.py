@@ -11,6 +11,7 @@ from clickhouse_byoc.contract.model import Deployment
 from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import API_VERSION, GROUP, PIPE_LABEL, POOL_LABEL
 from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.warehouses.manifests.hosting import adapt_pod
 from clickhouse_byoc.warehouses.manifests.parts import Manifest, common_labels
 from clickhouse_byoc.warehouses.manifests.security_context import (
     restricted_container,
@@ -96,23 +97,24 @@ def debezium_pod(
             {"name": "tmp", "mountPath": "/tmp"},  # noqa: S108 - in the pod
         ],
     }
+    spec = {
+        "serviceAccountName": APP,
+        "automountServiceAccountToken": False,
+        "enableServiceLinks": False,
+        "terminationGracePeriodSeconds": 5,  # the slot repeats what was not confirmed
+        "tolerations": [{"key": POOL_LABEL, "operator": "Exists"}],
+        "securityContext": restricted_pod(),
+        "containers": [container],
+        "volumes": [
+            {"name": "config", "secret": {"secretName": pod_name(pipe), "defaultMode": 0o440}},
+            {"name": "tmp", "emptyDir": {"sizeLimit": "256Mi"}},
+        ],
+    }
     return {
         "apiVersion": "v1",
         "kind": "Pod",
         "metadata": metadata(pipe, warehouse) | {"annotations": annotations},
-        "spec": {
-            "serviceAccountName": APP,
-            "automountServiceAccountToken": False,
-            "enableServiceLinks": False,
-            "terminationGracePeriodSeconds": 5,  # the slot repeats what was not confirmed
-            "tolerations": [{"key": POOL_LABEL, "operator": "Exists"}],
-            "securityContext": restricted_pod(),
-            "containers": [container],
-            "volumes": [
-                {"name": "config", "secret": {"secretName": pod_name(pipe), "defaultMode": 0o440}},
-                {"name": "tmp", "emptyDir": {"sizeLimit": "256Mi"}},
-            ],
-        },
+        "spec": adapt_pod(deployment, spec),
     }
 
 

@@ -1,0 +1,1 @@
+"""A cluster that exists already, with buckets on S3 or a compatible store."""

@@ -1,0 +1,3 @@
+from typing import Any
+
+DeploymentArgs = dict[str, Any]

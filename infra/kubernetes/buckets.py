@@ -1,0 +1,110 @@
+"""Checks the owner's buckets from this machine, with the keys that the pods get."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from botocore.exceptions import BotoCoreError, ClientError, SSLError
+
+from clickhouse_byoc.clouds.kubernetes.bucket_access import BucketAccess
+from clickhouse_byoc.contract.separation import SHARED_PREFIX
+from clickhouse_byoc.infra.environment import Environment
+from clickhouse_byoc.infra.preflight.account_check import CheckResult
+from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown, warning
+
+AREA = "buckets"
+ENDPOINT_VARIABLE = "BYOC_BUCKET_ENDPOINT"
+PROBE = "byoc-preflight"
+FROM_HERE = f"If this machine reaches the store at another URL, set {ENDPOINT_VARIABLE} to it"
+RIGHTS = "The keys need to list, read, write and delete objects: docs/kubernetes.md"
+
+
+def from_this_machine(access: BucketAccess, environment: Environment) -> BucketAccess:
+    return replace(access, endpoint=environment.get(ENDPOINT_VARIABLE) or access.endpoint)
+
+
+def bucket_results(
+    access: BucketAccess, buckets: Mapping[str, str], environment: Environment, *, writes: bool
+) -> Iterator[CheckResult]:
+    """`buckets` are by purpose. With `writes`, an upload is begun and aborted in each."""
+    if access.endpoint.startswith("http:"):
+        found = "Data goes to the object store without encryption"
+        yield warning(AREA, "endpoint", found, "Use https for production")
+    if not access.key:
+        found = "Only pods have the identity, so access and versioning are not checked"
+        yield unknown(AREA, "access", found, "`byoc verify` checks the access")
+        return
+    reached = from_this_machine(access, environment)
+    client = reached.client(connect_timeout=3, read_timeout=10, retries={"total_max_attempts": 1})
+    try:
+        for purpose, name in buckets.items():
+            yield from check_bucket(client, purpose, name, writes=writes)
+    except SSLError as error:
+        found = f"Its certificate is not trusted: {error.kwargs.get('error', error)}"
+        yield problem(AREA, reached.endpoint, found, "Check byoc:storage.caFile and the host name")
+    except BotoCoreError:
+        found = "This machine cannot reach it, so access and versioning are not checked"
+        yield unknown(AREA, reached.endpoint, found, FROM_HERE)
+
+
+def check_bucket(client: Any, purpose: str, name: str, *, writes: bool) -> Iterator[CheckResult]:
+    try:
+        client.head_bucket(Bucket=name)  # some stores create a bucket at the first write
+        client.list_objects_v2(Bucket=name, MaxKeys=1)
+        if writes:
+            upload = client.create_multipart_upload(Bucket=name, Key=PROBE)["UploadId"]
+            client.abort_multipart_upload(Bucket=name, Key=PROBE, UploadId=upload)
+    except ClientError as error:
+        status = error.response["ResponseMetadata"]["HTTPStatusCode"]
+        if status >= 500:
+            yield unknown(AREA, name, f"The store has a fault: {error}", "Try again")
+        elif status == 404:
+            yield problem(AREA, name, "It does not exist", "Create it, with versioning")
+        else:
+            yield problem(AREA, name, f"The store refuses the keys: {error}", RIGHTS)
+        return
+    yield ok(AREA, name, "The store accepts the keys")
+    if purpose != "monitoring":
+        yield from check_settings(client, purpose, name)
+
+
+def check_settings(client: Any, purpose: str, name: str) -> Iterator[CheckResult]:
+    try:
+        is_versioned = client.get_bucket_versioning(Bucket=name).get("Status") == "Enabled"
+        rules = lifecycle_rules(client, name)
+    except ClientError as error:
+        yield unknown(AREA, name, f"Its versioning and lifecycle rules cannot be read: {error}")
+        return
+    if not is_versioned:
+        collector = ", and the collector deletes no garbage" if purpose == "data" else ""
+        found = f"It has no versioning, so no deletion can be undone{collector}"
+        yield warning(AREA, name, found, "Turn on versioning, and let old versions expire")
+    for rule in filter(expires_objects, rules):
+        subject = f"Its lifecycle rule {rule.get('ID', '')}".strip()
+        if purpose == "data":
+            right = "Let only noncurrent versions expire"
+            yield problem(AREA, name, f"{subject} deletes objects that tables still use", right)
+        else:
+            yield warning(AREA, name, f"{subject} deletes objects that later backups may need")
+
+
+def lifecycle_rules(client: Any, name: str) -> list[Mapping[str, Any]]:
+    try:
+        return list(client.get_bucket_lifecycle_configuration(Bucket=name).get("Rules") or ())
+    except ClientError as error:
+        if error.response["Error"].get("Code") in (
+            "NoSuchLifecycleConfiguration",
+            "NotImplemented",
+        ):
+            return []
+        raise
+
+
+def expires_objects(rule: Mapping[str, Any]) -> bool:
+    """Whether it deletes current objects in the folders of warehouses."""
+    chosen = rule.get("Filter") or {}
+    prefix = chosen.get("And", chosen).get("Prefix") or rule.get("Prefix") or ""
+    by_tag = "Tag" in chosen or chosen.get("And", {}).get("Tags")
+    is_ours = prefix.startswith(SHARED_PREFIX) or SHARED_PREFIX.startswith(prefix)
+    expires = any(rule.get("Expiration", {}).get(key) for key in ("Days", "Date"))
+    return rule.get("Status") == "Enabled" and expires and is_ours and not by_tag
