@@ -39,6 +39,7 @@ test:
     # The role is then the address of a service account, or the client ID of an identity.
     - if [ -n "$BYOC_IDENTITY_PROVIDER" ]; then . ci/google_login; fi
     - if [ -n "$BYOC_AZURE_TENANT" ]; then AZURE_CLIENT_ID=$AWS_ROLE_ARN; . ci/azure_login; fi
+    - if [ -n "$BYOC_RUNNER_LOGIN" ]; then unset AWS_ROLE_ARN AWS_WEB_IDENTITY_TOKEN_FILE; fi
     - ci/install
   after_script:
     - rm -f "$CI_PROJECT_DIR".*token
@@ -64,7 +65,7 @@ plan:
       junit: .byoc/ci/results.xml
       dotenv: .byoc/ci/plan.env
   rules:
-    - if: $BYOC_PREVIEW_ROLE == null
+    - if: $BYOC_PREVIEW_ROLE == null && $BYOC_RUNNER_LOGIN == null
       when: never
     # Code of a fork gets no role.
     - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_PROJECT_ID
@@ -90,7 +91,7 @@ apply:
     expire_in: never
     paths: [.byoc/ci/record.json, .byoc/ci/result.md]
   rules:
-    - if: $BYOC_APPLY_ROLE == null
+    - if: $BYOC_APPLY_ROLE == null && $BYOC_RUNNER_LOGIN == null
       when: never
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $CI_PIPELINE_SOURCE == "push"
       when: manual # by those whom the protected environment lets deploy

@@ -13,7 +13,7 @@ permissions: {}
 jobs:
   plan:
     name: plan
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.BYOC_PREVIEW_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 30
     permissions:
       contents: read # check out
@@ -30,7 +30,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/setup
       - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
-        if: ${{ !vars.BYOC_IDENTITY_PROVIDER && !vars.BYOC_AZURE_TENANT }}
+        if: ${{ !vars.BYOC_IDENTITY_PROVIDER && !vars.BYOC_AZURE_TENANT && !vars.BYOC_RUNNER_LOGIN }}
         with:
           role-to-assume: ${{ vars.BYOC_PREVIEW_ROLE }}
           aws-region: ${{ vars.BYOC_REGION }}
@@ -60,7 +60,7 @@ jobs:
   apply:
     name: apply
     needs: plan
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.BYOC_APPLY_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 120
     environment: ${{ inputs.stack }} # its reviewers read the plan's summary and approve
     permissions:
@@ -80,7 +80,7 @@ jobs:
           name: plan-${{ inputs.stack }}
           path: .byoc/ci
       - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
-        if: ${{ !vars.BYOC_IDENTITY_PROVIDER && !vars.BYOC_AZURE_TENANT }}
+        if: ${{ !vars.BYOC_IDENTITY_PROVIDER && !vars.BYOC_AZURE_TENANT && !vars.BYOC_RUNNER_LOGIN }}
         with:
           role-to-assume: ${{ vars.BYOC_APPLY_ROLE }}
           aws-region: ${{ vars.BYOC_REGION }}

@@ -15,7 +15,7 @@ jobs:
   drift:
     name: drift of ${{ matrix.stack }}
     if: vars.BYOC_STACKS
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.BYOC_PREVIEW_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 30
     permissions:
       contents: read # check out
@@ -30,7 +30,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/setup
       - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
-        if: ${{ !vars.BYOC_IDENTITY_PROVIDER && !vars.BYOC_AZURE_TENANT }}
+        if: ${{ !vars.BYOC_IDENTITY_PROVIDER && !vars.BYOC_AZURE_TENANT && !vars.BYOC_RUNNER_LOGIN }}
         with:
           role-to-assume: ${{ vars.BYOC_PREVIEW_ROLE }}
           aws-region: ${{ vars.BYOC_REGION }}

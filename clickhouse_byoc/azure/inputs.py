@@ -144,13 +144,13 @@ class PrivateLinkArgsDict(TypedDict, total=False):
 
 class EndpointsArgsDict(TypedDict, total=False):
     domain: str | None
-    certificate_email: str | None
-    acme_server: str
     tls_secret: str | None
     public_source_ranges: Sequence[str | IPv4Network]
     private: bool
     private_source_ranges: Sequence[str | IPv4Network]
     mysql: bool
+    certificate_email: str | None
+    acme_server: str
     dns_zone: str | None
     private_link: PrivateLinkArgsDict | None
 

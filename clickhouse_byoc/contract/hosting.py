@@ -6,6 +6,7 @@ from dataclasses import asdict, dataclass, field
 from math import ceil
 
 from clickhouse_byoc.common.quantity import quantity
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 
 HOSTING_FACT = "hosting"
 BUCKET_SECRET = "bucket-access"  # noqa: S105 - the name of a Secret
@@ -51,6 +52,13 @@ class Hosting:
 
     def as_fact(self) -> str:
         return json.dumps(asdict(self), sort_keys=True)
+
+
+def has_bucket_keys(secret: ReadOnlyDocument) -> bool:
+    """No pipe or server configuration may name the deployment's own Secret, or SQL would get it."""
+    metadata = secret["metadata"]
+    is_ours = "app.kubernetes.io/part-of" in (metadata.get("labels") or {})
+    return is_ours and metadata.get("name") == BUCKET_SECRET
 
 
 def canonical_memory(mib: int) -> str:

@@ -134,13 +134,13 @@ class PrivateServiceConnectArgsDict(TypedDict, total=False):
 
 class EndpointsArgsDict(TypedDict, total=False):
     domain: str | None
-    certificate_email: str | None
-    acme_server: str
     tls_secret: str | None
     public_source_ranges: Sequence[str | IPv4Network]
     private: bool
     private_source_ranges: Sequence[str | IPv4Network]
     mysql: bool
+    certificate_email: str | None
+    acme_server: str
     dns_zone: pulumi.Input[str] | None
     private_service_connect: PrivateServiceConnectArgsDict | None
 

@@ -59,7 +59,7 @@ class Layout:
             return
         named = {
             **manifest.descriptor,
-            "annotations": {REF_NAME: version, CONTAINERD_NAME: version},
+            "annotations": {REF_NAME: version, CONTAINERD_NAME: full_name(version)},
         }
         others = [each for each in self.images if name_of(each) != version]
         document = {"schemaVersion": 2, "mediaType": INDEX, "manifests": [*others, named]}
@@ -97,3 +97,11 @@ class Layout:
 def name_of(image: Json) -> str:
     name: str = image.get("annotations", {}).get(REF_NAME, "")
     return name
+
+
+def full_name(name: str) -> str:
+    """With what container runtimes add to a name that has no registry."""
+    first, slash, _ = name.partition("/")
+    if not slash:
+        return f"docker.io/library/{name}"
+    return name if "." in first or ":" in first else f"docker.io/{name}"

@@ -24,12 +24,12 @@ def node_results(hosting: Hosting, nodes: Sequence[Document]) -> Iterator[CheckR
     usable = usable_nodes(nodes, hosting.workload_nodes)
     zones = zones_of(usable)
     if len(usable) < MIN_NODES:
-        found = f"ClickHouse can use {len(usable)} of {len(nodes)} nodes"
-        yield warning(
-            "nodes", "number", f"{found}, so the loss of one can stop it", "Use three or more"
+        found = (
+            f"ClickHouse can use only {len(usable)} of the nodes, so the loss of one can stop it"
         )
+        yield warning("nodes", "number", found, "Use three or more")
     if len(zones) < MIN_ZONES:
-        found = f"Its nodes are in {', '.join(sorted(zones)) or 'no known zone'}"
+        found = f"The nodes of ClickHouse are in {', '.join(sorted(zones)) or 'no known zone'}"
         right = f"Use nodes with three values of the label {ZONE}"
         yield warning("nodes", "zones", f"{found}, so the loss of a zone can stop it", right)
     else:

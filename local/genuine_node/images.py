@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from clickhouse_byoc.infra.images.image import Base, Settings, made_image
-from clickhouse_byoc.infra.images.layout import Layout
+from clickhouse_byoc.infra.images.layout import Layout, full_name
 from clickhouse_byoc.local.genuine_node.settings import PAUSE_IMAGE, mount_point
 
 NAME_SERVICE_IMAGE = "byoc.local/coredns:1"
@@ -135,11 +135,3 @@ def write_archive(
         with tarfile.open(archive, "w") as tar:
             tar.add(scratch, arcname=".")
     return archive
-
-
-def full_name(name: str) -> str:
-    """With what container runtimes add to a name that has no registry."""
-    first, slash, _ = name.partition("/")
-    if not slash:
-        return f"docker.io/library/{name}"
-    return name if "." in first or ":" in first else f"docker.io/{name}"

@@ -10,6 +10,7 @@ import pytest
 from clickhouse_byoc.common.clouds import Cloud
 from clickhouse_byoc.infra.fixed.deletions import WAREHOUSE
 from clickhouse_byoc.infra.fixed.state import DEFINITION, KUBERNETES_PROVIDER
+from clickhouse_byoc.local.instance import STACKS
 from clickhouse_byoc.local.plugins.kubernetes.comparing import QUANTITIES, is_typed
 from clickhouse_byoc.local.plugins.kubernetes.identity import kind_of_type
 from tests.components.kubernetes.baseline import everything
@@ -29,7 +30,6 @@ KEPT_IF_EMPTY = {
     "privileged",
 }
 """Go's types have pointers or structs for these fields, so their empty values are kept."""
-STACKS = {Cloud.AWS: "local", Cloud.GCP: "local-gcp", Cloud.AZURE: "local-azure"}
 
 
 @cache

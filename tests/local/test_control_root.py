@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from clickhouse_byoc.common.clouds import Cloud
+from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS, Cloud
 from clickhouse_byoc.local.images import control_image
 from clickhouse_byoc.local.kubelet.pods.container_jail import folder_binds
 from clickhouse_byoc.local.kubelet.runtime.bubblewrap import find_bubblewrap
@@ -32,7 +32,7 @@ for module in pkgutil.walk_packages(clickhouse_byoc.__path__, "clickhouse_byoc."
 """
 
 
-@pytest.mark.parametrize("cloud", Cloud)
+@pytest.mark.parametrize("cloud", PUBLIC_CLOUDS)
 def test_every_module_imports_with_the_images_own_dependencies(
     cloud: Cloud, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -40,7 +40,7 @@ def test_every_module_imports_with_the_images_own_dependencies(
     monkeypatch.setenv("PATH", f"{os.environ['PATH']}:{Path(program('bwrap')).parent}")
     found = find_control(os.environ, print, cloud)
     image = read_image(control_image(found, ROOT))
-    others = [f"clouds.{other}" for other in Cloud if other is not cloud]
+    others = [f"clouds.{other}" for other in PUBLIC_CLOUDS if other is not cloud]
     jail = Jail(
         folder=tmp_path / "0",
         argv=image.argv(("python", "-c", IMPORT_ALL, *others), ()),

@@ -100,7 +100,7 @@ def field_of(model: type[Section], pattern: str) -> tuple[type[Section], str]:
 
 
 def class_name(model: type[Section]) -> str:
-    is_root = model in (AwsStackConfig, GcpStackConfig, AzureStackConfig)
+    is_root = model in (AwsStackConfig, GcpStackConfig, AzureStackConfig, KubernetesStackConfig)
     return "DeploymentArgs" if is_root else f"{model.__name__.removesuffix('Config')}ArgsDict"
 
 

@@ -66,7 +66,7 @@ def test_the_stack_file_is_right_once_it_is_filled_in(project: Path) -> None:
     assert (answer.returncode, answer.stdout) == (
         0,
         "Pulumi.acme.yaml: ok\nPulumi.local-azure.yaml: ok\n"
-        "Pulumi.local-gcp.yaml: ok\nPulumi.local.yaml: ok\n",
+        "Pulumi.local-gcp.yaml: ok\nPulumi.local-kubernetes.yaml: ok\nPulumi.local.yaml: ok\n",
     )
 
 

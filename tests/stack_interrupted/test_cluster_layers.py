@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from clickhouse_byoc.common.clouds import Cloud
+from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS, Cloud
 from clickhouse_byoc.operations.deployments import lifecycle
 from clickhouse_byoc.operations.deployments.checks import check_account
 from clickhouse_byoc.operations.deployments.deployment import Deployment
@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.stack, pytest.mark.timeout(3000)]
 IN_THE_CLUSTER = ("platform", "monitoring", "warehouses")
 
 
-@pytest.mark.parametrize("cloud", Cloud)
+@pytest.mark.parametrize("cloud", PUBLIC_CLOUDS)
 def test_an_interrupted_deployment_is_completed_and_destroyed(cloud: Cloud, tmp_path: Path) -> None:
     stack = clone(tmp_path / "clone", cloud)
     name = stack.stack_name

@@ -4,6 +4,7 @@ import base64
 from dataclasses import replace
 from datetime import datetime
 
+from clickhouse_byoc.contract.hosting import has_bucket_keys
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import (
     FINALIZER,
@@ -84,7 +85,7 @@ class KubePipes:
     def credentials(self, pipe: Pipe) -> dict[str, str]:
         name = pipe.credentials_secret
         found = self.kube.find("Secret", pipe.namespace, name) if name else None
-        data = (found or {}).get("data") or {}
+        data = {} if found is None or has_bucket_keys(found) else found.get("data") or {}
         return {
             key: base64.b64decode(value).decode(errors="replace") for key, value in data.items()
         }

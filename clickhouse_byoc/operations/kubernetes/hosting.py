@@ -64,11 +64,12 @@ def find_limits(cluster: Cluster) -> list[str]:
             results += step()
         except OperationError as error:
             results.append(unknown(area, area, f"Not checked: {error.problem.rstrip('.')}"))
-    return [
-        f"{each.subject}: {each.found}.{f' {each.remedy}.' if each.remedy else ''}"
-        for each in results
-        if each.outcome is not Outcome.OK
-    ]
+    return [describe(each) for each in results if each.outcome is not Outcome.OK]
+
+
+def describe(result: CheckResult) -> str:
+    subject = "" if result.area == "nodes" else f"{result.subject}: "
+    return f"{subject}{result.found}.{f' {result.remedy}.' if result.remedy else ''}"
 
 
 def policy_results(cluster: Cluster) -> Iterator[CheckResult]:

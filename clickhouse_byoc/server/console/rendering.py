@@ -22,7 +22,7 @@ from clickhouse_byoc.operations.units import amount
 from clickhouse_byoc.server.console.field_errors import FieldErrors
 from clickhouse_byoc.server.console.grants import Grants
 from clickhouse_byoc.server.console.static_files import static_url
-from clickhouse_byoc.server.console.wizard.clouds import WIZARDS
+from clickhouse_byoc.server.console.wizard.clouds import TERMS
 from clickhouse_byoc.server.identity.permissions import Permission
 
 PRODUCT = "Colonnade"
@@ -162,7 +162,7 @@ def environment() -> Environment:
     made.globals |= {
         "product": PRODUCT,
         "limits": limits,
-        "clouds": WIZARDS,
+        "clouds": TERMS,
         "new_form_id": token_urlsafe,
         "may": may,
         "icon": icon,

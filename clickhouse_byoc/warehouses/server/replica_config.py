@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.hosting import has_bucket_keys
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import WAREHOUSE_LABEL
 from clickhouse_byoc.contract.server_config import (
@@ -105,6 +106,8 @@ def user_files(secret: ReadOnlyDocument | None) -> Files | None:
     if secret is None or WAREHOUSE_LABEL in (secret["metadata"].get("labels") or {}):
         return None
     if ROLE_ANNOTATION in (secret["metadata"].get("annotations") or {}):
+        return None
+    if has_bucket_keys(secret):
         return None
     return secret_files(secret)
 

@@ -214,6 +214,14 @@ CASES = {
         at="31m",
         firing={"SignatureNotRenewed": 2},
     ),
+    "keys that the store refuses": Case(
+        series={
+            'byoc_bucket_keys_refused{pod="a"}': "2x30",
+            'byoc_bucket_keys_refused{pod="b"}': "0x30",
+        },
+        at="6m",
+        firing={"BucketKeysRefused": 1},
+    ),
     "a replica that does not answer for 5 minutes": Case(
         series={f"up{{{R1}}}": "0x30", f"up{{{R2}}}": "1x30"},
         at="6m",

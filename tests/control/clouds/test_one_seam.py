@@ -121,8 +121,7 @@ def test_shared_code_reaches_a_cloud_through_the_registration() -> None:
     assert findings(cloud_choices).keys() == NAME_A_CLOUD
 
 
-@pytest.mark.parametrize("part", CloudPart)
-@pytest.mark.parametrize("cloud", Cloud)
+@pytest.mark.parametrize(("cloud", "part"), [(c, part) for part in CloudPart for c in part.clouds])
 def test_every_cloud_has_every_part(cloud: Cloud, part: CloudPart) -> None:
     assert f".{cloud}." in import_cloud(cloud, part).__name__
 
@@ -172,21 +171,22 @@ def test_conditions_are_recognized(source: str) -> None:
 
 
 PROGRAMS = """
-import sys
+import contextlib, sys
 import clickhouse_byoc.controller.__main__, clickhouse_byoc.telemetry.state_exporter
 import clickhouse_byoc.telemetry.usage_scraper, clickhouse_byoc.data_keys.__main__
 from clickhouse_byoc.clouds.cloud import find_cloud
 from clickhouse_byoc.clouds.destination import Destination
 cloud, there = find_cloud(sys.argv[1]), Destination(name="projects/p/topics/t", region="r")
 cloud.servers("eu-west-1"), cloud.backup_store(), cloud.data_keys(lambda: None)
-cloud.usage_store(there, ""), cloud.state_sender(there)
+with contextlib.suppress(NotImplementedError):  # an existing cluster sends no telemetry
+    cloud.usage_store(there, ""), cloud.state_sender(there)
 print(*sorted(name for name in sys.modules if name.partition(".")[0] in sys.argv[2:]))
 """
 
 
 @pytest.mark.parametrize("cloud", Cloud)
 def test_programs_load_only_the_sdk_of_their_cloud(cloud: str) -> None:
-    others = SDKS - CLOUDS[cloud]
+    others = SDKS - CLOUDS.get(cloud, CLOUDS["aws"])  # any other cluster has S3
     done = subprocess.run(
         [sys.executable, "-c", PROGRAMS, cloud, *others],
         cwd=ROOT,

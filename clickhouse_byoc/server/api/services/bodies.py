@@ -97,7 +97,7 @@ def per_replica(total_gib: int | None) -> int | None:
 
 class NewServiceBody(ScalingBody):
     name: Name
-    provider: Literal["aws", "gcp", "azure"]
+    provider: Literal["aws", "gcp", "azure", "kubernetes"]
     region: str
     ip_access_list: tuple[AddressBody, ...]
     byoc_id: UUID | None = None

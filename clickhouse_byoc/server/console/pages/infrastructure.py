@@ -18,7 +18,7 @@ from clickhouse_byoc.server.console.pages.infrastructure_wizard import (
     started_drafts,
 )
 from clickhouse_byoc.server.console.public_api import RefusedError
-from clickhouse_byoc.server.console.wizard.clouds import WIZARDS
+from clickhouse_byoc.server.console.wizard.clouds import TERMS, WIZARDS
 
 router = APIRouter(prefix="/organizations/{organization_id}/infrastructure")
 SWITCHES = {
@@ -68,7 +68,7 @@ async def live_values(page: Page, infrastructure_id: UUID) -> dict[str, Any]:
     found = await page.get(path)
     return {
         "infrastructure": found,
-        "wizard": WIZARDS[found["cloudProvider"]],
+        "wizard": TERMS[found["cloudProvider"]],
         "is_busy": found["state"] in BUSY_STATES,
         "progress": build_progress(await page.get(f"{path}/progress"), datetime.now(UTC)),
     }

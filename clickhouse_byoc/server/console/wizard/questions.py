@@ -33,15 +33,24 @@ class Template:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Wizard:
+class CloudTerms:
+    """The words of any page that names a cloud."""
+
     title: str
-    offer: str
-    """What is built, in the cloud's own words."""
     account_noun: str
-    account: Question
     places: Mapping[str, Mapping[str, str]]
     """By part of the world, where each region is. The API decides which ones are offered."""
     tags_noun: str
+
+    def place_of(self, region: str) -> str:
+        return next((each[region] for each in self.places.values() if region in each), "")
+
+
+@dataclass(frozen=True, kw_only=True)
+class Wizard(CloudTerms):
+    offer: str
+    """What is built, in the cloud's own words."""
+    account: Question
     range_hint: str
     own_network: tuple[Question, ...]
     access: str
@@ -52,6 +61,3 @@ class Wizard:
     """What the account belongs to, if signing in needs that."""
     output: Question | None = None
     """What the template prints, and the account's owner has to bring back."""
-
-    def place_of(self, region: str) -> str:
-        return next((each[region] for each in self.places.values() if region in each), "")

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from clickhouse_byoc.common.clouds import Cloud
+from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS, Cloud
 from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.server.console.wizard.clouds import WIZARDS
 from clickhouse_byoc.server.console.wizard.steps import OTHER_PLACES, changes_of, region_groups
@@ -111,7 +111,7 @@ def test_it_is_resumed_in_another_browser_with_the_same_template(
 def test_choosing_a_cloud_twice_leaves_one_draft(
     visitor: FakeBrowser, account: FakeAccount
 ) -> None:
-    for cloud in Cloud:
+    for cloud in PUBLIC_CLOUDS:
         visitor.open("/infrastructure/new")
         visitor.press("Continue", cloudProvider=cloud.value)
     drafts = f"{account.api.organization}/byocInfrastructureDrafts"
@@ -160,7 +160,7 @@ def test_lists_are_separated_by_commas_or_spaces() -> None:
     assert "externalId" not in changes
 
 
-@pytest.mark.parametrize("cloud", list(Cloud))
+@pytest.mark.parametrize("cloud", PUBLIC_CLOUDS)
 def test_a_wizard_knows_the_regions_and_tools_of_its_cloud(cloud: Cloud) -> None:
     form, wizard = support_of(cloud).stack_form(), WIZARDS[cloud]
     assert region_groups(wizard, [*form.regions, "new"])[OTHER_PLACES] == {"new": "new"}

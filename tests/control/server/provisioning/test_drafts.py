@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.common.clouds import Cloud
+from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS
 from clickhouse_byoc.server.database.tables.infrastructure import RunState
 from clickhouse_byoc.server.provisioning.drafts import MAX_DRAFTS
 from tests.control.server.conftest import Api, found, no_cluster
@@ -98,7 +98,7 @@ def test_a_wrong_choice_is_kept_and_named(api: Api) -> None:
             assert refusal.startswith(f"BAD_REQUEST: {field}: "), name
 
 
-@pytest.mark.parametrize("choices", [AWS, GCP, AZURE], ids=list(Cloud))
+@pytest.mark.parametrize("choices", [AWS, GCP, AZURE], ids=PUBLIC_CLOUDS)
 def test_every_listed_region_can_be_chosen(api: Api, choices: dict[str, Any]) -> None:
     path, _ = start(api, choices)
     regions = f"{api.organization}/byocInfrastructure/regions?provider={choices['cloudProvider']}"

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from clickhouse_byoc.common.clouds import Cloud
+from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS, Cloud
 from clickhouse_byoc.local.kubelet.aks import nodes as aks
 from clickhouse_byoc.local.kubelet.nodes import gke_view, groups
 from clickhouse_byoc.local.kubelet.nodes.autoscaler import read_demands, requests_of
@@ -42,7 +42,7 @@ POOLS = {
 }
 
 
-@pytest.fixture(params=list(Cloud))
+@pytest.fixture(params=PUBLIC_CLOUDS)
 def pool(request) -> Pool:
     return POOLS[request.param]
 

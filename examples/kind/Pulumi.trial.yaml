@@ -1,0 +1,18 @@
+config:
+  byoc:cloud: kubernetes
+  byoc:name: trial
+  byoc:trial: true
+  byoc:cluster:
+    context: kind-kind
+    storageClass: standard
+    verifyKubelets: false # those of kind sign their own certificates
+  byoc:storage:
+    endpoint: http://seaweedfs.storage.svc:8333
+    keysSecret: storage/bucket-keys
+    dataBucket: trial-data
+    backupBucket: trial-backups
+  byoc:warehouses:
+    - name: main
+      keeper: {replicas: 1}
+      services:
+        - {name: primary, role: primary, replicas: 2}

@@ -1,0 +1,230 @@
+"""From `make up CLOUD=kubernetes` to `byoc destroy`, on one node of 4 CPUs and 16 GiB.
+
+SeaweedFS runs in the cluster, so it is also the stranger's workload. The tests run in this order.
+"""
+
+from __future__ import annotations
+
+import json
+import secrets
+from collections.abc import Iterator
+
+import httpx
+import pytest
+from lightkube.resources.core_v1 import Pod
+
+from clickhouse_byoc.clouds.kubernetes.bucket_access import BucketAccess
+from clickhouse_byoc.contract.ports import SIGNER_PORT
+from clickhouse_byoc.infra.kubernetes.buckets import ENDPOINT_VARIABLE
+from clickhouse_byoc.local import existing_cluster
+from tests.outages.incident import Incident
+from tests.stack.api_client import api_client, wait_for_service
+from tests.stack.checkout import Checkout
+from tests.stack.deployed import deployed
+from tests.stack.load import drop_table, every_row_is_there_once, steady_load
+from tests.stack.operating import settle
+from tests.stack.sql import cell, connect, replica_addresses
+from tests.stack_kubernetes.owner import (
+    all_objects,
+    checkout_with_genuine_provider,
+    kubectl,
+    restart_store,
+)
+from tests.waiting import wait_for
+
+OLD_KEYS, NEW_KEYS = ((secrets.token_hex(10), secrets.token_hex(20)) for _ in range(2))
+BEFORE: dict = {}
+NEED_GENUINE_NODES = {
+    *("images", "dns", "pod-identity", "inbound-policy", "outbound-policy", "host-name"),
+    *("renewal", "notification", "seeding-upgrade"),  # or other settings
+}
+
+
+@pytest.fixture(scope="module")
+def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Checkout]:
+    stack = checkout_with_genuine_provider(tmp_path_factory.mktemp("byoc") / "clone")
+    try:
+        stack.byoc("local", "up", "--cloud", "kubernetes").ok()
+        name_keys(stack, OLD_KEYS)
+        accept_keys(stack, OLD_KEYS, NEW_KEYS)
+        refuse_to_take_over(stack)
+        BEFORE.update(all_objects(stack))
+    except BaseException:
+        stack.byoc("local", "down")
+        raise
+    with deployed(stack):
+        yield stack
+
+
+def byoc(stack: Checkout, *words: str):
+    return stack.run("byoc", *words, env=stack.stack_env())
+
+
+def name_keys(stack: Checkout, keys: tuple[str, str]) -> None:
+    existing_cluster.apply(stack.instance, existing_cluster.keys_secret(keys))
+
+
+def accept_keys(stack: Checkout, *pairs: tuple[str, str]) -> None:
+    existing_cluster.apply(stack.instance, existing_cluster.accepted_keys(*pairs))
+    restart_store(stack)
+
+
+def refuse_to_take_over(stack: Checkout) -> None:
+    """Plain Pulumi runs none of the checks of `byoc up`."""
+    kubectl(stack, "create", "namespace", "clickhouse")
+    assert "namespaces/clickhouse" in byoc(stack, "preflight", "--json").out
+    refused = stack.pulumi("up", "--yes", "--skip-preview")
+    assert refused.code
+    assert "the cluster already has namespaces/clickhouse" in refused.out + refused.err
+    assert "byoc" not in kubectl(stack, "get", "namespaces,crds", "--show-labels")
+    kubectl(stack, "delete", "namespace", "clickhouse")
+
+
+def objects_in(stack: Checkout, bucket: str) -> list[str]:
+    client = BucketAccess(
+        endpoint=stack.stack_env()[ENDPOINT_VARIABLE],
+        region="us-east-1",
+        key_id=NEW_KEYS[0],
+        key=NEW_KEYS[1],
+        authority=(stack.state_dir / "pki" / "store-ca.crt").read_text(),
+    ).client()
+    return [each["Key"] for each in client.list_objects_v2(Bucket=bucket).get("Contents", ())]
+
+
+def test_no_cloud_runs_and_the_status_keeps_the_limits(stack: Checkout) -> None:
+    parts = json.loads(byoc(stack, "local", "status", "--json").ok().out)
+    assert not [each["part"] for each in parts if each["kind"] == "emulator"]
+    assert byoc(stack, "sql", "primary", "SELECT 6 * 7").ok().out.strip() == "42"
+    limits = " ".join(json.loads(byoc(stack, "status", "--json").ok().out)["limits"])
+    for limit in (
+        "This is a trial",
+        "loss of a zone",
+        "cannot grow",
+        "whether the cluster enforces",
+    ):
+        assert limit in limits
+    assert byoc(stack, "preflight").ok()
+    assert "no drift" in byoc(stack, "drift").ok().out
+    refused = byoc(stack, "upgrade-plan")
+    assert (refused.code, len(refused.err.splitlines())) == (2, 1)
+
+
+def test_the_state_has_no_credentials(stack: Checkout) -> None:
+    plain = stack.pulumi("stack", "export").ok().out
+    assert not any(text in plain for text in (*OLD_KEYS, "client-key-data"))
+    assert "client-key-data" not in stack.pulumi("stack", "export", "--show-secrets").ok().out
+
+
+def test_a_second_stack_cannot_have_the_cluster(stack: Checkout) -> None:
+    file = stack.folder / "Pulumi.second.yaml"
+    file.write_text((stack.folder / "Pulumi.local-kubernetes.yaml").read_text())
+    stack.pulumi("stack", "init", "second", "--no-select").ok()
+    refused = stack.pulumi("preview", "--stack", "second")
+    assert "already has the deployment local of another stack" in refused.out + refused.err
+    stack.pulumi("stack", "rm", "second", "--yes").ok()
+
+
+def test_a_control_plane_manages_its_services(stack: Checkout) -> None:
+    api = api_client(stack.instance, timeout_s=60)
+    path, primary = wait_for_service(api, "primary")
+    assert (primary["provider"], primary["state"]) == ("kubernetes", "running")
+    place = {name: primary[name] for name in ("provider", "region", "dataWarehouseId")}
+    wanted = {"name": "extra", "numReplicas": 1, "minReplicaMemoryGb": 8, "maxReplicaMemoryGb": 8}
+    created = api.post(path.rpartition("/")[0], json=place | wanted | {"ipAccessList": []})
+    assert created.is_success, created.text
+    extra, _ = wait_for_service(api, "extra")
+
+    def reach(state: str) -> None:
+        wait_for(
+            lambda: api.get(extra).json()["result"]["state"] == state, within_s=300, what=state
+        )
+
+    reach("running")
+    api.patch(f"{extra}/state", json={"command": "stop"}).raise_for_status()
+    reach("stopped")
+    api.delete(extra).raise_for_status()
+    wait_for(lambda: api.get(extra).status_code == 404, within_s=300, what="its deletion")
+
+
+def test_keys_rotate_and_the_store_restarts_under_load(stack: Checkout) -> None:
+    def servers() -> list[Pod]:
+        labels = {"app.kubernetes.io/name": "clickhouse-server"}
+        return list(stack.kube().list(Pod, namespace="clickhouse", labels=labels))
+
+    def starts() -> set:
+        return {
+            (p.metadata.uid, c.restartCount) for p in servers() for c in p.status.containerStatuses
+        }
+
+    def refusals() -> set[bool]:
+        pages = (httpx.get(f"http://{pod.status.podIP}:{SIGNER_PORT}").text for pod in servers())
+        return {"byoc_bucket_keys_refused 0.0" not in page for page in pages}
+
+    before = starts()
+    with steady_load(stack, "rotation") as load:
+        name_keys(stack, (NEW_KEYS[0], "mistyped"))
+        assert "The store refuses the keys" in byoc(stack, "up", "--yes").err
+        stack.pulumi("up", "--yes", "--skip-preview").ok()
+        wait_for(lambda: refusals() == {True}, within_s=120, what="the refusal of the wrong key")
+        name_keys(stack, NEW_KEYS)
+        byoc(stack, "up", "--yes").ok()
+        wait_for(lambda: refusals() == {False}, within_s=120, what="the new keys")
+        accept_keys(stack, NEW_KEYS)
+        rows = load.rows
+        wait_for(lambda: load.rows > rows + 2000, within_s=240, what="inserts with the new keys")
+        every_row_is_there_once(stack, load)
+    assert load.failures == []
+    assert starts() == before
+    drop_table(stack)
+
+
+def test_sql_cannot_reach_the_keys(stack: Checkout) -> None:
+    client = connect(stack, replica_addresses(stack, "primary")[0])
+    client.command("SYSTEM FLUSH LOGS")
+    for table in ("disks", "server_settings", "named_collections", "text_log", "query_log"):
+        rows = client.raw_query(f"SELECT * FROM system.{table}", fmt="TSV")
+        assert not any(key.encode() in rows for key in (OLD_KEYS[1], NEW_KEYS[1])), table
+    assert cell(client, "SELECT count() FROM system.disks WHERE name = 'objects'") == 1
+
+
+def test_verify_passes(stack: Checkout) -> None:
+    authority = str(stack.state_dir / "pki" / "ca.crt")
+    report = json.loads(byoc(stack, "verify", "--yes", "--json", "--ca-file", authority).ok().out)
+    assert {
+        each["check"] for each in report["checks"] if each["status"] != "ok"
+    } <= NEED_GENUINE_NODES
+
+
+@pytest.mark.parametrize("names", ["statefulsets-deleted+credentials-deleted", "zone-lost"])
+def test_the_service_heals_and_loses_no_row_in_silence(stack: Checkout, names: str) -> None:
+    outcome = Incident(stack=stack, names=names.split("+"), lasts_s=10).play()
+    assert not outcome.problems, outcome
+
+
+def test_the_collector_and_thanos_reach_their_buckets(stack: Checkout) -> None:
+    settle(stack, "primary", "reports")
+    byoc(stack, "warehouse", "storage", "main", "--refresh").ok()
+    assert [key for key in objects_in(stack, "local-data") if "/collector/" in key]
+    stack.pulumi("config", "set", "--path", "byoc:monitoring.longTerm", "true").ok()
+    byoc(stack, "up", "--yes").ok()
+    # It is ready once it has listed the bucket.
+    kubectl(stack, "-n=byoc-monitoring", "rollout", "status", "sts/thanos-store", "--timeout=600s")
+
+
+def test_destroy_leaves_the_cluster_as_it_was_found(stack: Checkout) -> None:
+    byoc(stack, "backup", "create", "main").ok()
+    name_keys(stack, OLD_KEYS)
+    byoc(stack, "destroy", "--yes", "--delete-data", stack.stack_name).ok()
+
+    def differences() -> set:
+        after = all_objects(stack)
+        return {key for key in {*BEFORE, *after} if BEFORE.get(key) != after.get(key)}
+
+    # The test itself has restarted the store with other keys.
+    by_owner = {"Pod", "Endpoints", "EndpointSlice", "Secret"}
+    wait_for(
+        lambda: all(kind in by_owner and space == "storage" for kind, space, _ in differences()),
+        within_s=60,
+        what="the cluster as it was",
+    )
+    assert objects_in(stack, "local-backups")
