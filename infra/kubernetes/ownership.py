@@ -20,6 +20,7 @@ ROLES = tuple(
 )
 POLICIES = (
     *(DEPLOYMENT_GUARD, VOLUME_GUARD, "byoc-access-requests", "byoc-access-policies"),
+    "byoc-activator",
     *(f"byoc-{pods}-{level}" for pods in ("pods", "agents") for level in ("mandatory", "advisory")),
 )
 
