@@ -122,6 +122,7 @@ def test_a_second_stack_cannot_have_the_cluster(stack: Checkout) -> None:
     refused = stack.pulumi("preview", "--stack", "second")
     assert "already has the deployment local of another stack" in refused.out + refused.err
     stack.pulumi("stack", "rm", "second", "--yes").ok()
+    stack.pulumi("stack", "select", stack.stack_name).ok()
 
 
 def test_a_control_plane_manages_its_services(stack: Checkout) -> None:
