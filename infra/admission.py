@@ -11,7 +11,7 @@ from clickhouse_byoc.policies import settings
 from clickhouse_byoc.policies.admission import admission_policies, level_in_cluster
 from clickhouse_byoc.policies.catalog import all_rules, rules_of
 from clickhouse_byoc.policies.pods import AGENT_NAMESPACES
-from clickhouse_byoc.policies.rules import kubernetes_image_registry as registry_rule
+from clickhouse_byoc.policies.rules import kubernetes_images
 
 
 def admission(
@@ -33,14 +33,16 @@ def admission(
 def image_refusal(stack_file: Path, images: Mapping[ImageName, str]) -> str | None:
     """Why the cluster would refuse the pods of these images. An update would wait for them."""
     file, stack = settings.find_file(stack_file.parent), stack_file.stem.removeprefix("Pulumi.")
-    chosen, rule = find_settings(file), registry_rule.RULE
+    chosen, rule = find_settings(file), kubernetes_images.IMAGE_REGISTRY
     if level_in_cluster(rule, chosen, stack) is not settings.Level.MANDATORY:
         return None
     approved = chosen.parameters_of(rule)["registries"]
     refused = [
         f"platform.images.{name}: {image} is not from an approved registry."
         for name, image in images.items()
-        if not re.match(registry_rule.pattern(approved), registry_rule.full_image_name(image))
+        if not re.match(
+            kubernetes_images.pattern(approved), kubernetes_images.full_image_name(image)
+        )
     ]
     remedy = (
         f"  Use one of {', '.join(approved)}\n"

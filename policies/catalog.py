@@ -29,9 +29,9 @@ def rules_of(family: str) -> tuple[AnyRule, ...]:
 
 
 def rules_in(module: ModuleType) -> tuple[AnyRule, ...]:
-    """A file has one RULE, or a table of similar RULES; one with neither is an error."""
-    table: tuple[AnyRule, ...] | None = getattr(module, "RULES", None)
-    return table or (module.RULE,)
+    """Returns the module's constants that are rules, and its table RULES of similar ones."""
+    single = (value for value in vars(module).values() if isinstance(value, AnyRule))
+    return (*single, *getattr(module, "RULES", ()))
 
 
 def rule_named(name: str) -> AnyRule | None:

@@ -20,7 +20,7 @@ from packaging.specifiers import SpecifierSet
 from clickhouse_byoc.components.kubernetes.images import LOCAL_CONTROL
 from clickhouse_byoc.local import catalog
 from clickhouse_byoc.local.instance import find_instance, write_atomically
-from clickhouse_byoc.policies.rules.kubernetes_image_registry import RULE as REGISTRY_RULE
+from clickhouse_byoc.policies.rules.kubernetes_images import IMAGE_REGISTRY as REGISTRY_RULE
 from tests.infra.images.registry_server import registry
 from tests.infra.images.test_control_image import base
 from tests.package import workstation

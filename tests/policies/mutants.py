@@ -34,20 +34,22 @@ class Mutant:
 
 
 def mutants(source: str) -> Iterator[Mutant]:
-    """Each differs from the source in one place."""
-    tree = ast.parse(source)
-    places = [node for node in ast.walk(tree) if isinstance(node, ast.AST)]
-    for index, node in enumerate(places):
-        for after in alternatives(node):
-            changed = copy.deepcopy(tree)
-            twin = list(ast.walk(changed))[index]
-            replacement = ast.copy_location(copy.deepcopy(after), node)
-            Replace(twin, replacement).visit(changed)
-            ast.fix_missing_locations(changed)
-            line = getattr(node, "lineno", 0)
-            yield Mutant(
-                line=line, before=ast.unparse(node), after=ast.unparse(after), tree=changed
-            )
+    """Each differs from the source in one place. They share their other statements."""
+    statements = ast.parse(source).body
+    for position, statement in enumerate(statements):
+        for index, node in enumerate(ast.walk(statement)):
+            for after in alternatives(node):
+                changed = copy.deepcopy(statement)
+                twin = list(ast.walk(changed))[index]
+                replacement = ast.copy_location(copy.deepcopy(after), node)
+                changed = ast.fix_missing_locations(Replace(twin, replacement).visit(changed))
+                body = [*statements[:position], changed, *statements[position + 1 :]]
+                yield Mutant(
+                    line=getattr(node, "lineno", 0),
+                    before=ast.unparse(node),
+                    after=ast.unparse(after),
+                    tree=ast.Module(body=body, type_ignores=[]),
+                )
 
 
 class Replace(ast.NodeTransformer):

@@ -59,12 +59,12 @@ RULE = Rule(
 )
 
 
-def test_every_file_of_rules_is_in_the_pack_and_a_single_rule_is_named_after_its_file() -> None:
+def test_every_file_of_rules_is_in_the_pack_and_its_rules_are_of_its_family() -> None:
     names = [rule.name for rule in all_rules()]
     in_files = []
     for file in pkgutil.iter_modules(rules.__path__):
         found = rules_in(importlib.import_module(f"{rules.__name__}.{file.name}"))
-        assert len(found) > 1 or found[0].name.replace("-", "_") == file.name
+        assert {rule.name.partition("-")[0] for rule in found} == {file.name.partition("_")[0]}
         in_files += [rule.name for rule in found]
     assert sorted(in_files) == sorted(names)
     assert len(set(names)) == len(names)
