@@ -33,7 +33,7 @@ class CloudPart(StrEnum):
     SUPPORT = "infra.{cloud}.support"
     TRAITS = "operations.{cloud}.traits"
     WIZARD = "server.console.wizard.{cloud}.wizard"
-    PLAN_TABLES = "cli.ci.{cloud}.tables"
+    PLAN_TABLES = "operations.plans.{cloud}.tables"
     KUBE_TOKEN = "cli.{cloud}.kube_token"  # noqa: S105 - the name of a module
 
     @property

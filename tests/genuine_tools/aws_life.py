@@ -7,11 +7,11 @@ import copy
 from dataclasses import dataclass
 
 from clickhouse_byoc.cli.ci.drift_command import UNSEEN
-from clickhouse_byoc.cli.ci.risks.data_loss import HOLDERS
 from clickhouse_byoc.infra.aws.access.profile import profile
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.operations.aws.profile import CONFIG_FILE, Acting, Profile, section
 from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.plans.risks.data_loss import HOLDERS
 from tests.access_proof import record, scenario
 from tests.genuine_tools.aws_proxy import AwsProxy
 from tests.genuine_tools.aws_runs import (

@@ -17,11 +17,11 @@ from clickhouse_byoc.cli.output import print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.cli.ci.plans.actor import Actor
-    from clickhouse_byoc.cli.ci.plans.record import Record
-    from clickhouse_byoc.cli.ci.plans.saved_plan import Facts, SavedPlan
+    from clickhouse_byoc.cli.ci.reports.record import Record
     from clickhouse_byoc.operations.deployments.deployment import Deployment
     from clickhouse_byoc.operations.deployments.operation import Outcome
+    from clickhouse_byoc.operations.plans.actor import Actor
+    from clickhouse_byoc.operations.plans.saved_plan import Facts, SavedPlan
 
 PLAN_AGAIN = "Run the preview again and approve the new plan."
 
@@ -90,17 +90,17 @@ def apply(
     Fails with exit code 1 if the files do not match the digest, or if the base commit, the sources
     or the recorded state have changed since the preview.
     """
-    from clickhouse_byoc.cli.ci.plans import saved_plan
-    from clickhouse_byoc.cli.ci.plans.actor import actor
-    from clickhouse_byoc.cli.ci.plans.planning import facts_of, packs
-    from clickhouse_byoc.cli.ci.plans.record import append, headline, message
-    from clickhouse_byoc.cli.ci.plans.source import read_source, resolve_revision
+    from clickhouse_byoc.cli.ci.planning import facts_of, packs
+    from clickhouse_byoc.cli.ci.reports.record import append, headline, message
     from clickhouse_byoc.cli.ci.reports.result_files import results_folder
     from clickhouse_byoc.cli.deployments.terminal import Terminal
     from clickhouse_byoc.cli.stack import open_checked_stack
     from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
     from clickhouse_byoc.operations.deployments.lifecycle import attempt_update
     from clickhouse_byoc.operations.deployments.runs import Options
+    from clickhouse_byoc.operations.plans import saved_plan
+    from clickhouse_byoc.operations.plans.actor import actor
+    from clickhouse_byoc.operations.plans.source import read_source, resolve_revision
 
     approved = saved_plan.load(plan)
     saved_plan.check_files(approved, plan, digest)
@@ -134,9 +134,9 @@ def apply(
 
 def import_pending(deployment: Deployment) -> None:
     """Raises StaleError if resources of a killed engine were adopted, since the plan lacks them."""
-    from clickhouse_byoc.cli.ci.plans.saved_plan import StaleError
     from clickhouse_byoc.cli.deployments.terminal import Terminal
     from clickhouse_byoc.operations.deployments.pending import settle_pending
+    from clickhouse_byoc.operations.plans.saved_plan import StaleError
 
     settling = settle_pending(deployment, Terminal())
     if settling and settling.taken_in:
@@ -148,8 +148,8 @@ def import_pending(deployment: Deployment) -> None:
 
 
 def record_of(outcomes: Sequence[Outcome], plan: SavedPlan, here: Facts, who: Actor) -> Record:
-    from clickhouse_byoc.cli.ci.plans.record import Record
     from clickhouse_byoc.cli.ci.reports.published import published_failure
+    from clickhouse_byoc.cli.ci.reports.record import Record
     from clickhouse_byoc.operations.deployments.events import Change
     from clickhouse_byoc.operations.deployments.failure import failures
 
@@ -171,7 +171,7 @@ def record_of(outcomes: Sequence[Outcome], plan: SavedPlan, here: Facts, who: Ac
 
 
 def write_record(record: Record, folder: Path) -> None:
-    from clickhouse_byoc.cli.ci.plans.record import document, markdown
+    from clickhouse_byoc.cli.ci.reports.record import document, markdown
     from clickhouse_byoc.cli.ci.reports.result_files import write, write_json
 
     write(folder / "result.md", markdown(record))

@@ -11,7 +11,7 @@ import typer
 from clickhouse_byoc.cli.output import print_json, print_line
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.cli.ci.permissions.diff import PermissionChange
+    from clickhouse_byoc.operations.plans.permissions.diff import PermissionChange
 
 OldArgument = Annotated[
     Path, typer.Argument(metavar="OLD", help="File or folder with the old permissions.")
@@ -36,9 +36,9 @@ def permissions(
     OLD and NEW are exports from `pulumi stack export`, IAM policy documents, or any JSON that
     contains such documents, for example templates.
     """
-    from clickhouse_byoc.cli.ci.permissions.files import compare_holders, read_holders
-    from clickhouse_byoc.cli.ci.plans.review import permission
     from clickhouse_byoc.cli.ci.reports.result_files import results_folder, write
+    from clickhouse_byoc.operations.plans.permissions.files import compare_holders, read_holders
+    from clickhouse_byoc.operations.plans.review import permission
 
     changes = compare_holders(read_holders(old), read_holders(new))
     text = markdown(changes)
@@ -51,8 +51,8 @@ def permissions(
 
 
 def markdown(changes: Sequence[PermissionChange]) -> str:
-    from clickhouse_byoc.cli.ci.permissions.wording import lines
     from clickhouse_byoc.cli.ci.reports.markdown import code
+    from clickhouse_byoc.operations.plans.permissions.wording import lines
 
     if not changes:
         return "## Permissions: no change\n"

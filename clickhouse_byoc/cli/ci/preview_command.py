@@ -13,7 +13,7 @@ from clickhouse_byoc.cli.output import print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.cli.ci.plans.review import Review
+    from clickhouse_byoc.operations.plans.review import Review
 
 BaseOption = Annotated[
     str | None,
@@ -37,11 +37,11 @@ def preview(
     Writes summary.md, plan.json, preview.json, results.sarif and results.xml. The exit code is 1 if
     the plan fails or violates a mandatory policy, 2 for an invalid command or configuration.
     """
-    from clickhouse_byoc.cli.ci.plans import planning
-    from clickhouse_byoc.cli.ci.plans.source import read_source, resolve_revision
+    from clickhouse_byoc.cli.ci import planning
     from clickhouse_byoc.cli.ci.reports.result_files import results_folder
     from clickhouse_byoc.cli.stack import open_checked_stack
     from clickhouse_byoc.operations.deployments.acting import Acting
+    from clickhouse_byoc.operations.plans.source import read_source, resolve_revision
 
     folder = results_folder(out)
     deployment = open_checked_stack(stack, Acting.READ)
@@ -54,12 +54,12 @@ def preview(
 
 
 def write_review(review: Review, folder: Path) -> None:
-    from clickhouse_byoc.cli.ci.plans.review import document
-    from clickhouse_byoc.cli.ci.plans.saved_plan import PREVIEW
     from clickhouse_byoc.cli.ci.reports.junit import junit
     from clickhouse_byoc.cli.ci.reports.result_files import write, write_json
     from clickhouse_byoc.cli.ci.reports.sarif import sarif
     from clickhouse_byoc.cli.ci.reports.summary import summary
+    from clickhouse_byoc.operations.plans.review import document
+    from clickhouse_byoc.operations.plans.saved_plan import PREVIEW
 
     name = review.saved.facts.stack
     found = sarif(review.rules, review.policies, stack_file=f"Pulumi.{name}.yaml")

@@ -22,7 +22,7 @@ READERS_OF_OTHER_KINDS = {
     # The record of a backup in the bucket, whose spec goes to backup_from unread
     "warehouses/backups/bucket_record.py",
     # Kubernetes' own kinds
-    "cli/ci/risks/exposure.py",
+    "operations/plans/risks/exposure.py",
     "cli/services/replica.py",
     "controller/autoscaler/crashes.py",
     "controller/collection/observation.py",

@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 from xml.etree import ElementTree as ET
 
-from clickhouse_byoc.cli.ci.plans.policy_results import Level, PolicyResult, RuleFacts
+from clickhouse_byoc.operations.plans.policy_results import Level, PolicyResult, RuleFacts
 
 UNFIT = re.compile(r"[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 """Characters that XML 1.0 does not allow."""

@@ -6,7 +6,7 @@ import hashlib
 from collections.abc import Sequence
 from typing import Any
 
-from clickhouse_byoc.cli.ci.plans.policy_results import Level, PolicyResult, RuleFacts
+from clickhouse_byoc.operations.plans.policy_results import Level, PolicyResult, RuleFacts
 
 SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 LEVELS = {Level.MANDATORY: "error", Level.ADVISORY: "warning", Level.UNKNOWN: "note"}

@@ -5,12 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from clickhouse_byoc.cli.ci.permissions.wording import lines as permission_lines
-from clickhouse_byoc.cli.ci.plans.policy_results import Level, PolicyResult
-from clickhouse_byoc.cli.ci.plans.review import Review
-from clickhouse_byoc.cli.ci.plans.saved_plan import SHORT_DIGEST_LENGTH
-from clickhouse_byoc.cli.ci.plans.steps import Step
-from clickhouse_byoc.cli.ci.plans.value_changes import DOCUMENT, ValueChange, value_changes
 from clickhouse_byoc.cli.ci.reports.markdown import (
     code,
     details_block,
@@ -18,11 +12,17 @@ from clickhouse_byoc.cli.ci.reports.markdown import (
     first_lines,
     table,
 )
-from clickhouse_byoc.cli.ci.risks.danger import TITLES, RiskCategory
 from clickhouse_byoc.cli.output import pluralize
 from clickhouse_byoc.infra.state_layers import ORDER
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.wording import WORDS, Tense, sentence
+from clickhouse_byoc.operations.plans.permissions.wording import lines as permission_lines
+from clickhouse_byoc.operations.plans.policy_results import Level, PolicyResult
+from clickhouse_byoc.operations.plans.review import Review
+from clickhouse_byoc.operations.plans.risks.danger import TITLES, RiskCategory
+from clickhouse_byoc.operations.plans.saved_plan import SHORT_DIGEST_LENGTH
+from clickhouse_byoc.operations.plans.steps import Step
+from clickhouse_byoc.operations.plans.value_changes import DOCUMENT, ValueChange, value_changes
 
 MAX_CHARACTERS = 60_000
 """GitHub allows 65,536 characters in a comment."""

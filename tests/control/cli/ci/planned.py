@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from clickhouse_byoc.cli.ci.plans.steps import Step
 from clickhouse_byoc.infra.state_layers import resource_of
 from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.plans.steps import Step
 
 PARENTS = {
     "aws:s3": "byoc:aws:Storage",

@@ -6,13 +6,13 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.cli.ci.permissions import grants
-from clickhouse_byoc.cli.ci.permissions.diff import permission_changes
-from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN, Step
-from clickhouse_byoc.cli.ci.risks import data_loss, downtime, exposure
-from clickhouse_byoc.cli.ci.risks.danger import RiskCategory, dangers
 from clickhouse_byoc.components.aws.inventory import BY_THE_STACK
 from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.plans.permissions import grants
+from clickhouse_byoc.operations.plans.permissions.diff import permission_changes
+from clickhouse_byoc.operations.plans.risks import data_loss, downtime, exposure
+from clickhouse_byoc.operations.plans.risks.danger import RiskCategory, dangers
+from clickhouse_byoc.operations.plans.steps import UNKNOWN, Step
 from tests.control.cli.ci.planned import step
 
 BUCKET = "aws:s3/bucket:Bucket"

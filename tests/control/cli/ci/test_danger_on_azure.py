@@ -6,14 +6,14 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.cli.ci.azure import resource_types as types
-from clickhouse_byoc.cli.ci.azure.data_loss import IMMUTABILITY, LIFECYCLE
-from clickhouse_byoc.cli.ci.azure.exposure import SECURITY_GROUP, SECURITY_RULE
-from clickhouse_byoc.cli.ci.azure.tables import TABLES
-from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN
-from clickhouse_byoc.cli.ci.plans.value_changes import value_changes
-from clickhouse_byoc.cli.ci.risks.danger import RiskCategory
 from clickhouse_byoc.infra.azure.pending import KINDS
+from clickhouse_byoc.operations.plans.azure import resource_types as types
+from clickhouse_byoc.operations.plans.azure.data_loss import IMMUTABILITY, LIFECYCLE
+from clickhouse_byoc.operations.plans.azure.exposure import SECURITY_GROUP, SECURITY_RULE
+from clickhouse_byoc.operations.plans.azure.tables import TABLES
+from clickhouse_byoc.operations.plans.risks.danger import RiskCategory
+from clickhouse_byoc.operations.plans.steps import UNKNOWN
+from clickhouse_byoc.operations.plans.value_changes import value_changes
 from tests.control.cli.ci.planned import step
 from tests.control.cli.ci.test_danger import found
 

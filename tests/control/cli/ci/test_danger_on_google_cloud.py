@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.cli.ci.gcp.tables import TABLES
-from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN
-from clickhouse_byoc.cli.ci.risks.danger import RiskCategory
 from clickhouse_byoc.infra.gcp.pending import IDEMPOTENT_TYPES, KINDS
+from clickhouse_byoc.operations.plans.gcp.tables import TABLES
+from clickhouse_byoc.operations.plans.risks.danger import RiskCategory
+from clickhouse_byoc.operations.plans.steps import UNKNOWN
 from tests.control.cli.ci.planned import step
 from tests.control.cli.ci.test_danger import found
 

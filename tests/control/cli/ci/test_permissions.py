@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.cli.ci.permissions.diff import PermissionChange, permission_changes
-from clickhouse_byoc.cli.ci.permissions.wording import lines
-from clickhouse_byoc.cli.ci.plans.steps import UNKNOWN
 from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.plans.permissions.diff import PermissionChange, permission_changes
+from clickhouse_byoc.operations.plans.permissions.wording import lines
+from clickhouse_byoc.operations.plans.steps import UNKNOWN
 from tests.control.cli.ci.planned import step
 from tests.control.cli.conftest import Byoc
 

@@ -6,15 +6,20 @@ import json
 from dataclasses import replace
 from xml.etree import ElementTree as ET
 
-from clickhouse_byoc.cli.ci.permissions.diff import permission_changes
-from clickhouse_byoc.cli.ci.plans.policy_results import Level, PolicyResult, RuleFacts, known_rules
-from clickhouse_byoc.cli.ci.plans.review import Review, document
-from clickhouse_byoc.cli.ci.plans.saved_plan import Facts, SavedPlan
-from clickhouse_byoc.cli.ci.plans.steps import MASKED_VALUE, Step
 from clickhouse_byoc.cli.ci.reports.junit import junit
 from clickhouse_byoc.cli.ci.reports.sarif import sarif
 from clickhouse_byoc.cli.ci.reports.summary import MAX_CHARACTERS, summary
-from clickhouse_byoc.cli.ci.risks.danger import dangers
+from clickhouse_byoc.operations.plans.permissions.diff import permission_changes
+from clickhouse_byoc.operations.plans.policy_results import (
+    Level,
+    PolicyResult,
+    RuleFacts,
+    known_rules,
+)
+from clickhouse_byoc.operations.plans.review import Review, document
+from clickhouse_byoc.operations.plans.risks.danger import dangers
+from clickhouse_byoc.operations.plans.saved_plan import Facts, SavedPlan
+from clickhouse_byoc.operations.plans.steps import MASKED_VALUE, Step
 from clickhouse_byoc.operations.redaction import MASK
 from tests.control.cli.ci.planned import step
 

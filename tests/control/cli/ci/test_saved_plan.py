@@ -11,7 +11,10 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.cli.ci.plans.saved_plan import (
+from clickhouse_byoc.cli.errors import UsageError, exit_code
+from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK
+from clickhouse_byoc.operations.deployments.state_digest import state_digest
+from clickhouse_byoc.operations.plans.saved_plan import (
     PLAN,
     PREVIEW,
     Facts,
@@ -23,10 +26,7 @@ from clickhouse_byoc.cli.ci.plans.saved_plan import (
     load,
     make_saved_plan,
 )
-from clickhouse_byoc.cli.ci.plans.source import read_source, resolve_revision
-from clickhouse_byoc.cli.errors import UsageError, exit_code
-from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK
-from clickhouse_byoc.operations.deployments.state_digest import state_digest
+from clickhouse_byoc.operations.plans.source import read_source, resolve_revision
 
 FACTS = Facts(stack="prod", base="b" * 40, commit="c" * 40, tree="d" * 40, state="e" * 64)
 SECRET = {SECRET_MARK: "1b47061264138c4ac30d75fd1eb44270", "ciphertext": "v1:one"}

@@ -1,0 +1,120 @@
+"""Runs the engine for `byoc ci` and collects its events."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from clickhouse_byoc.cli.ci.reports.published import (
+    log_warnings,
+    published_failure,
+    published_warnings,
+)
+from clickhouse_byoc.cli.output import say
+from clickhouse_byoc.cli.redaction import redact
+from clickhouse_byoc.operations.deployments.failure import failures, place
+from clickhouse_byoc.operations.deployments.progress import EMPTY_WORDS, Failure
+from clickhouse_byoc.operations.deployments.state_digest import state_digest
+from clickhouse_byoc.operations.plans.permissions.diff import permission_changes
+from clickhouse_byoc.operations.plans.policy_results import (
+    NOT_RUN,
+    PolicyResult,
+    known_rules,
+    result_of,
+)
+from clickhouse_byoc.operations.plans.review import Review
+from clickhouse_byoc.operations.plans.risks.danger import dangers
+from clickhouse_byoc.operations.plans.saved_plan import PLAN, Facts, make_saved_plan
+from clickhouse_byoc.operations.plans.source import Source
+from clickhouse_byoc.operations.plans.steps import Step, step_of
+from clickhouse_byoc.policies.settings import LIST_UNKNOWN
+
+if TYPE_CHECKING:
+    from pulumi.automation import EngineEvent
+
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
+    from clickhouse_byoc.operations.deployments.operation import Outcome
+
+POLICY_NOTE = "policy "
+DEFAULT_PACK = "policies"
+
+
+@dataclass(kw_only=True)
+class PreviewEvents:
+    """What the events reported. The engine repeats events when it plans a replacement."""
+
+    steps: dict[tuple[str, str], Step] = field(default_factory=dict)
+    policies: dict[PolicyResult, None] = field(default_factory=dict)
+
+    def take(self, event: EngineEvent) -> None:
+        if step := step_of(event):
+            self.steps.setdefault((step.resource.urn, step.change.value), step)
+        if result := result_of(event):
+            self.policies.setdefault(result)
+
+
+def facts_of(deployment: Deployment, source: Source, base: str) -> Facts:
+    return Facts(
+        stack=deployment.name,
+        base=base,
+        commit=source.commit,
+        tree=source.tree,
+        state=state_digest(deployment.decrypted_state()),
+    )
+
+
+def packs(project: Path, chosen: list[str] | None) -> list[str]:
+    """The chosen packs, or else the project's own."""
+    if chosen:
+        return chosen
+    own = project / DEFAULT_PACK
+    return [str(own)] if (own / "PulumiPolicy.yaml").is_file() else []
+
+
+def policy_rules() -> list[dict[str, Any]]:
+    from clickhouse_byoc.cli.policy import read_settings
+    from clickhouse_byoc.policies.reference import rule_rows
+
+    return rule_rows(read_settings())
+
+
+def preview(
+    deployment: Deployment, source: Source, base: str, out: Path, policy_packs: list[str]
+) -> tuple[Review, Outcome]:
+    from clickhouse_byoc.cli.deployments.terminal import Terminal
+    from clickhouse_byoc.operations.deployments.operation import PREVIEW
+    from clickhouse_byoc.operations.deployments.runs import Options, attempt
+
+    seen = PreviewEvents()
+    file = out / PLAN
+    file.unlink(missing_ok=True)
+    facts = facts_of(deployment, source, base)
+    deployment.set_variable(LIST_UNKNOWN, "true")
+    options = Options(policy_packs=policy_packs, plan=file)
+    outcome = attempt(PREVIEW, deployment, options, Terminal(), seen.take)
+    steps = tuple(seen.steps.values())
+    permissions = tuple(permission_changes(steps))
+    results = tuple(sorted(seen.policies, key=lambda result: result.order))
+    failed = [] if outcome.ok else failures(outcome)
+    warnings = [text for text in outcome.progress.warnings if NOT_RUN not in text]
+    log_warnings(warnings)
+    for each in failed:
+        say(redact(f"error: {place(each.resource)}\n{each.message}"))
+    review = Review(
+        saved=make_saved_plan(facts, file if outcome.ok and file.exists() else None),
+        steps=steps,
+        permissions=permissions,
+        dangers=tuple(dangers(steps, permissions)),
+        policies=results,
+        rules=tuple(known_rules(policy_rules(), results)) if policy_packs else (),
+        failures=tuple(map(published_failure, filter(is_error, failed))),
+        warnings=published_warnings([text for text in warnings if POLICY_NOTE not in text]),
+        edited=source.edited,
+    )
+    return review, outcome
+
+
+def is_error(failure: Failure) -> bool:
+    """Policy violations are reported separately."""
+    return not failure.message.startswith(POLICY_NOTE) and failure.message not in EMPTY_WORDS

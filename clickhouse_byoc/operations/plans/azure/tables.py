@@ -1,0 +1,23 @@
+"""The resource types of Azure in the review of a plan."""
+
+from clickhouse_byoc.operations.plans.azure import data_loss, downtime, exposure, grants
+from clickhouse_byoc.operations.plans.azure.resource_types import ACCOUNT
+from clickhouse_byoc.operations.plans.risks.tables import CloudTables
+
+TABLES = CloudTables(
+    holders=data_loss.HOLDERS,
+    guards=data_loss.GUARDS,
+    stops=downtime.STOPS,
+    interruptions=downtime.INTERRUPTIONS,
+    openings=exposure.OPENINGS,
+    limits=exposure.LIMITS,
+    private_annotations=exposure.PRIVATE_ANNOTATIONS,
+    grants=grants.GRANTS,
+    data_checks={
+        ACCOUNT: data_loss.shorter_soft_deletion,
+        data_loss.LIFECYCLE: data_loss.earlier_expiry,
+    },
+    exposure_checks=exposure.CHECKS,
+    parents={ACCOUNT: "storageAccountId"},
+    secrets=frozenset({"azure:keyvault/secret:Secret"}),
+)

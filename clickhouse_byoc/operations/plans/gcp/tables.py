@@ -1,0 +1,16 @@
+"""The resource types of Google Cloud in the review of a plan."""
+
+from clickhouse_byoc.operations.plans.gcp import data_loss, downtime, exposure, grants
+from clickhouse_byoc.operations.plans.risks.tables import CloudTables
+
+TABLES = CloudTables(
+    holders=data_loss.HOLDERS,
+    guards=data_loss.GUARDS,
+    stops=downtime.STOPS,
+    interruptions=downtime.INTERRUPTIONS,
+    openings=exposure.OPENINGS,
+    limits=exposure.LIMITS,
+    private_annotations=exposure.PRIVATE_ANNOTATIONS,
+    grants=grants.GRANTS,
+    exposure_checks={"gcp:storage/bucket:Bucket": exposure.lifted_public_access_prevention},
+)

@@ -1,0 +1,88 @@
+"""Finds the risks in a plan: data loss, wider permissions, more network access and downtime."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from enum import StrEnum
+
+from clickhouse_byoc.infra.state_layers import ORDER, Resource
+from clickhouse_byoc.operations.plans.clouds import CLOUDS
+from clickhouse_byoc.operations.plans.parents import without_deleted_children
+from clickhouse_byoc.operations.plans.permissions.diff import PermissionChange
+from clickhouse_byoc.operations.plans.permissions.wording import phrases
+from clickhouse_byoc.operations.plans.risks import data_loss, downtime, exposure
+from clickhouse_byoc.operations.plans.steps import Step
+
+MAX_PHRASES = 4
+
+
+class RiskCategory(StrEnum):
+    """In the summary's order."""
+
+    DATA = "data"
+    PERMISSIONS = "permissions"
+    EXPOSURE = "exposure"
+    DOWNTIME = "downtime"
+
+
+TITLES = {
+    RiskCategory.DATA: "Data may be lost",
+    RiskCategory.PERMISSIONS: "More permissions",
+    RiskCategory.EXPOSURE: "More network access",
+    RiskCategory.DOWNTIME: "Downtime or restarts",
+}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Danger:
+    kind: RiskCategory
+    resource: Resource
+    about: str
+    """The resource's name, or the holder of the permissions."""
+    message: str
+
+
+CHECKS = (
+    (RiskCategory.DATA, data_loss.messages),
+    *((RiskCategory.PERMISSIONS, check) for cloud in CLOUDS for check in cloud.permission_checks),
+    (RiskCategory.EXPOSURE, exposure.messages),
+    (RiskCategory.DOWNTIME, downtime.messages),
+)
+
+
+def dangers(steps: Iterable[Step], permissions: Iterable[PermissionChange]) -> list[Danger]:
+    steps = list(steps)
+    found = [
+        Danger(kind=kind, resource=step.resource, about=step.display_name, message=message)
+        for kind, messages in CHECKS
+        for step in (without_deleted_children(steps) if kind is RiskCategory.EXPOSURE else steps)
+        for message in messages(step)
+    ]
+    found += [danger for change in permissions for danger in permission_dangers(change)]
+    kinds = list(RiskCategory)
+    return sorted(
+        found,
+        key=lambda each: (
+            kinds.index(each.kind),
+            ORDER.index(each.resource.layer),
+            each.about,
+            each.message,
+        ),
+    )
+
+
+def permission_dangers(change: PermissionChange) -> Iterator[Danger]:
+    texts = [f"may now {phrase}" for phrase in phrases(change.added)]
+    texts += [f"is no longer denied {phrase}" for phrase in phrases(change.no_longer_denied)]
+    texts += [f"cannot be compared: {text}" for text in change.unreadable]
+    if not texts:
+        return
+    if len(texts) > MAX_PHRASES:
+        texts = [*texts[:MAX_PHRASES], f"{len(texts) - MAX_PHRASES} more: see Permissions"]
+    yield Danger(
+        kind=RiskCategory.PERMISSIONS,
+        resource=change.resources[0],
+        about=change.holder,
+        message="; ".join(texts),
+    )
