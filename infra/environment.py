@@ -4,3 +4,6 @@ from collections.abc import Mapping
 
 Environment = Mapping[str, str]
 """Variables with the credentials and settings for a deployment's account."""
+
+LOCAL_CLUSTER = "BYOC_LOCAL_CLUSTER"
+"""`byoc local env` sets this variable for a deployment in the local cluster."""

@@ -10,8 +10,8 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from clickhouse_byoc.components.kubernetes.images import Pinned
+from clickhouse_byoc.infra.environment import LOCAL_CLUSTER
 from clickhouse_byoc.infra.kubernetes.buckets import ENDPOINT_VARIABLE
-from clickhouse_byoc.infra.kubernetes.support import LOCAL_CLUSTER
 from clickhouse_byoc.local.errors import LocalError
 from clickhouse_byoc.local.instance import Instance, Nodes, write_atomically
 from clickhouse_byoc.local.pki import Authority, write_pair

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import re
 
-from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.common.extras import extras, install_command
+from clickhouse_byoc.errors import OperationError
 
 
-def missing_extra(module: str) -> CliError | None:
+def missing_extra(module: str) -> OperationError | None:
     """The error that says what to install; None if no extra provides the module."""
     name = module.partition(".")[0]
     for extra, requirements in extras().items():
         if any(re.split(r"[^\w.-]", each)[0] in (name, f"{name}-cffi") for each in requirements):
-            return CliError(
+            return OperationError(
                 f"This command needs the package {name}, which is not installed.",
                 f"Install the extra `{extra}` with: {install_command(extra)}",
             )

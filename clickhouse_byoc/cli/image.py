@@ -12,6 +12,7 @@ from typing import Annotated
 import typer
 
 from clickhouse_byoc.cli.config import StackFileOption, read_stack
+from clickhouse_byoc.cli.errors import EXIT_FAILED
 from clickhouse_byoc.common.clouds import DEFAULT_CLOUD
 from clickhouse_byoc.components.kubernetes.release import VERSION
 
@@ -22,7 +23,6 @@ app = typer.Typer(
     add_completion=False,
 )
 
-EXIT_FAILED = 1
 LAYOUT = Path(".byoc", "image")
 
 LayoutOption = Annotated[

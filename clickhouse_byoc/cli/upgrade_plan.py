@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from clickhouse_byoc.cli.config import StackFileOption, read_stack, usage_errors
+from clickhouse_byoc.cli.errors import EXIT_FAILED
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.upgrade.step import Step
@@ -18,8 +19,6 @@ app = typer.Typer(
     invoke_without_command=True,
     add_completion=False,
 )
-
-EXIT_FAILED = 1
 
 
 @app.callback()

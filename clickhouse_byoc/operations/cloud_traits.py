@@ -10,10 +10,9 @@ if TYPE_CHECKING:
     from clickhouse_byoc.clouds.data_bucket import DataBucket
     from clickhouse_byoc.contract.model import Warehouse
     from clickhouse_byoc.operations.cluster import Cluster
-    from clickhouse_byoc.operations.deployments.acting import Acting
+    from clickhouse_byoc.operations.deployments.acting import Acting, EngineSetup
     from clickhouse_byoc.operations.deployments.audit_log import AuditLog
-    from clickhouse_byoc.operations.deployments.deployment import Deployment
-    from clickhouse_byoc.operations.warehouses.bucket_role import BucketRole, Place, RoleRequest
+    from clickhouse_byoc.operations.warehouses.role_request import BucketRole, Place, RoleRequest
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -57,7 +56,7 @@ class CloudTraits:
     """The name of ClickHouse's error for its object storage."""
     audit_log: Callable[[Mapping[str, str]], AuditLog]
     """Opens the log with the credentials of an environment."""
-    use_role: Callable[[Deployment, Acting], None] | None = None
+    use_role: Callable[[EngineSetup, Acting], None] | None = None
     """Makes the engine use a role. Does nothing for a stack on another cloud."""
     server_role: Callable[[Place], str] | None = None
     bucket_role: Callable[[Place, Warehouse, RoleRequest], BucketRole] | None = None

@@ -12,7 +12,7 @@ from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import GROUP, NAMESPACE
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
-from clickhouse_byoc.infra.environment import Environment
+from clickhouse_byoc.infra.environment import LOCAL_CLUSTER, Environment
 from clickhouse_byoc.infra.images.deployed import images_of
 from clickhouse_byoc.infra.kubernetes import limits, nodes
 from clickhouse_byoc.infra.kubernetes.api import Api, open_api
@@ -20,7 +20,6 @@ from clickhouse_byoc.infra.kubernetes.buckets import bucket_results
 from clickhouse_byoc.infra.kubernetes.network_checks import network_results
 from clickhouse_byoc.infra.kubernetes.owner_secrets import read_secrets
 from clickhouse_byoc.infra.kubernetes.ownership import conflict, find_existing, shared_names
-from clickhouse_byoc.infra.kubernetes.support import is_emulated
 from clickhouse_byoc.infra.log_store import all_warehouses
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult, Group, Outcome
 from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown, warning
@@ -145,7 +144,7 @@ class Checker:
 
     def control_image(self) -> Iterator[CheckResult]:
         reference = images_of(self.config)[ImageName.CONTROL]
-        is_there = is_emulated(self.environment) or reference in self.loaded_images
+        is_there = self.environment.get(LOCAL_CLUSTER) or reference in self.loaded_images
         if is_unpublished(reference) and not is_there:
             right = "Push it to a registry, or load it into the nodes: docs/kubernetes.md"
             yield problem("images", "control", f"No registry has {reference}", right)

@@ -7,14 +7,11 @@ from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.infra.clouds import Program, Resource
 from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
 from clickhouse_byoc.infra.config.problem import Problem
-from clickhouse_byoc.infra.environment import Environment
+from clickhouse_byoc.infra.environment import LOCAL_CLUSTER, Environment
 from clickhouse_byoc.infra.kubernetes.fixed import forbidden_changes
 from clickhouse_byoc.infra.orphans.scan import Scan, Unknown
 from clickhouse_byoc.infra.pending.plan import LookupResult, Pending
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
-
-LOCAL_CLUSTER = "BYOC_LOCAL_CLUSTER"
-"""`byoc local env` sets this variable."""
 
 
 def need_cloud(*_: Any, **__: Any) -> NoReturn:

@@ -20,8 +20,8 @@ from clickhouse_byoc.operations.deployments import lifecycle, propagation, remov
 from clickhouse_byoc.operations.deployments.checks import check_account
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
-from clickhouse_byoc.operations.deployments.listener import Listener
-from clickhouse_byoc.operations.deployments.operation import Operation, Outcome, Result
+from clickhouse_byoc.operations.deployments.listener import Listener, Operation
+from clickhouse_byoc.operations.deployments.operation import Outcome, Result
 from clickhouse_byoc.operations.deployments.progress import Progress
 from clickhouse_byoc.operations.deployments.protection import KEYS, protected_keys
 from clickhouse_byoc.operations.deployments.runs import Options

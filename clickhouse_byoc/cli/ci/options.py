@@ -7,7 +7,6 @@ from typing import Annotated
 
 import typer
 
-EXIT_FAILED = 1
 EXIT_DRIFTED = 3
 OUT = Path(".byoc", "ci")
 OutOption = Annotated[

@@ -7,8 +7,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from clickhouse_byoc.cli.ci.options import EXIT_FAILED, OUT, OutOption
+from clickhouse_byoc.cli.ci.options import OUT, OutOption
 from clickhouse_byoc.cli.deployments.options import PolicyOption
+from clickhouse_byoc.cli.errors import EXIT_FAILED
 from clickhouse_byoc.cli.output import print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 

@@ -11,8 +11,7 @@ from typing import Any
 from clickhouse_byoc.cli.confirmation import confirm
 from clickhouse_byoc.cli.deployments.live_view import ProgressView, doing, view_for
 from clickhouse_byoc.cli.output import say
-from clickhouse_byoc.operations.deployments.listener import Listener
-from clickhouse_byoc.operations.deployments.operation import Operation
+from clickhouse_byoc.operations.deployments.listener import Listener, Operation
 from clickhouse_byoc.operations.deployments.progress import Progress, Running
 
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)

@@ -38,11 +38,8 @@ def bucket_role(
 ) -> None:
     """Print the commands that create an IAM role for your S3 buckets. Changes nothing."""
     from clickhouse_byoc.cli.connection import warehouses_of
-    from clickhouse_byoc.operations.warehouses.bucket_role import (
-        Folder,
-        RoleRequest,
-        describe_bucket_role,
-    )
+    from clickhouse_byoc.operations.warehouses.bucket_role import describe_bucket_role
+    from clickhouse_byoc.operations.warehouses.role_request import Folder, RoleRequest
 
     request = RoleRequest(
         folders=tuple(map(Folder.parse, dict.fromkeys(buckets))),

@@ -9,7 +9,7 @@ import shlex
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.errors import InvalidRequestError
-from clickhouse_byoc.operations.warehouses.bucket_role import BucketRole, Place, RoleRequest
+from clickhouse_byoc.operations.warehouses.role_request import BucketRole, Place, RoleRequest
 from clickhouse_byoc.permissions.aws import own_buckets
 from clickhouse_byoc.permissions.aws.names import MAX_IAM_NAME_LENGTH, Scope, partition_of
 from clickhouse_byoc.permissions.aws.trust import combine_trust, guarded_chained_trust

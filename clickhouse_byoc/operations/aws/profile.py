@@ -13,16 +13,12 @@ import tempfile
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from clickhouse_byoc.common.this_machine import expand_home
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.access import profile as stack_profile
 from clickhouse_byoc.infra.aws.clients import FILES
-from clickhouse_byoc.operations.deployments.acting import Acting
-
-if TYPE_CHECKING:
-    from clickhouse_byoc.operations.deployments.deployment import Deployment
+from clickhouse_byoc.operations.deployments.acting import Acting, EngineSetup
 
 CONFIG_FILE, DEFAULT_FILE = FILES["config_file"]
 
@@ -44,7 +40,7 @@ def profile_of(file: Path) -> Profile | None:
     return None if found is None else Profile(**found)
 
 
-def use_profile(deployment: Deployment, acting: Acting) -> None:
+def use_profile(deployment: EngineSetup, acting: Acting) -> None:
     """Defines the profile for every run of the engine on this stack. A profile of that name that
     the caller already has is left alone."""
     profile = profile_of(deployment.stack_file)

@@ -9,10 +9,9 @@ from clickhouse_byoc.operations.cloud_traits import CloudTraits, Expiry
 
 if TYPE_CHECKING:
     from clickhouse_byoc.contract.model import Warehouse
-    from clickhouse_byoc.operations.deployments.acting import Acting
+    from clickhouse_byoc.operations.deployments.acting import Acting, EngineSetup
     from clickhouse_byoc.operations.deployments.audit_log import AuditLog
-    from clickhouse_byoc.operations.deployments.deployment import Deployment
-    from clickhouse_byoc.operations.warehouses.bucket_role import BucketRole, Place, RoleRequest
+    from clickhouse_byoc.operations.warehouses.role_request import BucketRole, Place, RoleRequest
 
 
 def audit_log(environment: Mapping[str, str]) -> AuditLog:
@@ -21,7 +20,7 @@ def audit_log(environment: Mapping[str, str]) -> AuditLog:
     return Trail(trails_in(environment)).who_changed
 
 
-def use_role(deployment: Deployment, acting: Acting) -> None:
+def use_role(deployment: EngineSetup, acting: Acting) -> None:
     from clickhouse_byoc.operations.aws.profile import use_profile
 
     use_profile(deployment, acting)

@@ -14,7 +14,7 @@ from clickhouse_byoc.contract.schemas.backup import ROLE_PATTERN
 from clickhouse_byoc.errors import AlreadyExistsError, InvalidRequestError
 from clickhouse_byoc.operations.clouds import cloud_named
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, SECRET, STATEFUL_SET, Cluster
-from clickhouse_byoc.operations.warehouses.bucket_role import Place
+from clickhouse_byoc.operations.warehouses.role_request import Place
 from clickhouse_byoc.warehouses.backups.external_id import (
     EXTERNAL_ID,
     OLDEST_RELEASE,

@@ -1,6 +1,9 @@
 """The role in which a command works on a deployment."""
 
+from collections.abc import Mapping
 from enum import StrEnum
+from pathlib import Path
+from typing import Any, Protocol
 
 
 class Acting(StrEnum):
@@ -9,3 +12,18 @@ class Acting(StrEnum):
     READ = "read"
     CHANGE = "change"
     REMOVE = "remove"
+
+
+class EngineSetup(Protocol):
+    """What a cloud needs of a deployment to make its engine act in a role."""
+
+    @property
+    def stack_file(self) -> Path: ...
+
+    @property
+    def environment(self) -> Mapping[str, str]: ...
+
+    @property
+    def kept(self) -> list[Any]: ...
+
+    def set_variable(self, name: str, value: str) -> None: ...

@@ -3,11 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.operations.deployments.operation import Operation
     from clickhouse_byoc.operations.deployments.progress import Progress, Running
+    from clickhouse_byoc.operations.deployments.wording import Tense
+
+
+@dataclass(frozen=True, kw_only=True)
+class Operation:
+    name: str
+    method: str
+    """Method of the Automation API's Stack."""
+    tense: Tense
+
+    @property
+    def is_preview(self) -> bool:
+        return self.method.startswith("preview")
 
 
 class Listener:

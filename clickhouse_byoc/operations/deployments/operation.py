@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 from clickhouse_byoc.operations.deployments.deployment import Deployment
 from clickhouse_byoc.operations.deployments.events import Diagnostic, Fact, Severity, fact_of
 from clickhouse_byoc.operations.deployments.ignored_changes import Ignored
-from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.deployments.listener import Listener, Operation
 from clickhouse_byoc.operations.deployments.progress import Progress
 from clickhouse_byoc.operations.deployments.wording import Tense
 
@@ -21,18 +21,6 @@ if TYPE_CHECKING:
     from pulumi.automation import EngineEvent
 
 FRAME_S = 0.125
-
-
-@dataclass(frozen=True, kw_only=True)
-class Operation:
-    name: str
-    method: str
-    """Method of the Automation API's Stack."""
-    tense: Tense
-
-    @property
-    def is_preview(self) -> bool:
-        return self.method.startswith("preview")
 
 
 UP = Operation(name="up", method="up", tense=Tense.DONE)

@@ -23,8 +23,8 @@ from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
 from clickhouse_byoc.operations.deployments.kept_data import retained_urns, with_needs
 from clickhouse_byoc.operations.deployments.library_stacks import require_stack_file_program
 from clickhouse_byoc.operations.deployments.lifecycle import SILENT
-from clickhouse_byoc.operations.deployments.listener import Listener
-from clickhouse_byoc.operations.deployments.operation import Operation, Outcome, Result
+from clickhouse_byoc.operations.deployments.listener import Listener, Operation
+from clickhouse_byoc.operations.deployments.operation import Outcome, Result
 from clickhouse_byoc.operations.deployments.pending import settle_pending
 from clickhouse_byoc.operations.deployments.progress import Progress
 from clickhouse_byoc.operations.deployments.protection import (

@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.operations.deployments.deployment import Deployment, translate_errors
-from clickhouse_byoc.operations.deployments.listener import Listener
-from clickhouse_byoc.operations.deployments.operation import Operation, Outcome
+from clickhouse_byoc.operations.deployments.listener import Listener, Operation
+from clickhouse_byoc.operations.deployments.operation import Outcome
 from clickhouse_byoc.operations.deployments.wording import Tense
 
 if TYPE_CHECKING:

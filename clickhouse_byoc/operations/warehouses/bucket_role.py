@@ -2,73 +2,14 @@
 
 from __future__ import annotations
 
-import re
-from dataclasses import dataclass
-
-from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import FACTS, SERVER_ACCOUNT, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.clouds import cloud_named
 from clickhouse_byoc.operations.cluster import CONFIG_MAP
+from clickhouse_byoc.operations.warehouses.role_request import BucketRole, Place, RoleRequest
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
-
-FOLDER = re.compile(r"(?:s3://)?([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:/([^*?$\x00-\x1f]*))?")
-"""Wildcards and variables would widen a policy."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class Place:
-    """Of a deployment."""
-
-    name: str
-    region: str
-    account: str
-
-
-@dataclass(frozen=True, kw_only=True)
-class Folder:
-    bucket: str
-    prefix: str
-    """Empty, or with a final slash."""
-
-    @classmethod
-    def parse(cls, text: str) -> Folder:
-        found = FOLDER.fullmatch(text)
-        if found is None:
-            raise InvalidRequestError(
-                f"{text!r} is not a bucket, or a folder in one.",
-                "Write BUCKET or BUCKET/FOLDER, without wildcards, such as acme-events/2026.",
-            )
-        path = (found[2] or "").strip("/")
-        return cls(bucket=found[1], prefix=f"{path}/" if path else "")
-
-
-@dataclass(frozen=True, kw_only=True)
-class RoleRequest:
-    folders: tuple[Folder, ...]
-    write: bool = False
-    keys: tuple[str, ...] = ()
-    """KMS keys that encrypt the objects."""
-    account: str | None = None
-    """Where the role is created; the deployment's account by default."""
-    name: str | None = None
-    """The end of the role's name; those of the deployment and the warehouse by default."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class BucketRole:
-    name: str
-    arn: str
-    external_id: str
-    trusted_role: str
-    trust_policy: Document
-    access_policy: Document
-    commands: tuple[str, ...]
-    """They create the role, in a POSIX shell."""
-    query: str
-    """Lists files with the role."""
 
 
 def describe_bucket_role(warehouses: Warehouses, name: str, request: RoleRequest) -> BucketRole:

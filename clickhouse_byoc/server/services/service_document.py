@@ -12,7 +12,8 @@ from clickhouse_byoc.contract.objects import requested_warehouse, service_from
 from clickhouse_byoc.contract.ports import MYSQL_TLS_PORT
 from clickhouse_byoc.operations.services.allowlist import shown_networks
 from clickhouse_byoc.operations.services.view import service_view
-from clickhouse_byoc.operations.warehouses.bucket_role import Place, server_role
+from clickhouse_byoc.operations.warehouses.bucket_role import server_role
+from clickhouse_byoc.operations.warehouses.role_request import Place
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.services.progress_document import progress_document, restore_document
 from clickhouse_byoc.server.services.scaling_document import scaling_fields

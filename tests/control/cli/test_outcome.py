@@ -10,14 +10,8 @@ from clickhouse_byoc.cli.errors import exit_code
 from clickhouse_byoc.infra.state_layers import resource_of
 from clickhouse_byoc.operations.deployments.events import Change, Diagnostic, Severity
 from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
-from clickhouse_byoc.operations.deployments.operation import (
-    DESTROY,
-    PREVIEW,
-    UP,
-    Operation,
-    Outcome,
-    Result,
-)
+from clickhouse_byoc.operations.deployments.listener import Operation
+from clickhouse_byoc.operations.deployments.operation import DESTROY, PREVIEW, UP, Outcome, Result
 from clickhouse_byoc.operations.deployments.progress import Progress
 from clickhouse_byoc.operations.deployments.wording import Tense
 from tests.control.cli.recordings import replayed

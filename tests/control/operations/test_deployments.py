@@ -11,8 +11,8 @@ import pytest
 
 from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
 from clickhouse_byoc.operations.deployments.lifecycle import open_checked, up
-from clickhouse_byoc.operations.deployments.listener import Listener
-from clickhouse_byoc.operations.deployments.operation import Operation, Outcome, Result
+from clickhouse_byoc.operations.deployments.listener import Listener, Operation
+from clickhouse_byoc.operations.deployments.operation import Outcome, Result
 from clickhouse_byoc.operations.deployments.progress import Progress, Running
 from tests.control.cli.no_program import no_program
 from tests.control.cli.sample_program import STACK, Project, sample_project, set_step

@@ -22,7 +22,12 @@ from clickhouse_byoc.operations.aws.bucket_role import (
     scope_of,
     server_role,
 )
-from clickhouse_byoc.operations.warehouses.bucket_role import BucketRole, Folder, Place, RoleRequest
+from clickhouse_byoc.operations.warehouses.role_request import (
+    BucketRole,
+    Folder,
+    Place,
+    RoleRequest,
+)
 from clickhouse_byoc.permissions.aws.boundary import boundary_document
 from clickhouse_byoc.permissions.aws.deployment.storage import CLICKHOUSE
 from clickhouse_byoc.permissions.aws.documents import document

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from clickhouse_byoc.operations.deployments.listener import Listener
-from clickhouse_byoc.operations.deployments.operation import Operation
+from clickhouse_byoc.operations.deployments.listener import Listener, Operation
 from clickhouse_byoc.operations.deployments.progress import Progress
 from clickhouse_byoc.operations.redaction import redact
 from clickhouse_byoc.server.database.tables.base import now
