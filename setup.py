@@ -8,6 +8,7 @@ from setuptools.command.build_py import build_py
 
 SHARED = ("Pulumi.local*.yaml", "requirements.lock", ".gitlab-ci.yml", ".github/**/*", "ci/*")
 """They are read at run time: `byoc new` copies most of them."""
+SHARED += ("docs/**/*.md",)  # for `byoc docs`
 
 
 class Build(build_py):

@@ -32,3 +32,9 @@ def test_every_file_of_the_product_is_in_the_wheel(names: set[str]) -> None:
     inside = {str(Path(PACKAGE, *file.parts[file.parts[0] == PACKAGE :])) for file in folders}
     assert len(inside) > 900
     assert inside - names == set()
+
+
+def test_the_manual_is_in_the_wheel(names: set[str]) -> None:
+    pages = {name for name in tracked_files() if name.startswith("docs/") and name.endswith(".md")}
+    assert "docs/alerts.md" in pages
+    assert {f"{PACKAGE}/{page}" for page in pages} - names == set()
