@@ -101,7 +101,7 @@ def section(rule: AnyRule, settings: Settings) -> str:
         f"\n### {rule.name}\n\n{rule.summary}\n",
         f"- {rule.severity}, {facts['level']}; {', '.join(f'`{t}`' for t in rule.resource_types)}"
         f"{'; also enforced in the cluster' if facts['inCluster'] else ''}",
-        f"- Remedy: {rule.remedy}",
+        f"- Remedy: {escape_markup(rule.remedy)}",
     ]
     if rule.parameters:
         values = ", ".join(f"`{k}` = `{json.dumps(v)}`" for k, v in facts["parameters"].items())
@@ -109,3 +109,8 @@ def section(rule: AnyRule, settings: Settings) -> str:
     if rule.frameworks:
         lines.append(f"- {', '.join(facts['frameworks'])}")
     return "\n".join(lines) + "\n"
+
+
+def escape_markup(text: str) -> str:
+    """Markdown would hide a placeholder such as <account>, and take two asterisks for emphasis."""
+    return text.replace("<", "&lt;").replace("*", "\\*")

@@ -19,6 +19,7 @@ from pathlib import Path
 import yaml
 
 from clickhouse_byoc.policies.catalog import rule_named
+from clickhouse_byoc.policies.reference import escape_markup
 from tests.kube_api import started_kube_api
 from tests.local.aws.cloud import LocalAws, started_local_aws
 from tests.local.plugins.aws_project import aws_project
@@ -183,7 +184,7 @@ def page(outcomes: list[Outcome]) -> str:
         rule = rule_named(BAD[outcome.name].rule)
         assert rule is not None
         message = outcome.said[0].partition("Remedy:")[0]
-        cells = (outcome.name, f"`{rule.name}`", message, rule.remedy)
+        cells = (outcome.name, f"`{rule.name}`", escape_markup(message), escape_markup(rule.remedy))
         lines.append(
             "| " + " | ".join(" ".join(c.split()).replace("|", "\\|") for c in cells) + " |"
         )
