@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import re
+import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+
+from clickhouse_byoc.permissions.gcp.onboarding.plan import APIS
+from tests.guides import section
 
 ROOT = Path(__file__).parent.parent
 DOCS = ROOT / "docs"
@@ -14,6 +18,7 @@ PAGES = [
     ROOT / "README.md",
     ROOT / "CONTRIBUTING.md",
     ROOT / "benchmarks" / "README.md",
+    ROOT / "local" / "README.md",
     *sorted(DOCS.rglob("*.md")),
 ]
 LINK = re.compile(r"\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)")
@@ -74,3 +79,23 @@ def test_files_named_in_contributing_exist() -> None:
     paths = [path for path in re.findall(r"`([\w.-]+/[\w./-]*)`", text) if "NAME" not in path]
     assert paths
     assert [path for path in paths if not (ROOT / path).exists()] == []
+
+
+def test_folders_of_features_exist() -> None:
+    text = section("architecture.md", "Where each feature is in the code")
+    rows = [line.split("|", 2)[2] for line in text.splitlines() if line.startswith("|")]
+    names = re.findall(r"`([\w./]+)`", "\n".join(rows))
+    paths = {name.replace("CLOUD", cloud) for name in names for cloud in ("aws", "gcp", "azure")}
+    assert paths
+    assert {path for path in paths if not (ROOT / "clickhouse_byoc" / path).exists()} == set()
+
+
+def test_the_page_on_upgrades_names_this_release() -> None:
+    version = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["version"]
+    assert f"present release is **{version}**" in (DOCS / "upgrading-the-product.md").read_text()
+
+
+def test_the_guide_for_google_cloud_enables_every_service() -> None:
+    guide = section("first-deployment-gcp.md", "1. Prepare the project")
+    [names] = re.findall(r"for name in (.*); do", guide)
+    assert {f"{name}.googleapis.com" for name in names.split()} >= set(APIS)

@@ -17,7 +17,7 @@ from tests.test_readme import PAGES, ROOT, named
 CODE = re.compile(r"```\w*\n(.*?)```|`([^`\n]+)`", re.DOTALL)
 COMMAND = re.compile(r"^ *(?:\$ |\w+=\S+ )?byoc (?!= )(.*)", re.MULTILINE)
 QUOTED = re.compile(r"\"[^\"]*\"?|'[^']*'?")
-END = re.compile(r" #| [<>|&]|;")
+END = re.compile(r" #| [<>|&]|;| -- ")
 OF_EVERY_COMMAND = {"-h", "--help"}
 
 

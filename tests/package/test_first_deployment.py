@@ -66,7 +66,7 @@ READERS = {
 def sections(reader: Reader, replacements: Mapping[str, str]) -> list[list[str]]:
     """The commands below each heading of the page."""
     found, taken = [], []
-    for part in PAGE.read_text().partition("\n## On Google Cloud")[0].split("\n## ")[1:]:
+    for part in PAGE.read_text().split("\n## ")[1:]:
         lines: list[str] = []
         for before, block in re.findall(r"(.*?)\n\n```sh\n(.*?)```", part, re.DOTALL):
             choice = re.match(r"\*\*([\w ]+)", before.rpartition("\n\n")[2])

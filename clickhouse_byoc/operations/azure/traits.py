@@ -10,7 +10,7 @@ from clickhouse_byoc.operations.cloud_traits import CloudTraits, Expiry
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.audit_log import AuditLog
 
-GUIDE = "docs/first-deployment.md"
+GUIDE = "docs/first-deployment-azure.md"
 ADVICE = (
     (
         r"could not configure AzureCli Authorizer|unable to build authorizer|AADSTS700(82|24)\b"

@@ -17,7 +17,7 @@ from tests.infra.azure.fake_arm import OF, SHARED, TENANT
 from tests.local.azure.server import RunningAzure, started_local_azure
 from tests.package.wheel import PROJECT
 
-GUIDE = (PROJECT / "docs" / "first-deployment.md").read_text().partition("## On Azure")[2]
+GUIDE = (PROJECT / "docs" / "first-deployment-azure.md").read_text()
 REGISTRY = f"{SHARED}/Microsoft.ContainerRegistry/registries/acmeimages"
 FILLED = {
     "<region.*>": OF.region,
