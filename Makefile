@@ -4,6 +4,7 @@
 #   CLICKHOUSE=genuine   with the official server and Keeper; also for the tests
 # make check   lint, types and the fast tests         make test            also on a running stack
 # make suite NAME=...   one of tests/suites.toml      make test-all        everything
+# make docs    the manual as a site
 PYTHON ?= python3
 VENV := .venv
 BYOC := $(VENV)/bin/byoc
@@ -18,7 +19,7 @@ ifdef CLICKHOUSE
 export BYOC_CLICKHOUSE := $(CLICKHOUSE)
 endif
 
-.PHONY: up down machine check test test-all suite differential programs lint venv lock vendor clean
+.PHONY: up down machine check test test-all suite differential programs lint docs venv lock vendor clean
 
 up: machine venv
 	$(BYOC) local up --cloud $(CLOUD)
@@ -49,11 +50,15 @@ differential: up
 programs: venv
 	@$(RUN_TESTS) programs
 
-lint: venv
+lint: venv docs
 	$(VENV)/bin/ruff format --check .
 	$(VENV)/bin/ruff check .
 	$(VENV)/bin/lint-imports --no-logo
 	$(VENV)/bin/mypy
+
+# Builds the manual into build/site. A broken link, or a page that is not in mkdocs.yml, is an error.
+docs: venv
+	NO_MKDOCS_2_WARNING=1 $(VENV)/bin/mkdocs build
 
 venv: $(VENV)/ready
 

@@ -33,7 +33,7 @@ it is for. To use one:
 2. Change name, account, project or subscription, region, zones, networks and ids.
 3. Run `byoc config check STACK` and `byoc preflight --stack STACK`, then `byoc up --stack STACK`.
 
-Programs that use [the library](../docs/library.md) are in [library](library).
+Programs that use [the library](../docs/library.md) are in the folder `library`.
 
 All examples are previewed in the tests. This page is written by `python -m tests.shapes.table`.
 """
