@@ -64,7 +64,12 @@ def alert_rule(row: Alert) -> dict[str, Any]:
         "expr": row.expression,
         "for": duration(row.lasting),
         "labels": {"severity": str(row.severity)},
-        "annotations": {"summary": row.summary, "remedy": row.remedy},
+        "annotations": {
+            "summary": row.summary,
+            "remedy": row.remedy,
+            # No site is hosted, so a command stands in place of the usual runbook_url.
+            "runbook": f"byoc docs alerts#{row.name.lower()}",
+        },
     }
 
 
