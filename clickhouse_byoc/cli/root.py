@@ -163,6 +163,11 @@ COMMANDS = (
         help="Run the control plane, an API for many deployments.",
     ),
     Command(
+        name="docs",
+        place="clickhouse_byoc.cli.docs:docs",
+        help="Read the manual, such as a page that a message names as docs/NAME.md.",
+    ),
+    Command(
         name="local",
         place="clickhouse_byoc.local.command:app",
         help="Run a whole deployment on this machine, without an account.",
@@ -176,7 +181,7 @@ STANDALONE_COMMANDS = (
 )
 """`main` runs these without importing this module."""
 SECTIONS = {
-    "Start here": ("local", "new", "up", "status", "sql"),
+    "Start here": ("local", "new", "up", "status", "sql", "docs"),
     "Work with data": ("service", "warehouse", "user", "query", "pipe", "backup", "replica"),
     "Check and plan": ("config", "preflight", "preview", "verify", "cost", "simulate"),
     "Maintain a deployment": ("drift", "refresh", "upgrade-plan", "image", "destroy", "orphans"),

@@ -22,6 +22,7 @@ from clickhouse_byoc.cli.redaction import redact
 from clickhouse_byoc.contract.verification import copy_of
 from clickhouse_byoc.costs.prices import read_prices
 from clickhouse_byoc.operations.durations import duration
+from clickhouse_byoc.operations.manual import reading_hints
 from clickhouse_byoc.operations.verification.checks.alerts import NOTIFICATION, TEST_ALERT
 from clickhouse_byoc.operations.verification.checks.backup import BACKUP
 from clickhouse_byoc.operations.verification.checks.keeper import KEEPER_MEMBER
@@ -159,6 +160,8 @@ def conclude(outcome: Outcome, plan: Plan, report: Path | None) -> None:
     if outcome.results:
         numbers = ", ".join(f"{counts[status]} {status}" for status in Status)
         say(f"{numbers}, in {duration(outcome.seconds)}.")
+    for hint in reading_hints(" ".join(each.remedy for each in outcome.results)):
+        say(hint)
     removal = outcome.removal
     if removal.left:
         say(f"Not removed yet: {redact(', '.join(removal.left))}.")
