@@ -10,6 +10,7 @@ import pytest
 from clickhouse_byoc.infra.config import ConfigError, parse
 from clickhouse_byoc.policies.catalog import all_rules, rule_named
 from clickhouse_byoc.policies.checking import Violation, check_stack
+from clickhouse_byoc.policies.reference import escape_markup
 from clickhouse_byoc.policies.rule import Stack
 from clickhouse_byoc.policies.settings import FILE, Level, load
 from clickhouse_byoc.policies.state_resources import guard_secrets
@@ -73,8 +74,8 @@ def test_the_page_of_those_that_were_stopped_names_it_with_what_to_type(name: st
     [line] = [ln for ln in PAGE.read_text().splitlines() if ln.startswith(f"| {name} |")]
     _, _, of, message, remedy, _ = (cell.strip() for cell in re.split(r"(?<!\\)\|", line))
     assert of == f"`{rule.name}`"
-    assert BAD[name].says in message
-    assert remedy.replace("\\|", "|") == rule.remedy
+    assert escape_markup(BAD[name].says) in message
+    assert remedy.replace("\\|", "|") == escape_markup(rule.remedy)
 
 
 CONFIGURATIONS: dict[str, tuple[Document, str, str]] = {
