@@ -27,18 +27,19 @@ STAND_INS = {
 
 
 class Deployment(BaseDeployment):
-    """A VPC, keys, buckets, roles and an EKS cluster with the controller and monitoring.
+    """Creates a deployment on AWS: a VPC, keys, buckets, roles, and an EKS cluster with the
+    controller and monitoring.
 
-    Raises ArgumentError with all problems of its arguments.
+    Raises ArgumentError, which lists all invalid arguments.
     """
 
     vpc_id: pulumi.Output[str]
     nat_addresses: pulumi.Output[Mapping[str, str]]
-    """By zone."""
+    """The public address of each NAT gateway, by availability zone."""
     role_arns: pulumi.Output[Mapping[str, str]]
-    """Of nodes and pods, by the end of their names."""
+    """The ARNs of the roles of nodes and pods. Each key is the last part of a role's name."""
     access_role_arns: pulumi.Output[Mapping[str, str] | None]
-    """Of the operator, by phase. None if the deployment creates none."""
+    """The ARNs of the operator's roles, by phase. It is None if the deployment creates none."""
     private_link_service_name: pulumi.Output[str | None]
 
     _cloud = Cloud.AWS

@@ -27,10 +27,10 @@ STAND_INS = {
 
 
 class Deployment(BaseDeployment):
-    """A resource group with a network, keys, storage accounts, identities and an AKS cluster with
-    the controller and monitoring.
+    """Creates a deployment on Azure: a resource group with a network, keys, storage accounts,
+    identities, and an AKS cluster with the controller and monitoring.
 
-    Raises ArgumentError with all problems of its arguments.
+    Raises ArgumentError, which lists all invalid arguments.
     """
 
     resource_group: pulumi.Output[str]
@@ -38,9 +38,10 @@ class Deployment(BaseDeployment):
     """The resource ID of the virtual network."""
     nat_addresses: pulumi.Output[Sequence[str]]
     identities: pulumi.Output[Mapping[str, str]]
-    """Client IDs of those of the cluster, nodes and pods, by the end of their names."""
+    """The client IDs of the identities of the cluster, nodes and pods. Each key is the last part of
+    an identity's name."""
     oidc_issuer: pulumi.Output[str]
-    """For federated credentials of your own pods."""
+    """The cluster's OIDC issuer, which the federated credentials of your own pods must name."""
     private_link_service_name: pulumi.Output[str | None]
     """The resource ID of the Private Link service."""
 

@@ -24,15 +24,17 @@ STAND_INS = {
 
 
 class Deployment(BaseDeployment):
-    """A network, keys, buckets, accounts and a GKE cluster with the controller and monitoring.
+    """Creates a deployment on Google Cloud: a network, keys, buckets, service accounts, and a GKE
+    cluster with the controller and monitoring.
 
-    Raises ArgumentError with all problems of its arguments.
+    Raises ArgumentError, which lists all invalid arguments.
     """
 
     network: pulumi.Output[str]
     nat_addresses: pulumi.Output[Sequence[str]]
     service_accounts: pulumi.Output[Mapping[str, str]]
-    """E-mail addresses of those of nodes and pods, by the end of their names."""
+    """The email addresses of the service accounts of nodes and pods. Each key is the last part of
+    an account's name."""
     private_service_name: pulumi.Output[str | None]
     """The service attachment for Private Service Connect."""
 

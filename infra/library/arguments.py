@@ -33,21 +33,24 @@ class Arguments:
     source: str
     """Names the resource in messages."""
     document: Mapping[str, Any]
-    """With the keys of a stack file."""
+    """The arguments, under the keys that a stack file has for them."""
     outputs: Mapping[Path, pulumi.Output[Any]] = field(default_factory=dict)
     """The values for which the document has stand-ins."""
     secrets: tuple[str, ...] = ()
     """Values of secret Outputs."""
 
     def parse(self) -> AnyConfig:
-        """With the stand-ins. Raises ArgumentError."""
+        """Validates the arguments, with stand-ins in place of Outputs. Raises ArgumentError."""
         try:
             return parse(self.document, unknown=self.outputs.keys())
         except ConfigError as error:
             raise self.error(error.problems) from None
 
     def with_outputs(self, config: AnyConfig) -> AnyConfig:
-        """For the layers, which only pass these fields on to resources."""
+        """Returns the configuration with the real Outputs in place of their stand-ins.
+
+        That is safe because the layers only pass these fields on to resources.
+        """
         for path, output in self.outputs.items():
             config = with_value(config, path, output)
         return config
@@ -72,7 +75,7 @@ class Arguments:
         return ArgumentError(self.source, tuple(map(self.describe, problems)))
 
     def describe(self, problem: Problem) -> Problem:
-        """In Python's names, and without stand-ins and secrets."""
+        """Rewords a problem with Python's names for the fields, and hides stand-ins and secrets."""
         masks = dict.fromkeys(self._stand_ins(), "<Output>")
         return python_problem(problem, masks | dict.fromkeys(self.secrets, "(value not shown)"))
 
@@ -116,7 +119,8 @@ class Reader:
         return str(value) if isinstance(value, date | IPv4Network) else value
 
     def key(self, name: object, path: Path) -> str:
-        """Keys of plain mappings, such as tags, stay as they are."""
+        """Returns the stack file's spelling of a key. Keys of plain mappings, such as tags, stay as
+        they are."""
         key = str(name)
         if not fields_in(self.model, path):
             return key
@@ -152,7 +156,7 @@ def problem_at(path: Path, wrong: str, right: str, held: str = "<Output>") -> Pr
 
 
 def with_value(holder: Any, path: Path, value: object) -> Any:
-    """A copy of a document or a model, without validation."""
+    """Returns a copy of a document or model with one value replaced, without validating it."""
     if not path:
         return value
     key, rest = path[0], path[1:]

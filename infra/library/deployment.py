@@ -29,22 +29,25 @@ NO_ARGUMENTS = {
 
 
 class BaseDeployment(pulumi.ComponentResource, ABC):
-    """A network, keys, buckets and a Kubernetes cluster with the controller and monitoring."""
+    """Creates a network, keys, buckets and a Kubernetes cluster with the controller and
+    monitoring."""
 
     endpoint: pulumi.Output[str | None]
-    """Address of the public load balancer, else of the private one. None without a domain."""
+    """The address of the public load balancer, or else of the private one. It is None without a
+    domain."""
     endpoints: pulumi.Output[Mapping[str, str]]
-    """Addresses of the load balancers, under `public` and `private`."""
+    """The addresses of the load balancers, under the keys `public` and `private`."""
     cluster_name: pulumi.Output[str]
     cluster_endpoint: pulumi.Output[str]
     kubeconfig: pulumi.Output[str]
-    """A secret. It signs in with the command `byoc`, which must be on PATH."""
+    """The cluster's kubeconfig, as a secret. It signs in with the command `byoc`, which must be on
+    PATH."""
     buckets: pulumi.Output[Mapping[str, str]]
-    """Names, by purpose: `data`, `backup` and `monitoring`."""
+    """The names of the buckets, under the keys `data`, `backup` and `monitoring`."""
     kubernetes_provider: pulumi.ProviderResource
-    """For your own objects in the cluster."""
+    """A provider with which you can create your own objects in the cluster."""
     warehouse_list: WarehouseList
-    """Used by `Warehouse` and `Service`."""
+    """Internal: `Warehouse` and `Service` register themselves here."""
 
     _cloud: ClassVar[Cloud]
     _stand_ins: ClassVar[StandIns]
@@ -90,7 +93,10 @@ class BaseDeployment(pulumi.ComponentResource, ABC):
 
     @abstractmethod
     def _provider_values(self, provider: Any) -> Mapping[str, pulumi.Output[str | None]]:
-        """Where the user's provider creates resources, by the argument that must agree."""
+        """Returns where the user's provider creates resources, such as its region.
+
+        Each key names the argument that must have the same value.
+        """
 
     @abstractmethod
     def _deploy(
@@ -118,7 +124,7 @@ class BaseDeployment(pulumi.ComponentResource, ABC):
         return read_arguments(source, values, CLOUDS[self._cloud].model, self._stand_ins)
 
     def _output(self, *path: str) -> pulumi.Output[Any]:
-        """None for a feature that is turned off."""
+        """Returns an output of the deployment, whose value is None if its feature is turned off."""
         value: Any = self._outputs
         for key in path:
             value = None if value is None else value.get(key)
@@ -126,7 +132,7 @@ class BaseDeployment(pulumi.ComponentResource, ABC):
 
 
 def given_provider(package: str, opts: pulumi.ResourceOptions) -> pulumi.ProviderResource | None:
-    """From the options, or from the parent."""
+    """Returns the user's provider for a package, from the options or else from the parent."""
     listed = opts.providers.values() if isinstance(opts.providers, Mapping) else opts.providers
     inherited = opts.parent and opts.parent.get_provider(f"{package}:index:Any")
     candidates = (opts.provider, *(listed or ()), inherited)

@@ -20,18 +20,21 @@ PHRASES = {
     r"\bbyoc:(?=[a-z])": "",
     r"the stack file": "the program",
 }
-"""What only applies to a stack file, and what replaces it."""
+"""Maps phrases that only make sense for a stack file to their replacements."""
 ALSO_CHOICES = frozenset({"serviceAccount"})
 """Keys that are also values, which keep their spelling."""
 URN = re.compile(r"(urn:pulumi:\S+)")
 
 
 class ArgumentError(ConfigError, pulumi.RunError):
-    """All problems with the arguments of one resource. Pulumi shows it without a traceback."""
+    """Lists all problems with the arguments of one resource. Pulumi shows no traceback for it."""
 
 
 def python_problem(problem: Problem, masks: Mapping[str, str]) -> Problem:
-    """`masks` has texts that must not be shown, and what to show instead."""
+    """Rewords a problem for the author of a Python program.
+
+    `masks` maps each text that must not be shown to what is shown instead.
+    """
 
     def mask(text: str) -> str:
         for hidden, shown in masks.items():
@@ -48,7 +51,10 @@ def python_problem(problem: Problem, masks: Mapping[str, str]) -> Problem:
 
 
 def python_words(text: str, values: frozenset[str] = ALSO_CHOICES) -> str:
-    """URNs stay as they are, and so do `values` unless they are part of a path."""
+    """Replaces the keys and phrases of a stack file in a text with those of Python.
+
+    URNs stay as they are, and so do `values` unless they are part of a path.
+    """
 
     def rename(match: re.Match[str]) -> str:
         dot, word = match.groups()
@@ -64,7 +70,8 @@ def python_words(text: str, values: frozenset[str] = ALSO_CHOICES) -> str:
 
 @cache
 def field_names() -> Mapping[str, str]:
-    """Python's name for each key of a stack file that is spelled differently, on all clouds."""
+    """Returns Python's name for each key of a stack file that is spelled differently, on all
+    clouds."""
     return {
         field.alias: name
         for cloud in CLOUDS.values()
@@ -75,7 +82,7 @@ def field_names() -> Mapping[str, str]:
 
 
 def all_sections(model: type[Section]) -> Iterator[type[Section]]:
-    """Inner sections come first."""
+    """Yields the model and all its nested sections, the inner ones first."""
     for field in model.model_fields.values():
         for section in sections_in(field.annotation):
             yield from all_sections(section)

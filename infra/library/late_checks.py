@@ -55,7 +55,7 @@ async def check_before_registration(
 
 
 def find_recorded(state: Sequence[Resource], urn: str, config: AnyConfig) -> Resource | None:
-    """By its URN, else by what its resources in the cloud are named after."""
+    """Finds the deployment in the state by its URN, or else by its name, region and account."""
     components = find_components(state)
     identity = config.model_dump(include={"region", "account", "project", "subscription"})
     identity["deployment"] = config.name
@@ -65,8 +65,11 @@ def find_recorded(state: Sequence[Resource], urn: str, config: AnyConfig) -> Res
 
 
 def declared_warehouse_problems(state: Sequence[Resource], config: AnyConfig) -> Iterator[Problem]:
-    """Includes `Warehouse` resources, which are outside the component. With several deployments,
-    the state does not show whose they are."""
+    """Checks the fixed settings again, now including the `Warehouse` resources of the stack.
+
+    This is skipped for several deployments, because the state does not show to which of them a
+    warehouse belongs.
+    """
     component, *others = find_components(state)
     if not others:
         resources = [*as_own_stack(component, state), *of_type(state, WAREHOUSE)]
@@ -83,7 +86,8 @@ def moved(component: Resource, urn: str) -> Problem:
 
 
 def stack_file_problems(state: Sequence[Resource]) -> Iterator[Problem]:
-    """A program that no longer runs the one of the stack file would delete its deployment."""
+    """Refuses a stack that was deployed from a stack file, because this program would delete that
+    deployment."""
     name = first_values(state, STACK).get("deployment")
     layers = {(each["type"].rpartition(":")[2], name_of(each)) for each in state}
     if name and {("Encryption", "encryption"), ("Storage", "storage")} <= layers:

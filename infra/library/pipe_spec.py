@@ -85,7 +85,10 @@ def shape_problems(source: Document, destination: Document) -> Iterator[Problem]
 def source_problems(
     section: Document, credentials: Sequence[str] | None, destinations: Sequence[Destination]
 ) -> Iterator[Problem]:
-    """Of a source without Outputs. `credentials` are keys; None if the Secret is the user's own."""
+    """Checks the addresses and credentials of a source whose Outputs are resolved.
+
+    `credentials` lists the keys that were given. It is None if the user brings their own Secret.
+    """
     source = source_from(section)
     try:
         for address in source.addresses:

@@ -27,12 +27,12 @@ NAME = re.compile(rf"[a-z]([a-z0-9-]{{0,{MAX_PIPE_NAME_LENGTH - 2}}}[a-z0-9])?")
 
 class PipeArgs(PipeSettings):
     service: Service | str
-    """A resource, or the name of another service of `deployment`."""
+    """The service that loads the rows: a `Service`, or the name of a service of `deployment`."""
     deployment: NotRequired[BaseDeployment]
     name: NotRequired[str]
-    """The resource's name by default."""
+    """The name of the pipe. It defaults to the name of the resource."""
     credentials: NotRequired[Mapping[str, pulumi.Input[str]]]
-    """They go into a Secret, and are encrypted in the state."""
+    """The credentials for the source. They are stored in a Secret, and encrypted in the state."""
 
 
 class Pipe(pulumi.ComponentResource):
@@ -81,7 +81,11 @@ class Pipe(pulumi.ComponentResource):
 def find_service(
     source: str, values: dict[str, Any]
 ) -> tuple[WarehouseList, str, list[pulumi.Resource]]:
-    """Takes its arguments out of `values`. The resources must outlive the pipe, which cleans up."""
+    """Removes `service` and `deployment` from `values`, and returns what they refer to.
+
+    The pipe depends on the returned resources, because it needs them to clean up when it is
+    deleted.
+    """
     service, deployment = values.pop("service", None), values.pop("deployment", None)
     if isinstance(service, Service):
         declared = service.declaration
@@ -99,7 +103,10 @@ def refuse(source: str, problems: Iterable[Problem]) -> None:
 def create_secret(
     name: str, pipe: str, credentials: Mapping[str, pulumi.Input[str]], opts: pulumi.ResourceOptions
 ) -> pulumi.Output[str]:
-    """Pulumi names it, so new credentials are a new Secret, which the controller notices."""
+    """Creates the Secret with a pipe's credentials, and returns its name.
+
+    Pulumi generates the name. So new credentials get a new Secret, which the controller notices.
+    """
     replaced = pulumi.ResourceOptions(replace_on_changes=["data", "stringData"])
     secret = kubernetes.core.v1.Secret(
         SECRET_PREFIX + re.sub("[^a-z0-9]+", "-", name.lower()),

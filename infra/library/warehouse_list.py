@@ -45,7 +45,10 @@ class WarehouseList:
         return self._accept(source, declared)[position].services[-1]
 
     def _accept(self, source: str, declared: list[dict[str, Any]]) -> tuple[WarehouseConfig, ...]:
-        """A warehouse is declared before its primary, which the checks require."""
+        """Validates the declared warehouses, and remembers them if they are valid.
+
+        The checks require a primary, so a warehouse that has none yet gets a placeholder.
+        """
         complete = [
             {"services": [{"name": f"no-service-{index}", "role": "primary"}], **warehouse}
             for index, warehouse in enumerate(declared)

@@ -16,7 +16,7 @@ from clickhouse_byoc.infra.warehouses import create_service, create_warehouse
 class WarehouseArgs(WarehouseSettings):
     deployment: BaseDeployment
     name: NotRequired[str]
-    """The resource's name by default."""
+    """The name of the warehouse. It defaults to the name of the resource."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -28,15 +28,18 @@ class Declaration:
     config: WarehouseConfig
     is_protected: bool
     before_services: list[pulumi.Resource]
-    """The primary is added when it is declared."""
+    """The resources that a service waits for. The primary joins them when it is declared."""
 
 
 class Warehouse(pulumi.ComponentResource):
-    """A set of tables. It is protected, unless it or its deployment has `protect=False`."""
+    """Creates a warehouse, which is a set of tables. Add a `Service` to query it.
+
+    It is protected from deletion, unless it or its deployment has `protect=False`.
+    """
 
     name: pulumi.Output[str]
     declaration: Declaration
-    """Used by `Service`."""
+    """Internal: `Service` reads this."""
 
     def __init__(
         self, name: str, args: WarehouseArgs, opts: pulumi.ResourceOptions | None = None
@@ -71,7 +74,7 @@ class Warehouse(pulumi.ComponentResource):
 class ServiceArgs(ServiceSettings):
     warehouse: Warehouse
     name: NotRequired[str]
-    """The resource's name by default."""
+    """The name of the service. It defaults to the name of the resource."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -84,14 +87,17 @@ class ServiceDeclaration:
 
 
 class Service(pulumi.ComponentResource):
-    """Replicas that query a warehouse. Declare the primary first; it is protected like its
-    warehouse, because deleting it can delete the data."""
+    """Creates a service, which is a group of replicas that query a warehouse.
+
+    Declare the primary first. It is protected like its warehouse, because deleting it can delete
+    the data.
+    """
 
     name: pulumi.Output[str]
     host: pulumi.Output[str | None]
-    """The name to which clients connect. None if the deployment has no domain."""
+    """The host name to which clients connect. It is None if the deployment has no domain."""
     declaration: ServiceDeclaration
-    """Used by `Pipe`."""
+    """Internal: `Pipe` reads this."""
 
     def __init__(
         self, name: str, args: ServiceArgs, opts: pulumi.ResourceOptions | None = None
@@ -123,5 +129,6 @@ class Service(pulumi.ComponentResource):
 
 
 def protection(opts: pulumi.ResourceOptions | None, *, default: bool) -> bool | None:
-    """None inherits that of the parent."""
+    """Returns the user's choice of `protect`, or else the default. None inherits from the
+    parent."""
     return default or None if opts is None or opts.protect is None else opts.protect
